@@ -75,6 +75,7 @@ class InstanceProber::State {
       : executor_(std::move(executor)), key_(std::move(key)), settings_(std::move(settings)) {}
 
   asio::awaitable<ProbeOutcome> probe(Deadline deadline) {
+    adopt_next_settings();
     const auto started = Clock::now();
     const bool held = is_connected() && !must_reconnect(started);
     reached_ = false;
@@ -101,19 +102,25 @@ class InstanceProber::State {
 
   void set_lost_handler(std::function<void()> handler) { lost_handler_ = std::move(handler); }
 
-  void set_settings(std::shared_ptr<const ProbeSettings> settings) {
-    if (!same_account(*settings_, *settings)) {
-      demands_tls_ = false;
-    }
-    session_.reset();  // the statements are made when connecting
-    settings_ = std::move(settings);
-  }
+  void set_settings(std::shared_ptr<const ProbeSettings> settings) { next_settings_ = std::move(settings); }
 
   void close() noexcept { session_.reset(); }
   [[nodiscard]] const InstanceKey& key() const noexcept { return key_; }
   [[nodiscard]] bool is_connected() const noexcept { return session_ && session_->is_alive(); }
 
  private:
+  // Only between probes: one that is under way refers to the session and to the statements.
+  void adopt_next_settings() {
+    if (!next_settings_) {
+      return;
+    }
+    if (!same_account(*settings_, *next_settings_)) {
+      demands_tls_ = false;
+    }
+    session_.reset();  // the statements are made when connecting
+    settings_ = std::exchange(next_settings_, nullptr);
+  }
+
   // Global privileges are those of the time of connecting, so after a refusal only a new connection can do better.
   [[nodiscard]] bool must_reconnect(Instant now) const noexcept {
     const auto lifetime = settings_->connection_lifetime;
@@ -384,6 +391,7 @@ class InstanceProber::State {
   asio::any_io_executor executor_;
   InstanceKey key_;
   std::shared_ptr<const ProbeSettings> settings_;
+  std::shared_ptr<const ProbeSettings> next_settings_;  // null: the same
   std::function<void()> lost_handler_;
 
   std::unique_ptr<Session> session_;

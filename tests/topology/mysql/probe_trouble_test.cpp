@@ -1,4 +1,6 @@
 // Tests of probing servers in trouble: each failure costs what it must and no more.
+#include <boost/asio/co_spawn.hpp>
+#include <optional>
 #include <vector>
 
 #include "probe_fixture.hpp"
@@ -166,6 +168,31 @@ TEST_CASE("a cancelled probe ends as cancelled, and the next one works") {
   CHECK(outcome.instance.error().code == Errc::canceled);
   probing.prober().set_settings(std::make_shared<const test::ProbeSettings>(settings_for()));
   CHECK(probing.probe().instance);
+}
+
+TEST_CASE("settings that change during a probe leave it alone and hold from the next") {
+  sandbox::Topology topology(of_flavour(star(1)));
+  auto settings = settings_for();
+  settings.queries.data_center = "SELECT IF(GET_LOCK('gate', 20), 'old', '')";
+  Probing probing(topology.master(), settings);
+  REQUIRE(topology.master().query("SELECT GET_LOCK('gate', 0)").scalar() == "1");
+  std::optional<test::ProbeOutcome> first;
+  boost::asio::co_spawn(probing.loop().executor(), probing.prober().probe(test::in(30s)),
+                        [&](const std::exception_ptr&, test::ProbeOutcome outcome) { first = std::move(outcome); });
+  const auto is_held_up = [&] {
+    return !topology.master()
+                .query("SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'User lock'")
+                .rows.empty();
+  };
+  REQUIRE(probing.loop().run_until(is_held_up, 20s));
+
+  settings.queries.data_center = "SELECT 'new'";
+  probing.prober().set_settings(std::make_shared<const test::ProbeSettings>(settings));
+  topology.master().execute("DO RELEASE_LOCK('gate')");
+  REQUIRE(probing.loop().run_until([&] { return first.has_value(); }, 20s));
+  REQUIRE(first->instance);
+  CHECK((*first->instance)->attributes.data_center == "old");
+  CHECK(probing.instance()->attributes.data_center == "new");
 }
 
 TEST_CASE("broken replication is shown with the server's words") {
