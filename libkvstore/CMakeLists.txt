@@ -66,6 +66,7 @@ if(TARGET zookeeper::client)
       src/zookeeper/reading.cpp
       src/zookeeper/session.cpp
       src/zookeeper/store.cpp
+      src/zookeeper/tree_cache.cpp
       src/zookeeper/writing.cpp
       src/zookeeper/zookeeper.cpp
     DEPENDS kvstore::kvstore

@@ -1,4 +1,7 @@
 // The ZooKeeper store against real ensembles.
+#include <random>
+#include <thread>
+
 #include "kvstore/master_publisher.hpp"
 #include "kvstore/zookeeper.hpp"
 #include "loop.hpp"
@@ -50,6 +53,53 @@ TEST_CASE("keys are nodes below the path given, which is made as needed") {
   CHECK(Client(loop, *whole).get(root + "/deep/mysql/master/shop")->value == "db1:3306");
   CHECK(Client(loop, *whole).list(root)->size() == 1);
   CHECK(Client(loop, *below).list("")->front().key == "mysql/master/shop");
+}
+
+TEST_CASE("a watched folder is listed as the server has it, whatever others create, change and remove") {
+  Loop loop;
+  const std::string root = fresh_root();
+  const auto watching = store_of({.servers = shared_zookeeper().addresses()});
+  const auto other = store_of({.servers = shared_zookeeper().addresses()});
+  REQUIRE(loop.run(watching->watch(root, Revision::none, in(10s))));
+  const std::vector<std::string> keys{root, root + "/a", root + "/a/b", root + "/a/b/c", root + "/d", root + "-beside"};
+  std::mt19937 random(GENERATE(1U, 2U));
+  for (int step = 0; step < 200; ++step) {
+    CAPTURE(step);
+    const std::string& key = keys[random() % keys.size()];
+    if (random() % 3 == 0) {
+      REQUIRE(Client(loop, *other).put({key, std::to_string(step)}));
+    } else {
+      REQUIRE(Client(loop, *other).remove({key}));
+    }
+    const auto cached = Client(loop, *watching).list(root).value();
+    REQUIRE(cached == Client(loop, *other).list(root).value());
+  }
+}
+
+TEST_CASE("a watched folder never shows half of a transaction") {
+  Loop loop;
+  const std::string root = fresh_root();
+  const auto watching = store_of({.servers = shared_zookeeper().addresses()});
+  const auto other = store_of({.servers = shared_zookeeper().addresses()});
+  REQUIRE(loop.run(watching->watch(root, Revision::none, in(10s))));
+  constexpr std::size_t keys = 100;  // more than are read at once
+  constexpr int rounds = 50;
+  const std::jthread writer([&] {
+    Loop own;
+    for (int round = 1; round <= rounds; ++round) {
+      Transaction all;
+      for (std::size_t key = 0; key < keys; ++key)
+        all.emplace_back(Put{root + "/" + std::to_string(key), std::to_string(round)});
+      if (!Client(own, *other).transact(std::move(all))) return;
+    }
+  });
+  const auto shows_last_round = [&] {
+    const auto entries = Client(loop, *watching).list(root).value();
+    if (entries.empty()) return false;
+    REQUIRE(std::ranges::count(entries, entries.front().value, &Entry::value) == keys);
+    return entries.front().value == std::to_string(rounds);
+  };
+  CHECK(support::wait_until(shows_last_round, 30s, 0ms));
 }
 
 TEST_CASE("an ensemble of three goes on when one is killed or frozen") {

@@ -30,8 +30,9 @@ struct ZooKeeperOptions {
 };
 
 // A store whose keys are the nodes below "/" or the path given. A folder that has no value is a node with null data.
-// Keeps one session, opened by the first call; one that expires is replaced. The client's threads are all named
-// "zookeeper". Destroying the store does not wait for them.
+// Keeps one session, opened by the first call; one that expires or has no connection for a second is replaced. The
+// client's threads are all named "zookeeper". Destroying the store does not wait for them.
+// A folder that has been watched (up to 64 of them) is kept in memory, and listing it takes one round trip.
 // Versions: a node that is removed and made anew by somebody else in the moment between looking and writing is not told
 // from the old one.
 // Errors here: addresses that cannot be ones; TLS, which this client does not have.

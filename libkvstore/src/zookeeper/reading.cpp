@@ -5,6 +5,17 @@
 
 namespace kvstore::zookeeper {
 
+Node node_of(const char* value, int size, const Stat& stat) {
+  Node node{
+      .written = stat.mzxid, .children_changed = stat.pzxid, .version = stat.version, .children = stat.numChildren};
+  if (size >= 0) node.value.emplace(value, static_cast<std::size_t>(size));
+  return node;
+}
+
+std::string child_path(const std::string& parent, const char* name) {
+  return (parent == "/" ? parent : parent + "/") + name;
+}
+
 // What a completion is given; it deletes it.
 struct Reading::Request {
   std::shared_ptr<Reading> reading;
@@ -12,12 +23,9 @@ struct Reading::Request {
 };
 
 std::shared_ptr<Reading> Reading::start(std::shared_ptr<Session> session, const std::vector<std::string>& paths,
-                                        Depth depth, Watches watches) {
-  const std::shared_ptr<Reading> reading(new Reading(std::move(session), depth, watches));
-  for (const std::string& path : paths) {
-    if (watches == Watches::set) reading->wait_for_node(path);
-    reading->read(path);
-  }
+                                        Depth depth) {
+  const std::shared_ptr<Reading> reading(new Reading(std::move(session), depth));
+  for (const std::string& path : paths) reading->read(path);
   reading->finish(ZOK);
   return reading;
 }
@@ -53,44 +61,23 @@ void Reading::finish(int error) {
   if (is_last) session_->waiting().wake_all();
 }
 
-// Only this request leaves a watch on a node that does not exist yet.
-void Reading::wait_for_node(const std::string& path) {
-  submit(path,
-         [&](zhandle_t* handle, Request* request) { return zoo_aexists(handle, path.c_str(), 1, on_stat, request); });
-}
-
 void Reading::read(const std::string& path) {
-  const int watch = watches_ == Watches::set ? 1 : 0;
   submit(path,
-         [&](zhandle_t* handle, Request* request) { return zoo_aget(handle, path.c_str(), watch, on_data, request); });
-  // Most nodes have no children, and are asked for them only to leave a watch.
-  if (depth_ == Depth::trees && watches_ == Watches::set) read_children(path);
+         [&](zhandle_t* handle, Request* request) { return zoo_aget(handle, path.c_str(), 0, on_data, request); });
 }
 
 void Reading::read_children(const std::string& path) {
-  const int watch = watches_ == Watches::set ? 1 : 0;
   submit(path, [&](zhandle_t* handle, Request* request) {
-    return zoo_aget_children(handle, path.c_str(), watch, on_children, request);
+    return zoo_aget_children(handle, path.c_str(), 0, on_children, request);
   });
-}
-
-void Reading::on_stat(int error, const Stat*, const void* request) {
-  const std::unique_ptr<const Request> mine(static_cast<const Request*>(request));
-  mine->reading->finish(error);
 }
 
 void Reading::on_data(int error, const char* value, int size, const Stat* stat, const void* request) {
   const std::unique_ptr<const Request> mine(static_cast<const Request*>(request));
   Reading& reading = *mine->reading;
   if (error == ZOK) {
-    Node node{.written = stat->mzxid,
-              .children_changed = stat->pzxid,
-              .version = stat->version,
-              .children = stat->numChildren};
-    if (size >= 0) node.value.emplace(value, static_cast<std::size_t>(size));
-    if (node.children > 0 && reading.depth_ == Depth::trees && reading.watches_ == Watches::none) {
-      reading.read_children(mine->path);
-    }
+    Node node = node_of(value, size, *stat);
+    if (node.children > 0 && reading.depth_ == Depth::trees) reading.read_children(mine->path);
     const std::scoped_lock lock(reading.mutex_);
     reading.nodes_.insert_or_assign(mine->path, std::move(node));
   }
@@ -99,8 +86,7 @@ void Reading::on_data(int error, const char* value, int size, const Stat* stat, 
 
 void Reading::on_children(int error, const String_vector* names, const void* request) {
   const std::unique_ptr<const Request> mine(static_cast<const Request*>(request));
-  const std::string parent = mine->path == "/" ? "/" : mine->path + "/";
-  for (int i = 0; error == ZOK && i < names->count; ++i) mine->reading->read(parent + names->data[i]);
+  for (int i = 0; error == ZOK && i < names->count; ++i) mine->reading->read(child_path(mine->path, names->data[i]));
   mine->reading->finish(error);
 }
 

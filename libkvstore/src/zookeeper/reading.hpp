@@ -23,15 +23,17 @@ struct Node {
 };
 using Nodes = std::map<std::string, Node>;  // by path, those that exist
 
+// From what the C client gives a completion.
+[[nodiscard]] Node node_of(const char* value, int size, const Stat& stat);
+[[nodiscard]] std::string child_path(const std::string& parent, const char* name);
+
 enum class Depth { nodes, trees };
-enum class Watches { none, set };
 
 // One reading: all requests are sent without waiting for each other, those of a tree as its children become known.
 class Reading : public std::enable_shared_from_this<Reading> {
  public:
   [[nodiscard]] static std::shared_ptr<Reading> start(std::shared_ptr<Session> session,
-                                                      const std::vector<std::string>& paths, Depth depth,
-                                                      Watches watches);
+                                                      const std::vector<std::string>& paths, Depth depth);
   [[nodiscard]] bool is_done() const;
   // Once it is done: ZOK, or the first error.
   [[nodiscard]] int error() const { return error_; }
@@ -39,21 +41,17 @@ class Reading : public std::enable_shared_from_this<Reading> {
 
  private:
   struct Request;
-  Reading(std::shared_ptr<Session> session, Depth depth, Watches watches)
-      : session_(std::move(session)), depth_(depth), watches_(watches) {}
+  Reading(std::shared_ptr<Session> session, Depth depth) : session_(std::move(session)), depth_(depth) {}
   void read(const std::string& path);
   void read_children(const std::string& path);
-  void wait_for_node(const std::string& path);
   template <class Submit>
   void submit(const std::string& path, Submit submit);
   void finish(int error);
-  static void on_stat(int error, const Stat* stat, const void* request);
   static void on_data(int error, const char* value, int size, const Stat* stat, const void* request);
   static void on_children(int error, const String_vector* names, const void* request);
 
   const std::shared_ptr<Session> session_;
   const Depth depth_;
-  const Watches watches_;
   mutable std::mutex mutex_;
   std::size_t pending_ = 1;  // requests, and start() itself
   int error_ = ZOK;

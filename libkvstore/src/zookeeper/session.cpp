@@ -12,6 +12,7 @@ namespace kvstore::zookeeper {
 namespace {
 
 constexpr std::chrono::seconds retry_interval{1};
+constexpr std::chrono::seconds reconnect_timeout{1};
 
 // The client would write to standard error otherwise. What matters comes back as a result.
 void ignore_log(const char*) {}
@@ -37,14 +38,16 @@ void Session::run(const std::shared_ptr<Session>& self) {
   pthread_setname_np(pthread_self(), "zookeeper");
   std::unique_lock lock(self->mutex_);
   while (true) {
-    self->changed_.wait(lock, [&] { return self->is_closed_ || self->has_expired_; });
+    self->wait_until_unusable(lock);
     zhandle_t* const old = std::exchange(self->handle_, nullptr);
     const bool ends = self->is_closed_;
     self->has_expired_ = false;
+    self->is_reconnecting_ = false;
     lock.unlock();
     // Calls the completions of all that is under way, which may want the lock.
     if (old != nullptr) zookeeper_close(old);
     if (ends) return;
+    for (const auto& watcher : self->watchers()) watcher->on_disconnect();
     zhandle_t* const fresh = self->make_handle();
     const int why = errno;
     lock.lock();
@@ -55,6 +58,19 @@ void Session::run(const std::shared_ptr<Session>& self) {
       self->has_expired_ = true;
     }
     self->waiting_.wake_all();
+  }
+}
+
+// Only a server can tell the client that its session has expired, and one that was restored from a backup hangs up on
+// every client that has seen a later transaction (ZooKeeperServer::processConnectRequest). The client would try for
+// ever. Nothing here depends on the session, so one that does not get its connection back soon is given up.
+void Session::wait_until_unusable(std::unique_lock<std::mutex>& lock) {
+  while (!is_closed_ && !has_expired_) {
+    if (!is_reconnecting_) {
+      changed_.wait(lock);
+    } else if (changed_.wait_for(lock, reconnect_timeout) == std::cv_status::timeout && is_reconnecting_) {
+      return;
+    }
   }
 }
 
@@ -71,16 +87,19 @@ zhandle_t* Session::make_handle() {
 }
 
 // On the client's thread, which ends before the session does.
-void Session::on_event(zhandle_t* handle, int type, int state, const char*, void* session) {
+void Session::on_event(zhandle_t* handle, int type, int state, const char* path, void* session) {
   auto& self = *static_cast<Session*>(session);
-  {
-    const std::scoped_lock lock(self.mutex_);
-    ++self.events_;
-    const bool has_ended = state == ZOO_EXPIRED_SESSION_STATE || state == ZOO_AUTH_FAILED_STATE;
-    if (type == ZOO_SESSION_EVENT && has_ended && handle == self.handle_) {
-      self.has_expired_ = true;
-      self.changed_.notify_all();
-    }
+  if (type != ZOO_SESSION_EVENT) {
+    for (const auto& watcher : self.watchers()) watcher->on_change(path);
+    return;
+  }
+  if (const std::scoped_lock lock(self.mutex_); handle == self.handle_) {
+    self.has_expired_ = self.has_expired_ || state == ZOO_EXPIRED_SESSION_STATE || state == ZOO_AUTH_FAILED_STATE;
+    self.is_reconnecting_ = state == ZOO_CONNECTING_STATE;
+    self.changed_.notify_all();
+  }
+  if (state != ZOO_CONNECTED_STATE) {
+    for (const auto& watcher : self.watchers()) watcher->on_disconnect();
   }
   self.waiting_.wake_all();
 }
@@ -104,9 +123,19 @@ int Session::submit(const std::function<int(zhandle_t*)>& request) {
   return handle_ == nullptr ? static_cast<int>(ZINVALIDSTATE) : request(handle_);
 }
 
-std::uint64_t Session::events() const {
+void Session::add_watcher(std::weak_ptr<Watcher> watcher) {
   const std::scoped_lock lock(mutex_);
-  return events_;
+  std::erase_if(watchers_, [](const auto& known) { return known.expired(); });
+  watchers_.push_back(std::move(watcher));
+}
+
+std::vector<std::shared_ptr<Watcher>> Session::watchers() const {
+  std::vector<std::shared_ptr<Watcher>> living;
+  const std::scoped_lock lock(mutex_);
+  for (const auto& known : watchers_) {
+    if (auto watcher = known.lock()) living.push_back(std::move(watcher));
+  }
+  return living;
 }
 
 }  // namespace kvstore::zookeeper

@@ -6,11 +6,12 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <condition_variable>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "kvstore/kv_store.hpp"
 #include "waiting_list.hpp"
@@ -21,6 +22,16 @@ struct SessionOptions {
   std::string servers;  // as the C client wants them
   std::string digest;   // "user:password"; empty: no authentication
   std::chrono::milliseconds timeout;
+};
+
+// Called on a thread of the session, in order with the completions. May submit requests.
+class Watcher {
+ public:
+  virtual ~Watcher() = default;
+  // A watch on this node has fired, whoever set it.
+  virtual void on_change(std::string_view path) = 0;
+  // Watches can no longer be relied on.
+  virtual void on_disconnect() = 0;
 };
 
 // Opening and closing block in the C client (it looks names up and joins its threads), so they happen on a thread of
@@ -39,10 +50,9 @@ class Session : public std::enable_shared_from_this<Session> {
   // Its completion is called on the client's own thread, whatever happens.
   int submit(const std::function<int(zhandle_t*)>& request);
 
-  // Counts all that happens: watches that fire, connections that come and go.
-  [[nodiscard]] std::uint64_t events() const;
+  void add_watcher(std::weak_ptr<Watcher> watcher);
 
-  // Woken after each event; also by those who complete a request.
+  // Woken when a connection comes or goes; also by those who complete a request.
   [[nodiscard]] const WaitingList& waiting() const { return waiting_; }
 
  private:
@@ -51,6 +61,8 @@ class Session : public std::enable_shared_from_this<Session> {
   static void on_event(zhandle_t* handle, int type, int state, const char* path, void* session);
   [[nodiscard]] zhandle_t* make_handle();
   [[nodiscard]] bool is_connected() const;
+  void wait_until_unusable(std::unique_lock<std::mutex>& lock);
+  [[nodiscard]] std::vector<std::shared_ptr<Watcher>> watchers() const;
 
   const SessionOptions options_;
   const WaitingList waiting_;
@@ -59,7 +71,8 @@ class Session : public std::enable_shared_from_this<Session> {
   zhandle_t* handle_ = nullptr;
   bool has_expired_ = true;  // or was never there
   bool is_closed_ = false;
-  std::uint64_t events_ = 0;
+  bool is_reconnecting_ = false;
+  std::vector<std::weak_ptr<Watcher>> watchers_;
   std::string trouble_;  // why there is no handle
 };
 

@@ -1,7 +1,6 @@
 // KvStore over a ZooKeeper session.
 #include "zookeeper/store.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "folder.hpp"
@@ -52,13 +51,6 @@ std::size_t size_of(const std::vector<Step>& steps) {
   return bytes;
 }
 
-// Each change of a tree is the last one of some node or of its children.
-Revision revision_of(const Nodes& nodes) {
-  std::int64_t last = 1;
-  for (const auto& [path, node] : nodes) last = std::max({last, node.written, node.children_changed});
-  return Revision{static_cast<std::uint64_t>(last)};
-}
-
 }  // namespace
 
 Store::Store(std::string name, std::string root, ZooKeeperOptions options)
@@ -86,13 +78,13 @@ std::shared_ptr<Session> Store::session() {
   return session_;
 }
 
-awaitable<Result<Nodes>> Store::read(std::vector<std::string> paths, Depth depth, Watches watches, Deadline deadline) {
+awaitable<Result<Nodes>> Store::read(std::vector<std::string> paths, Depth depth, Deadline deadline) {
   const std::shared_ptr<Session> session = this->session();
   while (true) {
     if (std::chrono::steady_clock::now() >= deadline) co_return make_error(Errc::timeout, "no answer in time");
     auto connected = co_await session->connected(deadline);
     if (!connected) co_return connected.error();
-    const std::shared_ptr<Reading> reading = Reading::start(session, paths, depth, watches);
+    const std::shared_ptr<Reading> reading = Reading::start(session, paths, depth);
     std::function<bool()> is_done = [reading] { return reading->is_done(); };
     const bool in_time = co_await session->waiting().wait_until(std::move(is_done), deadline);
     if (!in_time) co_return make_error(Errc::timeout, "no answer in time");
@@ -101,34 +93,77 @@ awaitable<Result<Nodes>> Store::read(std::vector<std::string> paths, Depth depth
   }
 }
 
+bool Store::is_watched(const std::string& path) {
+  const std::scoped_lock lock(mutex_);
+  return watched_.contains(path);
+}
+
+std::shared_ptr<TreeCache> Store::cache_of(const std::string& path) {
+  const std::shared_ptr<Session> session = this->session();
+  const std::scoped_lock lock(mutex_);
+  if (watched_.size() >= max_watched_folders && !watched_.contains(path)) watched_.clear();
+  auto& cache = watched_[path];
+  if (!cache || cache->status().error != ZOK) cache = TreeCache::start(session, path);
+  return cache;
+}
+
+awaitable<Result<std::shared_ptr<TreeCache>>> Store::synchronized_cache(std::string path, Deadline deadline) {
+  const std::shared_ptr<Session> session = this->session();
+  while (std::chrono::steady_clock::now() < deadline) {
+    auto connected = co_await session->connected(deadline);
+    if (!connected) co_return connected.error();
+    const std::shared_ptr<TreeCache> cache = cache_of(path);
+    cache->synchronize();
+    std::function<bool()> is_done = [cache] {
+      const auto status = cache->status();
+      return status.error != ZOK || status.is_synchronized;
+    };
+    const bool in_time = co_await session->waiting().wait_until(std::move(is_done), deadline);
+    if (!in_time) break;
+    const int code = cache->status().error;
+    if (code == ZOK) co_return cache;
+    if (!is_connection_trouble(code)) co_return describe(code);
+  }
+  co_return make_error(Errc::timeout, "no answer in time");
+}
+
+awaitable<Result<Nodes>> Store::read_tree(std::string path, Deadline deadline) {
+  if (is_watched(path)) {
+    const auto cache = co_await synchronized_cache(std::move(path), deadline);
+    if (!cache) co_return cache.error();
+    co_return *(*cache)->status().nodes;
+  }
+  // ZooKeeper cannot read a tree at one moment. Two readings that find the same show what was there between them.
+  Nodes before;
+  while (true) {
+    std::vector<std::string> paths{path};
+    auto nodes = co_await read(std::move(paths), Depth::trees, deadline);
+    if (!nodes || nodes->empty() || *nodes == before) co_return nodes;
+    before = std::move(*nodes);
+  }
+}
+
 awaitable<Result<Entry>> Store::get(std::string key, Deadline deadline) {
   if (auto valid = check_key(key); !valid) co_return error(valid.error(), "get");
   const std::string what = "get " + key;
   std::vector<std::string> paths{path_of(root_, key)};
-  auto nodes = co_await read(std::move(paths), Depth::nodes, Watches::none, deadline);
+  auto nodes = co_await read(std::move(paths), Depth::nodes, deadline);
   if (!nodes) co_return error(nodes.error(), what);
   if (nodes->empty() || !nodes->begin()->second.value) co_return error(make_error(Errc::not_found, ""), what);
   Node& node = nodes->begin()->second;
   co_return Entry{std::move(key), std::move(*node.value), version_of(node)};
 }
 
-// ZooKeeper cannot read a tree at one moment. Two readings that find the same show what was there between them.
 awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline deadline) {
   const std::string_view bare = without_trailing_slashes(folder);
   if (auto valid = check_key(bare); !valid && !folder.empty()) co_return error(valid.error(), "list");
   const std::string what = "list " + std::string(bare);
-  Nodes nodes;
-  for (bool is_first = true;; is_first = false) {
-    std::vector<std::string> paths{path_of(root_, bare)};
-    auto again = co_await read(std::move(paths), Depth::trees, Watches::none, deadline);
-    if (!again) co_return error(again.error(), what);
-    const bool is_same = !is_first && *again == nodes;
-    nodes = std::move(*again);
-    if (is_same || nodes.empty()) break;
-  }
+  std::string tree = path_of(root_, bare);
+  auto nodes = co_await read_tree(std::move(tree), deadline);
+  if (!nodes) co_return error(nodes.error(), what);
   const std::size_t key_begins_at = root_.size() + 1;
   std::vector<Entry> entries;
-  for (auto& [path, node] : nodes) {
+  for (auto& [path, node] : *nodes) {
     if (!node.value || path.size() <= key_begins_at) continue;
     entries.push_back({path.substr(key_begins_at), std::move(*node.value), version_of(node)});
   }
@@ -163,7 +198,7 @@ awaitable<Result<void>> Store::transact(Transaction transaction, Deadline deadli
 awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view what, Deadline deadline) {
   for (int attempt = 0; attempt < max_attempts; ++attempt) {
     std::vector<std::string> paths = paths_to_read(root_, transaction);
-    const auto nodes = co_await read(std::move(paths), Depth::nodes, Watches::none, deadline);
+    const auto nodes = co_await read(std::move(paths), Depth::nodes, deadline);
     if (!nodes) co_return error(nodes.error(), what);
     auto steps = plan(root_, transaction, *nodes);
     if (!steps) co_return error(make_error(Errc::conflict, ""), what);
@@ -198,27 +233,15 @@ awaitable<Result<Revision>> Store::watch(std::string folder, Revision seen, Dead
   const std::string what = "watch " + folder;
   const std::shared_ptr<Session> session = this->session();
   while (true) {
-    Watched watched;
-    {
-      const std::scoped_lock lock(mutex_);
-      if (const auto found = watched_.find(path); found != watched_.end()) watched = found->second;
-    }
-    if (seen != Revision::none && watched.revision == seen) {
-      std::function<bool()> has_event = [session, events = watched.events] { return session->events() != events; };
-      const bool in_time = co_await session->waiting().wait_until(std::move(has_event), deadline);
-      if (!in_time) co_return seen;
-    }
-    const std::uint64_t events = session->events();
-    std::vector<std::string> paths{path};
-    const auto nodes = co_await read(std::move(paths), Depth::trees, Watches::set, deadline);
-    if (!nodes) co_return error(nodes.error(), what);
-    const Revision now = revision_of(*nodes);
-    {
-      const std::scoped_lock lock(mutex_);
-      if (watched_.size() >= max_watched_folders) watched_.clear();
-      watched_[path] = {now, events};
-    }
-    if (now != seen) co_return now;
+    const auto synchronized = co_await synchronized_cache(path, deadline);
+    if (!synchronized) co_return error(synchronized.error(), what);
+    const std::shared_ptr<TreeCache>& cache = *synchronized;
+    std::function<bool()> has_news = [cache, seen] {
+      const auto status = cache->status();
+      return status.error != ZOK || status.revision != seen;
+    };
+    [[maybe_unused]] const bool in_time = co_await session->waiting().wait_until(std::move(has_news), deadline);
+    if (const auto status = cache->status(); status.error == ZOK) co_return status.revision;
   }
 }
 

@@ -11,6 +11,7 @@
 #include "kvstore/zookeeper.hpp"
 #include "zookeeper/plan.hpp"
 #include "zookeeper/session.hpp"
+#include "zookeeper/tree_cache.hpp"
 
 namespace kvstore::zookeeper {
 
@@ -32,16 +33,16 @@ class Store final : public KvStore {
   [[nodiscard]] bool is_told_of_changes() const noexcept override { return true; }
 
  private:
-  // A folder whose nodes all have a watch that had not fired when the session had this many events.
-  struct Watched {
-    Revision revision = Revision::none;
-    std::uint64_t events = 0;
-  };
-
   std::shared_ptr<Session> session();
   // Again on another server when the connection breaks.
-  boost::asio::awaitable<Result<Nodes>> read(std::vector<std::string> paths, Depth depth, Watches watches,
-                                             Deadline deadline);
+  boost::asio::awaitable<Result<Nodes>> read(std::vector<std::string> paths, Depth depth, Deadline deadline);
+  // The tree as it was at one moment during the call.
+  boost::asio::awaitable<Result<Nodes>> read_tree(std::string path, Deadline deadline);
+  [[nodiscard]] bool is_watched(const std::string& path);
+  // Starts one unless there is one that works.
+  std::shared_ptr<TreeCache> cache_of(const std::string& path);
+  // The same once it has caught up; again on another server when the connection breaks.
+  boost::asio::awaitable<Result<std::shared_ptr<TreeCache>>> synchronized_cache(std::string path, Deadline deadline);
   boost::asio::awaitable<Result<void>> commit(Transaction transaction, std::string_view what, Deadline deadline);
   // ZOK or the error of the first step that failed; outcome_unknown.
   boost::asio::awaitable<Result<int>> carry_out(std::vector<Step> steps, Deadline deadline);
@@ -52,7 +53,7 @@ class Store final : public KvStore {
   const ZooKeeperOptions options_;
   std::mutex mutex_;
   std::shared_ptr<Session> session_;
-  std::map<std::string, Watched> watched_;
+  std::map<std::string, std::shared_ptr<TreeCache>> watched_;
 };
 
 }  // namespace kvstore::zookeeper
