@@ -21,9 +21,11 @@ endforeach()
 target_compile_definitions(e2e_shared_database_mysql_test PRIVATE TEST_WITH_MYSQL)
 
 if(TARGET kvstore::zookeeper)
-  orchestrator_add_test(e2e_kv_stores_test LABELS e2e SOURCES kv_stores_test.cpp TIMEOUT 180
-    DEPENDS e2e_harness kvstore::consul kvstore::etcd kvstore::zookeeper)
-  target_include_directories(e2e_kv_stores_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/kvstore")
+  orchestrator_add_test(e2e_kv_stores_test LABELS e2e TIMEOUT 240
+    SOURCES "${PROJECT_SOURCE_DIR}/tests/topology/mysql/certificates.cpp" kv_stores_test.cpp
+    DEPENDS e2e_harness kvstore::consul kvstore::etcd kvstore::zookeeper OpenSSL::Crypto)
+  target_include_directories(e2e_kv_stores_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/kvstore"
+    "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
 endif()
 
 # Failovers that are made hard: clusters whose servers come and go, clients that remember, and the judge of both.

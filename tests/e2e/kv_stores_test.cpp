@@ -1,10 +1,13 @@
 // One server publishes to a real Consul, etcd and ZooKeeper at once.
+#include <filesystem>
 #include <string>
 
 #include "catch.hpp"
+#include "certificates.hpp"
 #include "loop.hpp"
 #include "running_server.hpp"
 #include "sandbox/accounts.hpp"
+#include "sandbox/http.hpp"
 #include "sandbox/topology.hpp"
 #include "show_result.hpp"
 #include "three_stores.hpp"
@@ -51,6 +54,25 @@ struct World : kvstore_test::ThreeStores {
                                           {"ZkAddress", json_text(zookeeper_address())}}};
 };
 
+// Copies the files of a server that does not run meanwhile.
+void copy_while_down(auto& store, const std::filesystem::path& from, const std::filesystem::path& to) {
+  store.kill();
+  std::filesystem::remove_all(to);
+  std::filesystem::copy(from, to, std::filesystem::copy_options::recursive);
+  store.restart();
+}
+
+// What a server with these settings says when it is told to publish the master.
+e2e::ProgramRun publish_with(e2e::Settings settings, const sandbox::Server& master) {
+  settings.insert({"ClusterNameToAlias", R"({".*": "shop"})"});
+  e2e::RunningServer server(settings);
+  server.start();
+  REQUIRE(server.discover(master, 1));
+  auto run = server.client({"-c", "submit-masters-to-kv-stores"});
+  CHECK_THAT(run.output + run.errors + server.log(), !Contains("secret-"));
+  return run;
+}
+
 }  // namespace
 
 TEST_CASE_METHOD(World, "every store names the master, also after an edit or a deletion, and is left alone otherwise") {
@@ -93,4 +115,81 @@ TEST_CASE_METHOD(World, "stores that hang or are dead hold up neither the failov
   for (const auto& store : clients) CHECK(comes_to_name(*store, topology[1]));
   CHECK(comes_in_step());
   CHECK_THAT(status().output, Contains("last error"));
+}
+
+TEST_CASE_METHOD(World, "a backup from before a failover is corrected when it is restored") {
+  REQUIRE(comes_in_step());
+  const sandbox::TemporaryDirectory backups;
+  const auto snapshot = sandbox::http_request({.port = consul.http_port(), .target = "/v1/snapshot"});
+  REQUIRE(snapshot.status == 200);
+  copy_while_down(etcd, etcd.data_directory(), backups.path() / "etcd");
+  copy_while_down(zookeeper, zookeeper.data_directory(), backups.path() / "zookeeper");
+  topology.master().kill();
+  for (const auto& store : clients) {
+    REQUIRE(comes_to_name(*store, topology[1]));
+    // So that the clients have seen revisions which the restored store does not soon reach again.
+    for (int write = 0; write < 20; ++write) {
+      REQUIRE(kvstore_test::Client(loop, *store).put({"later", std::to_string(write)}));
+    }
+  }
+  REQUIRE(comes_in_step());
+
+  const sandbox::HttpRequest restore{
+      .port = consul.http_port(), .method = "PUT", .target = "/v1/snapshot", .body = snapshot.body};
+  REQUIRE(sandbox::http_request(restore).status == 200);
+  copy_while_down(etcd, backups.path() / "etcd", etcd.data_directory());
+  copy_while_down(zookeeper, backups.path() / "zookeeper", zookeeper.data_directory());
+  for (const auto& store : clients) {
+    CAPTURE(store->name());
+    CHECK(comes_to_name(*store, topology[1]));
+    CHECK(kvstore_test::has_code(kvstore_test::Client(loop, *store).get("later"), kvstore::Errc::not_found));
+  }
+  CHECK(comes_in_step());
+}
+
+TEST_CASE("the server logs in to etcd as a user with the documented rights") {
+  sandbox::Topology topology(sandbox::star(1));
+  const sandbox::EtcdCluster etcd(sandbox::found_or_skip(sandbox::find_etcd()));
+  etcd.require_user("publisher", "secret-right", {"mysql/master", "orchestrator/epoch/mysql/master"});
+  e2e::Settings settings{{"EtcdAddresses", "[" + json_text(etcd.endpoint()) + "]"},
+                         {"EtcdUser", json_text("publisher")},
+                         {"EtcdPassword", json_text("secret-wrong")}};
+  CHECK_THAT(publish_with(settings, topology.master()).errors, Contains("login of user publisher"));
+  settings["EtcdPassword"] = json_text("secret-right");
+  CHECK(publish_with(settings, topology.master()).exit_status == 0);
+}
+
+TEST_CASE("the server verifies etcd's certificate and shows its own") {
+  sandbox::Topology topology(sandbox::star(1));
+  const sandbox::TemporaryDirectory directory;
+  const test::CertificateAuthority authority(directory.path());
+  const auto member = authority.issue("member", "IP:127.0.0.1");
+  const auto client = authority.issue("client", "DNS:client");
+  const sandbox::EtcdCluster etcd(
+      sandbox::found_or_skip(sandbox::find_etcd()),
+      {.ca_certificate = authority.certificate(), .certificate = member.certificate, .key = member.key});
+  e2e::Settings settings{{"EtcdAddresses", "[" + json_text(etcd.endpoint()) + "]"},
+                         {"EtcdCertFile", json_text(client.certificate)},
+                         {"EtcdPrivateKeyFile", json_text(client.key)}};
+  CHECK_THAT(publish_with(settings, topology.master()).errors, Contains("certificate"));
+  settings["EtcdSkipVerify"] = "true";
+  CHECK(publish_with(settings, topology.master()).exit_status == 0);
+  settings.erase("EtcdSkipVerify");
+  settings["EtcdCAFile"] = json_text(authority.certificate());
+  CHECK(publish_with(settings, topology.master()).exit_status == 0);
+}
+
+TEST_CASE("nodes that the server makes in ZooKeeper have the configured ACL") {
+  sandbox::Topology topology(sandbox::star(1));
+  const sandbox::ZooKeeperEnsemble zookeeper(sandbox::found_or_skip(sandbox::find_zookeeper()));
+  const e2e::Settings settings{{"ZkAddress", json_text(zookeeper.addresses())},
+                               {"ZkUser", json_text("publisher")},
+                               {"ZkPassword", json_text("secret-right")},
+                               {"ZkAcl", json_text("owner-writes")}};
+  REQUIRE(publish_with(settings, topology.master()).exit_status == 0);
+  kvstore_test::Loop loop;
+  const auto store = kvstore::make_zookeeper_store({.servers = zookeeper.addresses()}).value();
+  kvstore_test::Client guest(loop, *store);
+  CHECK(guest.get(shop).value().value == topology.master().endpoint());
+  CHECK(kvstore_test::has_code(guest.put({shop, "nowhere:1"}), kvstore::Errc::access_denied));
 }

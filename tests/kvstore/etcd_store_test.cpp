@@ -4,7 +4,6 @@
 #include "kvstore/master_publisher.hpp"
 #include "loop.hpp"
 #include "sandbox/etcd.hpp"
-#include "sandbox/http.hpp"
 #include "show_result.hpp"
 #include "store_contract.hpp"
 #include "wait_until.hpp"
@@ -33,19 +32,6 @@ std::shared_ptr<KvStore> store_of(EtcdOptions options) {
   auto store = make_etcd_store(std::move(options));
   REQUIRE(store);
   return *store;
-}
-
-// What an administrator does with etcdctl.
-std::string administer(const sandbox::EtcdCluster& cluster, const std::string& what, const std::string& body,
-                       const std::string& token = {}) {
-  const auto reply = sandbox::http_request({.port = cluster.port(),
-                                            .method = "POST",
-                                            .target = "/v3/auth/" + what,
-                                            .headers = token.empty() ? "" : "Authorization: " + token + "\r\n",
-                                            .body = body});
-  INFO(reply.body);
-  CHECK(reply.status == 200);
-  return reply.body;
 }
 
 }  // namespace
@@ -112,16 +98,7 @@ TEST_CASE("a member that is frozen while it holds a watch is noticed") {
 TEST_CASE("etcd users log in, again when their token has expired, and read and write what their role allows") {
   Loop loop;
   sandbox::EtcdCluster cluster(etcd_program());
-  administer(cluster, "user/add", R"({"name":"root","password":"secret-of-root"})");
-  administer(cluster, "user/grant", R"({"user":"root","role":"root"})");
-  administer(cluster, "user/add", R"({"name":"publisher","password":"secret-of-publisher"})");
-  administer(cluster, "role/add", R"({"name":"masters"})");
-  // "mysql/master" to "mysql/masteS".
-  administer(
-      cluster, "role/grant",
-      R"({"name":"masters","perm":{"permType":"READWRITE","key":"bXlzcWwvbWFzdGVy","range_end":"bXlzcWwvbWFzdGVz"}})");
-  administer(cluster, "user/grant", R"({"user":"publisher","role":"masters"})");
-  administer(cluster, "enable", "{}");
+  cluster.require_user("publisher", "secret-of-publisher", {"mysql/master"});
 
   const auto nobody = store_of({.endpoints = cluster.endpoints()});
   CHECK(has_code(Client(loop, *nobody).put({"mysql/master/a", "1"}), Errc::access_denied));

@@ -34,6 +34,11 @@ class EtcdCluster {
   [[nodiscard]] std::string endpoint(std::size_t member = 0) const;
   [[nodiscard]] std::vector<std::string> endpoints() const;
   [[nodiscard]] std::uint16_t port(std::size_t member = 0) const { return members_.at(member).client.port(); }
+  [[nodiscard]] std::filesystem::path data_directory(std::size_t member = 0) const;
+
+  // Switches authentication on, with a user who may read and write the keys with these prefixes. Without TLS only.
+  void require_user(const std::string& name, const std::string& password,
+                    const std::vector<std::string>& prefixes) const;
 
   void kill(std::size_t member = 0);
   void freeze(std::size_t member = 0);

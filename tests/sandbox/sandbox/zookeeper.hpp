@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,6 +28,7 @@ class ZooKeeperEnsemble {
   [[nodiscard]] std::string address(std::size_t server) const;
   // Nothing while there is none.
   [[nodiscard]] std::optional<std::size_t> leader() const;
+  [[nodiscard]] std::filesystem::path data_directory(std::size_t server = 0) const;
 
   void kill(std::size_t server = 0);
   void freeze(std::size_t server = 0);

@@ -3,6 +3,8 @@
 
 #include <signal.h>
 
+#include <boost/archive/iterators/base64_from_binary.hpp>
+#include <boost/archive/iterators/transform_width.hpp>
 #include <chrono>
 #include <stdexcept>
 
@@ -20,6 +22,12 @@ std::string local(const PortLease& port) {
 
 std::string name_of(std::size_t member) {
   return "member" + std::to_string(member);
+}
+
+std::string in_base64(const std::string& text) {
+  namespace iterators = boost::archive::iterators;
+  using Encoder = iterators::base64_from_binary<iterators::transform_width<std::string::const_iterator, 6, 8>>;
+  return std::string(Encoder(text.begin()), Encoder(text.end())).append((3 - text.size() % 3) % 3, '=');
 }
 
 }  // namespace
@@ -40,6 +48,30 @@ std::vector<std::string> EtcdCluster::endpoints() const {
   std::vector<std::string> all;
   for (std::size_t member = 0; member < members_.size(); ++member) all.push_back(endpoint(member));
   return all;
+}
+
+std::filesystem::path EtcdCluster::data_directory(std::size_t member) const {
+  return directory_.path() / name_of(member);
+}
+
+void EtcdCluster::require_user(const std::string& name, const std::string& password,
+                               const std::vector<std::string>& prefixes) const {
+  const auto administer = [this](const std::string& what, const std::string& body) {
+    const auto reply = http_request({.port = port(), .method = "POST", .target = "/v3/auth/" + what, .body = body});
+    if (reply.status != 200) throw std::runtime_error("etcd refuses " + what + ": " + reply.body);
+  };
+  administer("user/add", R"({"name":"root","password":"secret-of-root"})");
+  administer("user/grant", R"({"user":"root","role":"root"})");
+  administer("user/add", R"({"name":")" + name + R"(","password":")" + password + R"("})");
+  administer("role/add", R"({"name":"masters"})");
+  for (const std::string& prefix : prefixes) {
+    std::string end = prefix;
+    ++end.back();
+    administer("role/grant", R"({"name":"masters","perm":{"permType":"READWRITE","key":")" + in_base64(prefix) +
+                                 R"(","range_end":")" + in_base64(end) + R"("}})");
+  }
+  administer("user/grant", R"({"user":")" + name + R"(","role":"masters"})");
+  administer("enable", "{}");
 }
 
 void EtcdCluster::start(std::size_t member) {

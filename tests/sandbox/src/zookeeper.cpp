@@ -75,6 +75,10 @@ std::string ZooKeeperEnsemble::addresses() const {
   return all;
 }
 
+std::filesystem::path ZooKeeperEnsemble::data_directory(std::size_t server) const {
+  return directory_.path() / folder_of(server) / "version-2";
+}
+
 std::string ZooKeeperEnsemble::state_of(std::size_t server) const {
   return ask(servers_.at(server).client.port(), "srvr");
 }
