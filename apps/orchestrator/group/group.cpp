@@ -410,7 +410,7 @@ GroupStatus Group::Impl::status() const {
     const auto peer = std::find_if(node.core.peers.begin(), node.core.peers.end(),
                                    [&](const PeerStatus& one) { return one.id == member.id; });
     const bool heard = member.id == node.core.id || is_leader(node.core, member.id) ||
-                       (peer != node.core.peers.end() && peer->recently_active);
+                       (peer != node.core.peers.end() && peer->in_contact);
     status.members.push_back({std::string(member_name(member.id)), member.address, kind, heard});
     if (peer != node.core.peers.end()) {
       status.members.back().lag = status.committed - std::min(status.committed, peer->match.value());

@@ -56,7 +56,7 @@ struct GroupMember {
   std::string name;
   std::string address;
   enum class Kind { voter, learner } kind = Kind::voter;
-  // Heard of within the last election timeout; only the leader knows of others.
+  // Heard of within the last one or two election timeouts; only the leader knows of others.
   bool heard = false;
   std::optional<std::uint64_t> lag{};  // committed entries that it lacks; only the leader knows
 

@@ -187,12 +187,13 @@ struct PeerStatus {
   Index match;
   Index next;
   bool learner = false;
-  bool recently_active = false;
+  bool recently_active = false;  // since the latest quorum check, so for a moment after each one nobody is
   bool paused = false;
   bool recovering = false;
   std::size_t inflight_requests = 0;
   Index pending_snapshot;
   Space space = Space::enough;
+  bool in_contact = false;  // active since the check before the latest: what to show to people
 };
 
 struct CoreStatus {

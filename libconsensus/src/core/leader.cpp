@@ -131,7 +131,7 @@ void RaftCore::State::tick_leader() {
   if (now_ >= leader->next_quorum_check) {
     leader->next_quorum_check = now_ + options_.election_timeout;
     const bool deposed = options_.check_quorum && !hears_quorum(*leader);
-    for (Peer& peer : leader->peers) peer.recently_active = peer.is_self;
+    for (Peer& peer : leader->peers) peer.was_active = std::exchange(peer.recently_active, peer.is_self);
     if (deposed) return step_down();
   }
   if (is_disk_hung() && !is_only_voter()) return step_down();

@@ -50,6 +50,7 @@ struct Peer {
   bool is_self = false;
   bool learner = false;
   bool recently_active = false;
+  bool was_active = false;  // at the latest quorum check
   bool flow_paused = false;
   bool send_due = false;  // an append request goes as soon as it may, also an empty one
   bool reading = false;   // entries for it are being read from the store

@@ -166,7 +166,8 @@ CoreStatus RaftCore::State::status() const {
                             .recovering = peer.recovering,
                             .inflight_requests = peer.window.size(),
                             .pending_snapshot = peer.pending_snapshot,
-                            .space = peer.is_self ? space() : peer.space});
+                            .space = peer.is_self ? space() : peer.space,
+                            .in_contact = peer.recently_active || peer.was_active});
   }
   return status;
 }

@@ -128,6 +128,21 @@ TEST_CASE("a leader that hears no quorum for an election timeout steps down") {
   CHECK(group.core("a").role() != Role::leader);
 }
 
+TEST_CASE("a member is in contact across quorum checks, until it is cut off") {
+  Group group(3);
+  group.elect("a");
+  const auto is_in_contact = [&] {
+    const auto peers = group.core("a").status().peers;
+    return std::ranges::find(peers, NodeId("b"), &PeerStatus::id)->in_contact;
+  };
+  group.skip(500ms);
+  group.step("a", input::Tick{});  // the check, after which nobody has answered yet
+  CHECK(is_in_contact());
+  group.cut("b");
+  group.pass(1000ms);
+  CHECK_FALSE(is_in_contact());
+}
+
 TEST_CASE("a vote leaves only when it is durable, and is given once in a term") {
   Group group(3, without_pre_vote());
   group.node("b").hold_writes = true;
