@@ -37,7 +37,8 @@ sandbox::Topology one_server() {
 
 // What nobody changes while servers are replaced: all but what the operator, the leader and the nodes write.
 KeptState untouched(KeptState state) {
-  for (const char* table : {"instance", "cluster", "audit", "number", "group_node"}) state.erase(table);
+  for (const char* table : {"instance", "cluster", "audit", "number", "group_node", "topology_event"})
+    state.erase(table);
   auto& tags = state["tag"];
   std::erase_if(tags, [](const std::string& row) { return !contains(row, "name=seeded"); });
   return state;
@@ -112,6 +113,9 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
   auto& group = servers.group;
   REQUIRE(group[group.leader()].discover(topology.master(), 1));
   const auto instance = topology.master().endpoint();
+  // It was founded in version 2.
+  REQUIRE(servers.everywhere("number", "name=version, value=3"));
+  CHECK(servers.everywhere("topology_event", "port=" + std::to_string(topology.master().port())));
   const auto at_first = untouched(servers.kept(0));
   for (const auto& [table, rows] : at_first) {
     CAPTURE(table);
@@ -130,7 +134,7 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
       REQUIRE(group.let_lead(leader));
       CHECK(working.makes_progress(1));
     }
-    CHECK_FALSE(has_row(servers.kept(0), "number", "name=version,"));  // it is still the one it began with
+    CHECK(has_row(servers.kept(0), "number", "name=version, value=3"));  // it is still the one it began with
   }
   // Of node0 and node1, which are new, and node2, which is old, each takes what the other has written.
   servers.provision(2, 0);
@@ -143,10 +147,10 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
   servers.restart(1, present);
   CHECK(working.makes_progress(1));
   servers.restart(1, next);
-  CHECK_FALSE(contains(group[group.leader()].log(), "goes to version"));
+  CHECK_FALSE(contains(group[group.leader()].log(), "goes to version 4"));
 
   servers.restart(2, next);
-  CHECK(servers.everywhere("number", "name=version, value=3"));
+  CHECK(servers.everywhere("number", "name=version, value=4"));
   REQUIRE(tag(0, "late=value;note"));
   for (std::size_t number = 0; number < group.size(); ++number) {
     CAPTURE(number);
@@ -165,13 +169,13 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
   const auto said = said_at_its_end(group[left]);
   CAPTURE(said);
   CHECK(contains(said,
-                 "the group uses version 3 of the state, this program knows up to version 2; other nodes run "
+                 "the group uses version 4 of the state, this program knows up to version 3; other nodes run "
                  "orchestrator 0.1.0-next"));
   CHECK(e2e::kept_state(group[left].state_file()) == before);
   group.wipe(left);
   const auto said_blank = said_at_its_end(group[left]);
   CAPTURE(said_blank);
-  CHECK(contains(said_blank, "this program knows up to version 2"));
+  CHECK(contains(said_blank, "this program knows up to version 3"));
   CHECK(working.makes_progress(1));
   group[left].use_program(next);
   group[left].start();
@@ -220,12 +224,12 @@ TEST_CASE("a newer program upgrades the tables it finds, and an older one does n
   server.start();
   CHECK(untouched(kept(newer_columns)) == before);
   CHECK(has_row(kept({}), "tag", "value=a value, note=, "));
-  CHECK(has_row(kept({}), "number", "name=version, value=3"));
+  CHECK(has_row(kept({}), "number", "name=version, value=4"));
   CHECK(contains(server.get("tags/127.0.0.1/1").body, "seeded=a value"));
   REQUIRE(server.stop() == 0);
 
   const auto after = kept({});
   server.use_program(present);
-  CHECK_THROWS_WITH(server.start(), Catch::Contains("knows up to version 2"));
+  CHECK_THROWS_WITH(server.start(), Catch::Contains("knows up to version 3"));
   CHECK(kept({}) == after);
 }

@@ -8,7 +8,6 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <iterator>
 #include <utility>
 
 #include "leader/recorded_fleet.hpp"
@@ -23,9 +22,17 @@ namespace {
 
 constexpr std::chrono::milliseconds gathering_time{100};
 constexpr std::chrono::milliseconds longest_pause{30'000};
+constexpr std::chrono::seconds version_poll_interval{1};
 
 state::Time to_state_time(topology::SystemTime time) {
   return std::chrono::time_point_cast<std::chrono::microseconds>(time);
+}
+
+state::InstanceStatus instance_status(const topology::Observation& observation) {
+  const auto* const channel = observation.instance->primary_channel();
+  return {.reachable = observation.check.last_check_valid,
+          .read_only = observation.instance->read_only,
+          .replicating = channel != nullptr && channel->is_replicating()};
 }
 
 }  // namespace
@@ -56,6 +63,7 @@ class Recorder::Impl {
   };
   // Commands, and what will be known to be recorded once they were applied.
   struct Batch {
+    state::Time at = to_state_time(std::chrono::system_clock::now());
     std::vector<state::Command> commands;
     std::vector<std::pair<InstanceKey, Row>> rows;
     std::unordered_map<topology::ClusterId, state::ClusterRecord> clusters;  // all there are
@@ -63,6 +71,7 @@ class Recorder::Impl {
     std::set<InstanceKey> forgotten;
   };
 
+  asio::awaitable<void> begin_history();
   Batch gather() const;
   void add_clusters(const topology::Topology& picture, Batch& batch) const;
   void add_instances(const topology::Topology& picture, Batch& batch) const;
@@ -75,6 +84,7 @@ class Recorder::Impl {
   Picture picture_;
   asio::steady_timer timer_;
   bool stopped_ = false;
+  bool has_begun_history_ = false;
   std::set<InstanceKey> pending_;
   std::set<InstanceKey> forgotten_;
   std::unordered_map<InstanceKey, Row> rows_;
@@ -105,6 +115,20 @@ asio::awaitable<state::Result<topology::DiscoveryMemory>> Recorder::Impl::load()
     clusters_.emplace(cluster.id, cluster);
   }
   co_return memory;
+}
+
+// Instances that were recorded before the group kept topology events are recorded again, so that their first change
+// has something to be compared with.
+asio::awaitable<void> Recorder::Impl::begin_history() {
+  const auto question = [](state::State& state) { return state.instances_without_events(); };
+  const auto instances = co_await state_.ask(question);
+  if (!instances) {
+    co_return;
+  }
+  has_begun_history_ = true;
+  for (const auto& instance : *instances) {
+    pending_.insert(instance.key);
+  }
 }
 
 // --- Gathering --------------------------------------------------------------------------------------------------
@@ -140,6 +164,7 @@ void Recorder::Impl::add_clusters(const topology::Topology& picture, Batch& batc
 
 void Recorder::Impl::add_instances(const topology::Topology& picture, Batch& batch) const {
   std::vector<state::InstanceRecord> records;
+  std::unordered_map<InstanceKey, state::InstanceStatus> statuses;
   for (const auto& node : picture.nodes()) {
     if (node.instance() == nullptr) {
       continue;
@@ -153,13 +178,16 @@ void Recorder::Impl::add_instances(const topology::Topology& picture, Batch& bat
     const auto& check = node.observation->check;
     records.push_back({node.key(), id, node.instance()->master_key(), node.instance()->server_uuid,
                        to_state_time(check.last_seen), to_stored(*node.observation)});
+    statuses.emplace(node.key(), instance_status(*node.observation));
     batch.rows.emplace_back(
         node.key(),
         Row{{node.observation->instance, node.observation->warnings, check.last_check_valid, check.last_seen}, id});
   }
   order_by_cluster(records, [this](const std::string& id) { return clusters_.contains(id); });
-  std::ranges::transform(records, std::back_inserter(batch.commands),
-                         [](state::InstanceRecord& record) { return state::RecordInstance{std::move(record)}; });
+  for (auto& record : records) {
+    const auto status = statuses.at(record.key);
+    batch.commands.emplace_back(state::RecordInstance{std::move(record), batch.at, status});
+  }
 }
 
 Recorder::Impl::Batch Recorder::Impl::gather() const {
@@ -169,7 +197,7 @@ Recorder::Impl::Batch Recorder::Impl::gather() const {
   batch.forgotten = forgotten_;
   for (const auto& key : forgotten_) {
     if (!picture->find(key)) {
-      batch.commands.push_back(state::ForgetInstance{key});
+      batch.commands.push_back(state::ForgetInstance{key, batch.at});
     }
   }
   add_clusters(*picture, batch);
@@ -234,8 +262,12 @@ asio::awaitable<void> Recorder::Impl::run(std::shared_ptr<Impl> self) {
   std::chrono::milliseconds pause = gathering_time;
   while (!self->stopped_) {
     if (self->pending_.empty() && self->forgotten_.empty()) {
-      self->timer_.expires_at(asio::steady_timer::time_point::max());
+      self->timer_.expires_at(self->has_begun_history_ ? asio::steady_timer::time_point::max()
+                                                       : std::chrono::steady_clock::now() + version_poll_interval);
       [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+    }
+    if (!self->stopped_ && !self->has_begun_history_) {
+      co_await self->begin_history();
     }
     // More of the same usually follows at once. Waking ends the wait early, so the end is a point in time.
     const auto end = std::chrono::steady_clock::now() + pause;

@@ -31,6 +31,7 @@ add_library(orchestrator_state STATIC
   state.cpp
   state_service.cpp
   tables.cpp
+  topology_history.cpp
   value.cpp
   version.cpp)
 orchestrator_configure_target(orchestrator_state)

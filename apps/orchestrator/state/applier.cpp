@@ -2,6 +2,7 @@
 #include "state/applier.hpp"
 
 #include "state/numbers.hpp"
+#include "state/topology_history.hpp"
 
 namespace orchestrator::state {
 
@@ -50,6 +51,7 @@ Answer Applier::operator()(const RecordInstance& command) {
   const auto& instance = command.instance;
   const auto before = store_.text(cluster_of_instance, values(instance.key));
   store_.put(instance);
+  add_topology_event(store_, {instance.key, command.at, instance.cluster_id, instance.master_key, command.status});
   if (before && *before != instance.cluster_id) forget_cluster_if_empty(*before);
   return {.count = 1, .existed = before.has_value()};
 }
@@ -58,6 +60,7 @@ Answer Applier::operator()(const ForgetInstance& command) {
   const auto cluster = store_.text(cluster_of_instance, values(command.key));
   if (!cluster) return {.outcome = Outcome::unchanged};
   store_.erase<InstanceRecord>(values(command.key));
+  add_topology_event(store_, {.key = command.key, .at = command.at});
   forget_cluster_if_empty(*cluster);
   return {.count = 1, .existed = true};
 }
@@ -209,6 +212,7 @@ std::uint64_t Applier::expire_history(Time before) {
   const auto old = values(before);
   std::uint64_t rows = erase_counted<Detection>("`active` = 0 AND `detected_at` < ?", old);
   rows += erase_counted<Maintenance>("`active` = 0 AND `ended_at` < ?", old);
+  rows += expire_topology_events(store_, before);
   // Of a recovery that runs nothing is forgotten.
   const auto ended = values(Time{}, before);
   for (const auto& recovery : store_.select<Recovery>("WHERE `ended_at` <> ? AND `ended_at` < ?", ended)) {

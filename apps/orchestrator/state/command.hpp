@@ -14,12 +14,16 @@ namespace orchestrator::state {
 // commands in the same order gives the same state on every node. "Record" puts a row in or replaces it; forgetting what
 // is not known changes nothing. What a command answers is said where it is more than "done" (state/answer.hpp).
 
-// A cluster that loses its last instance by this is forgotten too.
+// A cluster that loses its last instance by these is forgotten too. With a time they add a TopologyEvent, unless the
+// instance's latest says the same.
 struct RecordInstance {
   InstanceRecord instance{};
+  Time at{};
+  InstanceStatus status{};
 };
 struct ForgetInstance {
   InstanceKey key{};
+  Time at{};
 };
 struct RecordCluster {
   ClusterRecord cluster{};
@@ -160,7 +164,7 @@ struct Expire {
   Time detections_before{};  // end to be active
   Time blocked_before{};
   Time audit_before{};
-  Time history_before{};  // detections, recoveries with their steps, ended maintenance
+  Time history_before{};  // detections, recoveries with their steps, ended maintenance, topology events
 };
 // Lets the group use what came with a version of the state. Refused for a version that is lower than the present one.
 struct RaiseVersion {

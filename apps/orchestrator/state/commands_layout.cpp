@@ -31,7 +31,15 @@ template <>
 struct Describe<RecordInstance> {
   using C = RecordInstance;
   static constexpr auto repetition = Repetition::harmless;
-  static Layout<C> layout() { return {1, "RecordInstance", 2, {field<C, &C::instance>(1, "instance")}}; }
+  static Layout<C> layout() {
+    return {1,
+            "RecordInstance",
+            2,
+            {field<C, &C::instance>(1, "instance"), field<C, &C::at>(2, "at").since(3),
+             field<C, &C::status, &InstanceStatus::reachable>(3, "reachable").since(3),
+             field<C, &C::status, &InstanceStatus::read_only>(4, "read_only").since(3),
+             field<C, &C::status, &InstanceStatus::replicating>(5, "replicating").since(3)}};
+  }
 };
 
 template <>
@@ -39,7 +47,10 @@ struct Describe<ForgetInstance> {
   using C = ForgetInstance;
   static constexpr auto repetition = Repetition::harmless;
   static Layout<C> layout() {
-    return {2, "ForgetInstance", 2, {host<C>(1).as(Role::required), port<C>(2).as(Role::required)}};
+    return {2,
+            "ForgetInstance",
+            2,
+            {host<C>(1).as(Role::required), port<C>(2).as(Role::required), field<C, &C::at>(3, "at").since(3)}};
   }
 };
 

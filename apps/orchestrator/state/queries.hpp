@@ -21,7 +21,9 @@ struct AuditQuery {
   Page page{};
   std::optional<Time> since{};
   std::optional<Time> until{};
-  std::string text{};  // part of the type, host, cluster name or message
+  std::string text{};  // part of the type, host, cluster name, message or actor
+  std::optional<std::string> actor{};
+  std::optional<ClusterRecord> cluster{};  // lines with its name, or with its id if it has one
 };
 
 struct DetectionQuery {

@@ -84,6 +84,25 @@ struct PastInstance {
   friend bool operator==(const PastInstance&, const PastInstance&) = default;
 };
 
+struct InstanceStatus {
+  bool reachable = false;
+  bool read_only = false;
+  bool replicating = false;
+
+  friend bool operator==(const InstanceStatus&, const InstanceStatus&) = default;
+};
+
+// Where and how an instance was from this time until its next event. Without a cluster: it was forgotten.
+struct TopologyEvent {
+  InstanceKey key{};
+  Time at{};
+  std::string cluster_id{};
+  InstanceKey master_key{};
+  InstanceStatus status{};
+
+  friend bool operator==(const TopologyEvent&, const TopologyEvent&) = default;
+};
+
 // --- What operators say about instances -------------------------------------------------------------------------
 
 struct Candidate {
@@ -233,6 +252,8 @@ struct Audit {
   InstanceKey key{};
   std::string cluster_name{};
   std::string message{};
+  std::string actor{};  // the authenticated user; "" when there was none
+  std::string cluster_id{};
 
   friend bool operator==(const Audit&, const Audit&) = default;
 };

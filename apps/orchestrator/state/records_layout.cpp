@@ -107,6 +107,23 @@ struct Describe<PastInstance> {
 };
 
 template <>
+struct Describe<TopologyEvent> {
+  using R = TopologyEvent;
+  static Layout<R> layout() {
+    return {
+        22,
+        "topology_event",
+        3,
+        {host<R>(1).key(), port<R>(2).key(), field<R, &R::at>(3, "at").key(), field<R, &R::cluster_id>(4, "cluster_id"),
+         field<R, &R::master_key, &InstanceKey::hostname>(5, "master_hostname"),
+         field<R, &R::master_key, &InstanceKey::port>(6, "master_port"),
+         field<R, &R::status, &InstanceStatus::reachable>(7, "reachable"),
+         field<R, &R::status, &InstanceStatus::read_only>(8, "read_only"),
+         field<R, &R::status, &InstanceStatus::replicating>(9, "replicating")}};
+  }
+};
+
+template <>
 struct Describe<Candidate> {
   using R = Candidate;
   static Layout<R> layout() {
@@ -265,7 +282,8 @@ struct Describe<Audit> {
             2,
             {field<R, &R::id>(1, "id").as(Role::assigned_key), field<R, &R::at>(2, "at"),
              field<R, &R::type>(3, "type").as(Role::required), host<R>(4), port<R>(5),
-             field<R, &R::cluster_name>(6, "cluster_name"), field<R, &R::message>(7, "message")}};
+             field<R, &R::cluster_name>(6, "cluster_name"), field<R, &R::message>(7, "message"),
+             field<R, &R::actor>(8, "actor").since(3), field<R, &R::cluster_id>(9, "cluster_id").since(3)}};
   }
 };
 
@@ -318,6 +336,7 @@ template const Layout<Number>& layout_of();
 template const Layout<ClusterAlias>& layout_of();
 template const Layout<HostnameUnresolve>& layout_of();
 template const Layout<PastInstance>& layout_of();
+template const Layout<TopologyEvent>& layout_of();
 template const Layout<Candidate>& layout_of();
 template const Layout<Downtime>& layout_of();
 template const Layout<Maintenance>& layout_of();

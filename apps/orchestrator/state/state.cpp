@@ -162,10 +162,10 @@ class Conditions {
     add(fmt::format("(INSTR(`{}`, ?) > 0)", fmt::join(columns, "`, ?) > 0 OR INSTR(`")), text);
     parameters_.insert(parameters_.end(), columns.size() - 1, Storage<std::string>::to(text));
   }
-  template <class T>
-  void add(std::string_view condition, const T& parameter) {
+  template <class... T>
+  void add(std::string_view condition, const T&... parameters) {
     text_ += fmt::format("{} {}", text_.empty() ? "WHERE" : " AND", condition);
-    parameters_.push_back(Storage<T>::to(parameter));
+    (parameters_.push_back(Storage<T>::to(parameters)), ...);
   }
 
   template <class Row>
@@ -187,7 +187,12 @@ Result<std::vector<Audit>> State::audit(const AuditQuery& query) {
   conditions.equal("hostname", "port", query.instance);
   if (query.since) conditions.add("`at` >= ?", *query.since);
   if (query.until) conditions.add("`at` < ?", *query.until);
-  conditions.any_contains({"type", "hostname", "cluster_name", "message"}, query.text);
+  conditions.any_contains({"type", "hostname", "cluster_name", "message", "actor"}, query.text);
+  conditions.equal("actor", query.actor);
+  if (query.cluster) {
+    conditions.add("(`cluster_name` = ? OR (`cluster_id` = ? AND `cluster_id` <> ''))", query.cluster->name,
+                   query.cluster->id);
+  }
   return guarded([&] { return conditions.newest_first<Audit>(store_, query.page); });
 }
 
@@ -216,6 +221,26 @@ Result<std::vector<Recovery>> State::recoveries(const RecoveryQuery& query) {
 Result<std::vector<RecoveryStep>> State::steps(const std::string& recovery_uid) {
   return guarded(
       [&] { return store_.select<RecoveryStep>("WHERE `recovery_uid` = ? ORDER BY `id`", values(recovery_uid)); });
+}
+
+Result<std::vector<TopologyEvent>> State::topology_events(const std::string& cluster_id) {
+  return guarded([&] {
+    return store_.select<TopologyEvent>(
+        "WHERE (`hostname`, `port`) IN (SELECT `hostname`, `port` FROM `topology_event` WHERE `cluster_id` = ?) "
+        "ORDER BY `at`, `hostname`, `port`",
+        values(cluster_id));
+  });
+}
+
+Result<std::vector<InstanceRecord>> State::instances_without_events() {
+  const auto group = version();
+  if (!group) return group.error();
+  if (*group < layout_of<TopologyEvent>().text().since) return make_error(Errc::group_too_old, "topology events");
+  return guarded([&] {
+    return store_.select<InstanceRecord>(
+        "WHERE NOT EXISTS (SELECT 1 FROM `topology_event` e "
+        "WHERE e.`hostname` = `instance`.`hostname` AND e.`port` = `instance`.`port`)");
+  });
 }
 
 }  // namespace orchestrator::state

@@ -69,6 +69,10 @@ class State {
   [[nodiscard]] Result<std::vector<Recovery>> recoveries(const RecoveryQuery& query);
   // In the order in which they were recorded.
   [[nodiscard]] Result<std::vector<RecoveryStep>> steps(const std::string& recovery_uid);
+  // All events of the instances that have been in the cluster, the oldest first.
+  [[nodiscard]] Result<std::vector<TopologyEvent>> topology_events(const std::string& cluster_id);
+  // Those that were recorded before the group kept events. Errors: group_too_old while it keeps none.
+  [[nodiscard]] Result<std::vector<InstanceRecord>> instances_without_events();
 
  private:
   template <class Action>

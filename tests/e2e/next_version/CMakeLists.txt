@@ -6,6 +6,6 @@ add_executable(orchestrator-next ${server}/main.cpp ${server}/server/program_ver
   ${server}/state/version.cpp)
 orchestrator_configure_target(orchestrator-next)
 target_compile_definitions(orchestrator-next PRIVATE ORCHESTRATOR_VERSION="${PROJECT_VERSION}-next"
-  ORCHESTRATOR_STATE_VERSION=3 ORCHESTRATOR_TAG_LAYOUT="${CMAKE_CURRENT_SOURCE_DIR}/tag_layout.hpp")
+  ORCHESTRATOR_STATE_VERSION=4 ORCHESTRATOR_TAG_LAYOUT="${CMAKE_CURRENT_SOURCE_DIR}/tag_layout.hpp")
 target_link_libraries(orchestrator-next PRIVATE orchestrator_doctor orchestrator_server fmt::fmt)
 set_target_properties(orchestrator-next PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests")

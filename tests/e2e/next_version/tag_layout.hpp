@@ -28,6 +28,6 @@ struct Describe<Tag> {
     const auto value = part(4, "value", [](const R& tag, int) { return Value(value_part(tag.value)); });
     const auto note = part(5, "note", [](const R& tag, int) { return Value(note_part(tag.value)); });
     return {
-        12, "tag", 2, {host<R>(1).key(), port<R>(2).key(), field<R, &R::name>(3, "name").key(), value, note.since(3)}};
+        12, "tag", 2, {host<R>(1).key(), port<R>(2).key(), field<R, &R::name>(3, "name").key(), value, note.since(4)}};
   }
 };

@@ -6,7 +6,8 @@ target_compile_definitions(state_test PRIVATE GOLDEN_COMMANDS="${CMAKE_CURRENT_S
   STATE_REFERENCE="${PROJECT_SOURCE_DIR}/docs/reference/state.md")
 
 # What every database must do: one suite, run over each.
-set(contract commands_test.cpp recovery_commands_test.cpp sample_commands.cpp snapshot_test.cpp state_test.cpp)
+set(contract commands_test.cpp history_test.cpp recovery_commands_test.cpp sample_commands.cpp snapshot_test.cpp
+  state_test.cpp)
 orchestrator_add_test(state_contract_memory_test LABELS unit
   SOURCES ${contract} memory_backend.cpp DEPENDS orchestrator_state)
 orchestrator_add_test(state_contract_file_test LABELS unit SOURCES ${contract} file_backend.cpp DEPENDS orchestrator_state)

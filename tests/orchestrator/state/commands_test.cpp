@@ -205,7 +205,7 @@ TEST_CASE("A group goes to a higher version only, and a program that does not kn
   CHECK(raised.error().code == Errc::program_too_old);
   CHECK_FALSE(is_retryable(raised.error().code));
   CHECK(raised.error().context.find("knows up to version " + std::to_string(state_version)) != std::string::npos);
-  CHECK(state->version().value() == state_version);
+  CHECK(state->version().value() == first_group_version);
   CHECK(state->applied().value() == 2);
   CHECK(all<KeyValue>(*state).empty());
 }

@@ -6,6 +6,7 @@
 #include "mysql_fixture.hpp"
 #include "state/mysql_connection.hpp"
 #include "state/replicated_state.hpp"
+#include "version_2.hpp"
 #include "wait_until.hpp"
 
 namespace orchestrator::state {
@@ -21,7 +22,7 @@ std::vector<Command> put(const std::string& key, const std::string& value = "v")
 }
 
 std::string bytes_of(const std::vector<Command>& commands) {
-  return encode_commands(commands, state_version).value();
+  return encode_commands(commands, first_group_version).value();
 }
 
 Error open_error(const MysqlOptions& options) {
@@ -126,6 +127,16 @@ TEST_CASE("Missing tables are told from none at all, and what is left can be set
   CHECK(set_mysql_state_aside(options, "aside_2_").error().code == Errc::in_use);
 }
 
+TEST_CASE("A schema of version 2 keeps its audit, and takes what came with version 3") {
+  const auto database = new_database();
+  server().execute("CREATE DATABASE " + database);
+  server().execute("USE " + database);
+  for (const auto& step : database_of_version_2(Dialect::mysql)) server().execute(step);
+  server().execute("CREATE TABLE schema_version (id BIGINT NOT NULL PRIMARY KEY, version BIGINT NOT NULL)");
+  server().execute("INSERT INTO schema_version VALUES (1, 2)");
+  expect_upgraded_from_version_2(*must_open(open_mysql(options_for(database))));
+}
+
 TEST_CASE("An older schema is upgraded, a migration that was cut off goes on, a newer schema is taken back") {
   ServerState owned;
   REQUIRE(propose(*owned.state, put("k")).has_value());
@@ -163,7 +174,7 @@ TEST_CASE("An older schema is upgraded, a migration that was cut off goes on, a 
     const auto error = open_error(options_for(owned.database));
     CHECK(error.code == Errc::program_too_old);
     CHECK(error.context ==
-          "the group uses version 99 of the state, this program knows up to version 2; other nodes run orchestrator "
+          "the group uses version 99 of the state, this program knows up to version 3; other nodes run orchestrator "
           "9.1.0");
     CHECK(server().query("SELECT version FROM " + owned.database + ".schema_version").scalar() == "99");
   }

@@ -54,11 +54,13 @@ std::string problem_of(std::string_view bytes) {
 
 // What a version once wrote must be read for ever. After adding a command, run with ORCHESTRATOR_REWRITE_GOLDEN=1 and
 // see that lines were only added.
-TEST_CASE("Every command of version 2 has the bytes that it had when it was released") {
+TEST_CASE("Every command of every version has the bytes that it had when it was released") {
   std::ostringstream now;
-  for (const auto& command : one_of_each_command()) {
-    const auto bytes = encode_commands(std::span(&command, 1), 2);
-    if (bytes) now << name_of(command) << " " << hexadecimal(*bytes) << "\n";
+  for (int version = first_group_version; version <= state_version; ++version) {
+    for (const auto& command : one_of_each_command()) {
+      const auto bytes = encode_commands(std::span(&command, 1), version);
+      if (bytes) now << name_of(command) << " " << hexadecimal(*bytes) << "\n";
+    }
   }
   const std::string file = GOLDEN_COMMANDS;
   if (std::getenv("ORCHESTRATOR_REWRITE_GOLDEN") != nullptr) std::ofstream(file) << now.str();

@@ -29,7 +29,7 @@ struct Member final : consensus::StateMachine {
 };
 
 std::string bytes_of(const std::vector<Command>& commands) {
-  return encode_commands(commands, state_version).value();
+  return encode_commands(commands, first_group_version).value();
 }
 
 // Clients that write audit entries and read how many there are. Ids are given one after the other, so a lost, doubled
@@ -97,7 +97,7 @@ TEST_CASE("A group that goes on without this program stops the node, and nothing
   REQUIRE_FALSE(answers.has_value());
   CHECK(answers.error().code == consensus::Errc::state_machine_failed);
   CHECK(answers.error().context ==
-        "the group uses version 99 of the state, this program knows up to version 2: this program is older than its "
+        "the group uses version 99 of the state, this program knows up to version 3: this program is older than its "
         "group");
   CHECK(member.applied().value() == consensus::Index(0));
 }

@@ -21,8 +21,9 @@ std::vector<const LayoutText*> layouts_of(std::type_identity<std::variant<Comman
 // The largest number that a field can hold, where it is not that of 64 bits.
 std::int64_t largest(const FieldText& field) {
   static const std::map<std::string_view, std::int64_t> bounds = {
-      {"match", 1},        {"scope", 4},  {"actionable", 1}, {"active", 1},  {"successful", 1},
-      {"acknowledged", 1}, {"forced", 1}, {"disabled", 1},   {"existed", 1}, {"outcome", 4}};
+      {"match", 1},        {"scope", 4},     {"actionable", 1}, {"active", 1},  {"successful", 1},
+      {"acknowledged", 1}, {"forced", 1},    {"disabled", 1},   {"existed", 1}, {"outcome", 4},
+      {"reachable", 1},    {"read_only", 1}, {"replicating", 1}};
   const auto bound = bounds.find(field.name);
   if (bound != bounds.end()) return bound->second;
   return field.name.ends_with("port") ? 65535 : std::numeric_limits<std::int64_t>::max();
@@ -36,7 +37,7 @@ bool has_keys(const FieldText& field) {
 class Filler {
  public:
   virtual ~Filler() = default;
-  virtual std::int64_t number(std::int64_t largest) = 0;
+  virtual std::int64_t number(const FieldText& field) = 0;
   virtual std::string text(const FieldText& field) = 0;
   virtual std::string rule() = 0;
   virtual std::string keys() = 0;
@@ -45,7 +46,7 @@ class Filler {
   Value value(const FieldText& field) {
     switch (field.type) {
       case ValueType::number:
-        return number(largest(field));
+        return number(field);
       case ValueType::text:
         if (field.name == "promotion_rule") return rule();
         if (has_keys(field)) return keys();
@@ -65,7 +66,11 @@ class Filler {
 
 class Fixed final : public Filler {
  public:
-  std::int64_t number(std::int64_t largest) override { return std::min(largest, ++count_ * 1000); }
+  // Later fields do not count, so that those of the first version keep their golden bytes.
+  std::int64_t number(const FieldText& field) override {
+    if (field.since <= first_group_version) ++count_;
+    return std::min(largest(field), count_ * 1000);
+  }
   std::string text(const FieldText& field) override { return "a " + std::string(field.name); }
   std::string rule() override { return "prefer_not"; }
   std::string keys() override { return "a:1\n::1:3306\n"; }
@@ -78,10 +83,10 @@ class Fixed final : public Filler {
 class Random final : public Filler {
  public:
   explicit Random(std::mt19937_64& random) : random_(random) {}
-  std::int64_t number(std::int64_t largest) override {
+  std::int64_t number(const FieldText& field) override {
     const auto bits = below(64);
     const auto number = static_cast<std::int64_t>(random_() >> (63 - bits) >> 1U);
-    return 1 + (largest == 1 ? 0 : number % largest);
+    return 1 + number % largest(field);
   }
   std::string text(const FieldText& field) override {
     static constexpr std::array pieces = {"a", "b.example.com", "-", "ü", "日本", "'", "\\", "?", "`", "1"};

@@ -34,6 +34,7 @@ void restore(State& state, std::string_view bytes, std::uint64_t index, std::siz
 // Rows in all tables.
 void fill(State& state, unsigned seed, int count) {
   std::mt19937_64 random(seed);
+  must_apply(state, RaiseVersion{static_cast<std::uint64_t>(state_version)});
   for (const auto& command : one_of_each_command()) {
     // Not what deletes, and not what would leave this program behind.
     if (std::holds_alternative<Expire>(command) || std::holds_alternative<RaiseVersion>(command)) continue;
@@ -140,7 +141,7 @@ TEST_CASE("What is no snapshot is an error") {
   CHECK(problem_of(std::string("\x01\x02\x00", 3)) == "complete");
   CHECK(problem_of(std::string("\x01\x02\x00\x00", 4)) == "snapshot: goes on after its end");
   CHECK(problem_of("\x09") == "snapshot: form 9");
-  CHECK(problem_of("\x01\x63") == "the group uses version 99 of the state, this program knows up to version 2");
+  CHECK(problem_of("\x01\x63") == "the group uses version 99 of the state, this program knows up to version 3");
   CHECK(problem_of("\x01\x02\x63") == "snapshot: no table 99 in version 2");
   CHECK(problem_of("\x01\x02\x14") == "snapshot: no table 20 in version 2");  // how far a backend is stays there
   CHECK(problem_of("\x01\x02\x04\x03zzz") == "snapshot: key_value: malformed");

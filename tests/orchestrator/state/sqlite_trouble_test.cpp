@@ -11,6 +11,7 @@
 #include "catch.hpp"
 #include "configuration/temporary_directory.hpp"
 #include "sqlite_fixture.hpp"
+#include "version_2.hpp"
 
 namespace orchestrator::state {
 namespace {
@@ -79,6 +80,18 @@ TEST_CASE("A file of the first version is upgraded, and keeps what it has") {
   CHECK(propose(*state, put(1, 1)).has_value());
 }
 
+TEST_CASE("A file of version 2 keeps its audit, and takes what came with version 3") {
+  const TemporaryDirectory directory;
+  const auto file = directory.path() / "state";
+  {
+    SQLite::Database old(file.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE);
+    for (const auto& step : database_of_version_2(Dialect::sqlite)) old.exec(step);
+    old.exec("PRAGMA application_id = 1332888424");
+    old.exec("PRAGMA user_version = 2");
+  }
+  expect_upgraded_from_version_2(*open(file));
+}
+
 TEST_CASE("A file that is no database is refused and left as it is") {
   const TemporaryDirectory directory;
   const auto garbage = directory.write("garbage", std::string(5000, 'g'));
@@ -142,7 +155,7 @@ TEST_CASE("The file of a newer program is taken back to older tables, unless its
     const auto error = open_error(file);
     CHECK(error.code == Errc::program_too_old);
     CHECK(error.message() == file.string() +
-                                 ": the group uses version 99 of the state, this program knows up to version 2; other "
+                                 ": the group uses version 99 of the state, this program knows up to version 3; other "
                                  "nodes run orchestrator "
                                  "9.1.0: this program is older than its group");
     CHECK(newer.execAndGet("PRAGMA user_version").getInt() == 99);
