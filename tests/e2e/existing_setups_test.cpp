@@ -47,6 +47,20 @@ TEST_CASE("configuration management reloads over HTTP") {
   CHECK(contains(server.get("health").body, "Orchestrator blue says: "));
 }
 
+TEST_CASE("a reload changes who may act") {
+  RunningServer server(Settings{{"AuthenticationMethod", quoted("proxy")}});
+  server.start();
+  REQUIRE(server.get("enable-global-recoveries").status == 200);
+  SECTION("ReadOnly") {
+    server.configure({{"ReadOnly", "true"}});
+  }
+  SECTION("PowerAuthUsers") {
+    server.configure({{"PowerAuthUsers", R"(["ann"])"}});
+  }
+  REQUIRE(server.get("reload-configuration").status == 200);
+  CHECK(contains(server.get("enable-global-recoveries").body, "Unauthorized"));
+}
+
 TEST_CASE("a node finds itself among the group's nodes, by name or by address") {
   struct Case {
     const char* bind;

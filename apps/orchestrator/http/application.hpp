@@ -104,6 +104,9 @@ class Application {
   // Never throws, except when the coroutine is cancelled. Its duration is the handler's, here or at the leader.
   [[nodiscard]] boost::asio::awaitable<Response> handle(Request request);
 
+  // For the requests that come from now on.
+  void set_authentication(AuthenticationPolicy policy) { authenticator_ = Authenticator(std::move(policy)); }
+
   [[nodiscard]] const AccessMetrics& metrics() const noexcept { return books_->metrics; }
   // In the order in which they came.
   [[nodiscard]] const std::list<RunningRequest>& running() const noexcept { return books_->running; }

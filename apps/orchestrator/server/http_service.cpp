@@ -149,6 +149,9 @@ void HttpService::listen_locally() {
 
 void HttpService::reconfigure() {
   settings_ = api_settings(parts_.configuration, parts_.hostname);
+  if (application_) {
+    application_->set_authentication(authentication_policy(parts_.configuration));
+  }
 }
 
 // One sample a second, for the legacy queue metrics.
