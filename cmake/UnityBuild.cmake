@@ -6,7 +6,6 @@ option(ORCHESTRATOR_UNITY_BUILD "Compile the source files of each library and pr
 # Versions and layouts are compiled anew for the tests of upgrades (tests/e2e/next_version). The others, none of which
 # includes Asio, have names that other files have, too.
 set(orchestrator_compiled_alone
-  apps/orchestrator/api/tag_expression.cpp
   apps/orchestrator/configuration/key.cpp
   apps/orchestrator/server/program_version.cpp
   apps/orchestrator/state/commands_layout.cpp

@@ -19,11 +19,12 @@ struct Sent {
   std::string type = "application/json";
   std::string site{};
   http::Method method = http::Method::post;
+  http::Headers headers{};
 };
 
 http::Response send(ApiFixture& fixture, const std::string& path, const Sent& sent) {
   auto router = fixture.router();
-  web::add_api_v3(router, fixture.services(), "");
+  web::add_api_v3(router, fixture.services(), fixture.paths);
   auto hooks = fixture.hooks();
   hooks.problems_below = "/api/v3/";
   http::Application application(std::move(router), fixture.authentication, hooks);
@@ -33,6 +34,7 @@ http::Response send(ApiFixture& fixture, const std::string& path, const Sent& se
   request.path = target.path;
   request.query = target.query;
   request.body = sent.body;
+  request.headers = sent.headers;
   request.headers.add("Content-Type", sent.type);
   if (!sent.site.empty()) request.headers.add("Sec-Fetch-Site", sent.site);
   boost::asio::io_context loop;
@@ -107,7 +109,9 @@ TEST_CASE("a body that lacks something is refused with the names of its texts") 
 TEST_CASE("who may not change anything is refused") {
   ApiFixture fixture;
   fixture.authentication.mutations = http::Mutations::refused;
-  CHECK(get(fixture, "caller").body == R"({"user":"","mayChange":false})");
+  fixture.settings.mutations = http::Mutations::refused;
+  CHECK(get(fixture, "caller").body == R"({"user":"","mayChange":false,"method":"none","isServerReadOnly":true})");
+  CHECK(get(fixture, "hooks").status == 403);
   CHECK(send(fixture, "instances/db1.example.com/3306/tag", {.body = R"({"tag":"a"})"}).status == 403);
   CHECK_THAT(send(fixture, begin, {.body = words}).body, Contains("Unauthorized"));
   CHECK(fixture.operators.annotations()->downtimes.empty());
@@ -116,7 +120,7 @@ TEST_CASE("who may not change anything is refused") {
 TEST_CASE("openapi.json has exactly the routes that there are, each with its method") {
   ApiFixture fixture;
   auto router = fixture.router();
-  web::add_api_v3(router, fixture.services(), "");
+  web::add_api_v3(router, fixture.services(), fixture.paths);
   static_cast<void>(api::add_event_routes(router, fixture.services(), ""));
   std::set<std::string> served;
   for (const auto& route : router.routes()) {
@@ -140,6 +144,8 @@ TEST_CASE("every error is a problem with a status that tells its kind") {
   };
   CHECK(status_of(get(fixture, "nonsense")) == 404);
   CHECK(status_of(get(fixture, "clusters/nonsense/instances")) == 404);
+  CHECK(status_of(get(fixture, "clusters/nonsense/history")) == 404);
+  CHECK(status_of(get(fixture, "recoveries/nonsense/candidates")) == 404);
   CHECK(status_of(get(fixture, "audit?size=10001")) == 400);
   CHECK(status_of(get(fixture, "audit?since=-1")) == 400);
   CHECK(status_of(send(fixture, "clusters", {})) == 405);
@@ -172,4 +178,62 @@ TEST_CASE("audit lines are found by text, instance and time") {
   CHECK(types("until=200") == "tag ");
   CHECK(types("size=1&page=1") == "tag ");
   CHECK(types("text=sho&until=200").empty());
+}
+
+TEST_CASE("every action is audited with its user") {
+  ApiFixture fixture;
+  fixture.authentication.method = http::AuthenticationMethod::proxy;
+  Sent sent{.body = R"({"owner":"bob","reason":"r","duration":"1h","tag":"t","promotionRule":"prefer","alias":"a"})"};
+  sent.headers.add("X-Forwarded-User", "ann");
+  const std::string db1 = "instances/db1.example.com/3306/";
+  const std::vector<std::string> actions{db1 + "begin-downtime",
+                                         db1 + "end-downtime",
+                                         db1 + "begin-maintenance",
+                                         db1 + "end-maintenance",
+                                         db1 + "tag",
+                                         db1 + "set-promotion-rule",
+                                         "clusters/db1.example.com:3306/set-alias",
+                                         "automation/disable",
+                                         "automation/enable",
+                                         "group/members/node2/lead",
+                                         "group/members/node2/remove",
+                                         db1 + "forget"};
+  std::size_t lines = 0;
+  for (const auto& action : actions) {
+    CAPTURE(action);
+    CHECK(send(fixture, action, sent).status == 200);
+    CHECK(boost::json::parse(get(fixture, "audit?actor=ann").body).as_array().size() == ++lines);
+  }
+  CHECK(get(fixture, "audit?actor=bob").body == "[]");
+  CHECK_THAT(get(fixture, "audit?cluster=db1.example.com:3306").body,
+             Contains("set-cluster-alias") && !Contains("raft"));
+  CHECK_THAT(fixture.get("/api/audit").body, !Contains("Actor"));
+}
+
+TEST_CASE("a user's name that is no UTF-8 keeps no action from being done") {
+  ApiFixture fixture;
+  fixture.authentication.method = http::AuthenticationMethod::proxy;
+  Sent sent{.body = words};
+  sent.headers.add("X-Forwarded-User", "Ren\xe9");
+  CHECK(send(fixture, begin, sent).status == 200);
+  CHECK(fixture.operators.annotations()->downtimes.size() == 1);
+}
+
+TEST_CASE("an access token logs its owner in, once, and not from another site") {
+  ApiFixture fixture;
+  fixture.authentication.method = http::AuthenticationMethod::token;
+  fixture.operators.propose({state::AddAccessToken{{.public_token = "open", .owner = "ann", .generated_at = now}}});
+  const std::string body = R"({"publicToken":"open"})";
+  CHECK(send(fixture, "login", {}).status == 400);
+  CHECK(send(fixture, "login", {.body = R"({"publicToken":"guess"})"}).status == 422);
+  CHECK(send(fixture, "login", {.body = body, .site = "cross-site"}).status == 403);
+  const std::string cookie(send(fixture, "login", {.body = body}).headers.find("Set-Cookie").value_or(""));
+  CHECK_THAT(cookie, Contains("HttpOnly; SameSite=Strict"));
+  CHECK(send(fixture, "login", {.body = body}).status == 422);
+
+  Sent logged_in{.method = http::Method::get};
+  logged_in.headers.add("Cookie", cookie.substr(0, cookie.find(';')));
+  CHECK_THAT(send(fixture, "caller", logged_in).body, Contains(R"("user":"ann","mayChange":true)"));
+  CHECK_FALSE(send(fixture, "logout", {.site = "cross-site"}).headers.find("Set-Cookie"));
+  CHECK(send(fixture, "logout", {}).headers.find("Set-Cookie").value_or("").ends_with("Max-Age=0"));
 }

@@ -62,4 +62,5 @@ add_library(orchestrator_api STATIC
   simple_duration.cpp
   tag_expression.cpp)
 orchestrator_configure_target(orchestrator_api)
-target_link_libraries(orchestrator_api PUBLIC orchestrator_http orchestrator_json orchestrator_state topology::core PRIVATE topology::mysql OpenSSL::Crypto)
+target_link_libraries(orchestrator_api PUBLIC orchestrator_http orchestrator_json orchestrator_state topology::core
+  PRIVATE orchestrator_logging topology::mysql OpenSSL::Crypto)

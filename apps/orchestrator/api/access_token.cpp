@@ -9,6 +9,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "api/audit_line.hpp"
+
 namespace orchestrator::api {
 namespace {
 
@@ -51,11 +53,49 @@ bool is_in_force(const state::AccessToken& token, std::string_view secret, topol
   return fits && now < token.acquired_at + lifetime;
 }
 
-boost::asio::awaitable<bool> is_true(std::shared_ptr<const ApiServices> services, http::AccessClaim claim) {
+boost::asio::awaitable<std::optional<std::string>> token_owner(std::shared_ptr<const ApiServices> services,
+                                                               http::AccessClaim claim) {
   auto public_token = claim.public_token;
   const auto token = co_await services->operators.access_token(std::move(public_token));
   const auto lifetime = services->settings()->token_lifetime;
-  co_return token && token->has_value() && is_in_force(**token, claim.secret, services->now(), lifetime);
+  if (!token || !token->has_value() || !is_in_force(**token, claim.secret, services->now(), lifetime)) {
+    co_return std::nullopt;
+  }
+  co_return (*token)->owner;
+}
+
+boost::asio::awaitable<AcquiredToken> acquire_token(const ApiServices& services, std::string public_token) {
+  const std::string not_open = "it does not exist, was acquired before, or had to be acquired earlier";
+  Call call(services);
+  // Whoever guesses shall not make the group write.
+  const auto since = request_time(call) - call.settings->token_use_time;
+  const auto known = co_await services.operators.access_token(public_token);
+  if (!known) {
+    co_return AcquiredToken{.error = known.error().message()};
+  }
+  const auto& token = *known;
+  if (!token || !token->secret_digest.empty() || token->generated_at < since) {
+    co_return AcquiredToken{.error = not_open};
+  }
+  call.actor = token->owner;
+  const auto secret = new_random_text();
+  std::vector<state::Command> commands;
+  commands.emplace_back(state::AcquireAccessToken{.public_token = public_token,
+                                                  .secret_digest = digest_of(secret),
+                                                  .at = request_time(call),
+                                                  .generated_since = since});
+  const auto applied = co_await services.operators.apply(std::move(commands));
+  if (!applied || applied->front().outcome != state::Outcome::done) {
+    co_return AcquiredToken{.error = applied ? not_open : applied.error().message()};
+  }
+  auto line = audit_line(call, "access-token", {}, "acquired, of owner: " + call.actor);
+  co_await record_audit(services, std::move(line));
+  co_return AcquiredToken{.cookie_value = public_token + ":" + secret};
+}
+
+std::string token_cookie(const std::string& value, http::Peer::Transport transport) {
+  return std::string(http::access_token_cookie) + "=" + value + "; Path=/; HttpOnly; SameSite=Strict" +
+         (transport == http::Peer::Transport::tls ? "; Secure" : "") + (value.empty() ? "; Max-Age=0" : "");
 }
 
 }  // namespace orchestrator::api

@@ -4,6 +4,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -24,8 +25,20 @@ namespace orchestrator::api {
 [[nodiscard]] bool is_in_force(const state::AccessToken& token, std::string_view secret, topology::SystemTime now,
                                std::chrono::minutes lifetime);
 
-// Looks the claim's token up in this node's copy of the state. False as well when that cannot be asked.
-[[nodiscard]] boost::asio::awaitable<bool> is_true(std::shared_ptr<const ApiServices> services,
-                                                   http::AccessClaim claim);
+// Looks the claim's token up in this node's copy of the state. Nothing when it is not in force, or cannot be looked up.
+[[nodiscard]] boost::asio::awaitable<std::optional<std::string>> token_owner(
+    std::shared_ptr<const ApiServices> services, http::AccessClaim claim);
+
+struct AcquiredToken {
+  std::string cookie_value{};  // "public:secret"
+  std::string error{};         // "" when it is acquired
+};
+// Gives a token its secret, which works once.
+[[nodiscard]] boost::asio::awaitable<AcquiredToken> acquire_token(const ApiServices& services,
+                                                                  std::string public_token);
+
+// For Set-Cookie; an empty value removes the cookie. Scripts cannot read it, and other sites' pages cannot have it
+// sent.
+[[nodiscard]] std::string token_cookie(const std::string& value, http::Peer::Transport transport);
 
 }  // namespace orchestrator::api

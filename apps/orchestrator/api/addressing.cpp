@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "api/blanks.hpp"
 #include "topology/instance_name.hpp"
 
 namespace orchestrator::api {
@@ -22,12 +23,6 @@ std::optional<std::uint16_t> parse_port(std::string_view text) {
     return std::nullopt;
   }
   return port;
-}
-
-std::string_view without_blanks_around(std::string_view text) noexcept {
-  constexpr std::string_view blanks = " \t\r\n\v\f";
-  const auto first = text.find_first_not_of(blanks);
-  return first == std::string_view::npos ? "" : text.substr(first, text.find_last_not_of(blanks) - first + 1);
 }
 
 // How well a name without an instance of its own fits a known one.
@@ -161,6 +156,19 @@ Result<ClusterIndex> cluster_index(const http::PathParameters& parameters, const
     return Error{found.error().code, "Unable to determine cluster name. " + found.error().context};
   }
   return found;
+}
+
+topology::Result<std::optional<topology::ClusterIndex>> optional_cluster_index(const http::PathParameters& parameters,
+                                                                               const Fleet& fleet,
+                                                                               const topology::Topology& topology) {
+  if (!parameters.has("clusterHint")) {
+    return std::optional<topology::ClusterIndex>();
+  }
+  const auto index = cluster_index(parameters, fleet, topology);
+  if (!index) {
+    return index.error();
+  }
+  return std::optional(*index);
 }
 
 }  // namespace orchestrator::api

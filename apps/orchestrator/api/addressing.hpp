@@ -41,4 +41,8 @@ namespace orchestrator::api {
                                                                      const Fleet& fleet,
                                                                      const topology::Topology& topology);
 
+// For routes that mean all clusters when they have no :clusterHint: then nothing.
+[[nodiscard]] topology::Result<std::optional<topology::ClusterIndex>> optional_cluster_index(
+    const http::PathParameters& parameters, const Fleet& fleet, const topology::Topology& topology);
+
 }  // namespace orchestrator::api

@@ -72,7 +72,7 @@ http::ApplicationHooks make_hooks(const std::shared_ptr<const ApiServices>& serv
     response.status = trouble.status;
     return response;
   };
-  hooks.is_true = [services](http::AccessClaim claim) { return is_true(services, std::move(claim)); };
+  hooks.token_owner = [services](http::AccessClaim claim) { return token_owner(services, std::move(claim)); };
   return hooks;
 }
 

@@ -1,6 +1,8 @@
 // The legacy audit line.
 #include "api/audit_line.hpp"
 
+#include "logging/log_text.hpp"
+
 namespace orchestrator::api {
 
 state::Time request_time(const Call& call) {
@@ -9,11 +11,30 @@ state::Time request_time(const Call& call) {
 
 state::Command audit_line(const Call& call, const std::string& type, const topology::InstanceKey& key,
                           const std::string& message) {
-  state::Audit audit{.at = request_time(call), .type = type, .key = key, .message = message};
+  state::Audit audit{
+      .at = request_time(call), .type = type, .key = key, .message = message, .actor = log_text(call.actor)};
   if (const auto index = call.topology->find(key)) {
-    audit.cluster_name = call.topology->cluster_of(call.topology->node(*index)).name;
+    const auto& cluster = call.topology->cluster_of(call.topology->node(*index));
+    audit.cluster_name = cluster.name;
+    audit.cluster_id = cluster.id;
   }
   return state::RecordAudit{std::move(audit)};
+}
+
+state::Command cluster_audit_line(const Call& call, const std::string& type, const topology::Cluster& cluster,
+                                  const std::string& message) {
+  return state::RecordAudit{{.at = request_time(call),
+                             .type = type,
+                             .cluster_name = cluster.name,
+                             .message = message,
+                             .actor = log_text(call.actor),
+                             .cluster_id = cluster.id}};
+}
+
+boost::asio::awaitable<void> record_audit(const ApiServices& services, state::Command line) {
+  std::vector<state::Command> commands;
+  commands.push_back(std::move(line));
+  [[maybe_unused]] const auto written = co_await services.operators.apply(std::move(commands));
 }
 
 }  // namespace orchestrator::api

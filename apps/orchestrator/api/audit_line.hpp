@@ -13,5 +13,11 @@ namespace orchestrator::api {
 // The key may be default-made. The cluster is the one that the instance belongs to now.
 [[nodiscard]] state::Command audit_line(const Call& call, const std::string& type, const topology::InstanceKey& key,
                                         const std::string& message);
+// About a cluster as a whole.
+[[nodiscard]] state::Command cluster_audit_line(const Call& call, const std::string& type,
+                                                const topology::Cluster& cluster, const std::string& message);
+
+// For what has been done already, and stays done whether or not its line can be written.
+[[nodiscard]] boost::asio::awaitable<void> record_audit(const ApiServices& services, state::Command line);
 
 }  // namespace orchestrator::api

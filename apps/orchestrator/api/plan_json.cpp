@@ -60,13 +60,7 @@ void write_outcome(JsonWriter& out, const topology::InstanceKey& failed, const R
   write_optional_key(out, outcome.successor.value_or(topology::InstanceKey{}));
   out.key("UID").text(outcome.uid).key("Message").text(outcome.message);
   write_steps(out, outcome.steps);
-  out.key("Verdicts").begin_array();
-  for (const auto& each : outcome.verdicts) {
-    out.begin_object().key("Key");
-    write_key(out, each.key);
-    out.key("Verdict").text(to_string(each.verdict)).key("Reason").text(each.reason).end_object();
-  }
-  out.end_array().key("Blockers").begin_array();
+  out.key("Verdicts").raw(verdicts_json(outcome.verdicts)).key("Blockers").begin_array();
   for (const auto& each : outcome.blockers) {
     out.begin_object().key("Kind").text(to_string(each.kind)).key("Reason").text(each.reason);
     out.key("Remedy").text(each.remedy).end_object();
@@ -75,6 +69,17 @@ void write_outcome(JsonWriter& out, const topology::InstanceKey& failed, const R
 }
 
 }  // namespace
+
+std::string verdicts_json(const std::vector<topology::recovery::InstanceVerdict>& verdicts) {
+  JsonWriter out;
+  out.begin_array();
+  for (const auto& each : verdicts) {
+    out.begin_object().key("Key");
+    write_key(out, each.key);
+    out.key("Verdict").text(to_string(each.verdict)).key("Reason").text(each.reason).end_object();
+  }
+  return out.end_array().take();
+}
 
 std::string outcome_json(const topology::InstanceKey& failed, const RecoveryOutcome& outcome) {
   JsonWriter out;

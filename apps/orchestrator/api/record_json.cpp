@@ -24,14 +24,18 @@ std::string maintenances_json(const std::vector<state::Maintenance>& maintenance
   return out.end_array().take();
 }
 
-std::string audits_json(const std::vector<state::Audit>& audits) {
+std::string audits_json(const std::vector<state::Audit>& audits, AuditForm form) {
   JsonWriter out;
   out.begin_array();
   for (const auto& each : audits) {
     out.begin_object().key("AuditId").number(each.id).key("AuditTimestamp").text(timestamp(each.at));
     out.key("AuditType").text(each.type).key("AuditInstanceKey");
     write_key(out, each.key);
-    out.key("Message").text(each.message).end_object();
+    out.key("Message").text(each.message);
+    if (form == AuditForm::complete) {
+      out.key("Actor").text(each.actor).key("ClusterName").text(each.cluster_name);
+    }
+    out.end_object();
   }
   return out.end_array().take();
 }

@@ -12,7 +12,8 @@ namespace orchestrator::api {
 // Lists, in the order given; [] when there are none.
 [[nodiscard]] std::string maintenances_json(const std::vector<state::Maintenance>& maintenances,
                                             topology::SystemTime now);
-[[nodiscard]] std::string audits_json(const std::vector<state::Audit>& audits);
+enum class AuditForm { legacy, complete };
+[[nodiscard]] std::string audits_json(const std::vector<state::Audit>& audits, AuditForm form = AuditForm::legacy);
 // null when there are none.
 [[nodiscard]] std::string candidates_json(const std::vector<state::Candidate>& candidates);
 [[nodiscard]] std::string keys_json(const std::vector<topology::InstanceKey>& keys);

@@ -14,16 +14,15 @@ namespace asio = boost::asio;
 using http::RequestContext;
 using http::Response;
 
-asio::awaitable<Response> answer(const ApiServices& services, Reload reload, std::string file) {
+asio::awaitable<Response> answer(const ApiServices& services, Reload reload, RequestContext context) {
+  const auto& file = query_value(context, "config");
   const auto trouble = reload(file);
-  const Call call(services);
+  const Call call(services, context.user);
   if (!trouble.empty()) {
     co_return call.envelope.error("Configuration not reloaded: " + trouble);
   }
-  std::vector<state::Command> line;
-  line.push_back(audit_line(call, "reload-configuration", {}, "Triggered via API"));
-  // It is in use, whether or not the line can be written.
-  [[maybe_unused]] const auto told = co_await services.operators.apply(std::move(line));
+  auto line = audit_line(call, "reload-configuration", {}, "Triggered via API");
+  co_await record_audit(services, std::move(line));
   co_return call.envelope.ok("Config reloaded", json_text(file));
 }
 
@@ -33,7 +32,7 @@ void add_reload_route(http::Router& router, const std::shared_ptr<const ApiServi
                       const std::string& url_prefix, Reload reload) {
   RouteTable routes(router, services, url_prefix + "/api/");
   const auto run = [reload = std::move(reload)](const ApiServices& with, const RequestContext& context) {
-    return answer(with, reload, query_value(context, "config"));
+    return answer(with, reload, context);
   };
   routes.add_async("reload-configuration", http::Access::authorized, http::Effect::writes, run, http::Answers::here);
 }

@@ -18,8 +18,12 @@ namespace orchestrator::api {
 
 // What a handler works with: one consistent view of the fleet and the settings for the whole request.
 struct Call {
-  explicit Call(const ApiServices& from)
-      : services(from), settings(from.settings()), topology(from.fleet.topology()), envelope(settings->message_prefix) {
+  explicit Call(const ApiServices& from, std::string user = {})
+      : services(from),
+        settings(from.settings()),
+        topology(from.fleet.topology()),
+        envelope(settings->message_prefix),
+        actor(std::move(user)) {
     view = {services.now(), settings->view, services.operators.annotations()};
   }
 
@@ -28,6 +32,7 @@ struct Call {
   std::shared_ptr<const topology::Topology> topology;
   Envelope envelope;
   InstanceView view;
+  std::string actor;  // for audit lines
 };
 
 // What a handler wants changed in the state, and what it answers then.
@@ -62,7 +67,7 @@ class RouteTable {
   template <class Function>
   void alter(std::string_view pattern, Function handler, http::Access access = http::Access::authorized) {
     const auto run = [handler](const ApiServices& services, const http::RequestContext& context) {
-      return carry_out(services, handler(Call(services), context));
+      return carry_out(services, handler(Call(services, context.user), context));
     };
     add_async(pattern, access, http::Effect::writes, run);
   }

@@ -3,6 +3,7 @@
 
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
+#include "api/blanks.hpp"
 #include "api/recorded_cluster.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
@@ -21,16 +22,10 @@ struct Acknowledged {
   std::string what{};  // for the audit: "all", "cluster shop" …
 };
 
-std::string trimmed(const std::string& text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  const auto begin = text.find_first_not_of(blanks);
-  return begin == std::string::npos ? std::string() : text.substr(begin, text.find_last_not_of(blanks) - begin + 1);
-}
-
 asio::awaitable<Response> acknowledge(const ApiServices& services, RequestContext context,
                                       state::AcknowledgeRecoveries command, Acknowledged answer) {
-  command.comment = trimmed(query_value(context, "comment"));
-  const Call before(services);
+  command.comment = without_blanks_around(query_value(context, "comment"));
+  const Call before(services, context.user);
   if (command.comment.empty()) {
     co_return before.envelope.error("No acknowledge comment given: say why with ?comment=");
   }
@@ -105,7 +100,7 @@ asio::awaitable<Response> ack_one(const ApiServices& services, RequestContext co
 asio::awaitable<Response> ack_all(const ApiServices& services, RequestContext context) {
   state::AcknowledgeRecoveries command{.scope = state::AckScope::all};
   Acknowledged answer{.message = "Acknowledged all recoveries"};
-  answer.details = json_text(trimmed(query_value(context, "comment")));
+  answer.details = json_text(without_blanks_around(query_value(context, "comment")));
   answer.what = "all";
   auto response = co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
   co_return response;

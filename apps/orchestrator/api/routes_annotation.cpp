@@ -115,7 +115,7 @@ state::Maintenance wanted_maintenance(const Call& call, const RequestContext& co
 
 // The audit line names the token, which is known only when maintenance has begun.
 asio::awaitable<Response> begin_maintenance(const ApiServices& services, RequestContext context) {
-  const Call call(services);
+  const Call call(services, context.user);
   const auto key = present_key(context.parameters, services.fleet, *call.topology);
   if (!key) {
     co_return call.envelope.error(key.error().context);
@@ -133,12 +133,10 @@ asio::awaitable<Response> begin_maintenance(const ApiServices& services, Request
         "Cannot begin maintenance for instance: " + key->to_string() + "; maintenance reason: " + maintenance.reason,
         "0");
   }
-  std::vector<state::Command> telling;
-  telling.push_back(audit_line(call, "begin-maintenance", *key,
-                               "maintenanceToken: " + std::to_string(answer.id) + ", owner: " + maintenance.owner +
-                                   ", reason: " + maintenance.reason));
-  // It has begun, whether or not the line can be written.
-  [[maybe_unused]] const auto told = co_await services.operators.apply(std::move(telling));
+  auto line = audit_line(call, "begin-maintenance", *key,
+                         "maintenanceToken: " + std::to_string(answer.id) + ", owner: " + maintenance.owner +
+                             ", reason: " + maintenance.reason);
+  co_await record_audit(services, std::move(line));
   co_return call.envelope.ok("Maintenance begun: " + key->to_string(), key_json(*key));
 }
 

@@ -108,16 +108,12 @@ auto topology_as(TopologyFormat format) {
 
 asio::awaitable<Response> submit_masters(const ApiServices& services, RequestContext context) {
   const Call call(services);
-  std::optional<topology::ClusterIndex> only;
-  if (context.parameters.has("clusterHint")) {
-    const auto index = cluster_index(context.parameters, services.fleet, *call.topology);
-    if (!index) {
-      co_return call.envelope.error(index.error().context);
-    }
-    only = *index;
+  const auto only = optional_cluster_index(context.parameters, services.fleet, *call.topology);
+  if (!only) {
+    co_return call.envelope.error(only.error().context);
   }
   auto topology = call.topology;
-  const auto submitted = co_await services.masters.submit(std::move(topology), only);
+  const auto submitted = co_await services.masters.submit(std::move(topology), *only);
   if (!submitted.error.empty()) {
     co_return call.envelope.error(submitted.error);
   }

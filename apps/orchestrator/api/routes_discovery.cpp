@@ -69,7 +69,7 @@ asio::awaitable<Response> refresh(const ApiServices& services, RequestContext co
 }
 
 asio::awaitable<Response> forget(const ApiServices& services, RequestContext context) {
-  const Call call(services);
+  const Call call(services, context.user);
   const auto key = exact_key(context, services.fleet, *call.topology);
   if (!key) {
     co_return call.envelope.error(key.error().context);
@@ -87,7 +87,7 @@ asio::awaitable<Response> forget(const ApiServices& services, RequestContext con
 }
 
 asio::awaitable<Response> forget_cluster(const ApiServices& services, RequestContext context) {
-  const Call call(services);
+  const Call call(services, context.user);
   const auto index = cluster_index(context.parameters, services.fleet, *call.topology);
   if (!index) {
     co_return call.envelope.error(index.error().context);

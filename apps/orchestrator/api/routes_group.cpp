@@ -2,6 +2,7 @@
 #include <string>
 #include <utility>
 
+#include "api/audit_line.hpp"
 #include "api/route_table.hpp"
 
 namespace orchestrator::api {
@@ -13,38 +14,30 @@ using http::Effect;
 using http::RequestContext;
 using http::Response;
 
-asio::awaitable<Response> yield_to(const ApiServices& services, std::string member, std::string message,
-                                   std::string details) {
-  const auto yielded = co_await services.control.yield(std::move(member));
-  const Call call(services);
+asio::awaitable<Response> yield_to(const ApiServices& services, std::string member, std::string user, Response done) {
+  const auto yielded = co_await services.control.yield(member);
+  const Call call(services, std::move(user));
   if (!yielded) {
     co_return call.envelope.error(yielded.error().message());
   }
-  co_return call.envelope.ok(message, details);
+  auto line = audit_line(call, "raft-yield", {}, member);
+  co_await record_audit(services, std::move(line));
+  co_return done;
 }
 
-asio::awaitable<Response> reelect(const ApiServices& services, RequestContext) {
-  std::string anybody;
-  std::string message = "Set re-elections";
-  std::string details = "null";
-  auto response = co_await yield_to(services, std::move(anybody), std::move(message), std::move(details));
-  co_return response;
+asio::awaitable<Response> reelect(const ApiServices& services, const RequestContext& context) {
+  return yield_to(services, "", context.user, Call(services).envelope.ok("Set re-elections"));
 }
 
-asio::awaitable<Response> raft_yield(const ApiServices& services, RequestContext context) {
-  std::string member = context.parameters["node"];
-  std::string message = "Asynchronously yielded";
-  std::string details = "null";
-  auto response = co_await yield_to(services, std::move(member), std::move(message), std::move(details));
-  co_return response;
+asio::awaitable<Response> raft_yield(const ApiServices& services, const RequestContext& context) {
+  return yield_to(services, context.parameters["node"], context.user,
+                  Call(services).envelope.ok("Asynchronously yielded"));
 }
 
-asio::awaitable<Response> raft_yield_hint(const ApiServices& services, RequestContext context) {
-  std::string hint = context.parameters["hint"];
-  std::string message = "Asynchronously yielded by hint " + hint;
-  std::string details = json_text(hint);
-  auto response = co_await yield_to(services, std::move(hint), std::move(message), std::move(details));
-  co_return response;
+asio::awaitable<Response> raft_yield_hint(const ApiServices& services, const RequestContext& context) {
+  const auto& hint = context.parameters["hint"];
+  return yield_to(services, hint, context.user,
+                  Call(services).envelope.ok("Asynchronously yielded by hint " + hint, json_text(hint)));
 }
 
 asio::awaitable<Response> raft_add_peer(const ApiServices& services, RequestContext context) {
@@ -58,6 +51,9 @@ asio::awaitable<Response> raft_add_peer(const ApiServices& services, RequestCont
 
 asio::awaitable<Response> raft_remove_peer(const ApiServices& services, RequestContext context) {
   std::string address = context.parameters["addr"];
+  // Beforehand: a node that has removed itself can write nothing.
+  auto line = audit_line(Call(services, context.user), "raft-remove-peer", {}, "requested for " + address);
+  co_await record_audit(services, std::move(line));
   const auto removed = co_await services.control.remove(address);
   if (!removed) {
     co_return Call(services).envelope.error(removed.error().message());

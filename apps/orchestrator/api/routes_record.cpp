@@ -41,9 +41,11 @@ asio::awaitable<Response> audit(const ApiServices& services, RequestContext cont
 enum class GlobalRecoveries { enabled, disabled };
 
 auto switch_recoveries(GlobalRecoveries to) {
-  return [to](const Call&, const RequestContext&) -> Wanted {
+  return [to](const Call& call, const RequestContext&) -> Wanted {
     const std::string word = to == GlobalRecoveries::disabled ? "disabled" : "enabled";
-    return Change{{state::SwitchRecoveries{to == GlobalRecoveries::disabled}},
+    const auto* const type =
+        to == GlobalRecoveries::disabled ? "disable-global-recoveries" : "enable-global-recoveries";
+    return Change{{state::SwitchRecoveries{to == GlobalRecoveries::disabled}, audit_line(call, type, {}, "")},
                   [word](const Call& then, const Answers&) {
                     return then.envelope.ok("Globally " + word + " recoveries", json_text(word));
                   }};
@@ -63,7 +65,7 @@ asio::awaitable<Response> check_recoveries(const ApiServices& services, RequestC
 // ---- clusters ------------------------------------------------------------------------------------------------------
 
 asio::awaitable<Response> set_cluster_alias(const ApiServices& services, RequestContext context) {
-  const Call call(services);
+  const Call call(services, context.user);
   const auto index = cluster_index(context.parameters, services.fleet, *call.topology);
   if (!index) {
     co_return call.envelope.error(index.error().context);
@@ -79,6 +81,7 @@ asio::awaitable<Response> set_cluster_alias(const ApiServices& services, Request
     }
   }
   commands.emplace_back(state::SetClusterAlias{{cluster.id, alias}});
+  commands.push_back(cluster_audit_line(call, "set-cluster-alias", cluster, alias));
   const auto applied = co_await services.operators.apply(std::move(commands));
   if (!applied) {
     co_return call.envelope.error(applied.error().message());

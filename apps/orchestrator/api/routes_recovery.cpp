@@ -162,19 +162,12 @@ std::string account_of(const RecoveryRequest& order, const RecoveryOutcome& outc
              : with_reason(text + ": not replaced", outcome.message);
 }
 
-// The recovery is what it is whether or not that can be written down.
-asio::awaitable<void> record_order(const ApiServices& services, RecoveryRequest order, RecoveryOutcome outcome) {
-  std::vector<state::Command> commands;
-  commands.push_back(
-      audit_line(Call(services), std::string(to_string(order.command)), order.failed, account_of(order, outcome)));
-  [[maybe_unused]] const auto recorded = co_await services.operators.apply(std::move(commands));
-}
-
 asio::awaitable<Response> recover(const ApiServices& services, RequestContext context, RecoveryCommand command) {
   if (context.request.method == http::Method::head) {  // some clients look first whether a path is there
     co_return json_response("");
   }
-  auto request = request_of(Call(services), context, command);
+  const Call before(services, context.user);  // afterwards the failed instance has left its cluster
+  const auto request = request_of(before, context, command);
   if (!request) {
     co_return Call(services).envelope.error(request.error().context);
   }
@@ -183,9 +176,8 @@ asio::awaitable<Response> recover(const ApiServices& services, RequestContext co
   auto order = *request;
   auto outcome = co_await services.recoveries.recover(std::move(order));
   if (outcome && !dry_run) {
-    auto ordered = std::move(*request);
-    auto ended = *outcome;
-    co_await record_order(services, std::move(ordered), std::move(ended));
+    auto line = audit_line(before, std::string(to_string(command)), failed, account_of(*request, *outcome));
+    co_await record_audit(services, std::move(line));
   }
   const Call call(services);
   if (!outcome) {

@@ -42,7 +42,7 @@ asio::awaitable<Response> rejoin(const ApiServices& services, RequestContext con
   }
   auto wanted = *order;
   const auto outcome = co_await services.rejoining.rejoin(std::move(wanted));
-  const Call call(services);
+  const Call call(services, context.user);
   if (!outcome) {
     co_return call.envelope.error(outcome.error().message());
   }
@@ -52,10 +52,8 @@ asio::awaitable<Response> rejoin(const ApiServices& services, RequestContext con
   if (order->dry_run) {
     co_return call.envelope.ok("Dry run, nothing was changed: " + outcome->message, key_json(outcome->master));
   }
-  std::vector<state::Command> commands;
-  commands.push_back(audit_line(call, "rejoin", order->instance, outcome->message));
-  // The server has rejoined whether or not that can be written down.
-  [[maybe_unused]] const auto recorded = co_await services.operators.apply(std::move(commands));
+  auto line = audit_line(call, "rejoin", order->instance, outcome->message);
+  co_await record_audit(services, std::move(line));
   co_return call.envelope.ok(outcome->message, key_json(outcome->master));
 }
 

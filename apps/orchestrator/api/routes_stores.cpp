@@ -1,6 +1,4 @@
 // Routes that say what the key-value stores tell clients.
-#include <optional>
-
 #include "api/addressing.hpp"
 #include "api/route_table.hpp"
 #include "api/timestamps.hpp"
@@ -29,15 +27,11 @@ std::string stores_json(const std::vector<StoreStatus>& stores) {
 // A store that fails is no error of the request.
 boost::asio::awaitable<http::Response> kv_status(const ApiServices& services, http::RequestContext context) {
   const Call call(services);
-  std::optional<topology::ClusterIndex> only;
-  if (context.parameters.has("clusterHint")) {
-    const auto index = cluster_index(context.parameters, services.fleet, *call.topology);
-    if (!index) {
-      co_return call.envelope.error(index.error().context);
-    }
-    only = *index;
+  const auto only = optional_cluster_index(context.parameters, services.fleet, *call.topology);
+  if (!only) {
+    co_return call.envelope.error(only.error().context);
   }
-  const auto stores = co_await services.masters.status(call.topology, only);
+  const auto stores = co_await services.masters.status(call.topology, *only);
   if (!stores) {
     co_return call.envelope.error(stores.error().message());
   }

@@ -16,6 +16,7 @@
 #include "api/recoveries.hpp"
 #include "api/rejoin.hpp"
 #include "api/store_status.hpp"
+#include "http/authentication.hpp"
 #include "http/router.hpp"
 #include "state/annotations.hpp"
 #include "state/answer.hpp"
@@ -103,6 +104,13 @@ class OperatorStore {
   // In the order in which they were recorded.
   virtual Outcome<std::vector<state::RecoveryStep>> recovery_steps(std::string recovery_uid) = 0;
   virtual Outcome<std::vector<state::BlockedRecovery>> blocked_recoveries() = 0;
+  virtual Outcome<std::vector<state::TopologyEvent>> topology_events(std::string cluster_id) = 0;
+};
+
+// A list of hooks as it may be shown: arguments can hold secrets.
+struct ShownHooks {
+  std::string list;                   // "PreFailoverProcesses"
+  std::vector<std::string> programs;  // one for each command; "" where it does not begin with a plain name
 };
 
 // Settings that may change while the server runs. The functions must not throw.
@@ -114,6 +122,7 @@ struct ApiSettings {
   std::function<bool(const topology::Cluster&)> recovers_master = [](const auto&) { return false; };
   std::function<bool(const topology::Cluster&)> recovers_intermediate_master = [](const auto&) { return false; };
   RecoveryFilters recovery_filters;
+  std::vector<ShownHooks> recovery_hooks;                                  // in the order in which they run
   std::uint16_t default_port = topology::default_mysql_port;               // DefaultInstancePort
   std::chrono::minutes candidate_lifetime{60};                             // CandidateInstanceExpireMinutes
   std::chrono::minutes pool_lifetime{60};                                  // InstancePoolExpiryMinutes
@@ -121,6 +130,9 @@ struct ApiSettings {
   std::chrono::minutes token_lifetime{1440};                               // AccessTokenExpiryMinutes
   std::chrono::seconds recovery_block{3600};                               // RecoveryPeriodBlockSeconds
   enum class PoolHosts { complete, fuzzy } pool_hosts = PoolHosts::fuzzy;  // SupportFuzzyPoolHostnames
+  // For the login page.
+  http::AuthenticationMethod authentication = http::AuthenticationMethod::none;
+  http::Mutations mutations = http::Mutations::allowed;
 };
 
 // Paths are fixed when the routes are made.

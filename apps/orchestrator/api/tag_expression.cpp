@@ -3,16 +3,9 @@
 
 #include <algorithm>
 
+#include "api/blanks.hpp"
+
 namespace orchestrator::api {
-namespace {
-
-std::string_view without_blanks_around(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n\v\f";
-  const auto first = text.find_first_not_of(blanks);
-  return first == std::string_view::npos ? "" : text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
-
-}  // namespace
 
 bool TagExpression::fits(const std::map<std::string, std::string>& tags) const {
   const auto found = tags.find(name);

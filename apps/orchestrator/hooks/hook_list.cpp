@@ -1,6 +1,10 @@
 // The terms of each hook list.
 #include "hooks/hook_list.hpp"
 
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+
 namespace orchestrator {
 
 HookList hook_list(const HookSettings& settings, HookMoment moment) {
@@ -34,6 +38,19 @@ HookList hook_list(const HookSettings& settings, HookMoment moment) {
       return with("PostTakeMasterProcesses", s.post_take_master, s.post_take_master_timeout);
   }
   return {};
+}
+
+std::vector<std::string> programs_of(const HookList& list) {
+  const auto is_of_a_path = [](unsigned char letter) {
+    return std::isalnum(letter) != 0 || letter == '/' || letter == '.' || letter == '_' || letter == '-';
+  };
+  std::vector<std::string> programs;
+  for (const auto& command : list.commands) {
+    std::string word;
+    std::istringstream(command) >> word;
+    programs.push_back(std::ranges::all_of(word, is_of_a_path) ? word : "");
+  }
+  return programs;
 }
 
 HookCall take_master_hooks(const HookSettings& settings, const topology::InstanceKey& new_master,

@@ -39,6 +39,9 @@ struct HookList {
 
 [[nodiscard]] HookList hook_list(const HookSettings& settings, HookMoment moment);
 
+// The first word of each command; "" where that is no plain name or path and so may hold a secret (TOKEN=… notify).
+[[nodiscard]] std::vector<std::string> programs_of(const HookList& list);
+
 struct HookCall {
   HookList list;
   HookValues values;

@@ -59,6 +59,11 @@ bool allows(const Route& route, Method method) {
   return false;
 }
 
+// Looking a token up costs a query. What anybody may change is still audited with a name.
+bool needs_identity(const Route& route) {
+  return route.access == Access::authorized || route.access == Access::identified || route.effect == Effect::writes;
+}
+
 bool is_cancellation(const std::exception& error) {
   const auto* system = dynamic_cast<const boost::system::system_error*>(&error);
   return system != nullptr && system->code() == asio::error::operation_aborted;
@@ -105,8 +110,8 @@ LeaderTrouble trouble_with(const LeaderAt& leader, const NoAnswer& no_answer) {
 
 }  // namespace
 
-asio::awaitable<bool> nobodys_claim(AccessClaim) {
-  co_return false;
+asio::awaitable<std::optional<std::string>> nobodys_claim(AccessClaim) {
+  co_return std::nullopt;
 }
 
 asio::awaitable<Response> Application::handle(Request request) {
@@ -159,7 +164,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
   auto match = router_.find(request.path);
   running.route = match ? match->route : nullptr;
   const bool is_open = match && match->route->access == Access::unauthenticated;
-  const auto identity = is_open ? Identity{} : authenticator_.identify(request);
+  auto identity = is_open ? Identity{} : authenticator_.identify(request);
   if (!identity) {
     co_return authenticator_.refusal(request);
   }
@@ -181,26 +186,17 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
       co_return response;
     }
   }
-  bool may = false;
-  if (route.access == Access::authorized || route.access == Access::identified) {
-    auto who = *identity;
-    may = co_await may_change(std::move(who));
+  if (identity->claim && needs_identity(route)) {
+    auto claim = std::move(*identity->claim);
+    const auto owner = co_await hooks_.token_owner(std::move(claim));
+    identity = Identity{owner.value_or(""), owner.has_value()};
   }
-  if (route.access == Access::authorized && !may) {
+  if (route.access == Access::authorized && !identity->may_change) {
     co_return wants_problems(request.path) ? problem(403, "Unauthorized") : hooks_.unauthorized();
   }
-  RequestContext context{std::move(request), std::move(match->parameters), identity->user, may};
+  RequestContext context{std::move(request), std::move(match->parameters), identity->user, identity->may_change};
   auto response = co_await call(route, std::move(context));
   co_return response;
-}
-
-asio::awaitable<bool> Application::may_change(Identity identity) {
-  if (identity.may_change || !identity.claim) {
-    co_return identity.may_change;
-  }
-  auto claim = std::move(*identity.claim);
-  const bool is_true = co_await hooks_.is_true(std::move(claim));
-  co_return is_true;
 }
 
 asio::awaitable<Response> Application::call(const Route& route, RequestContext context) {

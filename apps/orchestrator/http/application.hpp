@@ -40,7 +40,7 @@ struct LeaderTrouble {
   std::string cause;  // for people; names the leader
 };
 
-[[nodiscard]] boost::asio::awaitable<bool> nobodys_claim(AccessClaim claim);
+[[nodiscard]] boost::asio::awaitable<std::optional<std::string>> nobodys_claim(AccessClaim claim);
 
 // A request whose answer is being made.
 struct RunningRequest {
@@ -64,8 +64,8 @@ struct ApplicationHooks {
   };
   // Paths that begin so get problem details (RFC 9457) instead of the three answers above, and of errors in plain text.
   std::optional<std::string> problems_below{};
-  // Whether the claim is true. Must not throw, but when cancelled.
-  std::function<boost::asio::awaitable<bool>(AccessClaim)> is_true = nobodys_claim;
+  // The owner of the token; nothing when the claim is false. Must not throw, but when cancelled.
+  std::function<boost::asio::awaitable<std::optional<std::string>>(AccessClaim)> token_owner = nobodys_claim;
   // Told of each request that was answered. Must not block or throw.
   std::function<void(const RunningRequest&, unsigned status)> answered = [](const RunningRequest&, unsigned) {};
   // One line for the log: a handler threw or was cut off, or the leader gave no answer.
@@ -114,7 +114,6 @@ class Application {
 
  private:
   [[nodiscard]] boost::asio::awaitable<Response> answer(Request request, RunningRequest& running);
-  [[nodiscard]] boost::asio::awaitable<bool> may_change(Identity identity);
   [[nodiscard]] boost::asio::awaitable<Response> call(const Route& route, RequestContext context);
   [[nodiscard]] std::optional<LeaderTrouble> refusal_by_follower(const Route& route, const Request& request,
                                                                  const Leadership& leadership) const;

@@ -222,6 +222,10 @@ Response Authenticator::refusal(const Request& request) const {
   if (!unit_is_valid(request)) {
     return text_response(401, request.peer.transport == Peer::Transport::tls ? "Invalid OU" : "No TLS");
   }
+  return basic_challenge();
+}
+
+Response basic_challenge() {
   auto response = text_response(401, "Not Authorized");
   response.headers.add("WWW-Authenticate", "Basic realm=\"Authorization Required\"");
   return response;

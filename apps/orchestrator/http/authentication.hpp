@@ -23,6 +23,9 @@ enum class OrganizationalUnitCheck { off, on };
 // The value of an Authorization header.
 [[nodiscard]] std::string basic_authorization(std::string_view user, std::string_view password);
 
+// The 401 answer that makes a browser ask for user and password.
+[[nodiscard]] Response basic_challenge();
+
 struct AuthenticationPolicy {
   AuthenticationMethod method = AuthenticationMethod::none;
   Mutations mutations = Mutations::allowed;

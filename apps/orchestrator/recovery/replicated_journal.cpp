@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/plan_json.hpp"
 #include "logging/log_text.hpp"
 #include "recovery/certificate_json.hpp"
 
@@ -168,6 +169,7 @@ asio::awaitable<topology::Result<void>> ReplicatedJournal::finish(const Recovery
   recovery.successor_alias = report.successor ? terms_.alias_of(*report.successor) : std::string();
   recovery.successor_coordinates = report.successor_coordinates;
   recovery.certificate = report.certificate ? certificate_json(*report.certificate) : std::string();
+  recovery.plan = api::verdicts_json(report.choice.verdicts);
   recovery.lost_replicas = report.lost;
   recovery.participants = report.followers;
   recovery.errors.clear();

@@ -117,7 +117,7 @@ http::Router HttpService::make_router() {
   api::add_reload_route(router, services_, parts_.configuration.http.url_prefix, parts_.reload);
   add_monitoring(router);
   api::add_missing_routes(router, services_, parts_.configuration.http.url_prefix);
-  web::add_api_v3(router, services_, parts_.configuration.http.url_prefix);
+  web::add_api_v3(router, services_, api_paths(parts_.configuration));
   web::add_web_pages(router, parts_.configuration.http.url_prefix);
   return router;
 }

@@ -160,4 +160,11 @@ GroupOperatorStore::Outcome<std::vector<state::BlockedRecovery>> GroupOperatorSt
   co_return found;
 }
 
+GroupOperatorStore::Outcome<std::vector<state::TopologyEvent>> GroupOperatorStore::topology_events(
+    std::string cluster_id) {
+  const auto question = [cluster_id](state::State& state) { return state.topology_events(cluster_id); };
+  auto found = co_await state_.ask(question);
+  co_return found;
+}
+
 }  // namespace orchestrator

@@ -29,6 +29,7 @@ class GroupOperatorStore final : public api::OperatorStore {
   Outcome<std::vector<state::Recovery>> recoveries(state::RecoveryQuery query) override;
   Outcome<std::vector<state::RecoveryStep>> recovery_steps(std::string recovery_uid) override;
   Outcome<std::vector<state::BlockedRecovery>> blocked_recoveries() override;
+  Outcome<std::vector<state::TopologyEvent>> topology_events(std::string cluster_id) override;
 
   // Looks at the state again: for when others may have changed it (this node begins to lead, time has passed).
   [[nodiscard]] boost::asio::awaitable<state::Result<void>> refresh();

@@ -8,4 +8,4 @@ add_library(orchestrator_settings STATIC
 orchestrator_configure_target(orchestrator_settings)
 target_link_libraries(orchestrator_settings
   PUBLIC orchestrator_api orchestrator_configuration orchestrator_group topology::discovery topology::recovery
-  PRIVATE fmt::fmt spdlog::spdlog)
+  PRIVATE orchestrator_hooks fmt::fmt spdlog::spdlog)

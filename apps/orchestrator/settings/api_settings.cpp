@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "hooks/hook_list.hpp"
 #include "settings/recovery_policies.hpp"
 
 namespace orchestrator {
@@ -44,6 +45,19 @@ http::AuthenticationMethod method_of(AuthenticationMethod method) {
   return http::AuthenticationMethod::oauth;
 }
 
+std::vector<api::ShownHooks> shown_hooks(const HookSettings& settings) {
+  std::vector<api::ShownHooks> shown;
+  for (const auto moment : {HookMoment::on_failure_detection, HookMoment::pre_failover,
+                            HookMoment::post_master_failover, HookMoment::post_intermediate_master_failover,
+                            HookMoment::post_failover, HookMoment::post_unsuccessful_failover}) {
+    const auto list = hook_list(settings, moment);
+    if (!list.commands.empty()) {
+      shown.push_back({list.name, programs_of(list)});
+    }
+  }
+  return shown;
+}
+
 }  // namespace
 
 std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& configuration, const std::string& hostname) {
@@ -57,6 +71,7 @@ std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& config
   settings->recovery_filters = {configuration.recovery.master_cluster_filters,
                                 configuration.recovery.intermediate_master_cluster_filters,
                                 texts_of(configuration.recovery.ignore_hostname_filters)};
+  settings->recovery_hooks = shown_hooks(configuration.hooks);
   settings->recovery_block = configuration.recovery.recovery_block;
   settings->recovers_master = cluster_filter(configuration.recovery.master_cluster_filters);
   settings->recovers_intermediate_master = cluster_filter(configuration.recovery.intermediate_master_cluster_filters);
@@ -67,6 +82,9 @@ std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& config
   settings->token_lifetime = configuration.authentication.token_expiry;
   settings->pool_hosts = configuration.maintenance.support_fuzzy_pool_hostnames ? api::ApiSettings::PoolHosts::fuzzy
                                                                                 : api::ApiSettings::PoolHosts::complete;
+  const auto policy = authentication_policy(configuration);
+  settings->authentication = policy.method;
+  settings->mutations = policy.mutations;
   return settings;
 }
 

@@ -4,15 +4,14 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
-#include <optional>
 #include <stdexcept>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "api/envelope.hpp"
-#include "api/json_writer.hpp"
 #include "http/problem.hpp"
+#include "web/action.hpp"
 
 namespace orchestrator::web {
 namespace {
@@ -71,43 +70,6 @@ const std::vector<Adapter>& adapters() {
   return all;
 }
 
-std::optional<Response> refusal(const http::Request& request) {
-  if (request.method != http::Method::post) {
-    auto response = problem(405, "This changes something: use POST");
-    response.headers.add("Allow", "POST");
-    return response;
-  }
-  const auto site = request.headers.find("Sec-Fetch-Site");
-  if (site && *site != "same-origin" && *site != "none") {
-    return problem(403, "Pages of other sites may change nothing here");
-  }
-  const auto type = request.headers.find("Content-Type").value_or("");
-  if (!http::equal_without_case(type.substr(0, type.find(';')), "application/json")) {
-    return problem(415, "Send a JSON object with Content-Type: application/json");
-  }
-  return std::nullopt;
-}
-
-// Nothing when the body is no object or one of the texts is missing or empty.
-std::optional<std::vector<std::string>> texts_of(const std::string& body, const std::vector<std::string>& names) {
-  boost::system::error_code code;
-  const auto value = json::parse(body, code);
-  const auto* const object = code ? nullptr : value.if_object();
-  if (object == nullptr) {
-    return std::nullopt;
-  }
-  std::vector<std::string> texts;
-  for (const auto& name : names) {
-    const auto* const found = object->if_contains(name);
-    const auto* const text = found == nullptr ? nullptr : found->if_string();
-    if (text == nullptr || text->empty()) {
-      return std::nullopt;
-    }
-    texts.emplace_back(text->data(), text->size());
-  }
-  return texts;
-}
-
 std::string missing(const Adapter& action) {
   std::string names;
   for (const auto* list : {&action.in_path, &action.in_query}) {
@@ -157,7 +119,7 @@ asio::awaitable<Response> read(const Adapter& adapter, const http::Handler& hand
 }
 
 asio::awaitable<Response> carry_out(const Adapter& action, const http::Handler& handler, RequestContext context) {
-  if (auto refused = refusal(context.request)) {
+  if (auto refused = refusal_of_action(context.request)) {
     co_return std::move(*refused);
   }
   const auto in_path = texts_of(context.request.body, action.in_path);
@@ -176,8 +138,7 @@ asio::awaitable<Response> carry_out(const Adapter& action, const http::Handler& 
   if (response.status != 200) {
     co_return problem(422, answer.message);
   }
-  co_return api::json_response(
-      api::JsonWriter().begin_object().key("message").text(answer.message).end_object().take());
+  co_return action_done(answer.message);
 }
 
 const http::Route& route_of(const http::Router& router, const std::string& pattern) {

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <map>
 #include <utility>
+#include <variant>
 
+#include "api/addressing.hpp"
 #include "api/record_json.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
@@ -12,6 +14,7 @@
 #include "http/problem.hpp"
 #include "web/adapted_routes.hpp"
 #include "web/embedded_assets.hpp"
+#include "web/login_routes.hpp"
 
 namespace orchestrator::web {
 namespace {
@@ -31,22 +34,80 @@ std::string steps_json(const std::vector<state::RecoveryStep>& steps) {
   return out.end_array().take();
 }
 
-asio::awaitable<http::Response> steps_of(const api::ApiServices& services, http::RequestContext context) {
-  auto uid = context.parameters["uid"];
+// Or the problem to answer with.
+asio::awaitable<std::variant<http::Response, state::Recovery>> find_recovery(const api::ApiServices& services,
+                                                                             std::string uid) {
   state::RecoveryQuery query;
   query.uid = uid;
-  const auto recoveries = co_await services.operators.recoveries(std::move(query));
+  auto recoveries = co_await services.operators.recoveries(std::move(query));
   if (!recoveries) {
     co_return http::problem(500, recoveries.error().message());
   }
   if (recoveries->empty()) {
     co_return http::problem(404, "There is no recovery " + uid);
   }
+  co_return std::move(recoveries->front());
+}
+
+asio::awaitable<http::Response> candidates_of(const api::ApiServices& services, http::RequestContext context) {
+  const auto& uid = context.parameters["uid"];
+  const auto found = co_await find_recovery(services, uid);
+  if (const auto* failure = std::get_if<http::Response>(&found)) {
+    co_return *failure;
+  }
+  const auto& verdicts = std::get<state::Recovery>(found).plan;
+  co_return json_response(verdicts.starts_with('[') ? verdicts : "[]");
+}
+
+asio::awaitable<http::Response> steps_of(const api::ApiServices& services, http::RequestContext context) {
+  auto uid = context.parameters["uid"];
+  const auto found = co_await find_recovery(services, uid);
+  if (const auto* failure = std::get_if<http::Response>(&found)) {
+    co_return *failure;
+  }
   const auto steps = co_await services.operators.recovery_steps(std::move(uid));
   if (!steps) {
     co_return http::problem(500, steps.error().message());
   }
   co_return json_response(steps_json(*steps));
+}
+
+std::string events_json(const std::vector<state::TopologyEvent>& events, const std::string& cluster_id) {
+  JsonWriter out;
+  out.begin_array();
+  for (const auto& event : events) {
+    out.begin_object().key("at").text(rfc3339(event.at)).key("key").raw(api::key_json(event.key));
+    out.key("isMember").boolean(event.cluster_id == cluster_id).key("master").raw(api::key_json(event.master_key));
+    out.key("isReachable").boolean(event.status.reachable).key("isReadOnly").boolean(event.status.read_only);
+    out.key("isReplicating").boolean(event.status.replicating).end_object();
+  }
+  return out.end_array().take();
+}
+
+asio::awaitable<http::Response> history(const api::ApiServices& services, http::RequestContext context) {
+  const auto fleet = services.fleet.topology();
+  const auto index = api::cluster_index(context.parameters, services.fleet, *fleet);
+  if (!index) {
+    co_return http::problem(404, index.error().context);
+  }
+  const auto& id = fleet->cluster(*index).id;
+  const auto events = co_await services.operators.topology_events(id);
+  if (!events) {
+    co_return http::problem(500, events.error().message());
+  }
+  co_return json_response(events_json(*events, id));
+}
+
+// One that is gone is still found by the name it had.
+state::ClusterRecord audited_cluster(const api::ApiServices& services, const std::string& hint) {
+  http::PathParameters parameters;
+  parameters.add("clusterHint", hint);
+  const auto fleet = services.fleet.topology();
+  const auto index = api::cluster_index(parameters, services.fleet, *fleet);
+  if (!index) {
+    return {.name = hint};
+  }
+  return {.id = fleet->cluster(*index).id, .name = fleet->cluster(*index).name};
 }
 
 topology::Result<state::AuditQuery> audit_query(const api::ApiServices& services, const http::RequestContext& context) {
@@ -68,6 +129,12 @@ topology::Result<state::AuditQuery> audit_query(const api::ApiServices& services
   query.since = state::Time(std::chrono::seconds(numbers["since"]));
   query.until = state::Time(std::chrono::seconds(numbers["until"]));
   query.text = api::query_value(context, "text");
+  if (const auto& actor = api::query_value(context, "actor"); !actor.empty()) {
+    query.actor = actor;
+  }
+  if (const auto& hint = api::query_value(context, "cluster"); !hint.empty()) {
+    query.cluster = audited_cluster(services, hint);
+  }
   if (const auto& name = api::query_value(context, "instance"); !name.empty()) {
     const auto key = topology::parse_instance_key(name, services.settings()->default_port);
     if (!key) {
@@ -87,7 +154,7 @@ asio::awaitable<http::Response> audit(const api::ApiServices& services, http::Re
   if (!lines) {
     co_return http::problem(500, lines.error().message());
   }
-  co_return json_response(api::audits_json(*lines));
+  co_return json_response(api::audits_json(*lines, api::AuditForm::complete));
 }
 
 http::Response annotations(const api::Call& call, const http::RequestContext&) {
@@ -132,10 +199,13 @@ http::Response this_node(const api::Call& call, const http::RequestContext&) {
   return json_response(out.end_object().take());
 }
 
-http::Response caller(const http::RequestContext& context) {
+http::Response hooks(const api::Call& call, const http::RequestContext&) {
   JsonWriter out;
-  out.begin_object().key("user").text(context.user).key("mayChange").boolean(context.may_change);
-  return json_response(out.end_object().take());
+  out.begin_array();
+  for (const auto& [list, programs] : call.settings->recovery_hooks) {
+    out.begin_object().key("list").text(list).key("programs").raw(api::texts_json(programs)).end_object();
+  }
+  return json_response(out.end_array().take());
 }
 
 http::Response description(const api::Call&, const http::RequestContext&) {
@@ -146,18 +216,20 @@ http::Response description(const api::Call&, const http::RequestContext&) {
 }  // namespace
 
 void add_api_v3(http::Router& router, const std::shared_ptr<const api::ApiServices>& services,
-                const std::string& url_prefix) {
-  const auto base = url_prefix + "/api/v3/";
+                const api::ApiPaths& paths) {
+  const auto base = paths.url_prefix + "/api/v3/";
   api::RouteTable routes(router, services, base);
   routes.read("annotations", annotations);
   routes.add_async("audit", http::Access::anyone, http::Effect::reads, audit);
+  routes.add_async("clusters/:clusterHint/history", http::Access::anyone, http::Effect::reads, history);
   routes.read("group/members", group_members);
+  routes.read_authorized("hooks", hooks);
   routes.read("node", this_node, http::Answers::here);
   routes.read("openapi.json", description, http::Answers::here);
+  routes.add_async("recoveries/:uid/candidates", http::Access::anyone, http::Effect::reads, candidates_of);
   routes.add_async("recoveries/:uid/steps", http::Access::anyone, http::Effect::reads, steps_of);
-  // The leader decides who may act.
-  router.add({base + "caller", http::Access::identified, http::Effect::reads, http::SyncHandler(caller)});
-  add_adapted_routes(router, url_prefix);
+  add_login_routes(router, services, paths);
+  add_adapted_routes(router, paths.url_prefix);
 }
 
 }  // namespace orchestrator::web

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
 
 #include "api/services.hpp"
 #include "http/router.hpp"
@@ -11,6 +10,6 @@ namespace orchestrator::web {
 
 // All that openapi.json describes, but the stream of events. The legacy routes must be in the router already.
 void add_api_v3(http::Router& router, const std::shared_ptr<const api::ApiServices>& services,
-                const std::string& url_prefix);
+                const api::ApiPaths& paths);
 
 }  // namespace orchestrator::web

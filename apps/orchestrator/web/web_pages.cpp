@@ -36,6 +36,8 @@ constexpr auto pages = std::to_array<std::string_view>({
     "faq",
     "keep-calm",
     "group",
+    "cluster-history",
+    "login",
     "stores",
     "wall",
 });

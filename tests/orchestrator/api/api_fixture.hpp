@@ -120,7 +120,9 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
   using Answers = std::vector<orchestrator::state::Answer>;
   std::optional<orchestrator::state::Error> refusal;
 
-  StoreOfOperators() : state_(orchestrator::state::open_sqlite({.file = ":memory:"}).value()) {}
+  StoreOfOperators() : state_(orchestrator::state::open_sqlite({.file = ":memory:"}).value()) {
+    propose({orchestrator::state::RaiseVersion{static_cast<std::uint64_t>(orchestrator::state::state_version)}});
+  }
 
   Outcome<Answers> apply(std::vector<orchestrator::state::Command> commands) override {
     if (refusal) co_return *refusal;
@@ -146,6 +148,9 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
   }
   Outcome<std::vector<orchestrator::state::BlockedRecovery>> blocked_recoveries() override {
     co_return state_.all<orchestrator::state::BlockedRecovery>();
+  }
+  Outcome<std::vector<orchestrator::state::TopologyEvent>> topology_events(std::string cluster_id) override {
+    co_return state_.topology_events(cluster_id);
   }
 
   Answers propose(const std::vector<orchestrator::state::Command>& commands) {

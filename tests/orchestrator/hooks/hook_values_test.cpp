@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "catch.hpp"
+#include "hooks/hook_list.hpp"
 
 namespace orchestrator {
 namespace {
@@ -47,6 +48,12 @@ TEST_CASE("Every value can be passed to a process, and none is an option") {
   CHECK(text_of(values, "ORC_FAILED_HOST") == "_oProxyCommand=reboot");
   CHECK(text_of(values, "ORC_FAILURE_CLUSTER_ALIAS") == "ab");
   CHECK(text_of(values, "ORC_REPLICA_HOSTS").size() == 100'000);
+}
+
+TEST_CASE("of a command only a plain first word may be shown") {
+  const HookList list{
+      .commands = {" /usr/bin/move-vip.sh --password secret", "TOKEN=secret notify", "$(cat secret)", ""}};
+  CHECK(programs_of(list) == std::vector<std::string>{"/usr/bin/move-vip.sh", "", "", ""});
 }
 
 }  // namespace orchestrator

@@ -46,8 +46,9 @@ struct Fixture {
   ApplicationHooks hooks() {
     ApplicationHooks made;
     made.failed = [](const std::string& cause) { return text_response(500, "failed: " + cause); };
-    made.is_true = [](AccessClaim claim) -> boost::asio::awaitable<bool> {
-      co_return claim.public_token == "public" && claim.secret == "right";
+    made.token_owner = [](AccessClaim claim) -> boost::asio::awaitable<std::optional<std::string>> {
+      if (claim.public_token != "public" || claim.secret != "right") co_return std::nullopt;
+      co_return "owner";
     };
     made.log_failure = [this](const std::string& line) { log += line + "\n"; };
     return made;
