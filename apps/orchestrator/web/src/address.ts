@@ -9,11 +9,12 @@ export interface Listing {
 export type Page =
   | { name: 'clusters'; search: string }
   | { name: 'cluster'; hint: string; view?: 'pools'; selected?: string }
+  | { name: 'history'; hint: string }
   | ({ name: 'detections' | 'recoveries' | 'audit' } & Listing)
   | { name: 'recovery'; filter: Record<string, string> }
-  | { name: 'failures' | 'stores' | 'group' | 'discover' | 'status' | 'wall' | 'help' | 'agents' | 'unknown' };
+  | { name: 'failures' | 'stores' | 'group' | 'discover' | 'status' | 'login' | 'wall' | 'help' | 'agents' | 'unknown' };
 
-const auditFilters = ['text', 'instance', 'since', 'until'];
+const auditFilters = ['text', 'actor', 'cluster', 'instance', 'since', 'until'];
 const filterNames: Partial<Record<string, string>> = { cluster: 'clusterName', alias: 'clusterAlias' };
 
 const encoded = (parts: string[]): string => parts.map(encodeURIComponent).join('/');
@@ -68,6 +69,8 @@ export function pageAt(path: string, query: URLSearchParams): Page {
       return cluster(rest, query);
     case 'cluster-pools':
       return rest[0] ? { name: 'cluster', hint: rest[0], view: 'pools' } : { name: 'unknown' };
+    case 'cluster-history':
+      return rest[0] ? { name: 'history', hint: rest[0] } : { name: 'unknown' };
     case 'clusters-analysis':
       return { name: 'failures' };
     case 'audit-failure-detection':
@@ -82,6 +85,7 @@ export function pageAt(path: string, query: URLSearchParams): Page {
     case 'group':
     case 'discover':
     case 'status':
+    case 'login':
     case 'wall':
       return { name: first };
     case 'about':

@@ -15,6 +15,8 @@ export type Member = Schemas['Member'];
 export type Recovery = Schemas['Recovery'];
 export type Step = Schemas['Step'];
 export type Store = Schemas['Store'];
+export type TopologyEvent = Schemas['TopologyEvent'];
+export type Verdict = Schemas['Verdict'];
 
 type PathsWith<Operation> = { [Path in keyof paths]: paths[Path] extends Operation ? Path : never }[keyof paths];
 type JsonAnswer<Value> = { get: { responses: { 200: { content: { 'application/json': Value } } } } };

@@ -11,6 +11,8 @@ import { AgentsPage, UnknownPage } from './pages/elsewhere.tsx';
 import { FailuresPage } from './pages/failures.tsx';
 import { GroupPage } from './pages/group.tsx';
 import { HelpPage } from './pages/help.tsx';
+import { HistoryPage } from './pages/history.tsx';
+import { LoginPage } from './pages/login.tsx';
 import { RecoveryListPage } from './pages/recovery_lists.tsx';
 import { RecoveryPage } from './pages/recovery.tsx';
 import { StatusPage } from './pages/status.tsx';
@@ -30,6 +32,8 @@ function Content({ at }: { at: Page }) {
       return <ClustersPage search={at.search} />;
     case 'cluster':
       return <ClusterPage key={JSON.stringify(at)} at={at} />;
+    case 'history':
+      return <HistoryPage key={at.hint} hint={at.hint} />;
     case 'failures':
       return <FailuresPage />;
     case 'detections':
@@ -47,6 +51,8 @@ function Content({ at }: { at: Page }) {
       return <DiscoverPage />;
     case 'status':
       return <StatusPage />;
+    case 'login':
+      return <LoginPage />;
     case 'wall':
       return <WallPage />;
     case 'help':
@@ -97,7 +103,7 @@ export function App() {
             </a>
           ))}
         </nav>
-        {caller && (caller.user || !caller.mayChange) && <a class="caller" href="status">{caller.mayChange ? caller.user : 'Read-only'}</a>}
+        {caller && (caller.user || !caller.mayChange) && <a class="caller" href="login">{caller.mayChange ? caller.user : 'Read-only'}</a>}
         <ConnectionState />
         <button type="button" class="secondary" aria-keyshortcuts="Control+K" title="Ctrl+K" onClick={() => (isPaletteOpen.value = true)}>Go to …</button>
         <button type="button" class="plain" onClick={switchTheme} aria-label={`Use the ${dark ? 'light' : 'dark'} theme`} title={`Use the ${dark ? 'light' : 'dark'} theme`}>

@@ -3,7 +3,7 @@ import type { Page } from './address.ts';
 
 // The key follows "g".
 export const sections: { address: string; title: string; key: string; pages: Page['name'][] }[] = [
-  { address: 'clusters', title: 'Clusters', key: 'c', pages: ['clusters', 'cluster', 'discover'] },
+  { address: 'clusters', title: 'Clusters', key: 'c', pages: ['clusters', 'cluster', 'history', 'discover'] },
   { address: 'clusters-analysis', title: 'Failures', key: 'f', pages: ['failures', 'detections'] },
   { address: 'audit-recovery', title: 'Recoveries', key: 'r', pages: ['recoveries', 'recovery'] },
   { address: 'audit', title: 'Audit', key: 'a', pages: ['audit'] },

@@ -16,7 +16,10 @@ type Filter = Listing['filter'];
 const mostExported = 10_000;
 const formats = {
   csv: (lines: AuditLine[]) =>
-    csv([['time (UTC)', 'type', 'instance', 'message'], ...lines.map((line) => [line.AuditTimestamp, line.AuditType, nameOf(line.AuditInstanceKey), line.Message])]),
+    csv([
+      ['time (UTC)', 'type', 'instance', 'message', 'actor', 'cluster'],
+      ...lines.map((line) => [line.AuditTimestamp, line.AuditType, nameOf(line.AuditInstanceKey), line.Message, line.Actor, line.ClusterName]),
+    ]),
   json: (lines: AuditLine[]) => JSON.stringify(lines, null, 2),
 };
 
@@ -29,7 +32,7 @@ const toLocal = (seconds = ''): string => (/^\d{1,10}$/.test(seconds) ? dayAndCl
 function Filters({ filter }: { filter: Filter }) {
   return (
     <form
-      class="action"
+      class="action filters"
       role="search"
       onSubmit={(event) => {
         event.preventDefault();
@@ -39,7 +42,15 @@ function Filters({ filter }: { filter: Filter }) {
     >
       <label>
         Text
-        <input id="search" name="text" placeholder="Owner, type, host or cluster" defaultValue={filter['text'] ?? ''} />
+        <input id="search" name="text" placeholder="In any column" defaultValue={filter['text'] ?? ''} />
+      </label>
+      <label>
+        Who
+        <input name="actor" defaultValue={filter['actor'] ?? ''} />
+      </label>
+      <label>
+        Cluster
+        <input name="cluster" placeholder="Alias or name" defaultValue={filter['cluster'] ?? ''} />
       </label>
       <label>
         Instance
@@ -97,8 +108,9 @@ export function AuditPage({ listing: { page, filter } }: { listing: Listing }) {
                 keyOf={(line) => line.AuditId}
                 columns={{
                   Time: (line) => <Time at={line.AuditTimestamp} />,
+                  Who: (line) => line.Actor || <span class="quiet">not known</span>,
                   What: (line) => line.AuditType,
-                  Instance: (line) => <span class="host">{nameOf(line.AuditInstanceKey)}</span>,
+                  Instance: (line) => nameOf(line.AuditInstanceKey) && <span class="host">{nameOf(line.AuditInstanceKey)}</span>,
                   Message: (line) => line.Message,
                 }}
               />

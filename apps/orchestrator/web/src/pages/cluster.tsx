@@ -7,6 +7,7 @@ import { go } from '../navigation.ts';
 import { Field, FoldedAction, Permitted } from '../parts/action_form.tsx';
 import { ExplanationDetails } from '../parts/explanation_view.tsx';
 import { FindingCard } from '../parts/finding_card.tsx';
+import { HooksPreview } from '../parts/hooks_preview.tsx';
 import { InstanceDrawer } from '../parts/instance_drawer.tsx';
 import { OpenRecoveries } from '../parts/open_recoveries.tsx';
 import { Checkbox, Heading, Loaded, ViewSwitch } from '../parts/page_parts.tsx';
@@ -21,6 +22,11 @@ type Address = Extract<Page, { name: 'cluster' }>;
 type View = 'tree' | 'table' | 'pools';
 
 const colouring = preference('colouring', ['state', 'data-centre']);
+
+// By alias where there is one: the name changes with each failover.
+function recoveriesAddress({ ClusterAlias: alias, ClusterName: name }: ClusterInfo): string {
+  return alias && alias !== name ? `audit-recovery/alias/${encodeURIComponent(alias)}` : `audit-recovery/cluster/${encodeURIComponent(name)}`;
+}
 
 function ClusterActions({ cluster }: { cluster: ClusterInfo }) {
   const name = cluster.ClusterName;
@@ -41,7 +47,8 @@ function ClusterActions({ cluster }: { cluster: ClusterInfo }) {
         </FoldedAction>
         <FoldedAction
           title="Force a failover"
-          effect={`${name} is replaced even if it is well: its clients lose their sessions, and the hooks run.`}
+          effect={`${name} is replaced even if it is well: its clients lose their sessions.`}
+          preview={<HooksPreview failed="master" />}
           path="/clusters/{clusterHint}/fail-over"
           values={{ clusterHint: name }}
           label="Fail over"
@@ -94,9 +101,12 @@ export function ClusterPage({ at }: { at: Address }) {
     <>
       <Heading title={isAnonymous ? 'Cluster' : cluster ? clusterTitle(cluster) : at.hint}>
         {cluster && (
-          <p class="quiet">
-            {count(cluster.CountInstances, 'instance')}, <a href={`audit-recovery/cluster/${encodeURIComponent(cluster.ClusterName)}`}>its recoveries</a>
-          </p>
+          <nav class="toolbar" aria-label="Past of the cluster">
+            <span class="quiet">{count(cluster.CountInstances, 'instance')}</span>
+            <a href={`cluster-history/${encodeURIComponent(at.hint)}`}>History</a>
+            <a href={recoveriesAddress(cluster)}>Its recoveries</a>
+            <a href={`audit?cluster=${encodeURIComponent(clusterTitle(cluster))}`}>Its audit</a>
+          </nav>
         )}
       </Heading>
       {cluster && <Troubles clusterName={cluster.ClusterName} />}

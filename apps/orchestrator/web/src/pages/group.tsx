@@ -1,4 +1,5 @@
 // The Raft group of servers: who leads, who keeps up, who belongs to it.
+import { useState } from 'preact/hooks';
 import type { Member } from '../api_types.ts';
 import { FoldedAction, Permitted } from '../parts/action_form.tsx';
 import { Empty, Heading, Loaded, Tag } from '../parts/page_parts.tsx';
@@ -11,6 +12,30 @@ const isVoter = (member: Member): boolean => member.role !== 'learner';
 function quorumOf(members: Member[]): string {
   const voters = members.filter(isVoter);
   return `${voters.filter((member) => member.isHeard).length} of ${count(voters.length, 'voter')} in contact; a quorum is ${Math.floor(voters.length / 2) + 1}`;
+}
+
+// A node joins by asking the group, so there is nothing to send from here.
+function NewMember({ members }: { members: Member[] }) {
+  const [typed, setTyped] = useState('');
+  const address = typed.trim();
+  const joined = members.find((member) => member.address === address);
+  const settings = { RaftEnabled: true, RaftBind: address || 'HOST:PORT', RaftJoin: members.filter((member) => member !== joined).map((member) => member.address) };
+  return (
+    <details>
+      <summary>Add a member</summary>
+      <div class="action">
+        <label>
+          Its Raft address
+          <input placeholder="host:10008" value={typed} onInput={(event) => setTyped(event.currentTarget.value)} />
+        </label>
+      </div>
+      <p class="quiet">
+        Start a server with these settings, no <code>RaftNodes</code> and an empty <code>RaftDataDir</code>. It joins as a learner, gets the state, and becomes a voter.
+      </p>
+      <pre>{JSON.stringify(settings, null, 2)}</pre>
+      <p role="status">{address && <Tag level={joined ? 'ok' : 'notice'}>{joined ? `${address} is a ${joined.role}` : `Waiting for ${address}`}</Tag>}</p>
+    </details>
+  );
 }
 
 function Changes({ members }: { members: Member[] }) {
@@ -31,13 +56,7 @@ function Changes({ members }: { members: Member[] }) {
           confirm={member.name}
         />
       ))}
-      <details>
-        <summary>Add a member</summary>
-        <p>
-          Start a server with <code>"RaftEnabled": true, "RaftJoin": {JSON.stringify(members.map((member) => member.address))}</code> and its own <code>RaftBind</code> and{' '}
-          <code>RaftDataDir</code>. It appears here as a learner, gets the state, and becomes a voter by itself.
-        </p>
-      </details>
+      <NewMember members={members} />
     </Permitted>
   );
 }

@@ -2,6 +2,7 @@
 import type { Key, Recovery } from '../api_types.ts';
 import { ActionForm, Field, Permitted } from '../parts/action_form.tsx';
 import { CertificateView } from '../parts/certificate_view.tsx';
+import { Verdicts } from '../parts/explanation_view.tsx';
 import { Empty, Heading, Loaded, Tag, Time } from '../parts/page_parts.tsx';
 import { resultOf } from '../parts/recovery_table.tsx';
 import { TimelineView } from '../parts/timeline_view.tsx';
@@ -62,6 +63,17 @@ function Steps({ recovery }: { recovery: Recovery }) {
   );
 }
 
+function Candidates({ recovery }: { recovery: Recovery }) {
+  const verdicts = useResource('/recoveries/{uid}/candidates', { uid: recovery.UID }).value ?? [];
+  if (verdicts.length === 0) return null;
+  return (
+    <section class="panel">
+      <h2>Who could be promoted</h2>
+      <Verdicts verdicts={verdicts} />
+    </section>
+  );
+}
+
 function Acknowledgement({ recovery }: { recovery: Recovery }) {
   return (
     <section class="panel">
@@ -94,6 +106,7 @@ export function RecoveryPage({ filter }: { filter: Record<string, string> }) {
             ))}
             <Summary recovery={recovery} />
             <Steps recovery={recovery} />
+            <Candidates recovery={recovery} />
             {recovery.Certificate && <CertificateView certificate={recovery.Certificate} />}
             {!recovery.Acknowledged && recovery.RecoveryEndTimestamp !== '' && <Acknowledgement recovery={recovery} />}
           </>

@@ -16,8 +16,7 @@ export function Permitted({ children }: { children: ComponentChildren }) {
   if (caller.mayChange) return <>{children}</>;
   return (
     <p class="quiet">
-      You{caller.user && ` (${caller.user})`} may look, and change nothing. Who may is set by <code>AuthenticationMethod</code>, <code>PowerAuthUsers</code> and{' '}
-      <code>ReadOnly</code> in the configuration of the server.
+      You{caller.user && ` (${caller.user})`} may look, and change nothing. <a href="login">Why, and how to log in</a>
     </p>
   );
 }
@@ -101,12 +100,14 @@ export function ActionForm({ path, values = {}, label, confirm, onDone, children
   );
 }
 
-// An action that takes one line until it is opened.
-export function FoldedAction({ title, effect, ...form }: Props & { title: string; effect: string }) {
+// An action that takes one line until it is opened. Only then does its preview ask the server.
+export function FoldedAction({ title, effect, preview, ...form }: Props & { title: string; effect: string; preview?: ComponentChildren }) {
+  const [isOpen, setOpen] = useState(false);
   return (
-    <details>
+    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>{title}</summary>
       <p class="quiet">{effect}</p>
+      {isOpen && preview}
       <ActionForm {...form} />
     </details>
   );

@@ -1,17 +1,18 @@
 // Who would be promoted in a cluster, why nobody else, and what keeps it from happening.
 import { useState } from 'preact/hooks';
-import type { Explanation } from '../api_types.ts';
+import type { Verdict } from '../api_types.ts';
 import { useResource } from '../resource.ts';
 import { nameOf } from '../text.ts';
 import type { Level } from '../topology/instance_state.ts';
 import { Loaded, Tag } from './page_parts.tsx';
 
 const levels: Partial<Record<string, Level>> = { successor: 'ok', eligible: 'notice', excluded: 'warning' };
+const ranks = Object.keys(levels);
 
-function Verdicts({ plan }: { plan: Explanation['Plan'] }) {
+export function Verdicts({ verdicts }: { verdicts: Verdict[] }) {
   return (
     <ul class="verdicts">
-      {plan.Verdicts.map(({ Key: key, Verdict: verdict, Reason: reason }) => (
+      {verdicts.toSorted((one, other) => ranks.indexOf(one.Verdict) - ranks.indexOf(other.Verdict)).map(({ Key: key, Verdict: verdict, Reason: reason }) => (
         <li key={nameOf(key)}>
           <Tag level={levels[verdict] ?? 'muted'}>{verdict}</Tag> <span class="host">{nameOf(key)}</span> {reason}
         </li>
@@ -46,7 +47,7 @@ export function ExplanationView({ cluster }: { cluster: string }) {
           {plan.Verdicts.length > 0 && (
             <>
               <p class="part">Who could take its place</p>
-              <Verdicts plan={plan} />
+              <Verdicts verdicts={plan.Verdicts} />
             </>
           )}
           {plan.Steps.length > 0 && (

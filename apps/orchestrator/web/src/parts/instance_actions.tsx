@@ -4,6 +4,7 @@ import type { Annotation, Instance } from '../api_types.ts';
 import { nameOf } from '../text.ts';
 import { isReplica } from '../topology/instance_state.ts';
 import { ActionForm, CallerContext, Field, FoldedAction, Permitted, Select } from './action_form.tsx';
+import { HooksPreview } from './hooks_preview.tsx';
 
 const base = '/instances/{host}/{port}';
 
@@ -50,7 +51,15 @@ export function InstanceActions({ instance, annotation }: { instance: Instance; 
         <Select name="promotionRule" label="Rule" options={['prefer', 'neutral', 'prefer_not', 'must_not']} />
       </FoldedAction>
       {!instance.IsLastCheckValid && (
-        <FoldedAction title="Recover from its failure" effect="Its replicas get another master now, and the hooks run." path={`${base}/recover`} values={values} label="Recover" confirm={name} />
+        <FoldedAction
+          title="Recover from its failure"
+          effect="Its replicas get another master now."
+          preview={<HooksPreview failed={isReplica(instance) && !instance.IsCoMaster ? 'intermediate-master' : 'master'} />}
+          path={`${base}/recover`}
+          values={values}
+          label="Recover"
+          confirm={name}
+        />
       )}
       {isOldMaster && (
         <FoldedAction title="Let it rejoin" effect="It becomes a replica of its successor, unless it has transactions of its own." path={`${base}/rejoin`} values={values} label="Rejoin" confirm={name} />

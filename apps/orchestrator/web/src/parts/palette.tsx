@@ -17,6 +17,7 @@ const fixed: Entry[] = [
   ...sections.map(({ title, address }) => ({ title, address, kind: 'page' })),
   { title: 'Wallboard', address: 'wall', kind: 'page' },
   { title: 'Help and keys', address: 'about', kind: 'page' },
+  { title: 'Log in or out', address: 'login', kind: 'action' },
   { title: 'Discover a server', address: 'discover', kind: 'action' },
   { title: 'Disable or enable automatic recoveries', address: 'status', kind: 'action' },
   { title: 'Transfer leadership', address: 'group', kind: 'action' },

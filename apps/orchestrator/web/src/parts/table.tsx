@@ -10,7 +10,7 @@ interface Props<Row> {
 export function Table<Row>({ rows, keyOf, columns }: Props<Row>) {
   const all = Object.entries(columns);
   return (
-    <table class="stack">
+    <table class={all.length > 2 ? 'stack' : ''}>
       <thead>
         <tr>
           {all.map(([title]) => (

@@ -1,6 +1,9 @@
 // Says in words how an instance is, worst first.
 import type { Instance } from '../api_types.ts';
 
+// What a tree needs of an instance; no more is known of one in the past.
+export type Drawn = Pick<Instance, 'Key' | 'MasterKey' | 'ReadOnly' | 'Problems'> & Partial<Instance>;
+
 export type Level = 'ok' | 'notice' | 'warning' | 'critical' | 'muted';
 
 export interface State {
@@ -18,14 +21,20 @@ const problemTexts: Record<string, State> = {
   group_replication_member_not_online: { level: 'critical', text: 'group member not online' },
 };
 
-export function lagOf(instance: Instance): string {
+export function lagOf(instance: Drawn): string {
   const lag = instance.ReplicationLagSeconds;
-  return lag.Valid ? `${lag.Int64} s` : '';
+  return lag?.Valid ? `${lag.Int64} s` : '';
 }
 
-export const isReplica = (instance: Instance): boolean => instance.MasterKey.Hostname !== '';
+export const isReplica = (instance: Drawn): boolean => instance.MasterKey.Hostname !== '';
 
-export function stateOf(instance: Instance): State {
+export function roleOf(instance: Drawn): string {
+  if (instance.ReplicationGroupName && instance.ReplicationGroupMemberRole) return instance.ReplicationGroupMemberRole.toLowerCase();
+  if (!isReplica(instance)) return 'master';
+  return instance.IsCoMaster ? 'co-master' : '';
+}
+
+export function stateOf(instance: Drawn): State {
   const problems = (instance.Problems ?? []).map((name) => problemTexts[name] ?? { level: 'warning', text: name } as const);
   const worst = problems.find((each) => each.level === 'critical') ?? problems[0];
   if (!worst) return { level: 'ok', text: 'ok' };
@@ -33,7 +42,7 @@ export function stateOf(instance: Instance): State {
   return { level: instance.IsDowntimed ? 'muted' : worst.level, text };
 }
 
-export function gtidOf(instance: Instance): string {
+export function gtidOf(instance: Drawn): string {
   if (instance.UsingOracleGTID || instance.UsingMariaDBGTID) return 'GTID';
   return instance.UsingPseudoGTID ? 'pseudo-GTID' : '';
 }
@@ -42,16 +51,17 @@ export function gtidOf(instance: Instance): string {
 export const meaningOf = (mark: string): string => ({ ro: 'read-only', rw: 'writable' })[mark] ?? mark;
 
 // What is noted below the name; the drawer says it at length.
-export function marksOf(instance: Instance): string[] {
-  const semiSync = instance.SemiSyncMasterStatus || instance.SemiSyncReplicaStatus;
+export function marksOf(instance: Drawn): string[] {
+  const semiSync = [instance.SemiSyncMasterStatus, instance.SemiSyncReplicaStatus].includes(true);
   const marks = [
     instance.ReadOnly ? 'ro' : 'rw',
     isReplica(instance) ? lagOf(instance) : '',
+    instance.ReplicationGroupName ? 'group replication' : '',
     gtidOf(instance),
     semiSync ? 'semi-sync' : '',
-    instance.SQLDelay > 0 ? `delayed ${instance.SQLDelay} s` : '',
+    instance.SQLDelay ? `delayed ${instance.SQLDelay} s` : '',
     instance.IsDowntimed ? 'downtime' : '',
-    instance.DataCenter,
+    instance.DataCenter ?? '',
   ];
   return marks.filter((mark) => mark !== '');
 }

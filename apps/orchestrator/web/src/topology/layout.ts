@@ -1,11 +1,11 @@
 // Places the instances of a cluster: a tidy tree from left to right, or an indented list where there is no room for it.
 import { hierarchy, tree, type HierarchyNode } from 'd3-hierarchy';
-import type { Instance } from '../api_types.ts';
 import { byName, nameOf } from '../text.ts';
+import type { Drawn } from './instance_state.ts';
 
 export interface Place {
   name: string;
-  instance: Instance;
+  instance: Drawn;
   parent: string; // '' for a root
   level: number; // 1 for a root
   x: number;
@@ -21,10 +21,20 @@ export interface Edge {
   kind: 'tree' | 'ring' | 'source';
 }
 
+// Around members of one replication group.
+export interface Box {
+  group: string;
+  x: number;
+  y: number;
+  width: number;
+  height: number;
+}
+
 export interface Layout {
   form: 'tree' | 'list';
   places: Place[]; // in reading order
   edges: Edge[];
+  boxes: Box[];
   width: number;
   height: number;
   cardWidth: number;
@@ -35,17 +45,18 @@ const cardWidth = 296;
 const columnGap = 40;
 const rowGap = 12;
 const indent = 18;
-const margin = 2; // for the focus ring
+const boxPadding = 5;
+const margin = boxPadding + 1;
 const footRoom = 12; // for the button that folds the lowest card
 
 interface Branch {
   name: string;
-  instance?: Instance;
+  instance?: Drawn;
   replicas: Branch[];
 }
 
 // The masters of instances, without those that close a ring: a ring is cut above its writable member, else its first.
-function masters(instances: Map<string, Instance>): Map<string, string> {
+function masters(instances: Map<string, Drawn>): Map<string, string> {
   const masterOf = new Map<string, string>();
   for (const [name, instance] of instances) {
     const master = nameOf(instance.MasterKey);
@@ -69,11 +80,14 @@ function masters(instances: Map<string, Instance>): Map<string, string> {
   return masterOf;
 }
 
-function branches(instances: Map<string, Instance>, masterOf: Map<string, string>): Branch {
+// Members of a group stand together, its primary first.
+const rankOf = ({ name, instance }: Branch): string => (instance?.ReplicationGroupName ? `${instance.ReplicationGroupName} ${instance.ReplicationGroupMemberRole ?? ''} ${name}` : name);
+
+function branches(instances: Map<string, Drawn>, masterOf: Map<string, string>): Branch {
   const all = new Map<string, Branch>();
   for (const [name, instance] of instances) all.set(name, { name, instance, replicas: [] });
   const top: Branch = { name: '', replicas: [] };
-  for (const [name, branch] of [...all].sort(([one], [other]) => byName(one, other))) {
+  for (const [name, branch] of [...all].sort(([, one], [, other]) => byName(rankOf(one), rankOf(other)))) {
     (all.get(masterOf.get(name) ?? '') ?? top).replicas.push(branch);
   }
   return top;
@@ -94,6 +108,22 @@ function edgesBetween(places: Place[]): Edge[] {
   return edges;
 }
 
+// One for each run of members that no other card comes between.
+function boxesAround(places: Place[], form: Layout['form'], width: number): Box[] {
+  const boxes: Box[] = [];
+  let open: Box | undefined;
+  for (const place of form === 'tree' ? places.toSorted((one, other) => one.level - other.level) : places) {
+    const group = place.instance.ReplicationGroupName;
+    const [x, y] = [place.x - boxPadding, place.y - boxPadding];
+    if (open?.group !== group || open?.x !== x) {
+      open = group ? { group, x, y, width: width + 2 * boxPadding, height: 0 } : undefined;
+      if (open) boxes.push(open);
+    }
+    if (open) open.height = y - open.y + cardHeight + 2 * boxPadding;
+  }
+  return boxes;
+}
+
 function placesOf<Node extends HierarchyNode<Branch>>(root: Node, position: (node: Node, index: number) => { x: number; y: number }): Place[] {
   const places: Place[] = [];
   root.eachBefore((node) => {
@@ -107,7 +137,7 @@ function placesOf<Node extends HierarchyNode<Branch>>(root: Node, position: (nod
 }
 
 // The replicas of instances named in `folded` are left out. Pure.
-export function layOut(instances: Instance[], folded: ReadonlySet<string>, room: number): Layout {
+export function layOut(instances: Drawn[], folded: ReadonlySet<string>, room: number): Layout {
   const byKey = new Map(instances.map((instance) => [nameOf(instance.Key), instance]));
   const top = branches(byKey, masters(byKey));
   const root = hierarchy(top, (each) => (folded.has(each.name) ? [] : each.replicas));
@@ -128,7 +158,7 @@ export function layOut(instances: Instance[], folded: ReadonlySet<string>, room:
   const width = form === 'tree' ? Math.max(wanted, 0) : room;
   const height = Math.max(0, ...places.map((place) => place.y + cardHeight)) + footRoom;
   const card = form === 'tree' ? cardWidth : Math.min(420, Math.max(180, room - deepest - margin));
-  return { form, places, edges: edgesBetween(places), width, height, cardWidth: card };
+  return { form, places, edges: edgesBetween(places), boxes: boxesAround(places, form, card), width, height, cardWidth: card };
 }
 
 // The SVG path between two cards.

@@ -1,14 +1,15 @@
 // The live tree of a cluster: cards of instances over the lines between them.
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { Instance } from '../api_types.ts';
 import { count } from '../text.ts';
 import { Symbol } from '../parts/symbol.tsx';
-import { isReplica, marksOf, meaningOf, stateOf } from './instance_state.ts';
+import { marksOf, meaningOf, roleOf, stateOf, type Drawn } from './instance_state.ts';
 import { cardHeight, layOut, linkPath, type Layout, type Place } from './layout.ts';
 
 interface Props {
-  instances: Instance[];
+  instances: Drawn[];
   colouring: 'state' | 'data-centre';
+  label?: string;
+  changed?: ReadonlySet<string>; // names of those that are marked so
   selected?: string;
   onSelect?: (name: string) => void;
 }
@@ -17,6 +18,7 @@ interface CardProps {
   place: Place;
   layout: Layout;
   hue: number | undefined; // of its data centre
+  isChanged: boolean;
   isSelected: boolean;
   isCurrent: boolean; // where the keyboard is
   isFolded: boolean;
@@ -24,15 +26,15 @@ interface CardProps {
   onFold: () => void;
 }
 
-function Card({ place, layout, hue, isSelected, isCurrent, isFolded, onSelect, onFold }: CardProps) {
+function Card({ place, layout, hue, isChanged, isSelected, isCurrent, isFolded, onSelect, onFold }: CardProps) {
   const { instance, name, level, replicas, hidden } = place;
   const state = stateOf(instance);
-  const role = isReplica(instance) ? (instance.IsCoMaster ? 'co-master' : '') : 'master';
+  const role = roleOf(instance);
   const marks = marksOf(instance);
   return (
     <div
       role="treeitem"
-      class={`card ${state.level}${hue === undefined ? '' : ' tinted'}`}
+      class={`card ${state.level}${hue === undefined ? '' : ' tinted'}${isChanged ? ' changed' : ''}`}
       style={{ left: `${place.x}px`, top: `${place.y}px`, width: `${layout.cardWidth}px`, height: `${cardHeight}px`, '--hue': hue }}
       aria-level={level}
       aria-selected={isSelected}
@@ -47,6 +49,7 @@ function Card({ place, layout, hue, isSelected, isCurrent, isFolded, onSelect, o
         {role && <span class="role">{role} </span>}
       </div>
       <div class="card-marks">
+        {isChanged && <em>changed </em>}
         {state.level !== 'ok' && <strong>{state.text} </strong>}
         {marks.map((mark) => (
           <span key={mark} title={meaningOf(mark)}>{mark} </span>
@@ -105,7 +108,7 @@ function target(places: Place[], at: number, key: string, isFolded: boolean): Pl
   }
 }
 
-export function TopologyTree({ instances, colouring, selected, onSelect }: Props) {
+export function TopologyTree({ instances, colouring, label = 'Topology', changed, selected, onSelect }: Props) {
   const { element, width } = useWidth();
   const [folded, setFolded] = useState<ReadonlySet<string>>(new Set());
   const [current, setCurrent] = useState('');
@@ -142,8 +145,11 @@ export function TopologyTree({ instances, colouring, selected, onSelect }: Props
     <div class="tree" ref={element}>
       {colouring === 'data-centre' && hues.size === 0 && <p class="quiet">No data centre is known: set DataCenterPattern or DetectDataCenterQuery.</p>}
       {width > 0 && (
-        <div class="tree-plane" role="tree" aria-label="Topology" style={{ width: `${layout.width}px`, height: `${layout.height}px` }} onKeyDown={onKeyDown}>
+        <div class="tree-plane" role="tree" aria-label={label} style={{ width: `${layout.width}px`, height: `${layout.height}px` }} onKeyDown={onKeyDown}>
           <svg width={layout.width} height={layout.height} aria-hidden="true">
+            {layout.boxes.map((box) => (
+              <rect key={`${box.x} ${box.y}`} class="group-box" x={box.x} y={box.y} width={box.width} height={box.height} rx={11} />
+            ))}
             {layout.edges.map(({ from, to, kind }) => {
               const [start, end] = [places.get(from), places.get(to)];
               return start && end && <path key={`${from} ${to} ${kind}`} class={`link ${kind}`} d={linkPath(layout, start, end, kind)} />;
@@ -155,6 +161,7 @@ export function TopologyTree({ instances, colouring, selected, onSelect }: Props
               place={place}
               layout={layout}
               hue={hues.get(place.instance.DataCenter)}
+              isChanged={changed?.has(place.name) ?? false}
               isSelected={place.name === selected}
               isCurrent={place.name === currentName}
               isFolded={folded.has(place.name)}

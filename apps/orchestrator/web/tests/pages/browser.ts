@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import { chromium, type Browser, type Locator, type Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 const pictures = process.env['ORCHESTRATOR_SCREENSHOTS'];
@@ -12,6 +12,18 @@ export function launch(): Promise<Browser> {
   const executablePath = execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
   const args = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run', '--disable-gpu'];
   return chromium.launch({ executablePath, args: [...args, '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] });
+}
+
+export async function unfold(page: Page, title: string): Promise<Locator> {
+  const summary = page.locator('summary', { hasText: title });
+  await summary.click();
+  return summary.locator('..');
+}
+
+export async function carryOut(page: Page, title: string, fields: Record<string, string> = {}): Promise<void> {
+  const form = await unfold(page, title);
+  for (const [label, text] of Object.entries(fields)) await form.getByLabel(label).fill(text);
+  await form.getByRole('button').click();
 }
 
 // In both themes and three widths nothing sticks out, and axe finds nothing.
@@ -35,4 +47,20 @@ export async function expectAccessible(page: Page, name: string): Promise<void> 
       expect.soft(found, view).toEqual([]);
     }
   }
+}
+
+// Tab leads to every control that is shown, and each shows that it has the focus.
+export async function expectReachableByKeyboard(page: Page, name: string): Promise<void> {
+  const controls = page.locator('a[href], button:enabled, input, select, summary, [tabindex="0"]').filter({ visible: true });
+  const total = await controls.evaluateAll((all) => {
+    for (const control of all) {
+      control.setAttribute('data-missed', '');
+      control.addEventListener('focus', () => getComputedStyle(control).outlineStyle !== 'none' && control.removeAttribute('data-missed'));
+    }
+    return all.length;
+  });
+  const left = page.locator('[data-missed]');
+  // A field for a date takes several presses.
+  for (let presses = 0; presses < 3 * total && (await left.count()) > 0; ++presses) await page.keyboard.press('Tab');
+  expect.soft(await left.evaluateAll((all) => all.map((control) => control.outerHTML)), name).toEqual([]);
 }

@@ -2,10 +2,10 @@
 // story: each begins with what the one before has left.
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Member, Recovery } from '../../src/api_types.ts';
-import { expectAccessible, launch } from './browser.ts';
+import { carryOut, expectAccessible, expectReachableByKeyboard, launch, unfold } from './browser.ts';
 import { freePort, Orchestrator, startSandbox, until, type Sandbox } from './processes.ts';
 
 const alias = 'shop <b>&"1"</b>'; // text stays text
@@ -29,18 +29,6 @@ async function open(path: string, user = 'ann'): Promise<Page> {
 }
 
 const drawerOf = ({ host, port }: typeof master): string => `/web/cluster/instance/${host}/${port}?open`;
-
-async function unfold(page: Page, title: string): Promise<Locator> {
-  const summary = page.locator('summary', { hasText: title });
-  await summary.click();
-  return summary.locator('..');
-}
-
-async function carryOut(page: Page, title: string, fields: Record<string, string> = {}): Promise<void> {
-  const form = await unfold(page, title);
-  for (const [label, text] of Object.entries(fields)) await form.getByLabel(label).fill(text);
-  await form.getByRole('button').click();
-}
 
 beforeAll(async () => {
   browser = await launch();
@@ -148,12 +136,14 @@ test('the audit is filtered and exported', async () => {
   const page = await open('/web/audit');
   await page.getByRole('cell', { name: 'begin-maintenance' }).waitFor();
   await page.getByLabel('Text').fill('tester');
+  await page.getByLabel('Who').fill('ann');
+  await page.getByLabel('Cluster').fill(alias);
   await page.getByLabel('From').fill('2020-01-02T03:04');
   await page.getByRole('button', { name: 'Filter' }).click();
   await page.getByRole('cell', { name: 'begin-maintenance' }).waitFor({ state: 'detached' });
   expect(await page.getByLabel('From').inputValue()).toBe('2020-01-02T03:04');
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Export CSV' }).click()]);
-  expect(readFileSync(await download.path(), 'utf8')).toMatch(/^"time.*\r\n.*"begin-downtime".*tester.*\r\n$/);
+  expect(readFileSync(await download.path(), 'utf8')).toMatch(/^"time.*\r\n.*"begin-downtime".*tester.*"ann".*\r\n$/);
   await page.close();
 }, 60_000);
 
@@ -174,8 +164,9 @@ test('a cluster is shown by pool, by data centre, and without names', async () =
 test('who may not act sees why, and no actions', async () => {
   const page = await open(drawerOf(replica), 'guest');
   await page.getByRole('complementary').getByText('You (guest) may look').waitFor();
-  await page.getByRole('link', { name: 'Read-only' }).waitFor();
   expect(await page.locator('form').count()).toBe(0);
+  await page.getByRole('link', { name: 'Read-only' }).click();
+  await page.getByText('PowerAuthUsers').waitFor();
   await page.close();
 }, 60_000);
 
@@ -186,12 +177,28 @@ test('a dead master is seen, and its recovery until the certificate', async () =
   await page.getByRole('row', { name: /recovered/ }).waitFor({ timeout: 60_000 });
   await page.getByRole('row', { name: /recovered/ }).getByRole('link').first().click();
   await page.getByRole('heading', { name: 'What was lost' }).waitFor();
-  await page.getByRole('listitem').filter({ hasText: 'Promote' }).waitFor();
+  await page.getByRole('listitem').filter({ hasText: 'takes writes' }).waitFor();
+  await page.getByRole('listitem').getByText('eligible', { exact: true }).waitFor();
   await page.getByText(/PostFailoverProcesses 1: exit status 0 .*<i>paged<\/i> the DBA/).waitFor();
   const [recovery] = await orchestrator.ask<Recovery[]>('audit-recovery');
   expect(new URL(page.url()).pathname).toBe(`/orc/web/audit-recovery/uid/${recovery?.UID}`);
   await page.close();
 }, 120_000);
+
+test('the history shows the cluster before and after, and its sliders go back in time', async () => {
+  const page = await open(`/web/cluster/alias/${encodeURIComponent(alias)}`);
+  await page.getByRole('link', { name: 'History' }).click();
+  await page.getByText(`${master.host}:${master.port} left the cluster`).waitFor();
+  await page.getByText(/no longer replicates from .*, became writable/).waitFor();
+  const oldMasterIn = (side: string) => page.getByRole('tree', { name: side }).getByRole('treeitem', { name: `:${master.port}` });
+  await oldMasterIn('From').waitFor();
+  expect(await oldMasterIn('To').count()).toBe(0);
+  await page.getByRole('slider', { name: 'To' }).press('Home');
+  await oldMasterIn('To').waitFor();
+  await page.getByRole('slider', { name: 'From' }).press('Home');
+  await page.getByText('Nothing between these two moments.').waitFor();
+  await page.close();
+}, 60_000);
 
 test('every answer is what openapi.json says', async () => {
   const document = await orchestrator.ask<{ paths: Record<string, { get?: object }> }>('v3/openapi.json');
@@ -208,7 +215,7 @@ test('every answer is what openapi.json says', async () => {
 test('every page is whole, clean and readable', async () => {
   const cluster = encodeURIComponent(alias);
   const plain = ['clusters', 'wall', 'clusters-analysis', 'audit-failure-detection', 'audit-recovery', 'audit', 'stores', 'group', 'discover', 'status', 'about'];
-  const pages = { ...Object.fromEntries(plain.map((name) => [name, name])), recovery: 'audit-recovery/id/1', pools: `cluster-pools/${cluster}`, cluster: `cluster/alias/${cluster}` };
+  const pages = { ...Object.fromEntries(plain.map((name) => [name, name])), recovery: 'audit-recovery/id/1', history: `cluster-history/${cluster}`, pools: `cluster-pools/${cluster}`, cluster: `cluster/alias/${cluster}` };
   const page = await open('/');
   for (const [name, path] of Object.entries(pages)) {
     await page.goto(orchestrator.url(`/web/${path}`));
@@ -216,6 +223,7 @@ test('every page is whole, clean and readable', async () => {
     await page.locator('body', { hasNotText: 'Loading' }).waitFor();
     await page.locator('details').evaluateAll((all) => all.forEach((each) => each.setAttribute('open', '')));
     await expectAccessible(page, name);
+    await expectReachableByKeyboard(page, name);
   }
   await page.getByLabel('Colour by data centre').check();
   await page.getByRole('treeitem').last().click();
@@ -254,7 +262,7 @@ test('with automatic recoveries disabled, every page says so, and a dead master 
   await page.close();
 }, 60_000);
 
-test('leadership is transferred, and a member removed', async () => {
+test('leadership is transferred, a member removed, and another added', async () => {
   const page = await open('/web/group');
   const members = await orchestrator.ask<Member[]>('v3/group/members');
   const [next, removed] = members.some(({ name, role }) => name === 'node2' && role === 'leader') ? ['node1', 'node2'] : ['node2', 'node1'];
@@ -262,6 +270,14 @@ test('leadership is transferred, and a member removed', async () => {
   await page.getByRole('row', { name: new RegExp(`${next}.*leader 0 entries`) }).waitFor();
   await carryOut(page, `Remove ${removed}`, { 'to confirm': removed });
   await page.getByText(/^2 of 2 voters in contact/).waitFor();
+  const form = await unfold(page, 'Add a member');
+  const address = `127.0.0.1:${await freePort()}`;
+  await form.getByLabel('Its Raft address').fill(address);
+  await form.getByText(`Waiting for ${address}`).waitFor();
+  const added = new Orchestrator();
+  nodes.push(added);
+  await added.start(sandbox, JSON.parse(await form.locator('pre').innerText()) as object);
+  await form.getByText(`${address} is a follower`).waitFor();
   await page.close();
 }, 60_000);
 

@@ -1,5 +1,5 @@
 // Real MySQL servers in a sandbox, and real orchestrator servers that know them.
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -14,7 +14,7 @@ export interface Sandbox {
   consul: string | null;
   directory: string;
   seed: string;
-  accounts: { recovery: { name: string; password: string } };
+  accounts: Record<'recovery' | 'replication', { name: string; password: string }>;
   servers: { host: string; port: number; pid: number }[];
 }
 
@@ -85,7 +85,7 @@ export class Orchestrator {
 
   async resume(): Promise<void> {
     this.server = spawn(join(programs, 'orchestrator'), ['-config', this.configuration, 'http'], { stdio: ['ignore', 'ignore', 'inherit'] });
-    await until('the server answers', async () => (await fetch(this.url('/api/lb-check'))).ok);
+    await until('the server answers', async () => (await fetch(this.url('/api/lb-check'))).status < 500);
   }
 
   async stop(): Promise<void> {
@@ -93,6 +93,10 @@ export class Orchestrator {
       this.server.kill('SIGTERM');
       await once(this.server, 'exit');
     }
+  }
+
+  accessToken(owner: string): string {
+    return execFileSync(join(programs, 'orchestrator'), ['-config', this.configuration, '-c', 'access-token', '-owner', owner], { encoding: 'utf8' }).trim();
   }
 
   url(path: string): string {

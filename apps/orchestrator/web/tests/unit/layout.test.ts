@@ -92,3 +92,10 @@ test('the master of many replicas is on the first screen', () => {
   const replicas = Array.from({ length: 100 }, (_, at) => instance(`replica${at}`, 'master'));
   expect(layOut([instance('master'), ...replicas], new Set(), 1400).places[0]?.y).toBeLessThan(300);
 });
+
+test.each([[2000, [['c', 'a', 'd']]], [400, [['c'], ['a', 'd']]]])('in %i pixels boxes hold the members of a replication group and nobody else', (room, expected) => {
+  const member = (name: string, role: string) => instance(name, '', { ReplicationGroupName: 'g', ReplicationGroupMemberRole: role });
+  const { places, boxes } = layOut([member('a', 'SECONDARY'), instance('b', 'c'), member('c', 'PRIMARY'), member('d', 'SECONDARY')], new Set(), room);
+  const held = boxes.map((box) => places.filter(({ x, y }) => x > box.x && x < box.x + box.width && y > box.y && y < box.y + box.height));
+  expect(held.map((cards) => cards.map((card) => card.instance.Key.Hostname))).toEqual(expected);
+});

@@ -1,0 +1,87 @@
+// A cluster at two moments of its past, side by side.
+import { useState } from 'preact/hooks';
+import type { TopologyEvent } from '../api_types.ts';
+import { Empty, Heading, Loaded } from '../parts/page_parts.tsx';
+import { useResource } from '../resource.ts';
+import { clusterAddress, clusterTitle, dayAndClock } from '../text.ts';
+import { differences, drawn, membersAt, momentsOf, openingMoment, type Members } from '../topology/history.ts';
+import { TopologyTree } from '../topology/tree_view.tsx';
+
+interface SideProps {
+  title: string;
+  moments: string[];
+  moment: string;
+  members: Members;
+  changed: ReadonlySet<string>;
+  onChoose: (moment: string) => void;
+}
+
+// A whole failover happens within one second.
+const preciseTime = (at: string): string => `${dayAndClock(at)}.${String(new Date(at).getMilliseconds()).padStart(3, '0')}`;
+
+function Side({ title, moments, moment, members, changed, onChoose }: SideProps) {
+  const position = moments.indexOf(moment);
+  return (
+    <section class="panel">
+      <header>
+        <h2>{title}</h2>
+        <time dateTime={moment}>{preciseTime(moment)}</time>
+        <span class="quiet">{position + 1} of {moments.length}</span>
+      </header>
+      <input
+        type="range"
+        max={moments.length - 1}
+        value={position}
+        aria-label={title}
+        aria-valuetext={preciseTime(moment)}
+        onInput={(event) => onChoose(moments[event.currentTarget.valueAsNumber] ?? moment)}
+      />
+      <TopologyTree label={title} instances={[...members.values()].map(drawn)} colouring="state" changed={changed} />
+    </section>
+  );
+}
+
+function Comparison({ events }: { events: TopologyEvent[] }) {
+  const [chosen, setChosen] = useState({ from: '', to: '' });
+  const moments = momentsOf(events);
+  const latest = moments.at(-1);
+  if (latest === undefined) return <Empty>Nothing is recorded yet. While a group is upgraded, its history begins with the last node.</Empty>;
+  const from = moments.includes(chosen.from) ? chosen.from : (openingMoment(moments) ?? latest);
+  const to = moments.includes(chosen.to) ? chosen.to : latest;
+  const [before, after] = [membersAt(events, from), membersAt(events, to)];
+  const found = differences(before, after);
+  const changed = new Set(found.map(({ name }) => name));
+  return (
+    <>
+      <div class="side-by-side">
+        <Side title="From" moments={moments} moment={from} members={before} changed={changed} onChoose={(moment) => setChosen({ ...chosen, from: moment })} />
+        <Side title="To" moments={moments} moment={to} members={after} changed={changed} onChoose={(moment) => setChosen({ from, to: moment === latest ? '' : moment })} />
+      </div>
+      <section class="panel" aria-live="polite">
+        <h2>What changed</h2>
+        {found.length === 0 ? (
+          <p class="quiet">Nothing between these two moments.</p>
+        ) : (
+          <ul>
+            {found.map(({ name, text }) => (
+              <li key={name}>
+                <span class="host">{name}</span> {text}
+              </li>
+            ))}
+          </ul>
+        )}
+      </section>
+    </>
+  );
+}
+
+export function HistoryPage({ hint }: { hint: string }) {
+  const cluster = useResource('/clusters/{clusterHint}', { clusterHint: hint }).value;
+  const history = useResource('/clusters/{clusterHint}/history', { clusterHint: hint });
+  return (
+    <>
+      <Heading title={`History of ${cluster ? clusterTitle(cluster) : hint}`}>{cluster && <a href={clusterAddress(cluster)}>As it is now</a>}</Heading>
+      <Loaded from={history}>{(events) => <Comparison events={events} />}</Loaded>
+    </>
+  );
+}

@@ -1,0 +1,63 @@
+// Who the server takes the viewer for, what they may do, and how they get to do more.
+import type { Caller } from '../api_types.ts';
+import { changes } from '../changes.ts';
+import { ActionForm } from '../parts/action_form.tsx';
+import { Heading, Loaded, Tag } from '../parts/page_parts.tsx';
+import { useResource } from '../resource.ts';
+
+// No event tells of a cookie; this is the topic that '/caller' follows.
+function askAgain(): void {
+  changes.group.value++;
+}
+
+function TokenLogin() {
+  return (
+    <>
+      <p>Get a token on the machine of any server, and use it at once:</p>
+      <pre>orchestrator -c access-token -owner NAME</pre>
+      <ActionForm path="/login" label="Log in" onDone={askAgain}>
+        <label>
+          Access token
+          <input name="publicToken" type="password" autocomplete="one-time-code" required />
+        </label>
+      </ActionForm>
+    </>
+  );
+}
+
+function Way({ caller }: { caller: Caller }) {
+  if (caller.isServerReadOnly) return <p>Nobody may change anything: the server runs with <code>ReadOnly</code>.</p>;
+  switch (caller.method) {
+    case 'token':
+      return caller.mayChange ? <ActionForm path="/logout" label="Log out" onDone={askAgain} /> : <TokenLogin />;
+    case 'proxy':
+      return <p>The proxy in front of this server logs you in. Those in <code>PowerAuthUsers</code> or <code>PowerAuthGroups</code> may act.</p>;
+    case 'basic':
+    case 'multi':
+      if (caller.mayChange) return <p>Your browser keeps the password until it is closed.</p>;
+      return <p>Only <code>HTTPAuthUser</code> may act. <a href="switch-user" target="_self">Log in as that user</a></p>;
+    case 'none':
+    case 'oauth':
+      return <p>This server tells no users apart, so the audit names nobody. Set <code>AuthenticationMethod</code> to change that.</p>;
+  }
+}
+
+export function LoginPage() {
+  const found = useResource('/caller');
+  return (
+    <>
+      <Heading title="Login" />
+      <Loaded from={found}>
+        {(caller) => (
+          <section class="panel">
+            <header>
+              <h2>{caller.user ? `You are ${caller.user}` : 'You are anonymous'}</h2>
+              <Tag level={caller.mayChange ? 'ok' : 'notice'}>{caller.mayChange ? 'may act' : 'may only look'}</Tag>
+            </header>
+            <Way caller={caller} />
+          </section>
+        )}
+      </Loaded>
+    </>
+  );
+}

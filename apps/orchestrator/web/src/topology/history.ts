@@ -1,0 +1,63 @@
+// Rebuilds past topologies from events, and compares them. Pure.
+import type { TopologyEvent } from '../api_types.ts';
+import { byName, nameOf } from '../text.ts';
+import type { Drawn } from './instance_state.ts';
+
+// The latest event of each member, by its name.
+export type Members = ReadonlyMap<string, TopologyEvent>;
+
+export interface Difference {
+  name: string;
+  text: string;
+}
+
+// The times at which the cluster changed; not those at which an instance did that was elsewhere.
+export function momentsOf(events: TopologyEvent[]): string[] {
+  const members = new Set<string>();
+  const moments = new Set<string>();
+  for (const { at, key, isMember } of events) {
+    if (isMember) members.add(nameOf(key));
+    if (isMember || members.delete(nameOf(key))) moments.add(at);
+  }
+  return [...moments];
+}
+
+const calmMilliseconds = 30_000;
+
+// A failover is a burst of changes, and what people compare with is the calm before the latest burst. A cluster that has
+// never been calm for that long has its longest pause instead.
+export function openingMoment(moments: string[]): string | undefined {
+  const pauses = moments.map((moment, at) => Math.min(calmMilliseconds, Date.parse(moments[at + 1] ?? moment) - Date.parse(moment)));
+  return moments[pauses.lastIndexOf(pauses.reduce((longest, pause) => Math.max(longest, pause), 0))];
+}
+
+export function membersAt(events: TopologyEvent[], moment: string): Members {
+  const past = events.slice(0, events.findLastIndex((event) => event.at === moment) + 1);
+  const latest = new Map(past.map((event) => [nameOf(event.key), event]));
+  return new Map([...latest].filter(([, event]) => event.isMember));
+}
+
+const isStopped = (event: TopologyEvent): boolean => nameOf(event.master) !== '' && !event.isReplicating;
+
+export function drawn(event: TopologyEvent): Drawn {
+  const problems = [!event.isReachable && 'last_check_invalid', isStopped(event) && 'not_replicating'];
+  return { Key: event.key, MasterKey: event.master, ReadOnly: event.isReadOnly, Problems: problems.filter((problem) => problem !== false) };
+}
+
+function changesOf(before: TopologyEvent | undefined, after: TopologyEvent | undefined): string[] {
+  if (!before) return ['joined the cluster'];
+  if (!after) return ['left the cluster'];
+  const [former, master] = [nameOf(before.master), nameOf(after.master)];
+  const changes = [
+    former !== master && (master ? `moved below ${master}` : `no longer replicates from ${former}`),
+    before.isReadOnly !== after.isReadOnly && (after.isReadOnly ? 'became read-only' : 'became writable'),
+    before.isReachable !== after.isReachable && (after.isReachable ? 'answers again' : 'became unreachable'),
+    master !== '' && isStopped(before) !== isStopped(after) && (isStopped(after) ? 'stopped replicating' : 'replicates again'),
+  ];
+  return changes.filter((change) => change !== false);
+}
+
+export function differences(before: Members, after: Members): Difference[] {
+  const names = [...new Set([...before.keys(), ...after.keys()])].sort(byName);
+  return names.map((name) => ({ name, text: changesOf(before.get(name), after.get(name)).join(', ') })).filter(({ text }) => text !== '');
+}

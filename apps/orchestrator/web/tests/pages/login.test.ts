@@ -1,0 +1,80 @@
+// A server by itself, whose users log in before they act.
+import type { Browser } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { carryOut, expectAccessible, expectReachableByKeyboard, launch, unfold } from './browser.ts';
+import { Orchestrator, startSandbox, type Sandbox } from './processes.ts';
+
+const orchestrator = new Orchestrator();
+let sandbox: Sandbox;
+let browser: Browser;
+
+beforeAll(async () => {
+  browser = await launch();
+  sandbox = await startSandbox('--servers', '3', '--layout', 'star', '--consul');
+}, 120_000);
+
+afterEach(() => orchestrator.stop(), 60_000);
+
+afterAll(async () => {
+  await browser.close();
+  await sandbox.end();
+}, 60_000);
+
+test('with a token one logs in, forces a failover, lets the old master rejoin, publishes, and is named for it', async () => {
+  const [{ host, port } = { host: '', port: 0 }] = sandbox.servers;
+  const master = `${host}:${port}`;
+  const { name, password } = sandbox.accounts.replication;
+  await orchestrator.start(sandbox, {
+    AuthenticationMethod: 'token',
+    DiscoverySeeds: [master],
+    ReplicationCredentialsQuery: `SELECT '${name}', '${password.replaceAll("'", "''")}'`,
+    PreFailoverProcesses: ['/bin/true --password secret'],
+    PostIntermediateMasterFailoverProcesses: ['false'],
+  });
+  const page = await browser.newPage();
+  await page.goto(orchestrator.url('/web/login'));
+  await page.getByLabel('Access token').fill('guess');
+  await page.keyboard.press('Enter');
+  await page.getByRole('alert').getByText('it does not exist').waitFor();
+  await expectAccessible(page, 'login');
+  await expectReachableByKeyboard(page, 'login');
+  await page.getByLabel('Access token').fill(orchestrator.accessToken('bob'));
+  await page.keyboard.press('Enter');
+  await page.getByRole('heading', { name: 'You are bob' }).waitFor();
+
+  await page.goto(orchestrator.url(`/web/cluster/instance/${host}/${port}`));
+  await page.getByRole('treeitem').nth(2).waitFor();
+  await unfold(page, 'Change the cluster');
+  const form = await unfold(page, 'Force a failover');
+  expect(await form.getByRole('list').innerText()).toBe('Before anything is changed: /bin/true (PreFailoverProcesses)');
+  await form.getByLabel('to confirm').fill(master);
+  await page.keyboard.press('Enter');
+  await page.getByRole('row', { name: /recovered/ }).waitFor();
+
+  await page.goto(orchestrator.url(`/web/cluster/instance/${host}/${port}?open`));
+  await carryOut(page, 'Let it rejoin', { 'to confirm': master });
+  await page.getByRole('treeitem', { name: master, level: 2 }).waitFor();
+
+  await page.goto(orchestrator.url('/web/stores'));
+  await page.getByRole('button', { name: 'Publish all masters now' }).press('Enter');
+  await page.getByText(/Submitted \d+ masters/).waitFor();
+
+  await page.keyboard.type('ga');
+  for (const what of ['force-master-failover', 'rejoin']) await page.getByRole('row').filter({ hasText: `bob${what}` }).waitFor();
+  await page.getByRole('link', { name: 'bob' }).click();
+  await page.getByRole('button', { name: 'Log out' }).click();
+  await page.getByRole('link', { name: 'Read-only' }).waitFor();
+  await page.close();
+}, 120_000);
+
+test('a browser that has logged in as readonly asks again for who wants to act', async () => {
+  await orchestrator.start(sandbox, { AuthenticationMethod: 'multi', HTTPAuthUser: 'dba', HTTPAuthPassword: 'secret' });
+  // These are typed into the browser's dialog whenever it opens.
+  const page = await browser.newPage({ httpCredentials: { username: 'dba', password: 'secret' } });
+  await page.goto(orchestrator.url('/').replace('//', '//readonly:any@'));
+  await page.goto(orchestrator.url('/web/login'));
+  await page.getByRole('heading', { name: 'You are readonly' }).waitFor();
+  await page.getByRole('link', { name: 'Log in as that user' }).click();
+  await page.getByRole('heading', { name: 'You are dba' }).waitFor();
+  await page.close();
+}, 60_000);

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import type { TopologyEvent } from '../../src/api_types.ts';
+import { differences, membersAt, momentsOf, openingMoment } from '../../src/topology/history.ts';
+import { keyOf } from './samples.ts';
+
+const time = (seconds: number): string => new Date(seconds * 1000).toISOString();
+
+function event(seconds: number, name: string, master = '', more: Partial<TopologyEvent> = {}): TopologyEvent {
+  const isReplica = master !== '';
+  return { at: time(seconds), key: keyOf(name), master: keyOf(master), isMember: true, isReachable: true, isReadOnly: isReplica, isReplicating: isReplica, ...more };
+}
+
+const failover = [
+  event(0, 'a'),
+  event(1, 'b', 'a'),
+  event(1, 'c', 'a'),
+  event(100, 'a', '', { isReachable: false }),
+  event(100, 'c', 'a', { isReplicating: false }),
+  event(101, 'a', '', { isMember: false, isReachable: false }),
+  event(101, 'b'),
+  event(102, 'c', 'b'),
+  event(500, 'a', '', { isMember: false }),
+];
+
+const between = (from: number, to: number): string[] => differences(membersAt(failover, time(from)), membersAt(failover, time(to))).map(({ name, text }) => `${name} ${text}`);
+
+test('what an instance does outside the cluster is no moment of it', () => {
+  expect(momentsOf(failover)).toEqual([0, 1, 100, 101, 102].map(time));
+});
+
+test('a comparison opens before the latest burst of changes', () => {
+  expect(openingMoment([0, 5000, 5060, 5061].map(time))).toBe(time(5000));
+  expect(openingMoment([0, 1, 6, 7].map(time))).toBe(time(1));
+  expect(openingMoment([time(3)])).toBe(time(3));
+});
+
+test('differences name only what has changed', () => {
+  expect(between(1, 1)).toEqual([]);
+  expect(between(0, 1)).toEqual(['b:3306 joined the cluster', 'c:3306 joined the cluster']);
+  expect(between(1, 100)).toEqual(['a:3306 became unreachable', 'c:3306 stopped replicating']);
+  expect(between(1, 102)).toEqual(['a:3306 left the cluster', 'b:3306 no longer replicates from a:3306, became writable', 'c:3306 moved below b:3306']);
+});
