@@ -1,5 +1,6 @@
 // One server publishes to a real Consul, etcd and ZooKeeper at once.
 #include <filesystem>
+#include <map>
 #include <string>
 
 #include "catch.hpp"
@@ -192,4 +193,31 @@ TEST_CASE("nodes that the server makes in ZooKeeper have the configured ACL") {
   kvstore_test::Client guest(loop, *store);
   CHECK(guest.get(shop).value().value == topology.master().endpoint());
   CHECK(kvstore_test::has_code(guest.put({shop, "nowhere:1"}), kvstore::Errc::access_denied));
+}
+
+TEST_CASE("Consul's transactions hold as many whole clusters as ConsulMaxKVsPerTransaction allows") {
+  const sandbox::ConsulAgent consul(sandbox::found_or_skip(sandbox::find_consul()));
+  sandbox::Topology topology(sandbox::star(3));
+  e2e::RunningServer server({{"ConsulAddress", json_text(consul.address())},
+                             {"ConsulKVStoreProvider", json_text("consul-txn")},
+                             {"ConsulMaxKVsPerTransaction", "13"}});
+  for (auto& each : topology.servers()) {
+    for (const auto* statement : {"STOP SLAVE", "RESET SLAVE ALL", "SET GLOBAL read_only = 0"}) each.execute(statement);
+  }
+  server.start();
+  for (const auto& each : topology.servers())
+    REQUIRE(server.client({"-c", "discover", "-i", each.endpoint()}).exit_status == 0);
+  kvstore_test::Loop loop;
+  const auto store = kvstore::make_consul_store({.address = consul.address()}).value();
+  const auto entries = [&] { return kvstore_test::Client(loop, *store).list("mysql/master").value(); };
+  const auto is_complete = [&] { return entries().size() == 15; };
+  REQUIRE(support::wait_until(is_complete, 20s));
+
+  const sandbox::HttpRequest wipe{.port = consul.http_port(), .method = "DELETE", .target = "/v1/kv/mysql?recurse"};
+  REQUIRE(sandbox::http_request(wipe).status == 200);
+  REQUIRE(support::wait_until(is_complete, 20s));
+  std::map<kvstore::Version, int> keys_by_transaction;
+  for (const auto& entry : entries()) ++keys_by_transaction[entry.version];
+  REQUIRE(keys_by_transaction.size() == 2);
+  CHECK(std::max(keys_by_transaction.begin()->second, keys_by_transaction.rbegin()->second) == 10);
 }
