@@ -84,6 +84,8 @@ class World {
     group[2].configure({{"SQLite3DataFile", quoted(":memory:")}});
     group.start();
     find(topology.master(), 3);
+    // The group was founded in version 2; its history begins once the leader has raised that.
+    REQUIRE(support::wait_until([&] { return kept(0).at("topology_event").size() >= 3; }, 20s));
   }
 
   sandbox::Server& keeper() { return backend.master(); }
@@ -102,6 +104,8 @@ class World {
     replica.execute("STOP SLAVE");
     replica.execute("CHANGE MASTER TO MASTER_PORT=" + std::to_string(source.port()));
     replica.execute("START SLAVE");
+    const auto replicates = [&] { return replica.query("SHOW STATUS LIKE 'Slave_running'").rows.at(0).at(1) == "ON"; };
+    REQUIRE(support::wait_until(replicates, 20s));
     const auto is_shown = [&] {
       tell("discover" + path_of(replica));
       return contains(group[group.leader()].get("topology" + path_of(source)).body, "  + " + replica.endpoint());

@@ -17,7 +17,7 @@ namespace orchestrator::api {
 [[nodiscard]] state::Command cluster_audit_line(const Call& call, const std::string& type,
                                                 const topology::Cluster& cluster, const std::string& message);
 
-// For what has been done already, and stays done whether or not its line can be written.
+// For what is done whether or not its line can be written.
 [[nodiscard]] boost::asio::awaitable<void> record_audit(const ApiServices& services, state::Command line);
 
 }  // namespace orchestrator::api

@@ -22,6 +22,21 @@ struct Acknowledged {
   std::string what{};  // for the audit: "all", "cluster shop" …
 };
 
+// Its id, by which the audit is filtered; "" unless one cluster or one recovery is meant.
+asio::awaitable<std::string> acknowledged_cluster(const ApiServices& services,
+                                                  const state::AcknowledgeRecoveries& command) {
+  state::RecoveryQuery query;
+  if (command.scope == state::AckScope::uid) {
+    query.uid = command.uid;
+  } else if (command.scope == state::AckScope::id) {
+    query.id = command.id;
+  } else {
+    co_return command.cluster_id;
+  }
+  const auto found = co_await services.operators.recoveries(std::move(query));
+  co_return found && !found->empty() ? found->front().cluster_id : std::string();
+}
+
 asio::awaitable<Response> acknowledge(const ApiServices& services, RequestContext context,
                                       state::AcknowledgeRecoveries command, Acknowledged answer) {
   command.comment = without_blanks_around(query_value(context, "comment"));
@@ -31,9 +46,14 @@ asio::awaitable<Response> acknowledge(const ApiServices& services, RequestContex
   }
   command.at = request_time(before);
   command.by = context.user.empty() ? "orchestrator" : context.user;
+  auto line = audit_line(before, "ack-recovery", answer.key,
+                         answer.what + ", by: " + command.by + ", comment: " + command.comment);
+  const auto cluster_id = co_await acknowledged_cluster(services, command);
+  if (!cluster_id.empty()) {
+    std::get<state::RecordAudit>(line).audit.cluster_id = cluster_id;
+  }
   std::vector<state::Command> commands;
-  commands.push_back(audit_line(before, "ack-recovery", answer.key,
-                                answer.what + ", by: " + command.by + ", comment: " + command.comment));
+  commands.push_back(std::move(line));
   commands.emplace_back(std::move(command));
   const auto applied = co_await services.operators.apply(std::move(commands));
   const Call call(services);

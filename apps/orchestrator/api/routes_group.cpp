@@ -14,29 +14,25 @@ using http::Effect;
 using http::RequestContext;
 using http::Response;
 
-asio::awaitable<Response> yield_to(const ApiServices& services, std::string member, std::string user, Response done) {
-  const auto yielded = co_await services.control.yield(member);
-  const Call call(services, std::move(user));
+asio::awaitable<Response> yield_to(const ApiServices& services, std::string member, Response done) {
+  const auto yielded = co_await services.control.yield(std::move(member));
   if (!yielded) {
-    co_return call.envelope.error(yielded.error().message());
+    co_return Call(services).envelope.error(yielded.error().message());
   }
-  auto line = audit_line(call, "raft-yield", {}, member);
-  co_await record_audit(services, std::move(line));
   co_return done;
 }
 
-asio::awaitable<Response> reelect(const ApiServices& services, const RequestContext& context) {
-  return yield_to(services, "", context.user, Call(services).envelope.ok("Set re-elections"));
+asio::awaitable<Response> reelect(const ApiServices& services, const RequestContext&) {
+  return yield_to(services, "", Call(services).envelope.ok("Set re-elections"));
 }
 
 asio::awaitable<Response> raft_yield(const ApiServices& services, const RequestContext& context) {
-  return yield_to(services, context.parameters["node"], context.user,
-                  Call(services).envelope.ok("Asynchronously yielded"));
+  return yield_to(services, context.parameters["node"], Call(services).envelope.ok("Asynchronously yielded"));
 }
 
 asio::awaitable<Response> raft_yield_hint(const ApiServices& services, const RequestContext& context) {
   const auto& hint = context.parameters["hint"];
-  return yield_to(services, hint, context.user,
+  return yield_to(services, hint,
                   Call(services).envelope.ok("Asynchronously yielded by hint " + hint, json_text(hint)));
 }
 

@@ -137,7 +137,7 @@ TEST_CASE("who shows an access token may change things if it is true, and anybod
   CHECK(body_of(fixture.ask("GET /write")) == "Unauthorized\n");
   CHECK(body_of(fixture.ask("GET /write", "Cookie: access-token=public\r\n")) == "Unauthorized\n");
   CHECK(body_of(fixture.ask("GET /write", "Cookie: access-token=public:wrong\r\n")) == "Unauthorized\n");
-  CHECK(body_of(fixture.ask("GET /write", "Cookie: access-token=public:right\r\n")) == "written by ");
+  CHECK(body_of(fixture.ask("GET /write", "Cookie: access-token=public:right\r\n")) == "written by owner");
   policy.mutations = Mutations::refused;
   Fixture read_only(policy);
   CHECK(body_of(read_only.ask("GET /write", "Cookie: access-token=public:right\r\n")) == "Unauthorized\n");

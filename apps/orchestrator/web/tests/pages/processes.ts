@@ -14,7 +14,7 @@ export interface Sandbox {
   consul: string | null;
   directory: string;
   seed: string;
-  accounts: Record<'recovery' | 'replication', { name: string; password: string }>;
+  accounts: Record<'recovery' | 'replication' | 'root', { name: string; password: string }>;
   servers: { host: string; port: number; pid: number }[];
 }
 
@@ -49,6 +49,11 @@ export async function startSandbox(...options: string[]): Promise<Sandbox> {
   };
   for await (const line of createInterface(child.stdout)) return { ...(JSON.parse(line) as Sandbox), end };
   throw new Error('the sandbox did not start');
+}
+
+export function executeOnMaster({ servers: [master], accounts: { root } }: Sandbox, statement: string): void {
+  const options = ['--no-defaults', `--host=${master?.host}`, `--port=${master?.port}`, `--user=${root.name}`];
+  execFileSync('mariadb', options, { input: statement, env: { ...process.env, MYSQL_PWD: root.password } });
 }
 
 export class Orchestrator {
