@@ -3,6 +3,7 @@ import type { Certificate } from '../api_types.ts';
 import { dayAndClock, nameOf } from '../text.ts';
 import type { Level } from '../topology/instance_state.ts';
 import { Tag } from './page_parts.tsx';
+import { Table } from './table.tsx';
 
 const unknown = { level: 'warning', text: 'What was lost cannot be said.' } as const;
 const verdicts: Partial<Record<string, { level: Level; text: string }>> = {
@@ -12,28 +13,16 @@ const verdicts: Partial<Record<string, { level: Level; text: string }>> = {
 
 function Replicas({ certificate }: { certificate: Certificate }) {
   return (
-    <div class="scroll" tabIndex={0} role="region" aria-label="Replicas at the time">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Replica</th>
-            <th scope="col">Frozen</th>
-            <th scope="col">Acknowledged</th>
-            <th scope="col">Had received</th>
-          </tr>
-        </thead>
-        <tbody>
-          {certificate.Replicas.map((replica) => (
-            <tr key={nameOf(replica.Key)}>
-              <td class="host">{nameOf(replica.Key)}</td>
-              <td>{replica.IsFrozen ? 'yes' : 'no'}</td>
-              <td>{replica.Acknowledged ? 'yes' : 'no'}</td>
-              <td class="host">{replica.Received || 'nothing'}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      rows={certificate.Replicas}
+      keyOf={(replica) => nameOf(replica.Key)}
+      columns={{
+        Replica: (replica) => <span class="host">{nameOf(replica.Key)}</span>,
+        Frozen: (replica) => (replica.IsFrozen ? 'yes' : 'no'),
+        Acknowledged: (replica) => (replica.Acknowledged ? 'yes' : 'no'),
+        'Had received': (replica) => <span class="host">{replica.Received || 'nothing'}</span>,
+      }}
+    />
   );
 }
 
