@@ -16,6 +16,8 @@ endif()
 target_compile_options(orchestrator_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 # g++ 12 sees overlapping copies in "text" + std::to_string(n) where there are none (GCC bug 105329).
 target_compile_options(orchestrator_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+# clang 19 reports that std::stable_sort of libstdc++ 12 calls the deprecated get_temporary_buffer.
+target_compile_options(orchestrator_warnings INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 if(PROJECT_IS_TOP_LEVEL)
   target_compile_options(orchestrator_warnings INTERFACE -Werror)
 endif()
