@@ -66,7 +66,7 @@ void Fleet::retire(const FleetEntryPtr& entry) {
   entry->stopped = true;
   entry->turn.cancel();
   entry->probe_ended.cancel();
-  entries_.erase(entry->key);
+  const auto node = entries_.extract(entry->key);  // kept to the end: `entry` may refer into it
   names_.remove_instance(entry->key);
   if (entry->measured()) {
     by_uuid_[entry->observation->instance->server_uuid].erase(entry->key);
