@@ -71,7 +71,7 @@ http::Response log_out(Transport transport, const http::RequestContext& context)
       .value_or(with_cookie(action_done("Logged out"), api::token_cookie("", transport)));
 }
 
-// A browser sends the same user and password until they are refused (RFC 9110, 15.5.2), so refusing `readonly` is the
+// A browser sends the same user and password until they are refused (seen in Chromium), so refusing `readonly` is the
 // only way to have it ask again.
 http::Response switch_user(const Services& services, const http::RequestContext& context) {
   const auto settings = services->settings();

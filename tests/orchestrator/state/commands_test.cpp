@@ -197,7 +197,7 @@ TEST_CASE("What a node says of itself is kept until it is forgotten") {
 TEST_CASE("A group goes to a higher version only, and a program that does not know it stays behind unharmed") {
   const auto state = empty_state();
   CHECK(state->version().value() == first_group_version);
-  const auto next_version = static_cast<std::uint64_t>(state_version + 1);
+  const auto next_version = static_cast<std::uint64_t>(state_version) + 1;
   CHECK(must_apply(*state, RaiseVersion{1}) == Answer{.outcome = Outcome::refused, .id = first_group_version});
   CHECK(must_apply(*state, RaiseVersion{first_group_version}).outcome == Outcome::unchanged);
   const auto raised = propose(*state, {PutKeyValue{{"k", "v"}}, RaiseVersion{next_version}});

@@ -134,7 +134,7 @@ TEST_CASE("What is no proposal, or of no known command, is an error; a newer ver
   CHECK(problem_of("\x02\x02") == "proposal: malformed");
   CHECK(problem_of(std::string("\x01\x00", 2)) == "proposal: malformed");
   CHECK(problem_of(proposal(2, 999, "")) == "command 999: not known in version 2");
-  const auto next_version = static_cast<std::uint64_t>(state_version + 1);
+  const auto next_version = static_cast<std::uint64_t>(state_version) + 1;
   const auto newer = decode_commands(proposal(next_version, 999, "anything"));
   CHECK(newer->version == state_version + 1);
   CHECK(newer->commands.empty());
