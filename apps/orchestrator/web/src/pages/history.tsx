@@ -4,7 +4,7 @@ import type { TopologyEvent } from '../api_types.ts';
 import { Empty, Heading, Loaded } from '../parts/page_parts.tsx';
 import { useResource } from '../resource.ts';
 import { clusterAddress, clusterTitle, dayAndClock } from '../text.ts';
-import { differences, drawn, membersAt, momentsOf, openingMoment, type Members } from '../topology/history.ts';
+import { differences, membersAt, momentsOf, openingMoment, treeInstanceOf, type Members } from '../topology/history.ts';
 import { TopologyTree } from '../topology/tree_view.tsx';
 
 interface SideProps {
@@ -36,7 +36,7 @@ function Side({ title, moments, moment, members, changed, onChoose }: SideProps)
         aria-valuetext={preciseTime(moment)}
         onInput={(event) => onChoose(moments[event.currentTarget.valueAsNumber] ?? moment)}
       />
-      <TopologyTree label={title} instances={[...members.values()].map(drawn)} colouring="state" changed={changed} />
+      <TopologyTree label={title} instances={[...members.values()].map(treeInstanceOf)} colouring="state" changed={changed} />
     </section>
   );
 }
@@ -45,11 +45,12 @@ function Comparison({ events }: { events: TopologyEvent[] }) {
   const [chosen, setChosen] = useState({ from: '', to: '' });
   const moments = momentsOf(events);
   const latest = moments.at(-1);
-  if (latest === undefined) return <Empty>Nothing is recorded yet. While a group is upgraded, its history begins with the last node.</Empty>;
+  if (latest === undefined) return <Empty>Nothing is recorded yet. During an upgrade, recording starts when all nodes run the new version.</Empty>;
   const from = moments.includes(chosen.from) ? chosen.from : (openingMoment(moments) ?? latest);
   const to = moments.includes(chosen.to) ? chosen.to : latest;
   const [before, after] = [membersAt(events, from), membersAt(events, to)];
-  const found = differences(before, after);
+  // Changes are told in the order of time, also when the sliders have crossed.
+  const found = moments.indexOf(from) <= moments.indexOf(to) ? differences(before, after) : differences(after, before);
   const changed = new Set(found.map(({ name }) => name));
   return (
     <>

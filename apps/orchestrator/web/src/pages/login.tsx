@@ -6,7 +6,7 @@ import { Heading, Loaded, Tag } from '../parts/page_parts.tsx';
 import { useResource } from '../resource.ts';
 
 // No event tells of a cookie; this is the topic that '/caller' follows.
-function askAgain(): void {
+function reloadCaller(): void {
   changes.group.value++;
 }
 
@@ -15,7 +15,7 @@ function TokenLogin() {
     <>
       <p>Get a token on the machine of any server, and use it at once:</p>
       <pre>orchestrator -c access-token -owner NAME</pre>
-      <ActionForm path="/login" label="Log in" onDone={askAgain}>
+      <ActionForm path="/login" label="Log in" onDone={reloadCaller}>
         <label>
           Access token
           <input name="publicToken" type="password" autocomplete="one-time-code" required />
@@ -25,11 +25,11 @@ function TokenLogin() {
   );
 }
 
-function Way({ caller }: { caller: Caller }) {
+function LoginOptions({ caller }: { caller: Caller }) {
   if (caller.isServerReadOnly) return <p>Nobody may change anything: the server runs with <code>ReadOnly</code>.</p>;
   switch (caller.method) {
     case 'token':
-      return caller.mayChange ? <ActionForm path="/logout" label="Log out" onDone={askAgain} /> : <TokenLogin />;
+      return caller.mayChange ? <ActionForm path="/logout" label="Log out" onDone={reloadCaller} /> : <TokenLogin />;
     case 'proxy':
       return <p>The proxy in front of this server logs you in. Those in <code>PowerAuthUsers</code> or <code>PowerAuthGroups</code> may act.</p>;
     case 'basic':
@@ -54,7 +54,7 @@ export function LoginPage() {
               <h2>{caller.user ? `You are ${caller.user}` : 'You are anonymous'}</h2>
               <Tag level={caller.mayChange ? 'ok' : 'notice'}>{caller.mayChange ? 'may act' : 'may only look'}</Tag>
             </header>
-            <Way caller={caller} />
+            <LoginOptions caller={caller} />
           </section>
         )}
       </Loaded>

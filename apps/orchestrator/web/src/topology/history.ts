@@ -1,7 +1,7 @@
 // Rebuilds past topologies from events, and compares them. Pure.
 import type { TopologyEvent } from '../api_types.ts';
 import { byName, nameOf } from '../text.ts';
-import type { Drawn } from './instance_state.ts';
+import type { TreeInstance } from './instance_state.ts';
 
 // The latest event of each member, by its name.
 export type Members = ReadonlyMap<string, TopologyEvent>;
@@ -39,7 +39,7 @@ export function membersAt(events: TopologyEvent[], moment: string): Members {
 
 const isStopped = (event: TopologyEvent): boolean => nameOf(event.master) !== '' && !event.isReplicating;
 
-export function drawn(event: TopologyEvent): Drawn {
+export function treeInstanceOf(event: TopologyEvent): TreeInstance {
   const problems = [!event.isReachable && 'last_check_invalid', isStopped(event) && 'not_replicating'];
   return { Key: event.key, MasterKey: event.master, ReadOnly: event.isReadOnly, Problems: problems.filter((problem) => problem !== false) };
 }

@@ -2,7 +2,7 @@
 import type { Instance } from '../api_types.ts';
 
 // What a tree needs of an instance; no more is known of one in the past.
-export type Drawn = Pick<Instance, 'Key' | 'MasterKey' | 'ReadOnly' | 'Problems'> & Partial<Instance>;
+export type TreeInstance = Pick<Instance, 'Key' | 'MasterKey' | 'ReadOnly' | 'Problems'> & Partial<Instance>;
 
 export type Level = 'ok' | 'notice' | 'warning' | 'critical' | 'muted';
 
@@ -21,20 +21,20 @@ const problemTexts: Record<string, State> = {
   group_replication_member_not_online: { level: 'critical', text: 'group member not online' },
 };
 
-export function lagOf(instance: Drawn): string {
+export function lagOf(instance: TreeInstance): string {
   const lag = instance.ReplicationLagSeconds;
   return lag?.Valid ? `${lag.Int64} s` : '';
 }
 
-export const isReplica = (instance: Drawn): boolean => instance.MasterKey.Hostname !== '';
+export const isReplica = (instance: TreeInstance): boolean => instance.MasterKey.Hostname !== '';
 
-export function roleOf(instance: Drawn): string {
+export function roleOf(instance: TreeInstance): string {
   if (instance.ReplicationGroupName && instance.ReplicationGroupMemberRole) return instance.ReplicationGroupMemberRole.toLowerCase();
   if (!isReplica(instance)) return 'master';
   return instance.IsCoMaster ? 'co-master' : '';
 }
 
-export function stateOf(instance: Drawn): State {
+export function stateOf(instance: TreeInstance): State {
   const problems = (instance.Problems ?? []).map((name) => problemTexts[name] ?? { level: 'warning', text: name } as const);
   const worst = problems.find((each) => each.level === 'critical') ?? problems[0];
   if (!worst) return { level: 'ok', text: 'ok' };
@@ -42,7 +42,7 @@ export function stateOf(instance: Drawn): State {
   return { level: instance.IsDowntimed ? 'muted' : worst.level, text };
 }
 
-export function gtidOf(instance: Drawn): string {
+export function gtidOf(instance: TreeInstance): string {
   if (instance.UsingOracleGTID || instance.UsingMariaDBGTID) return 'GTID';
   return instance.UsingPseudoGTID ? 'pseudo-GTID' : '';
 }
@@ -51,7 +51,7 @@ export function gtidOf(instance: Drawn): string {
 export const meaningOf = (mark: string): string => ({ ro: 'read-only', rw: 'writable' })[mark] ?? mark;
 
 // What is noted below the name; the drawer says it at length.
-export function marksOf(instance: Drawn): string[] {
+export function marksOf(instance: TreeInstance): string[] {
   const semiSync = [instance.SemiSyncMasterStatus, instance.SemiSyncReplicaStatus].includes(true);
   const marks = [
     instance.ReadOnly ? 'ro' : 'rw',

@@ -1,11 +1,11 @@
 // Places the instances of a cluster: a tidy tree from left to right, or an indented list where there is no room for it.
 import { hierarchy, tree, type HierarchyNode } from 'd3-hierarchy';
 import { byName, nameOf } from '../text.ts';
-import type { Drawn } from './instance_state.ts';
+import type { TreeInstance } from './instance_state.ts';
 
 export interface Place {
   name: string;
-  instance: Drawn;
+  instance: TreeInstance;
   parent: string; // '' for a root
   level: number; // 1 for a root
   x: number;
@@ -51,12 +51,12 @@ const footRoom = 12; // for the button that folds the lowest card
 
 interface Branch {
   name: string;
-  instance?: Drawn;
+  instance?: TreeInstance;
   replicas: Branch[];
 }
 
 // The masters of instances, without those that close a ring: a ring is cut above its writable member, else its first.
-function masters(instances: Map<string, Drawn>): Map<string, string> {
+function masters(instances: Map<string, TreeInstance>): Map<string, string> {
   const masterOf = new Map<string, string>();
   for (const [name, instance] of instances) {
     const master = nameOf(instance.MasterKey);
@@ -83,7 +83,7 @@ function masters(instances: Map<string, Drawn>): Map<string, string> {
 // Members of a group stand together, its primary first.
 const rankOf = ({ name, instance }: Branch): string => (instance?.ReplicationGroupName ? `${instance.ReplicationGroupName} ${instance.ReplicationGroupMemberRole ?? ''} ${name}` : name);
 
-function branches(instances: Map<string, Drawn>, masterOf: Map<string, string>): Branch {
+function branches(instances: Map<string, TreeInstance>, masterOf: Map<string, string>): Branch {
   const all = new Map<string, Branch>();
   for (const [name, instance] of instances) all.set(name, { name, instance, replicas: [] });
   const top: Branch = { name: '', replicas: [] };
@@ -137,7 +137,7 @@ function placesOf<Node extends HierarchyNode<Branch>>(root: Node, position: (nod
 }
 
 // The replicas of instances named in `folded` are left out. Pure.
-export function layOut(instances: Drawn[], folded: ReadonlySet<string>, room: number): Layout {
+export function layOut(instances: TreeInstance[], folded: ReadonlySet<string>, room: number): Layout {
   const byKey = new Map(instances.map((instance) => [nameOf(instance.Key), instance]));
   const top = branches(byKey, masters(byKey));
   const root = hierarchy(top, (each) => (folded.has(each.name) ? [] : each.replicas));

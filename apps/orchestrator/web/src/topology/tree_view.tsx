@@ -2,11 +2,11 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { count } from '../text.ts';
 import { Symbol } from '../parts/symbol.tsx';
-import { marksOf, meaningOf, roleOf, stateOf, type Drawn } from './instance_state.ts';
+import { marksOf, meaningOf, roleOf, stateOf, type TreeInstance } from './instance_state.ts';
 import { cardHeight, layOut, linkPath, type Layout, type Place } from './layout.ts';
 
 interface Props {
-  instances: Drawn[];
+  instances: TreeInstance[];
   colouring: 'state' | 'data-centre';
   label?: string;
   changed?: ReadonlySet<string>; // names of those that are marked so

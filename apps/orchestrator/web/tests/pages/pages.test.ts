@@ -197,6 +197,8 @@ test('the history shows the cluster before and after, and its sliders go back in
   await oldMasterIn('To').waitFor();
   await page.getByRole('slider', { name: 'From' }).press('Home');
   await page.getByText('Nothing between these two moments.').waitFor();
+  await page.getByRole('slider', { name: 'From' }).press('End');
+  await page.getByText(`${master.host}:${master.port} left the cluster`).waitFor();
   await page.close();
 }, 60_000);
 

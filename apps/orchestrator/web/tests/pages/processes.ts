@@ -90,7 +90,7 @@ export class Orchestrator {
 
   async resume(): Promise<void> {
     this.server = spawn(join(programs, 'orchestrator'), ['-config', this.configuration, 'http'], { stdio: ['ignore', 'ignore', 'inherit'] });
-    await until('the server answers', async () => (await fetch(this.url('/api/lb-check'))).status < 500);
+    await until('the server answers', async () => [200, 401].includes((await fetch(this.url('/api/lb-check'))).status));
   }
 
   async stop(): Promise<void> {
