@@ -86,7 +86,7 @@ TEST_CASE("a recovery changes when it begins, with each step, and when it is ack
   CHECK(watched.changes() == "[]");
 }
 
-TEST_CASE("a follower says every second that the leader may have seen something") {
+TEST_CASE("a follower says twice a second that the leader may have seen something") {
   Watched watched;
   watched.fixture.group.role = api::GroupRole::follower;
   watched.changes();

@@ -16,7 +16,7 @@ using Clock = std::chrono::steady_clock;
 // Changes are told well within a second.
 constexpr std::chrono::milliseconds shortest_pause{200};
 // How often a follower says that the leader may have seen something new.
-constexpr std::chrono::seconds follower_pause{1};
+constexpr std::chrono::milliseconds follower_pause{500};
 
 // A pointer that is expired or empty is another one than any that is there.
 template <class T>

@@ -15,7 +15,7 @@
 
 namespace orchestrator::api {
 
-// What a page may show. Followers do not probe: for them what only the leader knows may have changed every second.
+// What a page may show. Followers do not probe: for them what only the leader knows may change twice a second.
 enum class Topic : std::uint8_t {
   topology,     // instances, their edges, lag, problems
   findings,     // what the analysis says, without the passing of time
