@@ -4,6 +4,7 @@ target_sources(topology_recovery PRIVATE
   journal.cpp
   living_master.cpp
   master_recovery.cpp
+  progress.cpp
   read_only_master.cpp
   recovery_context.cpp
   replica_role.cpp
@@ -18,5 +19,6 @@ target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/journal.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/master_recovery.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/ports.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/progress.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/read_only_master.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/report.hpp")

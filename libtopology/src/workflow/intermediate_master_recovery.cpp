@@ -143,6 +143,7 @@ asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
 // On MariaDB a source turns a replica away that is ahead of what it has applied itself.
 asio::awaitable<void> IntermediateMasterRecovery::wait_for_source(ReplicaSession& source, TransactionSet transactions) {
   const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::apply, source.key(), "applying what its new replicas have");
   const auto applied = co_await source.wait_until_applied(std::move(transactions));
   if (!applied) {
     context_.failed(Step::apply, begun, source.key(), applied.error().message());
@@ -157,6 +158,8 @@ asio::awaitable<void> IntermediateMasterRecovery::move(const Move& move) {
   }
   const auto begun = steady_clock::now();
   auto& replica = *move.replica;
+  const auto running =
+      context_.show_running(Step::repoint, replica.key(), "moving it below " + move.source.to_string());
   auto done = servers_.find(move.source)->is_usable()
                   ? Result<void>()
                   : Result<void>(make_error(Errc::timeout, move.source.to_string() + " has not applied enough"));

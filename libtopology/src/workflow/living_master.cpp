@@ -28,6 +28,7 @@ asio::awaitable<Result<LivingMaster::Control>> LivingMaster::connect() {
 
 asio::awaitable<bool> LivingMaster::close() {
   const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::fence, key_, "closing it for writes");
   const auto control = co_await connect();
   if (!control) {
     context_.done(Step::fence, begun, key_, "does not answer");

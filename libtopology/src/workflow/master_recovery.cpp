@@ -140,6 +140,8 @@ asio::awaitable<bool> MasterRecovery::fence() {
   const bool allowed = co_await master_.close();
   if (allowed && master_.end()) {
     const auto deadline = steady_clock::now() + patience_for_rest;
+    const auto running =
+        context_.show_running(Step::fence, {}, "waiting for a replica to receive the last transactions");
     co_await replicas_.receive(master_.end()->transactions, deadline);
   }
   co_return allowed;
@@ -187,6 +189,7 @@ asio::awaitable<bool> MasterRecovery::find_successor() {
 asio::awaitable<void> MasterRecovery::publish() {
   const auto begun = steady_clock::now();
   const auto successor = succession_.successor().key();
+  const auto running = context_.show_running(Step::publish, successor, "writing it to the key-value stores");
   const auto published = co_await ports_.publication.publish(successor, report_.epoch);
   if (published) {
     context_.done(Step::publish, begun, successor, "is published");
@@ -198,6 +201,7 @@ asio::awaitable<void> MasterRecovery::publish() {
 asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
   const auto begun = steady_clock::now();
   const auto successor = succession_.successor().key();
+  const auto running = context_.show_running(Step::repoint, replica.key(), "moving it below " + successor.to_string());
   if (replica.can_follow() && !replica.is_frozen()) {
     co_await replica.refresh();  // what it had received was not final
   }
@@ -245,6 +249,8 @@ asio::awaitable<void> MasterRecovery::forget_source() {
   if (!opened && !options_.detach_successor) {
     co_return;
   }
+  const auto running =
+      context_.show_running(Step::forget_source, successor.key(), "disconnecting it from the old master");
   auto forgotten = Result<void>();
   if (opened) {
     forgotten = co_await successor.forget_source();

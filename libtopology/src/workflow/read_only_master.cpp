@@ -144,6 +144,7 @@ asio::awaitable<bool> MasterOpening::open() {
     }
     const auto begun = steady_clock::now();
     const auto deadline = begun + options_.statement_timeout;
+    const auto running = context_.show_running(Step::promote, master_.key, "opening it for writes again");
     const auto opened = co_await control_->make_writable(deadline);
     if (!opened) {
       context_.failed(Step::promote, begun, master_.key, opened.error().message());
@@ -158,6 +159,7 @@ asio::awaitable<bool> MasterOpening::open() {
 
 asio::awaitable<void> MasterOpening::publish() {
   const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::publish, master_.key, "writing it to the key-value stores");
   const auto published = co_await ports_.publication.publish(master_.key, context_.report.epoch);
   if (published) {
     context_.done(Step::publish, begun, master_.key, "is published");

@@ -98,6 +98,7 @@ asio::awaitable<RecoveryContext::Consent> RecoveryContext::ask_hooks(Step step) 
 asio::awaitable<bool> RecoveryContext::is_still_dead() {
   const auto begun = Clock::now();
   const auto deadline = begun + look_timeout_;
+  const auto running = show_running(Step::look_again, report.failed, "checking that it is still dead");
   const auto judgement = co_await ports_.witness.look(deadline);
   if (judgement.verdict == FailureVerdict::dead) {
     done(Step::look_again, begun, report.failed, judgement.reason);
@@ -149,6 +150,16 @@ asio::awaitable<void> RecoveryContext::finish() {
   }
 }
 
+Progress::Running RecoveryContext::show_running(Step step, const InstanceKey& instance, std::string message) const {
+  if (ports_.progress == nullptr) {
+    return nullptr;
+  }
+  return ports_.progress->begin({.step = step,
+                                 .instance = instance,
+                                 .begun_after = duration_cast<microseconds>(Clock::now() - start_),
+                                 .message = std::move(message)});
+}
+
 void RecoveryContext::add(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message,
                           bool failed) {
   report.steps.push_back({.step = step,
@@ -157,6 +168,9 @@ void RecoveryContext::add(Step step, Clock::time_point begun, const InstanceKey&
                           .lasted = duration_cast<microseconds>(Clock::now() - begun),
                           .message = std::move(message),
                           .failed = failed});
+  if (ports_.progress != nullptr) {
+    ports_.progress->add_outcome(report.steps.back());
+  }
 }
 
 void RecoveryContext::done(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message) {

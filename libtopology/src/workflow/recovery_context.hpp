@@ -43,6 +43,8 @@ class RecoveryContext {
   // Ends the claim, then tells the hooks; nothing of both when another program goes on.
   [[nodiscard]] boost::asio::awaitable<void> finish();
 
+  // Shows the step as running while the result is held.
+  [[nodiscard]] Progress::Running show_running(Step step, const InstanceKey& instance, std::string message) const;
   // The line of a step that took from `begun` to now.
   void done(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message);
   void failed(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message);

@@ -83,7 +83,8 @@ bool ReplicaSessions::refuse_interference() {
 }
 
 asio::awaitable<void> ReplicaSessions::open() {
-  return for_all(all_, &ReplicaSession::open);
+  const auto running = context_.show_running(Step::save_evidence, {}, "connecting to the servers");
+  co_await for_all(all_, &ReplicaSession::open);
 }
 
 asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted, steady_clock::time_point deadline) {
@@ -109,6 +110,7 @@ asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted, steady_clo
 
 asio::awaitable<void> ReplicaSessions::freeze() {
   const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::freeze, {}, "stopping the receivers of the replicas");
   co_await for_all(all_, &ReplicaSession::freeze);
   const auto frozen = std::ranges::count_if(all_, [](const auto& each) { return each->is_frozen(); });
   context_.done(Step::freeze, begun, {},
@@ -127,6 +129,7 @@ void ReplicaSessions::report_follower(const ReplicaSession& replica, const Insta
 
 asio::awaitable<void> ReplicaSessions::thaw(ReplicaSession& replica) {
   const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::thaw, replica.key(), "starting its replication again");
   const auto thawed = co_await replica.thaw();
   if (thawed) {
     context_.done(Step::thaw, begun, replica.key(), "replicates as before");

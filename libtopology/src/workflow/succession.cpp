@@ -58,6 +58,7 @@ asio::awaitable<void> Succession::keep_looking() {
 
 asio::awaitable<void> Succession::apply(ReplicaSession& replica) {
   const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::apply, replica.key(), "applying its relay log");
   const auto applied = co_await replica.apply_received();
   if (applied) {
     context_.done(Step::apply, begun, replica.key(), "all that was received is applied");
@@ -77,6 +78,7 @@ asio::awaitable<bool> Succession::catch_up(ReplicaSession& source) {
   const auto begun = steady_clock::now();
   const auto wanted = has_.united(source.contender().state.received);
   const auto from = source.key();
+  const auto running = context_.show_running(Step::catch_up, successor_->key(), "replicating from " + from.to_string());
   const auto caught_up = co_await successor_->catch_up(from, wanted);
   if (!caught_up) {
     context_.failed(Step::catch_up, begun, successor_->key(), caught_up.error().message());
@@ -158,6 +160,7 @@ asio::awaitable<Succession::Attempt> Succession::open() {
     co_return Attempt::give_up;
   }
   const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::promote, successor_->key(), "making it the master");
   auto attempt = Attempt::try_another;
   const auto done = co_await stop_and_open(attempt);
   if (!done) {
@@ -282,6 +285,7 @@ std::string Succession::obstacle_to(const ReplicaSession& replica) const {
 asio::awaitable<void> Succession::wait_for(ReplicaSession& server) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   const auto executor = co_await asio::this_coro::executor;
+  const auto running = context_.show_running(Step::promote, server.key(), "waiting for it to answer");
   const auto deadline = steady_clock::now() + absence_limit;
   while (!server.is_usable() && steady_clock::now() < deadline) {
     asio::steady_timer pause(executor, retry_pause);

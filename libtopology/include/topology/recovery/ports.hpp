@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "topology/failure_judgement.hpp"
+#include "topology/recovery/progress.hpp"
 #include "topology/recovery/report.hpp"
 
 namespace topology::recovery {
@@ -66,6 +67,7 @@ struct Ports {
   Publication& publication;
   Hooks& hooks;
   Witness& witness;
+  Progress* progress = nullptr;  // optional
 };
 
 }  // namespace topology::recovery
