@@ -237,3 +237,21 @@ TEST_CASE("an access token logs its owner in, once, and not from another site") 
   CHECK_FALSE(send(fixture, "logout", {.site = "cross-site"}).headers.find("Set-Cookie"));
   CHECK(send(fixture, "logout", {}).headers.find("Set-Cookie").value_or("").ends_with("Max-Age=0"));
 }
+
+TEST_CASE("the live steps of a recovery follow the recorded ones, and none comes twice") {
+  ApiFixture fixture;
+  const state::RecoveryStep frozen{.recovery_uid = "one", .at = now, .phase = "done", .message = "frozen"};
+  fixture.operators.propose(
+      {state::ClaimRecovery{{.uid = "one", .key = {"db1", 3306}, .cluster_id = "c", .started_at = now}, {}, true},
+       state::RecordRecoveryStep{frozen}});
+  fixture.recoveries.live = {frozen,
+                             {.recovery_uid = "one", .at = now, .name = "apply", .phase = "running"},
+                             {.recovery_uid = "another", .at = now, .name = "hook", .phase = "running"}};
+  fixture.now += std::chrono::seconds(3);
+  const auto steps = boost::json::parse(get(fixture, "recoveries/one/steps").body).as_array();
+  REQUIRE(steps.size() == 2);
+  CHECK(steps[0].at("message") == "frozen");
+  CHECK_FALSE(steps[0].as_object().contains("elapsedMilliseconds"));
+  CHECK(steps[1].at("name") == "apply");
+  CHECK(steps[1].at("elapsedMilliseconds") == 3000);
+}

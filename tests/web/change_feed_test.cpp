@@ -41,6 +41,7 @@ class Watched {
                                                                 .operators = fixture.operators,
                                                                 .queue = fixture.queue,
                                                                 .node = {},
+                                                                .now = [this] { return fixture.now; },
                                                                 .group = [this] { return fixture.group; },
                                                                 .recoveries = fixture.recoveries});
   api::ChangeFeed feed_{services_};
@@ -54,7 +55,8 @@ const state::Recovery recovery{.uid = "one", .key = {"db1", 3306}, .cluster_id =
 
 TEST_CASE("everything is new at the first look, and nothing at the next") {
   Watched watched;
-  CHECK(watched.changes() == R"(["topology","findings","recoveries","annotations","group","stores","audit"])");
+  CHECK(watched.changes() ==
+        R"(["topology","findings","recoveries","annotations","group","stores","audit","progress","state"])");
   CHECK(watched.changes() == "[]");
 }
 
@@ -86,11 +88,30 @@ TEST_CASE("a recovery changes when it begins, with each step, and when it is ack
   CHECK(watched.changes() == "[]");
 }
 
+TEST_CASE("a step that runs is told when it begins, every second, and when it ends") {
+  Watched watched;
+  watched.changes();
+  watched.fixture.recoveries.live = {{.recovery_uid = "one", .at = now, .name = "apply", .phase = "running"}};
+  CHECK(watched.changes() == R"(["progress"])");
+  CHECK(watched.changes() == "[]");
+  watched.fixture.now += std::chrono::seconds(1);
+  CHECK(watched.changes() == R"(["progress"])");
+  watched.fixture.recoveries.live.clear();
+  CHECK(watched.changes() == R"(["progress"])");
+}
+
+TEST_CASE("what is recorded is told although no other topic covers it") {
+  Watched watched;
+  watched.changes();
+  watched.fixture.operators.propose({state::RecordRecoveryStep{{.recovery_uid = "old", .at = now}}});
+  CHECK_THAT(watched.changes(), Catch::Matchers::Contains("\"state\""));
+}
+
 TEST_CASE("a follower says twice a second that the leader may have seen something") {
   Watched watched;
   watched.fixture.group.role = api::GroupRole::follower;
   watched.changes();
-  CHECK(watched.changes() == R"(["topology","findings","group","stores"])");
+  CHECK(watched.changes() == R"(["topology","findings","group","stores","progress"])");
   const auto told = watched.feed().latest();
   watched.look(std::chrono::milliseconds(300));
   CHECK(watched.feed().latest() == told);

@@ -81,7 +81,8 @@ class Listener {
   boost::asio::ip::tcp::iostream stream_;
 };
 
-constexpr auto all_topics = R"(["topology","findings","recoveries","annotations","group","stores","audit"])";
+constexpr auto all_topics =
+    R"(["topology","findings","recoveries","annotations","group","stores","audit","progress","state"])";
 
 }  // namespace
 

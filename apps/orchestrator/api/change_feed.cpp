@@ -42,6 +42,16 @@ std::string text_of(const state::Recovery& recovery) {
          (recovery.acknowledgement.given ? "acknowledged " : "") + recovery.certificate + "\n";
 }
 
+std::string text_of(const std::vector<state::RecoveryStep>& live_steps, topology::SystemTime now) {
+  auto text = std::to_string(live_steps.size());
+  for (const auto& step : live_steps) {
+    if (step.phase == running_phase) {
+      text += "\n" + step.message + " " + std::to_string((now - step.at) / std::chrono::seconds(1));
+    }
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string_view to_string(Topic topic) noexcept {
@@ -60,6 +70,10 @@ std::string_view to_string(Topic topic) noexcept {
       return "stores";
     case Topic::audit:
       return "audit";
+    case Topic::progress:
+      return "progress";
+    case Topic::state:
+      return "state";
   }
   return "";
 }
@@ -97,18 +111,21 @@ void ChangeFeed::look_at_memory() {
     }
     compare(Topic::findings, text_of(*services_->recoveries.analysis()));
     compare(Topic::stores, std::to_string(services_->masters.revision()));
+    compare(Topic::progress, text_of(services_->recoveries.live_steps(), services_->now()));
   } else if (looked_at_ - told_by_follower_at_ >= follower_pause) {
     told_by_follower_at_ = looked_at_;
     note(Topic::topology);
     note(Topic::findings);
     note(Topic::group);
     note(Topic::stores);
+    note(Topic::progress);
   }
   const auto annotations = services_->operators.annotations();
   if (!is_same(annotations_, annotations)) {
     annotations_ = annotations;
     note(Topic::annotations);
   }
+  compare(Topic::state, std::to_string(services_->operators.revision()));
   compare(Topic::group, group_status_json(status) + members_json(status) + services_->trouble());
 }
 

@@ -24,8 +24,10 @@ enum class Topic : std::uint8_t {
   group,        // leader and members
   stores,       // what the key-value stores say
   audit,        // its lines
+  progress,     // what running recoveries do, and for how many seconds they have
+  state,        // anything that the group records, such as the history of clusters
 };
-inline constexpr std::size_t topic_count = 7;
+inline constexpr std::size_t topic_count = 9;
 [[nodiscard]] std::string_view to_string(Topic topic) noexcept;
 
 // Compares what is there with what was there at the last look; nothing happens between looks, so a feed that nobody

@@ -47,6 +47,7 @@ class NoRecoveries final : public Recoveries {
     static const auto none = std::make_shared<const Findings>();
     return none;
   }
+  [[nodiscard]] std::vector<state::RecoveryStep> live_steps() const override { return {}; }
   Outcome<RecoveryOutcome> recover(RecoveryRequest) override { co_return unsupported(); }
   Outcome<Explanation> explain(topology::ClusterId) override { co_return unsupported(); }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "state/records.hpp"
 #include "topology/analysis.hpp"
 #include "topology/error.hpp"
 #include "topology/instance_key.hpp"
@@ -98,6 +99,9 @@ struct Explanation {
   RecoveryOutcome plan{};  // as of a dry run; its blockers say why it does not, or would not, happen automatically
 };
 
+// The phase of a step that a recovery waits for; never recorded.
+inline constexpr const char* running_phase = "running";
+
 // Called on the server's executor.
 class Recoveries {
  public:
@@ -109,6 +113,9 @@ class Recoveries {
   // What is wrong now, worst places first as analyze() orders them; with downtimed instances, without those that there
   // is nothing to say about. Never null; does not block.
   [[nodiscard]] virtual std::shared_ptr<const Findings> analysis() const = 0;
+  // Of the recoveries that this node carries out now, their hooks included: the steps that run, and the outcomes so far
+  // in the words in which they are recorded later. Without ids; does not block.
+  [[nodiscard]] virtual std::vector<state::RecoveryStep> live_steps() const = 0;
   // Suspends until the recovery has ended, its hooks included. Cancelling the caller (its client has gone, the server
   // stops) must not stop a recovery that has begun. An error: it cannot be said what was, or would be, done (this node
   // does not lead, the state cannot be read); is_outcome_unknown() when something may have been.

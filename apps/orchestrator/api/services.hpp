@@ -95,6 +95,8 @@ class OperatorStore {
   virtual Outcome<std::vector<state::Answer>> apply(std::vector<state::Command> commands) = 0;
   // Never null.
   [[nodiscard]] virtual state::AnnotationsPtr annotations() const = 0;
+  // Another number whenever an answer to the questions below may have changed.
+  [[nodiscard]] virtual std::uint64_t revision() const = 0;
   virtual Outcome<std::vector<state::Audit>> audit(state::AuditQuery query) = 0;
   virtual Outcome<bool> recoveries_disabled() = 0;
   virtual Outcome<std::optional<state::AccessToken>> access_token(std::string public_token) = 0;

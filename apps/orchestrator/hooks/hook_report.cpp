@@ -55,8 +55,8 @@ bool HookReport::succeeded() const {
 }
 
 std::string HookReport::first_failure() const {
-  for (const auto& result : results) {
-    if (!result.succeeded()) return fmt::format("{}: {}: {}", list, log_text(result.command), result.to_string());
+  for (std::size_t at = 0; at < results.size(); ++at) {
+    if (!results[at].succeeded()) return fmt::format("{} {}: {}", list, at + 1, results[at].to_string());
   }
   return {};
 }

@@ -17,8 +17,8 @@ enum class HookEnding {
   in_background  // not waited for; a problem with starting it counts for nothing
 };
 
+// Without the command: its arguments may hold secrets, and results are shown to everybody who may read the API.
 struct HookResult {
-  std::string command{};  // as configured
   HookEnding ending = HookEnding::exited;
   int exit_status = 0;
   int signal = 0;  // of signalled, timed_out and cancelled; 0 when it exited all the same
@@ -37,7 +37,7 @@ struct HookReport {
   std::vector<HookResult> results{};  // of the commands that were reached
 
   [[nodiscard]] bool succeeded() const;
-  // "PreFailoverProcesses: COMMAND: exit status 3 after 1.2 s: …" of the first that failed; "" when none did.
+  // "PreFailoverProcesses 2: exit status 3 after 1.2 s: …" of the first that failed; "" when none did.
   [[nodiscard]] std::string first_failure() const;
 };
 

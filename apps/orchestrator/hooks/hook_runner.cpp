@@ -59,7 +59,8 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
   State(asio::any_io_executor executor, HookRunnerOptions options)
       : executor_(std::move(executor)), options_(std::move(options)) {}
 
-  static asio::awaitable<HookReport> run(std::shared_ptr<State> self, HookList list, HookValues values) {
+  static asio::awaitable<HookReport> run(std::shared_ptr<State> self, HookList list, HookValues values,
+                                         BeforeCommand before_command) {
     HookReport report{.list = list.name};
     const auto texts = hook_texts(values);
     ShellCommand shell{.shell = list.shell, .text = {}, .arguments = list.arguments, .variables = variables_of(texts)};
@@ -69,6 +70,7 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
       auto prepared = prepare(command, texts);
       shell.text = std::move(prepared.text);
       self->tell(label, "running " + log_text(command));
+      if (before_command) before_command(report);
       HookResult result;
       if (self->stopped_) {
         result.ending = HookEnding::cancelled;
@@ -77,7 +79,6 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
       } else {
         result = co_await self->run_one(shell, list.time_limit);
       }
-      result.command = command;
       self->tell(label, result.to_string());
       const bool goes_on = result.ending == HookEnding::in_background && result.problem.empty();
       if (!goes_on) self->tell_ended(label, result);
@@ -163,8 +164,8 @@ HookRunner::~HookRunner() {
   stop();
 }
 
-asio::awaitable<HookReport> HookRunner::run(HookList list, HookValues values) {
-  return State::run(state_, std::move(list), std::move(values));
+asio::awaitable<HookReport> HookRunner::run(HookList list, HookValues values, BeforeCommand before_command) {
+  return State::run(state_, std::move(list), std::move(values), std::move(before_command));
 }
 
 void HookRunner::stop() {

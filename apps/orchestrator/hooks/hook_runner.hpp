@@ -36,9 +36,12 @@ class HookRunner {
   HookRunner(const HookRunner&) = delete;
   HookRunner& operator=(const HookRunner&) = delete;
 
+  // Called before each command of a list, with the results of those before it.
+  using BeforeCommand = std::function<void(const HookReport& earlier)>;
   // Ends with the last command, or with the first that failed if the list may refuse. Several lists may run at once.
   // Never throws because of what a command does.
-  [[nodiscard]] boost::asio::awaitable<HookReport> run(HookList list, HookValues values);
+  [[nodiscard]] boost::asio::awaitable<HookReport> run(HookList list, HookValues values,
+                                                       BeforeCommand before_command = {});
 
   // Ends the commands that are waited for, as a time limit does; the lists end with them, and no other one starts.
   void stop();

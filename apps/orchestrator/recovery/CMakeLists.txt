@@ -11,6 +11,7 @@ add_library(orchestrator_recovery STATIC
   failure_scope.cpp
   fleet_evidence.cpp
   grants_check.cpp
+  live_steps.cpp
   lost_replicas.cpp
   master_monitor.cpp
   obstacles.cpp
@@ -29,7 +30,8 @@ add_library(orchestrator_recovery STATIC
   replaced_masters.cpp
   replicated_journal.cpp
   resumption.cpp
-  server_settings.cpp)
+  server_settings.cpp
+  step_remarks.cpp)
 orchestrator_configure_target(orchestrator_recovery)
 target_link_libraries(orchestrator_recovery
   PUBLIC orchestrator_api orchestrator_group orchestrator_hooks orchestrator_metrics orchestrator_settings orchestrator_state

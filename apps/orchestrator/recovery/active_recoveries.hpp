@@ -51,7 +51,8 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   [[nodiscard]] boost::asio::awaitable<topology::Result<topology::recovery::RecoveryReport>> recover(
       topology::Finding finding, RecoveryOrder order);
 
-  [[nodiscard]] RecoveryTools tools() { return {configuration_, parts_, hooks_}; }
+  [[nodiscard]] RecoveryTools tools() { return {configuration_, parts_, hooks_, live_steps_}; }
+  [[nodiscard]] const LiveSteps& live_steps() const noexcept { return live_steps_; }
   void reconfigure();
   // Old masters are kept from taking writes from here on.
   void start() { deposed_masters_.start(); }
@@ -74,6 +75,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   RecoveryParts parts_;
   std::function<void()> on_ended_;
   HookRunner hooks_;
+  LiveSteps live_steps_;
   DeposedMasters deposed_masters_;
   RecoveryPace pace_;
   std::set<std::string> busy_;  // clusters, by id

@@ -2,6 +2,7 @@
 #include "recovery/recovery_hooks.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 #include <vector>
 
@@ -47,13 +48,18 @@ asio::awaitable<topology::Result<bool>> RecoveryHooks::run_list(HookMoment momen
     co_return false;
   }
   auto values = terms_.values;
-  const auto report = co_await runner_.run(std::move(list), std::move(values));
+  HookRunner::BeforeCommand show = [this, commands = list.commands.size()](const HookReport& earlier) {
+    const auto now = std::chrono::time_point_cast<state::Time::duration>(std::chrono::system_clock::now());
+    live_.hook_begins(earlier, commands, now);
+  };
+  const auto report = co_await runner_.run(std::move(list), std::move(values), std::move(show));
   // What the server's own end has cut off is for the next one to run.
   const bool is_cut_off = std::ranges::count(report.results, HookEnding::cancelled, &HookResult::ending) > 0;
   was_cut_off_ = was_cut_off_ || is_cut_off;
   if (terms_.on_ended && !is_cut_off) {
     co_await terms_.on_ended(report);
   }
+  live_.hooks_ended();
   if (!report.succeeded()) {
     co_return topology::make_error(topology::Errc::canceled, report.first_failure());
   }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "hooks/hook_runner.hpp"
+#include "recovery/live_steps.hpp"
 #include "recovery/recovered_kind.hpp"
 #include "topology/recovery/ports.hpp"
 
@@ -30,10 +31,11 @@ struct HookTerms {
 // Whether there are commands for the time after a recovery.
 [[nodiscard]] bool has_post_hooks(const HookSettings& settings, RecoveredKind kind);
 
-// Belongs to one recovery; the runner outlives it.
+// Belongs to one recovery; what it refers to outlives it.
 class RecoveryHooks final : public topology::recovery::Hooks {
  public:
-  RecoveryHooks(HookRunner& runner, HookTerms terms) : runner_(runner), terms_(std::move(terms)) {}
+  RecoveryHooks(HookRunner& runner, LiveRecovery& live, HookTerms terms)
+      : runner_(runner), live_(live), terms_(std::move(terms)) {}
 
   boost::asio::awaitable<topology::Result<bool>> run(topology::recovery::Step step,
                                                      const topology::recovery::RecoveryReport& report) override;
@@ -45,6 +47,7 @@ class RecoveryHooks final : public topology::recovery::Hooks {
   boost::asio::awaitable<topology::Result<bool>> run_list(HookMoment moment);
 
   HookRunner& runner_;
+  LiveRecovery& live_;
   HookTerms terms_;
   bool was_cut_off_ = false;
 };

@@ -299,12 +299,13 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   if (order.unfinished) {
     hook_terms.ended = order.unfinished->ended_hooks;
   }
-  RecoveryHooks hooks(tools.hooks, std::move(hook_terms));
+  const auto live = tools.live_steps.add(uid, journal.origin());
+  RecoveryHooks hooks(tools.hooks, *live, std::move(hook_terms));
   auto options = recovery_options(tools.configuration);
   options.renew = [&tools](topology::recovery::Contender& contender) { renew(contender, tools); };
   const auto executor = co_await asio::this_coro::executor;
   const auto witness = witness_for(finding, order, tools, {executor, options});
-  topology::recovery::Ports ports{journal, publication, hooks, *witness};
+  topology::recovery::Ports ports{journal, publication, hooks, *witness, &live->progress()};
   const auto entries = order.unfinished ? order.unfinished->journal : std::vector<topology::recovery::JournalEntry>();
   auto replicas = journaled_replicas(entries, view, tools.configuration.recovery);
   RecoveryReport report;
@@ -347,7 +348,8 @@ asio::awaitable<void> finish_hooks(RecoveryTools tools, std::shared_ptr<const Un
                   .ended = unfinished->ended_hooks};
   terms.alias_of = [&tools](const auto& key) { return alias_of(tools.parts.discovery, key); };
   terms.on_ended = [&journal](const HookReport& ran) { return journal.hooks_ended(ran); };
-  RecoveryHooks hooks(tools.hooks, std::move(terms));
+  const auto live = tools.live_steps.add(unfinished->recovery.uid, journal.origin());
+  RecoveryHooks hooks(tools.hooks, *live, std::move(terms));
   const auto report = report_of(unfinished->recovery);
   log_info({.cluster = finding.cluster.alias, .recovery_uid = unfinished->recovery.uid},
            "recovery of cluster {}: the hooks that another node had begun are finished", finding.cluster.alias);

@@ -14,6 +14,7 @@
 #include "hooks/hook_runner.hpp"
 #include "metrics/metrics.hpp"
 #include "recovery/failure_scope.hpp"
+#include "recovery/live_steps.hpp"
 #include "recovery/master_monitor.hpp"
 #include "recovery/recovery_history.hpp"
 #include "topology/discovery.hpp"
@@ -55,6 +56,7 @@ struct RecoveryTools {
   const Configuration& configuration;
   RecoveryParts& parts;
   HookRunner& hooks;
+  LiveSteps& live_steps;
 };
 
 // Returns when the recovery has ended, its hooks included. The tools outlive it.

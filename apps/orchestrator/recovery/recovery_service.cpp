@@ -74,6 +74,7 @@ class RecoveryService::Impl : public std::enable_shared_from_this<Impl> {
   void wake() { timer_.cancel(); }
 
   std::vector<Finding> findings(Healthy healthy = Healthy::left_out) const;
+  std::vector<state::RecoveryStep> live_steps() const { return active_->live_steps().all(); }
   bool is_replaced(const InstanceKey& instance) const { return active_->replaced().contains(instance); }
   asio::awaitable<topology::Result<RecoveryReport>> recover(Finding finding, RecoveryOrder order);
   asio::awaitable<RecoveryPlan> plan(Finding finding, RecoveryOrder order);
@@ -454,6 +455,10 @@ void RecoveryService::fleet_has_changed() {
 
 std::vector<Finding> RecoveryService::findings(Healthy healthy) const {
   return impl_->findings(healthy);
+}
+
+std::vector<state::RecoveryStep> RecoveryService::live_steps() const {
+  return impl_->live_steps();
 }
 
 bool RecoveryService::is_replaced(const InstanceKey& instance) const {

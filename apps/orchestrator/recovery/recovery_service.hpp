@@ -38,6 +38,8 @@ class RecoveryService {
   enum class Healthy { left_out, included };
   // What is wrong now, downtimed instances included.
   [[nodiscard]] std::vector<topology::Finding> findings(Healthy healthy = Healthy::left_out) const;
+  // See api::Recoveries::live_steps().
+  [[nodiscard]] std::vector<state::RecoveryStep> live_steps() const;
 
   // Another server has taken its place, and it has not been seen as a replica, or read-only, since.
   [[nodiscard]] bool is_replaced(const topology::InstanceKey& instance) const;

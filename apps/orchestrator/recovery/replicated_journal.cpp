@@ -14,6 +14,7 @@
 #include "api/plan_json.hpp"
 #include "logging/log_text.hpp"
 #include "recovery/certificate_json.hpp"
+#include "recovery/step_remarks.hpp"
 
 namespace orchestrator {
 
@@ -34,22 +35,6 @@ topology::Error translated(const state::Error& error) {
 // No other node is elected within so short a time after a majority has agreed; a node that was frozen meanwhile sees
 // that more has passed.
 constexpr std::chrono::milliseconds confirmation_lifetime{20};
-
-// What the steps came to, for people: audit-recovery-steps.
-std::vector<state::Command> remarks(const RecoveryReport& report, state::Time started_at) {
-  std::vector<state::Command> commands;
-  for (const auto& step : report.steps) {
-    state::RecoveryStep remark;
-    remark.recovery_uid = report.uid;
-    remark.at = started_at + step.begun_after;
-    remark.phase = step.failed ? "failed" : "done";
-    const auto instance = step.instance.hostname.empty() ? std::string() : step.instance.to_string() + ": ";
-    remark.message = std::string(to_string(step.step)) + ": " + instance + log_text(step.message) + " (after " +
-                     std::to_string((step.begun_after + step.lasted).count() / 1000) + " ms)";
-    commands.emplace_back(state::RecordRecoveryStep{std::move(remark)});
-  }
-  return commands;
-}
 
 }  // namespace
 
@@ -90,9 +75,8 @@ asio::awaitable<void> ReplicatedJournal::remark(std::string name, std::string ph
 
 asio::awaitable<void> ReplicatedJournal::hooks_ended(const HookReport& hooks) {
   std::vector<state::Command> commands;
-  for (const auto& result : hooks.results) {
-    auto message = hooks.list + " " + std::to_string(commands.size() + 1) + ": " + result.to_string();
-    commands.push_back(remark_of("hook", result.succeeded() ? "done" : "failed", std::move(message)));
+  for (auto& step : hook_remarks(terms_.recovery.uid, hooks, now())) {
+    commands.emplace_back(state::RecordRecoveryStep{std::move(step)});
   }
   commands.push_back(remark_of("hooks", "ended", hooks.list));
   return record_remarks(std::move(commands));
@@ -141,7 +125,7 @@ asio::awaitable<topology::Result<void>> ReplicatedJournal::record(JournalEntry e
   step.at = now();
   step.name = to_string(entry.step);
   step.phase = "begins";
-  step.message = log_text((entry.instance.hostname.empty() ? "" : entry.instance.to_string() + ": ") + entry.message);
+  step.message = step_message(entry.instance, entry.message);
   if (!entry.instance.hostname.empty()) {
     entry.facts.emplace_back("instance", entry.instance.to_string());
   }
@@ -174,7 +158,10 @@ asio::awaitable<topology::Result<void>> ReplicatedJournal::finish(const Recovery
   recovery.participants = report.followers;
   recovery.errors.clear();
   std::ranges::transform(report.errors, std::back_inserter(recovery.errors), log_text);
-  auto commands = remarks(report, recovery.started_at);
+  std::vector<state::Command> commands;
+  for (const auto& step : report.steps) {
+    commands.emplace_back(state::RecordRecoveryStep{outcome_remark(recovery.uid, step, origin())});
+  }
   if (terms_.has_post_hooks && report.end != topology::recovery::RecoveryEnd::refused) {
     state::RecoveryStep step;
     step.recovery_uid = recovery.uid;

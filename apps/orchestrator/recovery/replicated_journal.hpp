@@ -38,10 +38,11 @@ class ReplicatedJournal final : public topology::recovery::Journal {
 
   // A remark that outlives this node: what has been done about the recovery, and with what.
   boost::asio::awaitable<void> remark(std::string name, std::string phase, std::string message);
-  // That the list need not run again, with exit status and end of the output of each command. The commands themselves,
-  // which may hold secrets, are only numbered.
+  // That the list need not run again, with the result of each command.
   boost::asio::awaitable<void> hooks_ended(const HookReport& hooks);
 
+  // When this node began the recovery, or took it over: the steps of its report count from here.
+  [[nodiscard]] state::Time origin() const noexcept { return terms_.detection.detected_at; }
   // After claim(): whether the failure was not known before.
   [[nodiscard]] bool is_news() const noexcept { return is_news_; }
   // After claim(): as the state has it.

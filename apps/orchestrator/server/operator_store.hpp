@@ -22,6 +22,7 @@ class GroupOperatorStore final : public api::OperatorStore {
   // Audit lines go where the settings say (AuditToBackendDB, AuditLogFile, AuditToSyslog), else to the log.
   Outcome<std::vector<state::Answer>> apply(std::vector<state::Command> commands) override;
   [[nodiscard]] state::AnnotationsPtr annotations() const override { return annotations_; }
+  [[nodiscard]] std::uint64_t revision() const override { return state_.applied(); }
   Outcome<std::vector<state::Audit>> audit(state::AuditQuery query) override;
   Outcome<bool> recoveries_disabled() override;
   Outcome<std::optional<state::AccessToken>> access_token(std::string public_token) override;

@@ -143,6 +143,11 @@ std::shared_ptr<const api::Recoveries::Findings> LeaderRecoveries::analysis() co
   return std::make_shared<const Findings>(services ? services->recoveries().findings() : Findings());
 }
 
+std::vector<state::RecoveryStep> LeaderRecoveries::live_steps() const {
+  const auto services = leader_services_();
+  return services ? services->recoveries().live_steps() : std::vector<state::RecoveryStep>();
+}
+
 api::Recoveries::Outcome<RecoveryOutcome> LeaderRecoveries::recover(api::RecoveryRequest request) {
   const auto services = leader_services_();
   if (!services) {

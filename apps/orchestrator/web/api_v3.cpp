@@ -2,7 +2,9 @@
 #include "web/api_v3.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
+#include <set>
 #include <utility>
 #include <variant>
 
@@ -24,14 +26,33 @@ using api::json_response;
 using api::JsonWriter;
 using api::rfc3339;
 
-std::string steps_json(const std::vector<state::RecoveryStep>& steps) {
+std::string steps_json(const std::vector<state::RecoveryStep>& steps, topology::SystemTime now) {
   JsonWriter out;
   out.begin_array();
   for (const auto& step : steps) {
     out.begin_object().key("id").number(step.id).key("at").text(rfc3339(step.at));
-    out.key("name").text(step.name).key("phase").text(step.phase).key("message").text(step.message).end_object();
+    out.key("name").text(step.name).key("phase").text(step.phase).key("message").text(step.message);
+    if (step.phase == api::running_phase) {
+      out.key("elapsedMilliseconds").number(std::max<std::int64_t>(0, (now - step.at) / std::chrono::milliseconds(1)));
+    }
+    out.end_object();
   }
   return out.end_array().take();
+}
+
+// Outcomes are recorded when a recovery ends, and stay among its live steps while its last hooks run.
+std::vector<state::RecoveryStep> merged_steps(std::vector<state::RecoveryStep> recorded,
+                                              std::vector<state::RecoveryStep> live) {
+  std::set<std::pair<std::string, std::string>> known;
+  for (const auto& step : recorded) {
+    known.emplace(step.phase, step.message);
+  }
+  for (auto& step : live) {
+    if (!known.contains({step.phase, step.message})) {
+      recorded.push_back(std::move(step));
+    }
+  }
+  return recorded;
 }
 
 // Or the problem to answer with.
@@ -65,11 +86,14 @@ asio::awaitable<http::Response> steps_of(const api::ApiServices& services, http:
   if (const auto* failure = std::get_if<http::Response>(&found)) {
     co_return *failure;
   }
-  const auto steps = co_await services.operators.recovery_steps(std::move(uid));
+  // Read first: a step that leaves the memory meanwhile is in the state then.
+  auto live = services.recoveries.live_steps();
+  std::erase_if(live, [&](const auto& step) { return step.recovery_uid != uid; });
+  auto steps = co_await services.operators.recovery_steps(std::move(uid));
   if (!steps) {
     co_return http::problem(500, steps.error().message());
   }
-  co_return json_response(steps_json(*steps));
+  co_return json_response(steps_json(merged_steps(std::move(*steps), std::move(live)), services.now()));
 }
 
 std::string events_json(const std::vector<state::TopologyEvent>& events, const std::string& cluster_id) {

@@ -129,6 +129,7 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
     co_return propose(commands);
   }
   [[nodiscard]] orchestrator::state::AnnotationsPtr annotations() const override { return annotations_; }
+  [[nodiscard]] std::uint64_t revision() const override { return revision_; }
   Outcome<std::vector<orchestrator::state::Audit>> audit(orchestrator::state::AuditQuery query) override {
     co_return state_.audit(query);
   }
@@ -159,6 +160,7 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
     auto answers = state_.apply(std::span(&proposal, 1), proposal.index).value();
     annotations_ =
         std::make_shared<const orchestrator::state::Annotations>(orchestrator::state::read_annotations(state_).value());
+    revision_ = proposal.index;
     return answers.front();
   }
   // Types and messages of the audit, the oldest first, a line each.
@@ -173,6 +175,7 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
 
  private:
   orchestrator::state::State state_;
+  std::uint64_t revision_ = 0;
   orchestrator::state::AnnotationsPtr annotations_ = orchestrator::state::no_annotations();
 };
 
@@ -180,6 +183,7 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
 class RecoveriesOfValues : public orchestrator::api::Recoveries {
  public:
   Findings findings;
+  std::vector<orchestrator::state::RecoveryStep> live;
   std::vector<orchestrator::api::RecoveryRequest> orders;
   std::optional<topology::Error> refusal;
   orchestrator::api::RecoveryOutcome outcome;
@@ -189,6 +193,7 @@ class RecoveriesOfValues : public orchestrator::api::Recoveries {
   [[nodiscard]] std::shared_ptr<const Findings> analysis() const override {
     return std::make_shared<const Findings>(findings);
   }
+  [[nodiscard]] std::vector<orchestrator::state::RecoveryStep> live_steps() const override { return live; }
   Outcome<orchestrator::api::RecoveryOutcome> recover(orchestrator::api::RecoveryRequest request) override {
     orders.push_back(std::move(request));
     if (refusal) co_return *refusal;

@@ -126,7 +126,7 @@ TEST_CASE("The first failure ends a list that may refuse, and no other one") {
   const auto refused = hooks.run(list);
   CHECK(refused.results.size() == 2);
   CHECK(refused.results.back().exit_status == 3);
-  CHECK(refused.first_failure().starts_with("PreFailoverProcesses: echo no; exit 3: exit status 3 after "));
+  CHECK(refused.first_failure().starts_with("PreFailoverProcesses 2: exit status 3 after "));
 }
 
 TEST_CASE("A signal and a missing shell are failures with a reason") {
@@ -135,7 +135,7 @@ TEST_CASE("A signal and a missing shell are failures with a reason") {
   CHECK(killed.ending == HookEnding::signalled);
   CHECK(killed.signal == SIGKILL);
   const auto report = hooks.run({.name = "L", .shell = "/nowhere/bash", .commands = {"true", "true &"}});
-  CHECK(report.first_failure() == "L: true: cannot start /nowhere/bash: No such file or directory");
+  CHECK(report.first_failure() == "L 1: cannot start /nowhere/bash: No such file or directory");
   CHECK(hooks.lines.back().ends_with("L 2 of 2: cannot start /nowhere/bash: No such file or directory"));
 }
 

@@ -5,6 +5,7 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   cluster_filter_test.cpp
   deposed_master_test.cpp
   failure_scope_test.cpp
+  live_steps_test.cpp
   obstacles_test.cpp
   read_only_masters_test.cpp
   readiness_log_test.cpp
