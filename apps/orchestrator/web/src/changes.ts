@@ -2,7 +2,7 @@
 import { signal, type Signal } from '@preact/signals';
 import { urlPrefix } from './navigation.ts';
 
-export type Topic = 'topology' | 'findings' | 'recoveries' | 'annotations' | 'group' | 'stores' | 'audit';
+export type Topic = 'topology' | 'findings' | 'recoveries' | 'annotations' | 'group' | 'stores' | 'audit' | 'progress' | 'state';
 
 // Each counts the changes of its topic.
 export const changes: Record<Topic, Signal<number>> = {
@@ -13,6 +13,8 @@ export const changes: Record<Topic, Signal<number>> = {
   group: signal(0),
   stores: signal(0),
   audit: signal(0),
+  progress: signal(0),
+  state: signal(0),
 };
 
 export type Connection = { state: 'connecting' | 'live' } | { state: 'stale'; since: Date };

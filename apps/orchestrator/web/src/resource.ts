@@ -24,7 +24,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/clusters': ['topology', 'annotations'],
   '/clusters/{clusterHint}': ['topology', 'annotations'],
   '/clusters/{clusterHint}/explanation': ['findings', 'annotations', 'recoveries'],
-  '/clusters/{clusterHint}/history': ['topology'],
+  '/clusters/{clusterHint}/history': ['state'],
   '/clusters/{clusterHint}/instances': ['topology', 'annotations'],
   '/detections': ['recoveries'],
   '/findings': ['findings', 'annotations'],
@@ -36,7 +36,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/problems': ['topology', 'annotations'],
   '/recoveries': ['recoveries'],
   '/recoveries/{uid}/candidates': ['recoveries'],
-  '/recoveries/{uid}/steps': ['recoveries'],
+  '/recoveries/{uid}/steps': ['recoveries', 'progress', 'state'],
   '/stores': ['stores'],
 };
 

@@ -57,7 +57,7 @@ function Steps({ recovery }: { recovery: Recovery }) {
     <section class="panel">
       <h2>What happened</h2>
       <Loaded from={steps}>
-        {(all) => (all.length > 0 ? <TimelineView steps={all} isRunning={recovery.RecoveryEndTimestamp === ''} /> : <Empty>No step is recorded.</Empty>)}
+        {(all) => (all.length > 0 ? <TimelineView steps={all} /> : <Empty>No step is recorded.</Empty>)}
       </Loaded>
     </section>
   );

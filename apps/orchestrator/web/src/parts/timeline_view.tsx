@@ -17,21 +17,40 @@ function Bar({ row, total }: { row: Row; total: number }) {
   );
 }
 
-export function TimelineView({ steps, isRunning }: { steps: Step[]; isRunning: boolean }) {
-  const rows = timeline(steps, isRunning);
-  const total = Math.max(0, ...rows.map((row) => row.ends ?? 0));
+function Description({ row: { name, text, state, begins, ends, times } }: { row: Row }) {
   return (
-    <ol class="timeline" aria-live={isRunning ? 'polite' : 'off'}>
-      {rows.map((row, at) => (
-        <li key={at} class={row.state}>
-          <span class="offset">+{duration(row.begins)}</span>
-          <Symbol level={levels[row.state]} />
-          <span class="step">
-            <strong>{words(row.name)}</strong> {row.text}
-          </span>
-          <Bar row={row} total={total} />
-        </li>
-      ))}
-    </ol>
+    <span class="step">
+      <strong>{words(name)}</strong> {text} {times && <span class="quiet">({times} times)</span>}
+      {/* It changes every second, which a screen reader must not announce. */}
+      {state === 'running' && ends !== undefined && <em aria-live="off">running for {duration(ends - begins)}</em>}
+    </span>
+  );
+}
+
+export function TimelineView({ steps }: { steps: Step[] }) {
+  const rows = timeline(steps);
+  const total = Math.max(0, ...rows.map((row) => row.ends ?? 0));
+  const [longest, ...others] = rows.filter((row) => row.state === 'running');
+  return (
+    <>
+      <div aria-live="polite">
+        {longest && (
+          <p class="now">
+            Now: <Description row={longest} />
+            {others.length > 0 && `, and ${others.length} more`}
+          </p>
+        )}
+      </div>
+      <ol class="timeline" aria-label="Steps">
+        {rows.map((row, at) => (
+          <li key={at} aria-current={row.state === 'running' ? 'step' : undefined}>
+            <span class="offset">+{duration(row.begins)}</span>
+            <Symbol level={levels[row.state]} />
+            <Description row={row} />
+            <Bar row={row} total={total} />
+          </li>
+        ))}
+      </ol>
+    </>
   );
 }

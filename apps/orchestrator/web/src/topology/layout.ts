@@ -42,12 +42,13 @@ export interface Layout {
 
 export const cardHeight = 58;
 const cardWidth = 296;
-const columnGap = 40;
-const rowGap = 12;
+export const columnGap = 40;
+export const rowGap = 12;
 const indent = 18;
 const boxPadding = 5;
 const margin = boxPadding + 1;
 const footRoom = 12; // for the button that folds the lowest card
+const laneRoom = 24; // right of the cards, for edges that are not the tree's
 
 interface Branch {
   name: string;
@@ -141,9 +142,11 @@ export function layOut(instances: TreeInstance[], folded: ReadonlySet<string>, r
   const byKey = new Map(instances.map((instance) => [nameOf(instance.Key), instance]));
   const top = branches(byKey, masters(byKey));
   const root = hierarchy(top, (each) => (folded.has(each.name) ? [] : each.replicas));
-  const wanted = root.height * (cardWidth + columnGap) - columnGap + 2 * margin;
+  let places = placesOf(root, (node, index) => ({ x: (node.depth - 1) * indent + margin, y: index * (cardHeight + rowGap) + margin }));
+  const edges = edgesBetween(places);
+  const rightMargin = margin + (edges.some(({ kind }) => kind !== 'tree') ? laneRoom : 0);
+  const wanted = margin + root.height * (cardWidth + columnGap) - columnGap + rightMargin;
   const form = wanted <= room ? 'tree' : 'list';
-  let places: Place[];
   if (form === 'tree') {
     const laid = tree<Branch>().nodeSize([cardHeight + rowGap, cardWidth + columnGap]).separation(() => 1)(root);
     // In the middle of hundreds of replicas, their master would be far below the window.
@@ -151,32 +154,10 @@ export function layOut(instances: TreeInstance[], folded: ReadonlySet<string>, r
     if (master && otherRoots.length === 0) master.x = Math.min(master.x, Math.min(...laid.leaves().map((node) => node.x)) + 3 * (cardHeight + rowGap));
     const highest = Math.min(...laid.descendants().filter((node) => node.depth > 0).map((node) => node.x));
     places = placesOf(laid, (node) => ({ x: (node.depth - 1) * (cardWidth + columnGap) + margin, y: node.x - highest + margin }));
-  } else {
-    places = placesOf(root, (node, index) => ({ x: (node.depth - 1) * indent + margin, y: index * (cardHeight + rowGap) + margin }));
   }
   const deepest = Math.max(0, ...places.map((place) => place.x));
   const width = form === 'tree' ? Math.max(wanted, 0) : room;
   const height = Math.max(0, ...places.map((place) => place.y + cardHeight)) + footRoom;
-  const card = form === 'tree' ? cardWidth : Math.min(420, Math.max(180, room - deepest - margin));
-  return { form, places, edges: edgesBetween(places), boxes: boxesAround(places, form, card), width, height, cardWidth: card };
-}
-
-// The SVG path between two cards.
-export function linkPath(layout: Layout, from: Place, to: Place, kind: Edge['kind']): string {
-  const middle = cardHeight / 2;
-  if (layout.form === 'list') {
-    const x = from.x + 9;
-    return kind === 'tree'
-      ? `M${x} ${from.y + cardHeight}V${to.y + middle}H${to.x}`
-      : `M${from.x + layout.cardWidth} ${from.y + middle}h8V${to.y + middle}h${to.x - from.x - 8}`;
-  }
-  if (kind === 'tree') {
-    const [x1, y1, x2, y2] = [from.x + cardWidth, from.y + middle, to.x, to.y + middle];
-    const turn = x1 + columnGap / 2;
-    return `M${x1} ${y1}H${turn}V${y2}H${x2}`;
-  }
-  // Around the cards, below the usual edges.
-  const [x1, y1, x2, y2] = [from.x + cardWidth / 2, from.y + cardHeight, to.x + cardWidth / 2, to.y + cardHeight];
-  const depth = Math.max(y1, y2) + rowGap;
-  return `M${x1} ${y1}C${x1} ${depth} ${x2} ${depth} ${x2} ${y2}`;
+  const card = form === 'tree' ? cardWidth : Math.min(420, Math.max(180, room - deepest - rightMargin));
+  return { form, places, edges, boxes: boxesAround(places, form, card), width, height, cardWidth: card };
 }

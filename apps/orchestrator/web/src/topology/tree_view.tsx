@@ -3,7 +3,8 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { count } from '../text.ts';
 import { Symbol } from '../parts/symbol.tsx';
 import { marksOf, meaningOf, roleOf, stateOf, type TreeInstance } from './instance_state.ts';
-import { cardHeight, layOut, linkPath, type Layout, type Place } from './layout.ts';
+import { cardHeight, layOut, type Layout, type Place } from './layout.ts';
+import { arrowheadOf, linksOf } from './links.ts';
 
 interface Props {
   instances: TreeInstance[];
@@ -113,10 +114,10 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
   const [folded, setFolded] = useState<ReadonlySet<string>>(new Set());
   const [current, setCurrent] = useState('');
   const layout = useMemo(() => layOut(instances, folded, width), [instances, folded, width]);
-  const places = new Map(layout.places.map((place) => [place.name, place]));
+  const links = useMemo(() => linksOf(layout), [layout]);
   const dataCentres = colouring === 'state' ? [] : [...new Set(instances.map((instance) => instance.DataCenter))].filter(Boolean).sort();
   const hues = new Map(dataCentres.map((name, at) => [name, 300 - (240 * at) / dataCentres.length])); // not red, which means trouble
-  const currentName = places.has(current) ? current : (layout.places[0]?.name ?? '');
+  const currentName = layout.places.some(({ name }) => name === current) ? current : (layout.places[0]?.name ?? '');
 
   const fold = (name: string) => {
     const next = new Set(folded);
@@ -150,10 +151,12 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
             {layout.boxes.map((box) => (
               <rect key={`${box.x} ${box.y}`} class="group-box" x={box.x} y={box.y} width={box.width} height={box.height} rx={11} />
             ))}
-            {layout.edges.map(({ from, to, kind }) => {
-              const [start, end] = [places.get(from), places.get(to)];
-              return start && end && <path key={`${from} ${to} ${kind}`} class={`link ${kind}`} d={linkPath(layout, start, end, kind)} />;
-            })}
+            {links.map((link) => (
+              <polyline key={`${link.from} ${link.to} ${link.kind}`} class={`link ${link.kind}`} points={link.points.join(' ')} />
+            ))}
+            {links.filter(({ kind }) => kind !== 'tree').map((link) => (
+              <polygon key={`${link.from} ${link.to}`} class="arrowhead" points={arrowheadOf(link).join(' ')} />
+            ))}
           </svg>
           {layout.places.map((place) => (
             <Card

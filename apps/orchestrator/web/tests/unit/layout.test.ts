@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { cardHeight, layOut, linkPath, type Layout } from '../../src/topology/layout.ts';
+import { cardHeight, layOut, type Layout } from '../../src/topology/layout.ts';
 import { instance, keyOf } from './samples.ts';
 
 const wide = 2_000;
@@ -79,13 +79,6 @@ describe('what is no tree', () => {
     expect(names(layOut([instance('a', 'gone'), instance('b', 'b')], nothing, wide))).toEqual(['a', 'b']);
     expect(layOut([], nothing, wide).places).toEqual([]);
   });
-});
-
-test('lines begin and end at their cards', () => {
-  const layout = layOut([instance('a'), instance('b', 'a')], nothing, wide);
-  const [from, to] = layout.places;
-  if (!from || !to) throw new Error('both are shown');
-  expect(linkPath(layout, from, to, 'tree')).toMatch(new RegExp(`^M${from.x + layout.cardWidth} ${from.y + cardHeight / 2}H\\d+V${to.y + cardHeight / 2}H${to.x}$`));
 });
 
 test('the master of many replicas is on the first screen', () => {

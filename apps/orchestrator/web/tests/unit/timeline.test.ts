@@ -12,11 +12,29 @@ const step = (milliseconds: number, name: string, phase: string, message: string
 
 const begun = [step(4, 'save-evidence', 'begins', 'db1 is dead'), step(5, 'freeze', 'begins', 'stopping')];
 
-test('shows what has begun while a recovery runs', () => {
-  expect(timeline(begun, true)).toEqual([
+const running = (milliseconds: number, name: string, message: string) => ({ ...step(milliseconds, name, 'running', message), elapsedMilliseconds: 2_000 });
+
+test('shows a step that runs once, with its time so far', () => {
+  expect(timeline([...begun, running(6, 'freeze', 'stopping')])).toEqual([
     { name: 'save-evidence', text: 'db1 is dead', begins: 0, state: 'note' },
-    { name: 'freeze', text: 'stopping', begins: 1, state: 'running' },
+    { name: 'freeze', text: 'stopping', begins: 2, ends: 2_002, state: 'running' },
   ]);
+});
+
+test('joins the looks at the master during a long drain', () => {
+  const look = (at: number) => step(at, '', 'done', `look-again: db1: ${at / 1_000} refused (after ${at + 5} ms)`);
+  expect(timeline([running(0, 'apply', 'db2'), look(1_000), look(2_000), look(3_000), running(4_000, 'look-again', 'db1')]).slice(1)).toEqual([
+    { name: 'look-again', text: 'db1: 3 refused', begins: 1_000, ends: 3_005, state: 'done', times: 3 },
+  ]);
+});
+
+test('shows the same evidence once', () => {
+  expect(timeline([...begun, step(900, 'save-evidence', 'begins', 'db1 is dead')])).toHaveLength(2);
+});
+
+test('counts the steps of a leader that took over from its own claim', () => {
+  const resumed = [...begun, step(3_004, '', 'done', 'claim: epoch 20 (after 2 ms)'), step(3_014, '', 'done', 'freeze: 2 of 2 (after 30 ms)')];
+  expect(timeline(resumed).at(-1)).toMatchObject({ name: 'freeze', begins: 3_010, ends: 3_030 });
 });
 
 test('shows each step once when its outcome is there', () => {
@@ -29,7 +47,7 @@ test('shows each step once when its outcome is there', () => {
     step(1_100, 'hooks', 'ended', 'PostFailoverProcesses'),
     step(1_101, 'post-hooks', 'done', ''),
   ];
-  expect(timeline(ended, false).map(({ name, text, begins, ends, state }) => [name, text, begins, ends, state])).toEqual([
+  expect(timeline(ended).map(({ name, text, begins, ends, state }) => [name, text, begins, ends, state])).toEqual([
     ['claim', 'epoch 11', 0, 3, 'done'],
     ['save-evidence', 'db1 is dead', 4, undefined, 'note'],
     ['freeze', '2 of 2 are stopped', 5, 35, 'done'],
@@ -40,7 +58,7 @@ test('shows each step once when its outcome is there', () => {
 });
 
 test('shows hooks that go on when the recovery has ended', () => {
-  const rows = timeline([...begun, step(50, 'post-hooks', 'begins', '')], false);
+  const rows = timeline([...begun, step(50, 'post-hooks', 'begins', '')]);
   expect(rows.map(({ name, state }) => [name, state])).toEqual([
     ['save-evidence', 'note'],
     ['freeze', 'note'],
@@ -49,5 +67,5 @@ test('shows hooks that go on when the recovery has ended', () => {
 });
 
 test('an empty list is an empty timeline', () => {
-  expect(timeline([], true)).toEqual([]);
+  expect(timeline([])).toEqual([]);
 });
