@@ -2,7 +2,7 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { carryOut, expectAccessible, expectReachableByKeyboard, launch, unfold } from './browser.ts';
-import { executeOnMaster, Orchestrator, startSandbox, type Sandbox } from './processes.ts';
+import { execute, Orchestrator, startSandbox, type Sandbox } from './processes.ts';
 
 const orchestrator = new Orchestrator();
 let sandbox: Sandbox;
@@ -23,7 +23,7 @@ afterAll(async () => {
 test('with a token one logs in, forces a failover, lets the old master rejoin, publishes, and is named for it', async () => {
   const [{ host, port } = { host: '', port: 0 }] = sandbox.servers;
   const master = `${host}:${port}`;
-  executeOnMaster(sandbox, 'CREATE DATABASE shop'); // rejoining compares GTIDs, so there must be one
+  execute(sandbox, 'CREATE DATABASE shop'); // rejoining compares GTIDs, so there must be one
   const { name, password } = sandbox.accounts.replication;
   await orchestrator.start(sandbox, {
     AuthenticationMethod: 'token',

@@ -6,12 +6,12 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Member, Recovery } from '../../src/api_types.ts';
 import { carryOut, expectAccessible, expectReachableByKeyboard, launch, unfold } from './browser.ts';
-import { freePort, Orchestrator, startSandbox, until, type Sandbox } from './processes.ts';
+import { freePort, Orchestrator, startGroup, startSandbox, until, type Sandbox } from './processes.ts';
 
 const alias = 'shop <b>&"1"</b>'; // text stays text
 
-const orchestrator = new Orchestrator();
-const nodes = [orchestrator, new Orchestrator(), new Orchestrator()];
+const orchestrator = new Orchestrator(); // a follower
+const nodes: [Orchestrator, ...Orchestrator[]] = [orchestrator, new Orchestrator(), new Orchestrator()];
 let sandbox: Sandbox;
 let browser: Browser;
 let master: Sandbox['servers'][number];
@@ -36,24 +36,17 @@ beforeAll(async () => {
   const [first, , , last] = sandbox.servers;
   if (!first || !last) throw new Error('a sandbox has servers');
   [master, replica] = [first, last];
-  const addresses = await Promise.all(nodes.map(async () => `127.0.0.1:${await freePort()}`));
-  const settings = {
-    RaftEnabled: true,
-    RaftNodes: addresses,
+  await startGroup(sandbox, nodes, {
     AuthenticationMethod: 'proxy',
     PowerAuthUsers: ['ann'],
     DetectDataCenterQuery: "SELECT IF(@@server_id % 2, 'east', 'west')",
     PostFailoverProcesses: ["echo '<i>paged</i> the DBA'"],
-  };
-  await Promise.all(nodes.map((node, at) => node.start(sandbox, { ...settings, RaftNodeId: `node${at}`, RaftBind: addresses[at] })));
-  await until('the pages come from a follower', () => orchestrator.ask('raft-yield/node1'));
-  await until('node1 leads', async () => (await orchestrator.ask('raft-leader')) === addresses[1] && orchestrator.ask('routed-leader-check'));
+  });
 }, 120_000);
 
 afterAll(async () => {
   await browser.close();
-  await Promise.all(nodes.map((node) => node.stop()));
-  await sandbox.end();
+  await Promise.all(nodes.map((node) => node.stop())).finally(sandbox.end);
 }, 60_000);
 
 test('a newcomer discovers a topology and names it', async () => {
@@ -94,6 +87,9 @@ test('the keyboard leads from the search to an instance and back', async () => {
   await page.keyboard.press('Home');
   await page.keyboard.press('ArrowLeft');
   await page.getByRole('treeitem').nth(1).waitFor({ state: 'detached' });
+  await page.getByTitle('Show 3 replicas').click();
+  await page.getByRole('treeitem').nth(3).waitFor();
+  expect(await drawer.count()).toBe(0);
   await page.close();
 }, 60_000);
 

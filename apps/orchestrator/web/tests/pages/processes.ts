@@ -51,9 +51,23 @@ export async function startSandbox(...options: string[]): Promise<Sandbox> {
   throw new Error('the sandbox did not start');
 }
 
-export function executeOnMaster({ servers: [master], accounts: { root } }: Sandbox, statement: string): void {
-  const options = ['--no-defaults', `--host=${master?.host}`, `--port=${master?.port}`, `--user=${root.name}`];
-  execFileSync('mariadb', options, { input: statement, env: { ...process.env, MYSQL_PWD: root.password } });
+function clientOf({ accounts: { root } }: Sandbox, server: Sandbox['servers'][number] | undefined) {
+  const options = ['--no-defaults', '--unbuffered', `--host=${server?.host}`, `--port=${server?.port}`, `--user=${root.name}`];
+  return { options, env: { ...process.env, MYSQL_PWD: root.password } };
+}
+
+export function execute(sandbox: Sandbox, statement: string, server = sandbox.servers[0]): string {
+  const { options, env } = clientOf(sandbox, server);
+  return execFileSync('mariadb', [...options, '--skip-column-names'], { input: statement, env, encoding: 'utf8' }).trim();
+}
+
+// Executes the statement in a session that stays, with its locks, until the result is called.
+export async function holdLocks(sandbox: Sandbox, statement: string, server: Sandbox['servers'][number]): Promise<() => void> {
+  const { options, env } = clientOf(sandbox, server);
+  const client = spawn('mariadb', options, { env, stdio: ['pipe', 'pipe', 'inherit'] });
+  client.stdin.write(`${statement}; SELECT 'held';\n`);
+  await once(client.stdout, 'data');
+  return () => client.stdin.end();
 }
 
 export class Orchestrator {
@@ -93,11 +107,14 @@ export class Orchestrator {
     await until('the server answers', async () => [200, 401].includes((await fetch(this.url('/api/lb-check'))).status));
   }
 
-  async stop(): Promise<void> {
-    if (this.server?.exitCode === null) {
-      this.server.kill('SIGTERM');
-      await once(this.server, 'exit');
-    }
+  // Throws when the server has crashed, now or earlier.
+  async stop(signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
+    const server = this.server;
+    this.server = undefined;
+    if (!server) return;
+    if (server.kill(signal)) await once(server, 'exit');
+    const ending = server.exitCode ?? server.signalCode;
+    if (ending !== (signal === 'SIGKILL' ? signal : 0)) throw new Error(`the server on port ${this.port} has ended with ${ending}`);
   }
 
   accessToken(owner: string): string {
@@ -113,4 +130,13 @@ export class Orchestrator {
     if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
     return (await response.json()) as T;
   }
+}
+
+// The nodes are named node0, node1 …, and node1 leads.
+export async function startGroup(sandbox: Sandbox, nodes: [Orchestrator, ...Orchestrator[]], more: object): Promise<void> {
+  const addresses = await Promise.all(nodes.map(async () => `127.0.0.1:${await freePort()}`));
+  await Promise.all(nodes.map((node, at) => node.start(sandbox, { ...more, RaftEnabled: true, RaftNodes: addresses, RaftNodeId: `node${at}`, RaftBind: addresses[at] })));
+  const [first] = nodes;
+  await until('leadership is handed over', () => first.ask('raft-yield/node1'));
+  await until('node1 leads', async () => (await first.ask('raft-leader')) === addresses[1] && first.ask('routed-leader-check'));
 }
