@@ -8,7 +8,8 @@
 namespace orchestrator {
 
 std::string step_message(const topology::InstanceKey& instance, const std::string& message) {
-  return log_text((instance.hostname.empty() ? "" : instance.to_string() + ": ") + message);
+  const auto prefix = instance.hostname.empty() ? "" : instance.to_string() + ": ";
+  return log_text(message.starts_with(prefix) ? message : prefix + message);  // errors name their server themselves
 }
 
 state::RecoveryStep outcome_remark(const std::string& uid, const topology::recovery::StepReport& step,

@@ -53,4 +53,11 @@ TEST_CASE("a hook is shown by its number after the results of the earlier ones")
   CHECK(live_lines(live).empty());
 }
 
+TEST_CASE("an error that names its server does not get the name again") {
+  LiveSteps live;
+  const auto recovery = live.add("a", live_origin);
+  recovery->progress().add_outcome({.instance = {"db2", 3306}, .message = "db2:3306: refused"});
+  CHECK(live_lines(live) == "a +0 /done claim: db2:3306: refused (after 0 ms)\n");
+}
+
 }  // namespace orchestrator
