@@ -203,6 +203,10 @@ ClusterId origin_of(const ClusterId& id) {
   return mark == ClusterId::npos ? ClusterId() : id.substr(0, mark);
 }
 
+bool have_common_origin(const ClusterId& one, const ClusterId& other) {
+  return one.substr(0, one.find(branch_mark)) == other.substr(0, other.find(branch_mark));
+}
+
 void identify_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs) {
   IdAssignment(clusters, nodes, inputs).run();
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -20,6 +21,9 @@ struct ClusterMaster {
   std::string ipv6{};
   // When it was decided that this is the master: later decisions have higher numbers. 0: not told.
   std::uint64_t epoch = 0;
+  // If set, the cluster's keys are changed only while its first key has one of these values ("" for a missing key).
+  // Otherwise the cluster fails with Errc::conflict and ClusterReport::kept_value.
+  std::optional<std::vector<std::string>> replaces{};
   friend bool operator==(const ClusterMaster&, const ClusterMaster&) = default;
 };
 

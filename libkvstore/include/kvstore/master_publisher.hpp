@@ -31,6 +31,8 @@ struct ClusterReport {
   std::string alias{};
   PublishOutcome outcome = PublishOutcome::failed;
   std::optional<Error> error{};  // set if and only if failed
+  // The value of the first key ("" if it is missing), when ClusterMaster::replaces prevented the write.
+  std::optional<std::string> kept_value{};
 };
 
 struct StoreReport {

@@ -142,6 +142,10 @@ class Discovery {
     return refresh_instance(std::move(key));
   }
 
+  // Probes any server now, without registering it; the probe begins after the call. Nothing for a server that a filter
+  // ignores. The result has no instance if the server was never measured; see its check for whether this probe worked.
+  boost::asio::awaitable<std::shared_ptr<const Observation>> inspect(InstanceKey key);
+
   // Forgets an instance; it is not taken up again for three poll intervals, unless a user discovers it. False when it
   // was not known.
   bool forget(const InstanceKey& key);
@@ -159,6 +163,9 @@ class Discovery {
 
   // The aliases that users set by hand, all of them; they win over every other.
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
+
+  // Gives a cluster the alias that it claims (Cluster::claimed_alias), unless a user has set that alias by hand.
+  void grant_claimed_alias(const Cluster& cluster);
 
   // The picture now; built when something changed since the last call. The pointer is never null.
   [[nodiscard]] std::shared_ptr<const Topology> topology();

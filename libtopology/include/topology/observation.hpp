@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "topology/check_status.hpp"
@@ -16,6 +17,10 @@ struct Observation {
   std::shared_ptr<const Instance> instance;
   CheckStatus check;
   std::vector<ProbeWarning> warnings;
+  std::string address{};  // the IP address at which the latest successful probe reached the server
+  // When a replica was first found unreachable, or with a receiver that is not connected. Zero while it receives, and
+  // for a server that is not a replica.
+  SystemTime not_receiving_since{};
 };
 
 }  // namespace topology

@@ -18,6 +18,9 @@ namespace topology {
 // The stable name of a cluster for its whole life, whatever its master is; opaque text.
 using ClusterId = std::string;
 
+// Whether two ids are equal, or belong to clusters that were once one cluster.
+[[nodiscard]] bool have_common_origin(const ClusterId& one, const ClusterId& other);
+
 using NodeIndex = std::size_t;
 using ClusterIndex = std::size_t;
 
@@ -101,10 +104,22 @@ struct TopologyInputs {
     GtidSuspicion suspicion;
   };
   std::unordered_map<InstanceKey, ErrantGtids> errant_gtids{};
+  // The latest result of DetectClusterAliasQuery on each cluster's master. With an entry here, a new master inherits
+  // the cluster's alias and keeps it until its own result changes. Without one, the master's result is the alias.
+  struct DetectedAlias {
+    InstanceKey master;
+    std::string alias;
+    bool is_overruled = false;  // by an inherited alias
+  };
+  std::unordered_map<ClusterId, DetectedAlias> detected_aliases{};
 
   // Keeps what the next picture must know of this one: ids, masters, aliases, domains. An alias that was set by hand is
   // not remembered as one that was detected: it must not outlive being taken away.
   void remember(const Topology& topology);
+  // Updates detected_aliases; call it with remember().
+  void remember_detected_aliases(const Topology& topology);
+  // After a restart: fills detected_aliases so that the clusters' present masters inherit `aliases`.
+  void inherit_aliases();
 };
 
 // Built once, then only read; any number of threads may read it. Building is linear in instances and edges, but for a

@@ -50,6 +50,8 @@ class HostBook {
 
   // From now on every answer is old.
   void expire();
+  // The same for one name.
+  void expire(const std::string& host);
 
  private:
   class Rows;

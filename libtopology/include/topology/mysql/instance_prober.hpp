@@ -127,6 +127,10 @@ class InstanceProber {
   // From the next probe on, which connects anew. One that is under way ends with the old settings.
   void set_settings(std::shared_ptr<const ProbeSettings> settings);
 
+  // While its name cannot be resolved, a server is sought at its old addresses. A probe there fails with
+  // Errc::name_resolution unless it reaches the known server: the one measured last, or the one given here since.
+  void set_known_server(std::shared_ptr<const Instance> instance) noexcept;
+
   // Drops the connection without waiting; the next probe connects again. Not while a probe is suspended.
   void close() noexcept;
 

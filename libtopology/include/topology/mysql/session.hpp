@@ -83,6 +83,9 @@ class Session {
   [[nodiscard]] std::string_view server_version() const noexcept;
   // The IP address of the server's end; "" on a dead session.
   [[nodiscard]] std::string address() const;
+  // True if the host name could not be resolved and an address from an earlier look-up was used. Another server may
+  // have that address by now.
+  [[nodiscard]] bool uses_old_address() const noexcept;
   // The server's number for this connection.
   [[nodiscard]] std::uint64_t connection_id() const noexcept;
   // The TLS cipher in use; "" on a connection without TLS.
