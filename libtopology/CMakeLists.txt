@@ -21,6 +21,7 @@ orchestrator_add_component(topology core
     src/mysql_gtid_text.cpp
     src/problems.cpp
     src/search.cpp
+    src/server_identity.cpp
     src/server_version.cpp
     src/topology.cpp
     src/topology_clusters.cpp
@@ -43,6 +44,7 @@ orchestrator_add_component(topology core
     topology/replication_channel.hpp
     topology/search.hpp
     topology/semi_sync.hpp
+    topology/server_identity.hpp
     topology/server_state.hpp
     topology/server_version.hpp
     topology/topology.hpp

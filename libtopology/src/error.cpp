@@ -35,6 +35,8 @@ class Category final : public std::error_category {
         return "not supported by the server";
       case Errc::canceled:
         return "canceled";
+      case Errc::wrong_server:
+        return "another server answers there";
     }
     return "unknown error " + std::to_string(value);
   }

@@ -80,6 +80,13 @@ constexpr Key recovery_keys[] = {
         "Clusters whose master is recovered: pattern or name, alias, alias=TEXT, alias~=PATTERN, *."),
     recovery<&R::intermediate_master_cluster_filters>("RecoverIntermediateMasterClusterFilters",
                                                       "The same for intermediate masters and group members."),
+    recovery<&R::prefer_consistency_cluster_filters>(
+        "PreferConsistencyClusterFilters",
+        "Clusters in which a silent master is left to an operator while enough semi-sync replicas may still "
+        "acknowledge its writes; written like RecoverMasterClusterFilters."),
+    recovery<&R::detection_hooks_can_veto>(
+        "FailureDetectionHooksCanVeto",
+        "A failing command of OnFailureDetectionProcesses prevents the recovery, and runs again at each attempt."),
     recovery<&R::recover_non_writeable_master>(
         "RecoverNonWriteableMaster", "Make a read-only master writable: at once after its restart, else after 10 s."),
     recovery<&R::co_master_must_promote_other_co_master>("CoMasterRecoveryMustPromoteOtherCoMaster",

@@ -28,6 +28,8 @@ struct RecoverySettings {
   std::vector<Pattern> ignore_hostname_filters;
   std::vector<std::string> master_cluster_filters;
   std::vector<std::string> intermediate_master_cluster_filters;
+  std::vector<std::string> prefer_consistency_cluster_filters;
+  bool detection_hooks_can_veto = false;
   bool recover_non_writeable_master = false;
   bool co_master_must_promote_other_co_master = true;
   bool detach_lost_replicas = true;

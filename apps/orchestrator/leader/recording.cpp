@@ -13,7 +13,7 @@ using topology::ReplicationChannel;
 auto kind_of(const ReplicationChannel& channel) {
   return std::tie(channel.name, channel.source, channel.source_uuid, channel.user, channel.io_thread,
                   channel.sql_thread, channel.last_io_errno, channel.last_sql_errno, channel.sql_delay,
-                  channel.auto_position, channel.mariadb_using_gtid, channel.has_filters, channel.tls);
+                  channel.auto_position, channel.mariadb_using_gtid, channel.has_filters, channel.filters, channel.tls);
 }
 
 auto role_of(const Instance& instance) {
@@ -21,7 +21,7 @@ auto role_of(const Instance& instance) {
                   instance.report_host, instance.report_port, instance.read_only, instance.super_read_only,
                   instance.log_bin, instance.log_replica_updates, instance.binlog_format, instance.binlog_row_image,
                   instance.gtid_mode, instance.replicas, instance.has_replication_credentials, instance.group,
-                  instance.attributes);
+                  instance.attributes, instance.data_directory, instance.replication_filters, instance.binlog_filters);
 }
 
 auto semi_sync_of(const Instance& instance) {

@@ -21,6 +21,7 @@ enum class Errc {
   query_failed,          // the server answered with an error to a statement
   unsupported,           // the server cannot do it
   canceled,              // given up by the caller
+  wrong_server,          // the name or address leads to another server than the expected one
 };
 
 const std::error_category& error_category() noexcept;

@@ -66,6 +66,9 @@ struct Judgement {
   FailureVerdict verdict = FailureVerdict::wait;
   std::string reason;                       // for people
   std::chrono::milliseconds look_again{0};  // of wait; new evidence is a reason to look earlier
+  // Of dead: proved by refused connections, or confirmed by the replicas and a majority of at least three voters. The
+  // verdict does not rest on the timeouts of one node.
+  bool is_proven = false;
 };
 
 // One line of the table that judge_failure() decides by, for documentation.

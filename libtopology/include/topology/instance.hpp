@@ -82,6 +82,12 @@ struct Instance {
   GroupReplication group;
   InstanceAttributes attributes;
 
+  std::string data_directory{};  // @@datadir
+  // The replicate_* filters, in the form of ReplicationChannel::filters, even without a channel. Nothing on MySQL,
+  // which shows them only with a channel.
+  std::optional<std::string> replication_filters{};
+  std::string binlog_filters{};  // "binlog_do_db=a,b; binlog_ignore_db=c"; "" without any
+
   // The channel that decides the instance's place in the tree: the default one, else the first that has a valid or
   // detached source. Null when the instance replicates from nowhere.
   [[nodiscard]] const ReplicationChannel* primary_channel() const noexcept;

@@ -10,6 +10,7 @@
 #include "topology/check_status.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/semi_sync.hpp"
+#include "topology/transaction_set.hpp"
 
 namespace topology {
 
@@ -50,6 +51,9 @@ struct MasterPings {
   std::vector<MasterLastSeen> answered{};  // of about ten seconds, the oldest first
   // Direct replicas that were connected to it when they were last looked at before it was lost.
   std::vector<InstanceKey> receivers{};
+  // What it had at one ping and no longer had at a later one, as after a power failure. It may have used these GTIDs
+  // again since.
+  TransactionSet lost_commits{};
 };
 
 }  // namespace topology

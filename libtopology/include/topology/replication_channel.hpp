@@ -62,6 +62,8 @@ struct ReplicationChannel {
   std::string retrieved_gtid_set;  // MySQL: Retrieved_Gtid_Set; MariaDB: Gtid_IO_Pos
   bool has_filters = false;
   ReplicationTls tls;
+  // "replicate_do_db=a,b; replicate_ignore_table=c.d", sorted, so that equal filters are equal texts; "" without any.
+  std::string filters{};
 
   [[nodiscard]] bool uses_mariadb_gtid() const noexcept {
     return !mariadb_using_gtid.empty() && mariadb_using_gtid != "No";

@@ -39,6 +39,8 @@ struct ServerState {
   // As a source it goes on waiting when it has fewer semi-sync replicas than it waits for (rpl_semi_sync_*_wait_no_*).
   // When off, it acknowledges at once what nobody has received.
   bool semi_sync_waits_without_replicas = false;
+  // MySQL: the sessions that have begun a transaction with a GTID and not ended it (@@gtid_owned).
+  std::vector<std::uint64_t> gtid_owners{};
 
   friend bool operator==(const ServerState&, const ServerState&) = default;
 };

@@ -2,6 +2,7 @@
 #include "control/control_session.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "mysql/decode.hpp"
@@ -39,6 +40,7 @@ asio::awaitable<Result<std::unique_ptr<ControlSession>>> ControlSession::connect
                                                                                  ConnectOptions options,
                                                                                  Deadline deadline) {
   auto key = options.server;
+  const auto expected = options.expected_identity;
   auto session = co_await Session::connect(std::move(executor), std::move(options), deadline);
   if (!session) {
     co_return session.error();
@@ -47,6 +49,10 @@ asio::awaitable<Result<std::unique_ptr<ControlSession>>> ControlSession::connect
   const auto learned = co_await control->learn_server(deadline);
   if (!learned) {
     co_return learned.error();
+  }
+  if (expected && !is_same_server(*expected, control->identity_)) {
+    co_return make_error(Errc::wrong_server, control->key_.to_string() + ": expected " + to_string(*expected) +
+                                                 ", found " + to_string(control->identity_));
   }
   co_return std::move(control);
 }
@@ -126,6 +132,14 @@ asio::awaitable<Result<void>> ControlSession::learn_server(Deadline deadline) {
   }
   version_ = parse_server_version(version.row(0).text("version"), version.row(0).text("version_comment"));
   variables_ = decode_names((*answers)[2]);
+  const auto& variables = (*answers)[2];
+  const auto server_id = value_of(variables, "server_id");
+  std::from_chars(server_id.data(), server_id.data() + server_id.size(), identity_.server_id);
+  identity_.server_uuid = value_of(variables, "server_uuid");
+  identity_.hostname = value_of(variables, "hostname");
+  identity_.report_host = value_of(variables, "report_host");
+  identity_.data_directory = value_of(variables, "datadir");
+  has_performance_schema_ = value_of(variables, "performance_schema") == "ON";
   account_ = account.row(0).text(std::size_t{0});
   co_return Result<void>();
 }

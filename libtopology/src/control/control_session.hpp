@@ -32,6 +32,7 @@ class ControlSession {
   // Names of the system variables that the server has, of those that matter here.
   [[nodiscard]] const VariableNames& variables() const noexcept { return variables_; }
   [[nodiscard]] const std::string& account() const noexcept { return account_; }
+  [[nodiscard]] bool has_performance_schema() const noexcept { return has_performance_schema_; }
   [[nodiscard]] std::uint64_t connection_id() const noexcept { return connection_id_; }
   [[nodiscard]] bool is_alive() const noexcept { return session_->is_alive(); }
   void set_liveness_interval(std::chrono::milliseconds interval) noexcept { session_->set_liveness_interval(interval); }
@@ -49,6 +50,8 @@ class ControlSession {
   ServerVersion version_;
   VariableNames variables_;
   std::string account_;  // CURRENT_USER()
+  ServerIdentity identity_;
+  bool has_performance_schema_ = false;
 };
 
 }  // namespace topology::mysql

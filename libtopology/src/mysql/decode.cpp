@@ -109,6 +109,7 @@ class Decoder {
     }
     if (const auto& position = results_.get(Part::binlog_position); !position.empty()) {
       instance().self_coordinates = decode_log_position(position.row(0));
+      instance().binlog_filters = decode_filters(position.row(0));
     }
   }
 

@@ -29,10 +29,14 @@ struct Decoded {
 // The whole instance. Parts without rows leave their fields at the defaults.
 [[nodiscard]] Decoded decode(const PartResults& results, const DecodeContext& context);
 
+// In rows of name and value; "" when there is no such row.
+[[nodiscard]] std::string_view value_of(const ResultSet& variables, std::string_view name) noexcept;
 // Fields of the server itself: identity, role, binary log, GTID.
 [[nodiscard]] Instance decode_server(const Row& variables);
 // One channel per row of SHOW REPLICA STATUS or its ancestors; group replication's own channels are left out.
 [[nodiscard]] std::vector<ReplicationChannel> decode_channels(const ResultSet& rows);
+// The filters in a row of replica status, of binary log status or of system variables: see ReplicationChannel::filters.
+[[nodiscard]] std::string decode_filters(const Row& row);
 // variables: the row of system variables; status: rows of Variable_name and Value.
 [[nodiscard]] SemiSync decode_semi_sync(const ResultSet& variables, const ResultSet& status);
 [[nodiscard]] GroupReplication decode_group(const Row& variables, const ResultSet& members, std::string_view own_uuid);

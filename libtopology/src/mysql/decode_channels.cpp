@@ -58,12 +58,20 @@ std::optional<std::chrono::seconds> seconds(std::optional<std::int64_t> value) n
   return value ? std::optional(std::chrono::seconds(std::max<std::int64_t>(*value, 0))) : std::nullopt;
 }
 
-bool has_filters(const Row& row) noexcept {
-  constexpr std::array<std::string_view, 9> filters{
-      "Replicate_Do_DB",         "Replicate_Ignore_DB",         "Replicate_Do_Table",
-      "Replicate_Ignore_Table",  "Replicate_Wild_Do_Table",     "Replicate_Wild_Ignore_Table",
-      "Replicate_Do_Domain_Ids", "Replicate_Ignore_Domain_Ids", "Replicate_Rewrite_DB"};
-  return std::ranges::any_of(filters, [&](std::string_view filter) { return !row.text(filter).empty(); });
+// Servers list the entries of a filter in no fixed order.
+std::string sorted_list(std::string_view list) {
+  std::vector<std::string_view> entries;
+  while (!list.empty()) {
+    const auto length = std::min(list.find(','), list.size());
+    entries.push_back(list.substr(0, length));
+    list.remove_prefix(std::min(length + 1, list.size()));
+  }
+  std::ranges::sort(entries);
+  std::string text;
+  for (const auto entry : entries) {
+    text.append(text.empty() ? "" : ",").append(entry);
+  }
+  return text;
 }
 
 // What MySQL and MariaDB call differently in every version.
@@ -92,6 +100,7 @@ ReplicationTls decode_tls(const ChannelRow& row) {
 }
 
 ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
+  auto filters = decode_filters(raw);
   return {
       .name = std::string(either(raw, "Channel_Name", "Connection_name")),
       .source = {row.text({"Source_Host", "Master_Host"}), row.number<std::uint16_t>({"Source_Port", "Master_Port"})},
@@ -115,12 +124,38 @@ ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
       .auto_position = raw.flag("Auto_Position"),
       .mariadb_using_gtid = std::string(raw.text("Using_Gtid")),
       .retrieved_gtid_set = std::string(either(raw, "Retrieved_Gtid_Set", "Gtid_IO_Pos")),
-      .has_filters = has_filters(raw),
+      .has_filters = !filters.empty(),
       .tls = decode_tls(row),
+      .filters = std::move(filters),
   };
 }
 
 }  // namespace
+
+std::string decode_filters(const Row& row) {
+  // A column of a status, and the option that it shows.
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 11> filters{{
+      {"Binlog_Do_DB", "binlog_do_db"},
+      {"Binlog_Ignore_DB", "binlog_ignore_db"},
+      {"Replicate_Do_DB", "replicate_do_db"},
+      {"Replicate_Ignore_DB", "replicate_ignore_db"},
+      {"Replicate_Do_Table", "replicate_do_table"},
+      {"Replicate_Ignore_Table", "replicate_ignore_table"},
+      {"Replicate_Wild_Do_Table", "replicate_wild_do_table"},
+      {"Replicate_Wild_Ignore_Table", "replicate_wild_ignore_table"},
+      {"Replicate_Do_Domain_Ids", "do_domain_ids"},
+      {"Replicate_Ignore_Domain_Ids", "ignore_domain_ids"},
+      {"Replicate_Rewrite_DB", "replicate_rewrite_db"},
+  }};
+  std::string text;
+  for (const auto& [column, option] : filters) {
+    const auto shown = row.get(column);
+    if (const auto value = shown ? *shown : row.text(option); !value.empty()) {
+      text.append(text.empty() ? "" : "; ").append(option).append("=").append(sorted_list(value));
+    }
+  }
+  return text;
+}
 
 std::vector<ReplicationChannel> decode_channels(const ResultSet& rows) {
   std::vector<ReplicationChannel> channels;

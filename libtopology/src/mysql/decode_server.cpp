@@ -20,15 +20,6 @@ bool is_read_only(std::string_view value) noexcept {
   return !value.empty() && value != "0" && value != "OFF";
 }
 
-std::string_view status_value(const ResultSet& status, std::string_view name) noexcept {
-  for (std::size_t i = 0; i < status.size(); ++i) {
-    if (const auto row = status.row(i); row.text(std::size_t{0}) == name) {
-      return row.text(std::size_t{1});
-    }
-  }
-  return "";
-}
-
 template <class Number>
 Number to_number(std::string_view text) noexcept {
   Number value{};
@@ -37,6 +28,15 @@ Number to_number(std::string_view text) noexcept {
 }
 
 }  // namespace
+
+std::string_view value_of(const ResultSet& variables, std::string_view name) noexcept {
+  for (std::size_t i = 0; i < variables.size(); ++i) {
+    if (variables.row(i).text(std::size_t{0}) == name) {
+      return variables.row(i).text(std::size_t{1});
+    }
+  }
+  return "";
+}
 
 Instance decode_server(const Row& variables) {
   Instance instance;
@@ -56,6 +56,10 @@ Instance decode_server(const Row& variables) {
   instance.executed_gtid_set = without_newlines(executed ? *executed : variables.text("gtid_current_pos"));
   instance.purged_gtid_set = without_newlines(variables.text("gtid_purged"));
   instance.gtid_binlog_state = variables.text("gtid_binlog_state");
+  instance.data_directory = variables.text("datadir");
+  if (variables.get("gtid_binlog_state")) {
+    instance.replication_filters = decode_filters(variables);
+  }
   return instance;
 }
 
@@ -82,11 +86,11 @@ SemiSync decode_semi_sync(const ResultSet& variables, const ResultSet& status) {
   semi_sync.wait_point = row.text(master + "wait_point");
 
   const auto master_status = std::string(new_master ? "Rpl_semi_sync_source_" : "Rpl_semi_sync_master_");
-  semi_sync.master_status = status_value(status, master_status + "status") == "ON";
-  semi_sync.master_clients = to_number<std::uint32_t>(status_value(status, master_status + "clients"));
-  semi_sync.master_no_transactions = to_number<std::uint64_t>(status_value(status, master_status + "no_tx"));
+  semi_sync.master_status = value_of(status, master_status + "status") == "ON";
+  semi_sync.master_clients = to_number<std::uint32_t>(value_of(status, master_status + "clients"));
+  semi_sync.master_no_transactions = to_number<std::uint64_t>(value_of(status, master_status + "no_tx"));
   semi_sync.replica_status =
-      status_value(status, new_replica ? "Rpl_semi_sync_replica_status" : "Rpl_semi_sync_slave_status") == "ON";
+      value_of(status, new_replica ? "Rpl_semi_sync_replica_status" : "Rpl_semi_sync_slave_status") == "ON";
   return semi_sync;
 }
 
@@ -132,7 +136,7 @@ std::optional<ServerVersion> decode_maxscale_version(const ResultSet& rows) {
 // A service is "mysql://host:port", with "?server-id=n" behind it in newer versions.
 std::vector<InstanceKey> decode_ndb_sql_nodes(const ResultSet& nodes, const ResultSet& status) {
   constexpr std::string_view scheme = "mysql://";
-  const auto own_node = status_value(status, "Ndb_cluster_node_id");
+  const auto own_node = value_of(status, "Ndb_cluster_node_id");
   std::vector<InstanceKey> keys;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const auto row = nodes.row(i);

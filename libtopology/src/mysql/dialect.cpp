@@ -150,6 +150,9 @@ constexpr std::array variable_names{
     "rpl_semi_sync_master_wait_for_slave_count", "rpl_semi_sync_slave_enabled", "rpl_semi_sync_source_enabled",
     "rpl_semi_sync_source_timeout", "rpl_semi_sync_source_wait_point", "rpl_semi_sync_source_wait_for_replica_count",
     "rpl_semi_sync_replica_enabled",
+    // MariaDB's filters, which it shows even without a source
+    "replicate_do_db", "replicate_ignore_db", "replicate_do_table", "replicate_ignore_table", "replicate_wild_do_table",
+    "replicate_wild_ignore_table", "replicate_rewrite_db",
     // Whether there is a list of threads in it
     "performance_schema",
     // Group replication

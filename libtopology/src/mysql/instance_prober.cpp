@@ -57,16 +57,6 @@ bool same_account(const ProbeSettings& left, const ProbeSettings& right) noexcep
          a.certificate_file == b.certificate_file && a.key_file == b.key_file;
 }
 
-// The value of a row of Variable_name and Value; "" when there is none.
-std::string_view value_of(const ResultSet& variables, std::string_view name) noexcept {
-  for (std::size_t i = 0; i < variables.size(); ++i) {
-    if (variables.row(i).text(std::size_t{0}) == name) {
-      return variables.row(i).text(std::size_t{1});
-    }
-  }
-  return "";
-}
-
 }  // namespace
 
 class InstanceProber::State {

@@ -1,11 +1,13 @@
-// Facts are named KEY/NAME. Sessions of all entries count; of all else the latest, in which whoever resumed has
-// repeated how the replica was at first.
+// Facts about a replica are named KEY/NAME. Sessions of all entries count; of all else the latest, in which whoever
+// resumed has repeated how the replica was at first.
 #include "topology/recovery/journal.hpp"
 
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <concepts>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 namespace topology::recovery {
@@ -17,6 +19,7 @@ constexpr std::string_view channel = "channel";
 constexpr std::string_view source = "source";
 constexpr std::string_view io_thread = "io_thread";
 constexpr std::string_view sql_thread = "sql_thread";
+constexpr std::string_view semi_sync_source = "semi_sync_source";
 
 constexpr std::array<std::pair<ThreadState, std::string_view>, 4> thread_states{{
     {ThreadState::none, "none"},
@@ -45,6 +48,93 @@ std::optional<std::uint64_t> number_in(const std::string& text) noexcept {
   return error == std::errc{} ? std::optional(number) : std::nullopt;
 }
 
+using Facts = std::vector<std::pair<std::string, std::string>>;
+
+// each_fact(value, visit) calls visit(name, member) for every member that is journaled.
+void each_fact(ServerIdentity& identity, const auto& visit) {
+  visit("identity.server_uuid", identity.server_uuid);
+  visit("identity.server_id", identity.server_id);
+  visit("identity.hostname", identity.hostname);
+  visit("identity.report_host", identity.report_host);
+  visit("identity.datadir", identity.data_directory);
+}
+
+void each_fact(ReplicationTls& tls, const auto& visit) {
+  visit("tls.allowed", tls.allowed);
+  visit("tls.ca_file", tls.ca_file);
+  visit("tls.ca_path", tls.ca_path);
+  visit("tls.certificate", tls.certificate);
+  visit("tls.cipher", tls.cipher);
+  visit("tls.crl_file", tls.crl_file);
+  visit("tls.crl_path", tls.crl_path);
+  visit("tls.key_file", tls.key);
+  visit("tls.verify_server_certificate", tls.verify_server_certificate);
+  visit("tls.version", tls.tls_version);
+  visit("tls.ciphersuites", tls.ciphersuites);
+  visit("tls.source_public_key_path", tls.source_public_key_path);
+  visit("tls.get_source_public_key", tls.get_source_public_key);
+}
+
+void each_fact(JournaledRequest& request, const auto& visit) {
+  visit("request.candidate", request.candidate);
+  visit("request.accept_data_loss", request.accept_any_loss);
+  visit("request.force", request.force);
+  visit("request.may_live", request.may_live);
+}
+
+std::string fact_text(const std::string& value) {
+  return value;
+}
+std::string fact_text(std::uint32_t value) {
+  return std::to_string(value);
+}
+std::string fact_text(const InstanceKey& value) {
+  return value.to_string();
+}
+template <class Value>
+std::string fact_text(const std::optional<Value>& value) {
+  return value ? fact_text(*value) : std::string();
+}
+
+void read_fact(const std::string& text, std::string& value) {
+  value = text;
+}
+void read_fact(const std::string& text, std::integral auto& value) {
+  value = static_cast<std::remove_reference_t<decltype(value)>>(number_in(text).value_or(0));
+}
+void read_fact(const std::string& text, InstanceKey& value) {
+  const auto key = parse_instance_key(text);
+  value = key ? *key : InstanceKey();
+}
+template <class Value>
+void read_fact(const std::string& text, std::optional<Value>& value) {
+  read_fact(text, value.emplace());
+}
+
+// Empty values are left out.
+template <class Record>
+Facts facts_of(Record record) {
+  Facts facts;
+  each_fact(record, [&facts](std::string_view name, const auto& member) {
+    if (auto text = fact_text(member); !text.empty()) {
+      facts.emplace_back(name, std::move(text));
+    }
+  });
+  return facts;
+}
+
+// The record comes into being with its first fact.
+template <class Record>
+void note_in(std::optional<Record>& record, std::string_view name, const std::string& value) {
+  auto next = record.value_or(Record());
+  each_fact(next, [&](std::string_view known, auto& member) {
+    if (known == name) {
+      read_fact(value, member);
+      record = next;
+    }
+  });
+}
+
 void note(JournaledReplica& replica, std::string_view name, const std::string& value) {
   if (name == session) {
     if (const auto number = number_in(value)) {
@@ -62,6 +152,11 @@ void note(JournaledReplica& replica, std::string_view name, const std::string& v
     replica.io_thread = thread_state_of(value);
   } else if (name == sql_thread) {
     replica.sql_thread = thread_state_of(value);
+  } else if (name == semi_sync_source) {
+    read_fact(value, replica.semi_sync_source);
+  } else {
+    note_in(replica.identity, name, value);
+    note_in(replica.tls, name, value);
   }
 }
 
@@ -69,6 +164,7 @@ void note(JournaledReplica& replica, std::string_view name, const std::string& v
 
 InterruptedRecovery read_journal(std::span<const JournalEntry> entries) {
   InterruptedRecovery recovery;
+  std::optional<JournaledRequest> request;
   for (const auto& entry : entries) {
     recovery.has_closed_master = recovery.has_closed_master || entry.step == Step::fence;
     recovery.has_begun = recovery.has_begun || entry.step == Step::fence || entry.step == Step::freeze ||
@@ -83,9 +179,13 @@ InterruptedRecovery read_journal(std::span<const JournalEntry> entries) {
                                                   : parse_instance_key(name.substr(0, slash));
       if (entry.step == Step::save_evidence && key) {
         note(replica_of(recovery, *key), std::string_view(name).substr(slash + 1), value);
+      } else if (entry.step == Step::save_evidence) {
+        note_in(recovery.master_identity, name, value);
+        note_in(request, name, value);
       }
     }
   }
+  recovery.request = request.value_or(JournaledRequest());
   return recovery;
 }
 
@@ -103,7 +203,24 @@ std::vector<std::pair<std::string, std::string>> journal_facts(const JournaledRe
     add(io_thread, std::string(text_of(replica.io_thread)));
     add(sql_thread, std::string(text_of(replica.sql_thread)));
   }
+  if (replica.semi_sync_source) {
+    add(semi_sync_source, fact_text(replica.semi_sync_source));
+  }
+  for (const auto& more :
+       {replica.identity ? facts_of(*replica.identity) : Facts(), replica.tls ? facts_of(*replica.tls) : Facts()}) {
+    for (const auto& [name, value] : more) {
+      add(name, value);
+    }
+  }
   return facts;
+}
+
+std::vector<std::pair<std::string, std::string>> journal_facts(const ServerIdentity& master) {
+  return facts_of(master);
+}
+
+std::vector<std::pair<std::string, std::string>> journal_facts(const JournaledRequest& request) {
+  return facts_of(request);
 }
 
 }  // namespace topology::recovery

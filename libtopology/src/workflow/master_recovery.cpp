@@ -91,6 +91,7 @@ JournalEntry MasterRecovery::evidence() const {
     facts.emplace_back("semi_sync.wait_count", std::to_string(semi_sync.master_wait_for_replica_count));
     facts.emplace_back("semi_sync.timeout_ms", std::to_string(semi_sync.master_timeout.count()));
     facts.emplace_back("semi_sync.wait_point", semi_sync.wait_point);
+    std::ranges::move(journal_facts(identity_of(*master)), std::back_inserter(facts));
   }
   std::ranges::move(replicas_.facts(), std::back_inserter(facts));
   return entry;
@@ -306,6 +307,9 @@ asio::awaitable<RecoveryReport> MasterRecovery::run() {
     goes_on = co_await find_successor();
   }
   if (goes_on) {
+    if (options_.on_promoted) {
+      options_.on_promoted(report_);
+    }
     co_await hand_over();
     draw_certificate();
   } else {

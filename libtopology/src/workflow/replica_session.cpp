@@ -26,6 +26,9 @@ ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contend
                                const RecoveryOptions& options)
     : executor_(std::move(executor)), contender_(std::move(contender)), lost_(lost), options_(options) {
   before_.key = key();
+  if (contender_.instance->server_id != 0) {
+    before_.identity = identity_of(*contender_.instance);
+  }
   contender_.state.key = key();
 }
 
@@ -172,6 +175,7 @@ void ReplicaSession::remember_state() {
   before_.source = now == nullptr ? lost_.key : now->source;
   before_.io_thread = now == nullptr ? ThreadState::none : now->io_thread;
   before_.sql_thread = now == nullptr ? ThreadState::none : now->sql_thread;
+  before_.tls = now == nullptr ? std::nullopt : std::optional(now->tls);
   other_source_ = from_lost == channels.end() ? find_other_source() : std::nullopt;
 }
 

@@ -3,10 +3,12 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "topology/instance_key.hpp"
+#include "topology/server_identity.hpp"
 #include "topology/views.hpp"
 
 namespace topology::mysql {
@@ -51,6 +53,8 @@ struct ConnectOptions {
   Credentials credentials;
   TlsOptions tls;
   std::string program_name = "orchestrator";  // shown by the server as a connection attribute
+  // ServerControl::connect() fails with Errc::wrong_server when another server answers. Plain sessions do not check.
+  std::optional<ServerIdentity> expected_identity = std::nullopt;
 };
 
 // What braces become in a call: see topology/views.hpp.

@@ -1,11 +1,20 @@
 // Settings of one server that decide how a failover of its cluster ends, beside those that every probe measures.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace topology::mysql {
+
+// A privilege without which a failover is still correct.
+struct OptionalGrant {
+  std::string statement;  // "GRANT … TO …"
+  std::string gain;       // for people
+
+  friend bool operator==(const OptionalGrant&, const OptionalGrant&) = default;
+};
 
 // A plain value. Nothing stands for what the server does not tell.
 struct FailoverSettings {
@@ -20,6 +29,10 @@ struct FailoverSettings {
   std::optional<bool> relay_log_recovery;
   // See ServerState::semi_sync_waits_without_replicas. Nothing where semi-sync is not there.
   std::optional<bool> semi_sync_waits_without_replicas;
+  std::optional<std::uint64_t> sync_binlog{};
+  // read_only_after_restart comes from SET PERSIST, which overrides the option file.
+  bool is_read_only_persisted = false;
+  std::vector<OptionalGrant> optional_grants{};  // that the account lacks
 
   friend bool operator==(const FailoverSettings&, const FailoverSettings&) = default;
 };

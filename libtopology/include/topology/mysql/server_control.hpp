@@ -92,6 +92,11 @@ class ServerControl {
   [[nodiscard]] boost::asio::awaitable<Result<ServerState>> read_state(Deadline deadline);
   // Where the server's next transaction will be in its binary log; empty without one.
   [[nodiscard]] boost::asio::awaitable<Result<BinlogCoordinates>> read_log_position(Deadline deadline);
+  // MariaDB: the position at which its oldest binary log begins, which is what ServerState::purged is on MySQL.
+  [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> read_purged(Deadline deadline);
+  // Whether a lock such as FLUSH TABLES WITH READ LOCK would hold up every commit. Changes nothing. On MySQL a yes
+  // takes a second.
+  [[nodiscard]] boost::asio::awaitable<Result<bool>> is_commit_blocked(Deadline deadline);
 
   // The thread that receives from the source, and the one that applies. Starting one that runs, and stopping one that
   // does not, succeeds. MariaDB deletes what is not applied yet when a thread starts while both are stopped: there a
@@ -114,12 +119,18 @@ class ServerControl {
   }
   // Stops replication of the channel; its settings stay.
   [[nodiscard]] boost::asio::awaitable<Result<void>> stop_replication(const std::string& channel, Deadline deadline);
+  // Ends the applier in the middle of its transaction, which is rolled back; a stop would wait a minute for the rest of
+  // it. Only for a server with one channel. MySQL 8 asks for SYSTEM_USER (Errc::access_denied).
+  [[nodiscard]] boost::asio::awaitable<Result<void>> kill_applier(Deadline deadline);
   // Forgets the channel's source, threads and relay logs.
   [[nodiscard]] boost::asio::awaitable<Result<void>> forget_source(const std::string& channel, Deadline deadline);
 
   [[nodiscard]] boost::asio::awaitable<Result<void>> make_writable(Deadline deadline);
   // Gives up after the limit on the server's side, too, since the statement waits for commits that are under way.
   [[nodiscard]] boost::asio::awaitable<Result<void>> make_read_only(Deadline deadline);
+  // MySQL 8: makes the present role outlast a restart where roles are kept with SET PERSIST, and where a read-only
+  // server is known to come back writable. Does nothing elsewhere.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> persist_role(Deadline deadline);
   // The server's semi-sync role as a source, and as a replica; the latter counts when the receiver starts next. Does
   // nothing where semi-sync is not there.
   [[nodiscard]] boost::asio::awaitable<Result<void>> set_semi_sync_source(SemiSyncSource source, Deadline deadline);
@@ -132,6 +143,8 @@ class ServerControl {
   // Ends the sessions of all clients but replicas, this account and the server's own threads, and says how many. Before
   // read-only on a primary that still lives: otherwise that waits for their commits, and they are told of success.
   [[nodiscard]] boost::asio::awaitable<Result<std::size_t>> end_client_sessions(Deadline deadline);
+  // Those of them that are executing a statement, for people: "session 12 of root@localhost (Query, 30 s)".
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> busy_client_sessions(Deadline deadline);
 
   // "GRANT … TO …" for each privilege that these calls need and the account lacks.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> missing_grants(Deadline deadline);

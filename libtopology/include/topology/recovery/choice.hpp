@@ -49,6 +49,16 @@ struct Contender {
   // Why it is taken only when nobody else can be; "" when there is no reason ("a backup runs on it"). An SQL delay is
   // one without being named here.
   std::string second_choice = {};
+  // Why it may lack any number of transactions ("its receiver was stopped before the failure"); "" when it replicated.
+  // It counts only where nothing is known of the master's last seconds.
+  std::string staleness = {};
+  // It did not answer the failure detector, so a recovery waits for it only briefly.
+  bool is_silent = false;
+  // Why it could not apply its relay log or be promoted, although it answers; "" when nothing failed. What it has
+  // received still counts.
+  std::string failure = {};
+  // What holds up its commits ("a global read lock blocks its commits"); "" when nothing is known to.
+  std::string blocked_by = {};
 };
 
 struct ChoicePolicy {
@@ -70,6 +80,8 @@ struct ChoicePolicy {
   // How many transactions a server may have to receive and apply before it is promoted, and still be preferred for its
   // promotion rule or place.
   std::uint64_t catch_up_limit = 1000;
+  // An operator's explicit override ("force") of vetoes that lose no transaction, a failed fence included.
+  bool force = false;
 };
 
 enum class Verdict {
@@ -97,6 +109,8 @@ struct Choice {
   TransactionSet missing;
   std::uint64_t missing_count = 0;
   std::string refusal;  // why there is no successor; "" when there is one
+  // Replicas that answer and could not replicate from the successor, with the reason; by key.
+  std::vector<InstanceVerdict> cannot_follow = {};
 
   friend bool operator==(const Choice&, const Choice&) = default;
 };

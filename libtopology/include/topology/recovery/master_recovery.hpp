@@ -42,6 +42,9 @@ struct RecoveryOptions {
   // Called for each replica when hooks have taken their time: promotion rule, veto and second choice may be others now.
   // Must not block or throw.
   std::function<void(Contender&)> renew = [](Contender&) {};
+  // Called once the successor is promoted, before it is published and the other replicas are moved: the moment to begin
+  // fencing the old master. May be empty. Must not block or throw.
+  std::function<void(const RecoveryReport&)> on_promoted = {};
 };
 
 // What braces become in a call: see topology/views.hpp.

@@ -3,6 +3,7 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <concepts>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,6 +18,9 @@ struct ReadOnlyMaster {
   std::vector<InstanceKey> replicas;       // of whom one may have been promoted since the master was looked at
   std::string evidence;                    // for the journal
   std::vector<JournalEntry> journal = {};  // see MasterFailure::journal
+  // The most that it was seen to have, on MariaDB its @@gtid_binlog_state. It is not opened with less.
+  TransactionSet last_seen = {};
+  std::optional<ServerIdentity> identity = std::nullopt;  // no other server at its address is opened
 };
 
 namespace detail {
