@@ -356,10 +356,15 @@ demo() {
 
 # servers [options of orchestrator-sandbox]: a sandbox by itself.
 servers() {
-  local option
+  local option previous=''
   local -a wanted=()
   for option in "$@"; do
-    case $option in --mysql | --consul | --mariadb) wanted+=("$option") ;; esac
+    case $option in
+      --mysql | --consul | --mariadb) wanted+=("$option") ;;
+      -*) ;;
+      *) [[ $previous != --mysql ]] || wanted+=("$option") ;;
+    esac
+    previous=$option
   done
   setup "${wanted[@]}"
   (cd "$ROOT" && build release orchestrator-sandbox)

@@ -86,12 +86,22 @@ install_packages() {
   say "installed ${#missing[@]} packages ($(seconds_since "$started"))"
 }
 
-# setup [--mysql] [--consul] [--mariadb] [--all]
+# setup [--mysql [VERSION,…]] [--consul] [--etcd] [--haproxy] [--mariadb] [--promtool] [--all]
 setup() {
-  local -a wanted=()
+  local version
+  local -a wanted=() versions
   while (($# > 0)); do
     case $1 in
-      --mysql | --consul | --etcd | --haproxy | --mariadb | --promtool) wanted+=("${1#--}") ;;
+      --mysql)
+        versions=(9)
+        if [[ ${2:--} != -* ]]; then IFS=, read -ra versions <<<"$2" && shift; fi
+        for version in "${versions[@]}"; do
+          [[ " 9 ${CONDA_MYSQL_VERSIONS[*]} " == *" $version "* ]] ||
+            usage_error "there is no MySQL '$version'; the versions are ${CONDA_MYSQL_VERSIONS[*]} and 9"
+          wanted+=("mysql-$version")
+        done
+        ;;
+      --consul | --etcd | --haproxy | --mariadb | --promtool) wanted+=("${1#--}") ;;
       --all) wanted=("${ALL_SERVERS[@]}") ;;
       *) usage_error "setup does not know $1" ;;
     esac

@@ -2,9 +2,12 @@
 # Fetches real servers and plugins that the tests want and that are not installed (MySQL, Consul, other series of MariaDB)
 # from Debian's suites into the user's cache, as an ordinary user and without installing anything; sourced by ./dev.
 #
-# The mirror, its options and its keyring are those of the machine's own apt sources.
+# The mirror, its options and its keyring are those of the machine's own apt sources. Debian has no MySQL before 9; those
+# versions come from conda-forge, if micromamba is installed.
 
-ALL_SERVERS=(consul etcd haproxy mysql mariadb promtool)
+# tests/CMakeLists.txt has the same list.
+CONDA_MYSQL_VERSIONS=(5.7.20 8.0.33 8.4.2)
+ALL_SERVERS=(consul etcd haproxy mysql "${CONDA_MYSQL_VERSIONS[@]/#/mysql-}" mariadb promtool)
 CACHE_DIR="${XDG_CACHE_HOME:-$HOME/.cache}/orchestrator"
 
 # print_deb822_source FILE CODENAME: prints "URI<tab>OPTIONS" of the first stanza that offers CODENAME's main component.
@@ -167,6 +170,36 @@ fetch_haproxy() {
   fetch_server haproxy haproxy bookworm alone usr/sbin/haproxy haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
 }
 
+# fetch_conda_mysql VERSION: like fetch_server, from conda-forge.
+fetch_conda_mysql() {
+  local version=$1 destination="$CACHE_DIR/servers/conda/$1" package=mysql-server started
+  [[ $version != 5.* ]] || package=mysql
+  # micromamba writes the history when all packages are in place.
+  if [[ -x $destination/bin/mysqld && -s $destination/conda-meta/history ]]; then
+    say "MySQL $version is there: $destination"
+    return 0
+  fi
+  if ! have micromamba; then
+    say "MySQL $version comes from conda-forge and micromamba is not installed; the tests that need it will be skipped"
+    return 0
+  fi
+  started=$(now)
+  say "fetching MySQL $version from conda-forge into $destination (nothing is installed)"
+  mkdir -p "$CACHE_DIR/servers/conda"
+  if (
+    flock 9
+    [[ -x $destination/bin/mysqld && -s $destination/conda-meta/history ]] && exit 0
+    rm -rf "$destination"
+    run_logged "$CACHE_DIR/logs/fetch-mysql-$version.log" \
+      micromamba create --quiet --yes --root-prefix "$CACHE_DIR/micromamba" --prefix "$destination" \
+      --override-channels --channel conda-forge "$package=$version"
+  ) 9>"$CACHE_DIR/servers/conda/.lock"; then
+    say "fetched MySQL $version ($(seconds_since "$started"))"
+  else
+    say "MySQL $version is not available here; the tests that need it will be skipped; try again: ./dev setup --mysql $version"
+  fi
+}
+
 # Checks alert rules; the package's server stays out of the machine.
 fetch_promtool() {
   local codename
@@ -186,12 +219,13 @@ fetch_mariadb_versions() {
   fetch_server mariadb-11.8 mariadb trixie complete usr/sbin/mariadbd mariadb-server-core
 }
 
-# fetch_servers [mysql|consul|etcd|haproxy|mariadb|promtool]…
+# fetch_servers [mysql|mysql-VERSION|consul|etcd|haproxy|mariadb|promtool]…
 fetch_servers() {
   local which
   for which in "$@"; do
     case $which in
-      mysql) fetch_mysql ;;
+      mysql | mysql-9) fetch_mysql ;;
+      mysql-*) fetch_conda_mysql "${which#mysql-}" ;;
       consul) fetch_consul ;;
       mariadb) fetch_mariadb_versions ;;
       etcd) fetch_etcd ;;

@@ -41,7 +41,7 @@ void fill(const std::filesystem::path& file) {
 TEST_CASE("what cannot be recorded on a full disk is said, kept, and recorded later") {
   static_cast<void>(sandbox::found_or_skip(sandbox::find_mariadb()));
   if (!can_mount()) {
-    sandbox::skip_test_program("a small file system can only be mounted by root");
+    support::skip_test("a small file system can only be mounted by root");
   }
   auto layout = sandbox::star(2);
   layout.flavour = sandbox::Flavour::mariadb;

@@ -1,4 +1,4 @@
-// The sandbox runs real MySQL 9 topologies.
+// The sandbox runs real MySQL topologies.
 #include "catch.hpp"
 #include "sandbox/topology.hpp"
 #include "wait_until.hpp"

@@ -13,10 +13,12 @@
 #include <exception>
 #include <fstream>
 #include <optional>
+#include <sstream>
 #include <stdexcept>
 #include <stop_token>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "sandbox/consul.hpp"
 #include "sandbox/topology.hpp"
@@ -26,12 +28,13 @@ namespace {
 using namespace sandbox;
 
 constexpr const char* usage =
-    R"(usage: orchestrator-sandbox [--mysql|--mariadb SERIES] [--servers N] [--layout two-tiers|chain|star|co-masters]
-                            [--hosts] [--consul] [--json]
+    R"(usage: orchestrator-sandbox [--mysql [VERSIONS]|--mariadb VERSIONS] [--servers N]
+                            [--layout two-tiers|chain|star|co-masters] [--hosts] [--consul] [--json]
 Starts real servers on free loopback ports, prints where they are and stays until Ctrl-C, SIGTERM or the end of its
 standard input (unless that is /dev/null); then removes them with all their files.
-  --mysql      MySQL 9 servers instead of MariaDB ones
-  --mariadb S  servers of that MariaDB series, 10.5 or 11.8, instead of the installed one
+  --mysql [V]  MySQL instead of MariaDB: 5.7.20, 8.0.33, 8.4.2 or 9 (the default)
+  --mariadb V  MariaDB 10.5 or 11.8 instead of the installed one
+               V may be a list such as 8.0.33,8.4.2: one for each server, the master first; the last is for the rest
   --servers N  how many (4)
   --layout L   who replicates from whom (two-tiers)
   --hosts      each server on an address of its own: 127.0.0.1, 127.0.0.2 …
@@ -48,7 +51,7 @@ enum class Output { text, json };
 
 struct Options {
   Flavour flavour = Flavour::mariadb;
-  std::string mariadb_series{};
+  std::vector<std::string> versions{};
   std::size_t servers = 4;
   std::string layout = "two-tiers";
   bool different_hosts = false;
@@ -66,6 +69,18 @@ std::size_t server_count(const std::string& text) {
   return count;
 }
 
+std::vector<std::string> version_list(const std::string& text) {
+  std::vector<std::string> versions;
+  std::istringstream list(text + ",");
+  for (std::string version; std::getline(list, version, ',');) {
+    if (version.empty() || version.find_first_not_of("0123456789.") != std::string::npos) {
+      throw UsageError("'" + text + "' is not a version or a list of versions");
+    }
+    versions.push_back(version);
+  }
+  return versions;
+}
+
 Options parse(int argc, char** argv) {
   Options options;
   for (int i = 1; i < argc; ++i) {
@@ -76,9 +91,11 @@ Options parse(int argc, char** argv) {
     };
     if (option == "--mysql") {
       options.flavour = Flavour::mysql;
+      options.versions.clear();
+      if (i + 1 < argc && argv[i + 1][0] != '-') options.versions = version_list(value());
     } else if (option == "--mariadb") {
       options.flavour = Flavour::mariadb;
-      options.mariadb_series = value();
+      options.versions = version_list(value());
     } else if (option == "--servers") {
       options.servers = server_count(value());
     } else if (option == "--layout") {
@@ -98,6 +115,16 @@ Options parse(int argc, char** argv) {
   return options;
 }
 
+DatabasePrograms programs_of_server(const Options& options, std::size_t index) {
+  const auto found = [&] {
+    if (options.versions.empty()) return find_database(options.flavour);
+    const std::string& version = options.versions.at(index);
+    return options.flavour == Flavour::mysql ? find_mysql(version) : find_mariadb(version);
+  }();
+  if (!found) throw std::runtime_error(found.reason);
+  return *found.program;
+}
+
 Layout make_layout(const Options& options) {
   const auto named = [&options]() -> Layout {
     if (options.layout == "two-tiers") return two_tiers(options.servers);
@@ -108,6 +135,11 @@ Layout make_layout(const Options& options) {
   };
   Layout layout = options.different_hosts ? on_different_hosts(named()) : named();
   layout.flavour = options.flavour;
+  if (options.versions.size() > layout.nodes.size()) throw UsageError("there are more versions than servers");
+  for (std::size_t i = 0; i < layout.nodes.size(); ++i) {
+    const bool is_like_previous = i > 0 && i >= options.versions.size();
+    layout.nodes[i].programs = is_like_previous ? layout.nodes[i - 1].programs : programs_of_server(options, i);
+  }
   return layout;
 }
 
@@ -177,7 +209,8 @@ std::string account_json(const std::string& role, const Account& account) {
   return quoted(role) + ":{\"name\":" + quoted(account.name) + ",\"password\":" + quoted(account.password) + "}";
 }
 
-void print_json(Topology& topology, const Layout& layout, const std::string& version, const ConsulAgent* consul) {
+void print_json(Topology& topology, const Layout& layout, const ConsulAgent* consul) {
+  const std::string& version = topology.master().programs().version;
   std::string json = "{\"flavour\":" + quoted(to_string(layout.flavour)) + ",\"version\":" + quoted(version) +
                      ",\"directory\":" + quoted(topology.directory().string()) +
                      ",\"seed\":" + quoted(topology.servers().back().endpoint()) +
@@ -191,21 +224,23 @@ void print_json(Topology& topology, const Layout& layout, const std::string& ver
     const auto& upstreams = layout.nodes[i].upstreams;
     json += std::string(i == 0 ? "" : ",") + "{\"name\":" + quoted(server.name()) +
             ",\"host\":" + quoted(server.host()) + ",\"port\":" + std::to_string(server.port()) +
-            ",\"pid\":" + std::to_string(server.pid()) +
+            ",\"pid\":" + std::to_string(server.pid()) + ",\"version\":" + quoted(server.programs().version) +
             ",\"master\":" + (upstreams.empty() ? "null" : quoted(topology[upstreams.front().from].endpoint())) + "}";
   }
   std::printf("%s]}\n", json.c_str());
 }
 
-void print_text(Topology& topology, const Layout& layout, const std::string& version, const ConsulAgent* consul,
-                const std::string& login_file) {
+void print_text(Topology& topology, const Layout& layout, const ConsulAgent* consul, const std::string& login_file) {
+  const std::string& version = topology.master().programs().version;
   std::printf("%zu %s %s servers in %s\n", layout.nodes.size(), to_string(layout.flavour).c_str(), version.c_str(),
               topology.directory().c_str());
   for (std::size_t i = 0; i < layout.nodes.size(); ++i) {
     const auto& upstreams = layout.nodes[i].upstreams;
     const std::string master =
         upstreams.empty() ? "" : "  replicates from " + topology[upstreams.front().from].endpoint();
-    std::printf("  %-8s %s%s\n", topology[i].name().c_str(), topology[i].endpoint().c_str(), master.c_str());
+    const std::string& own = topology[i].programs().version;
+    const std::string details = master + (own == version ? "" : "  (" + own + ")");
+    std::printf("  %-8s %s%s\n", topology[i].name().c_str(), topology[i].endpoint().c_str(), details.c_str());
   }
   if (consul != nullptr) std::printf("Consul: http://%s\n", consul->address().c_str());
   std::printf("To look inside as root:\n  mariadb --defaults-extra-file=%s -h %s -P %u\nCtrl-C removes everything.\n",
@@ -221,11 +256,7 @@ std::string write_login_file(const Topology& topology) {
 }
 
 int run(const Options& options) {
-  Layout layout = make_layout(options);
-  const auto programs =
-      options.mariadb_series.empty() ? find_database(options.flavour) : find_mariadb(options.mariadb_series);
-  if (!programs) throw std::runtime_error(programs.reason);
-  layout.programs = programs.program;
+  const Layout layout = make_layout(options);
   const auto consul_program = options.consul ? find_consul() : Found<ConsulProgram>{};
   if (options.consul && !consul_program) throw std::runtime_error(consul_program.reason);
 
@@ -237,10 +268,10 @@ int run(const Options& options) {
   const std::string login_file = write_login_file(topology);
   switch (options.output) {
     case Output::text:
-      print_text(topology, layout, programs.program->version, agent, login_file);
+      print_text(topology, layout, agent, login_file);
       break;
     case Output::json:
-      print_json(topology, layout, programs.program->version, agent);
+      print_json(topology, layout, agent);
       break;
   }
   std::fflush(stdout);

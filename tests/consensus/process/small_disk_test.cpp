@@ -17,7 +17,7 @@ constexpr int many_commands = 100;
 WorkloadOptions options(int rounds) {
   static const bool is_private = [] {
     const std::string refused = sandbox::enter_private_network();
-    if (!refused.empty()) sandbox::skip_test_program(refused);
+    if (!refused.empty()) support::skip_test(refused);
     return true;
   }();
   REQUIRE(is_private);

@@ -12,6 +12,7 @@
 #include "catch.hpp"
 #include "consensus/file_snapshot_store.hpp"
 #include "consensus/sqlite_log_store.hpp"
+#include "skip.hpp"
 #include "storage/log_samples.hpp"
 #include "storage/log_workload.hpp"
 #include "storage/snapshot_samples.hpp"
@@ -26,8 +27,7 @@ void mount_or_skip(const std::filesystem::path& folder) {
                           ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
                           ::mount("tmpfs", folder.c_str(), "tmpfs", 0, "size=4m,mode=0700") == 0;
   if (is_mounted) return;
-  std::printf("skipped: a small file system cannot be mounted here: %s\n", std::strerror(errno));
-  std::exit(77);
+  support::skip_test(std::string("A small file system cannot be mounted here: ") + std::strerror(errno));
 }
 
 void fill(const std::filesystem::path& file) {

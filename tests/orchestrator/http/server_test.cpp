@@ -8,6 +8,7 @@
 #include "catch.hpp"
 #include "http/authentication.hpp"
 #include "running_server.hpp"
+#include "skip.hpp"
 
 using Catch::Matchers::Contains;
 using Catch::Matchers::StartsWith;
@@ -204,10 +205,7 @@ TEST_CASE("an address without a host listens everywhere") {
 TEST_CASE("an IPv6 address in brackets is listened on") {
   boost::asio::io_context loop;
   auto started = Server::start(loop.get_executor(), listening_on("[::1]:0"), echo);
-  if (!started) {
-    WARN("no IPv6 here: " + started.error().message());
-    return;
-  }
+  if (!started) support::skip_test("IPv6 is not available here: " + started.error().message());
   CHECK((*started)->description() == "http://[::1]:" + std::to_string((*started)->port()));
 }
 

@@ -9,7 +9,7 @@
 
 namespace orchestrator::state {
 
-// Started when it is first asked for; ends with the program. Without such a server the program is skipped.
+// Started when it is first asked for; ends with the program. Without such a server the test case is skipped.
 [[nodiscard]] sandbox::Server& server();
 
 // A database name that was not given before.

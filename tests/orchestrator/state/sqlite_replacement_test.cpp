@@ -19,6 +19,7 @@
 
 #include "catch.hpp"
 #include "configuration/temporary_directory.hpp"
+#include "skip.hpp"
 #include "sqlite_fixture.hpp"
 
 namespace {
@@ -292,7 +293,7 @@ SmallDisk restore_on_small_disk(const std::filesystem::path& mount_point, const 
   SmallDisk result;
   if (::unshare(CLONE_NEWNS) != 0 || ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
       ::mount("tmpfs", mount_point.c_str(), "tmpfs", 0, "size=8m") != 0) {
-    result.skipped = std::string("no small file system can be mounted: ") + std::strerror(errno);
+    result.skipped = std::string("A small file system cannot be mounted here: ") + std::strerror(errno);
     return result;
   }
   const auto database = open_sqlite({.file = (mount_point / "state").string()}).value();
@@ -321,10 +322,7 @@ TEST_CASE("A restore that the disk has no room for leaves the state, and goes on
   const auto texts = random_texts(3, 3200, 3000);
   const auto result =
       std::async(std::launch::async, [&] { return restore_on_small_disk(directory.path(), texts); }).get();
-  if (!result.skipped.empty()) {
-    WARN(result.skipped);
-    return;
-  }
+  if (!result.skipped.empty()) support::skip_test(result.skipped);
   CHECK(result.when_put == Errc::disk_full);
   CHECK(result.kept == 1);
   CHECK(result.restored == texts.size());

@@ -10,6 +10,7 @@
 
 #include "catch.hpp"
 #include "configuration/temporary_directory.hpp"
+#include "skip.hpp"
 #include "sqlite_fixture.hpp"
 #include "version_2.hpp"
 
@@ -242,7 +243,7 @@ FullDisk run_on_small_disk(const std::filesystem::path& mount_point) {
   FullDisk result;
   if (::unshare(CLONE_NEWNS) != 0 || ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
       ::mount("tmpfs", mount_point.c_str(), "tmpfs", 0, "size=1m") != 0) {
-    result.skipped = std::string("no small file system can be mounted: ") + std::strerror(errno);
+    result.skipped = std::string("A small file system cannot be mounted here: ") + std::strerror(errno);
     return result;
   }
   const auto file = mount_point / "state";
@@ -277,10 +278,7 @@ FullDisk run_on_small_disk(const std::filesystem::path& mount_point) {
 TEST_CASE("On a full disk commands fail and can be tried again; nothing that was applied is lost") {
   const TemporaryDirectory directory;
   const auto result = std::async(std::launch::async, [&] { return run_on_small_disk(directory.path()); }).get();
-  if (!result.skipped.empty()) {
-    WARN(result.skipped);
-    return;
-  }
+  if (!result.skipped.empty()) support::skip_test(result.skipped);
   REQUIRE(result.when_full.has_value());
   INFO(result.when_full->message());
   CHECK(result.when_full->code == Errc::disk_full);

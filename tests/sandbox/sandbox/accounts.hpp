@@ -20,6 +20,6 @@ namespace sandbox {
 [[nodiscard]] Account application_account();
 
 // The statements that make them all, one a line; run once, without a binary log, when a data directory is made.
-[[nodiscard]] std::string account_statements(Flavour flavour);
+[[nodiscard]] std::string account_statements(const DatabasePrograms& programs);
 
 }  // namespace sandbox

@@ -58,8 +58,8 @@ class Hosts {
   std::vector<Host> hosts_;
 };
 
-// In a private network that the test program enters for that; where the machine does not let it, the program ends as
-// one that is skipped.
+// In a private network that the test program enters for that; where the machine does not allow it, the test case is
+// skipped.
 [[nodiscard]] Hosts hosts_or_skip(std::size_t count);
 
 // Where a program of a test runs: on one of these hosts or, if there are none, where the test itself does.

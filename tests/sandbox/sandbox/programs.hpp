@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "skip.hpp"
+
 namespace sandbox {
 
 enum class Flavour { mariadb, mysql };
@@ -55,8 +57,11 @@ struct Found {
 // The directory where MariaDB's authentication plugins for the installed server are; "auth_ed25519" is one.
 // Looks where the package mariadb-server installs them, then in the user's cache.
 [[nodiscard]] Found<std::filesystem::path> find_mariadb_plugins();
-// Looks in the user's cache, where `./dev setup --mysql` unpacks it.
+// The version that the environment variable ORCHESTRATOR_SANDBOX_MYSQL names ("8.4.2"); where that is unset, MySQL 9.
 [[nodiscard]] Found<DatabasePrograms> find_mysql();
+// "5.7.20", "8.0.33", "8.4.2", or "9" for Debian's. Looks in the user's cache, where `./dev setup --mysql VERSION`
+// puts it.
+[[nodiscard]] Found<DatabasePrograms> find_mysql(const std::string& version);
 [[nodiscard]] Found<DatabasePrograms> find_database(Flavour flavour);
 // Looks in PATH, then in the user's cache, where `./dev setup --consul` unpacks it.
 [[nodiscard]] Found<ConsulProgram> find_consul();
@@ -72,14 +77,13 @@ struct Found {
 
 [[nodiscard]] std::string to_string(Flavour flavour);
 
-// Prints "SKIPPED: <reason>" and ends the test program with status 77, which ctest shows as skipped.
-[[noreturn]] void skip_test_program(const std::string& reason);
+// False for every MariaDB.
+[[nodiscard]] bool is_mysql_before(const DatabasePrograms& programs, int major, int minor);
 
-// The program, or the end of this test program with status 77. Call it before anything was checked: a program that
-// skips after a failure would hide the failure. So tests of optional servers have programs of their own.
+// The program; if it is missing, the test case is skipped (see support::skip_test).
 template <class Program>
 [[nodiscard]] Program found_or_skip(Found<Program> found) {
-  if (!found) skip_test_program(found.reason);
+  if (!found) support::skip_test(found.reason);
   return *std::move(found.program);
 }
 

@@ -55,6 +55,7 @@ class Server {
   [[nodiscard]] std::string endpoint() const;  // "127.0.0.1:20001"
   [[nodiscard]] unsigned server_id() const { return server_id_; }
   [[nodiscard]] Flavour flavour() const { return programs_.flavour; }
+  [[nodiscard]] const DatabasePrograms& programs() const { return programs_; }
   [[nodiscard]] const std::filesystem::path& directory() const { return directory_; }
   [[nodiscard]] std::filesystem::path log_file() const { return directory_ / "error.log"; }
   [[nodiscard]] pid_t pid() const { return process_ ? process_->pid() : -1; }

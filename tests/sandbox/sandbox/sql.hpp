@@ -48,6 +48,7 @@ struct SqlTarget {
 };
 
 // One connection. Not thread-safe. Every failure is a SqlError that names the statement, never the password.
+// Write to every MySQL in the terms of 8.4: statements and column names are translated for older ones (old_terms.hpp).
 class SqlConnection {
  public:
   explicit SqlConnection(const SqlTarget& target);

@@ -28,8 +28,9 @@ std::string probing_grants(Flavour flavour, const Account& account) {
 }
 
 // Beside those of probing; docs/how-to/grants.md has the other versions.
-std::string recovery_grants(Flavour flavour, const Account& account) {
-  switch (flavour) {
+std::string recovery_grants(const DatabasePrograms& programs, const Account& account) {
+  if (is_mysql_before(programs, 8, 0)) return granted("SUPER, RELOAD", "*.*", account);
+  switch (programs.flavour) {
     case Flavour::mariadb:
       return granted("REPLICATION SLAVE ADMIN, READ_ONLY ADMIN, CONNECTION ADMIN, RELOAD", "*.*", account);
     case Flavour::mysql:
@@ -56,7 +57,8 @@ Account application_account() {
   return {"app", "sandbox application password"};
 }
 
-std::string account_statements(Flavour flavour) {
+std::string account_statements(const DatabasePrograms& programs) {
+  const Flavour flavour = programs.flavour;
   const Account topology = topology_account();
   const Account replication = replication_account();
   const Account application = application_account();
@@ -70,7 +72,7 @@ std::string account_statements(Flavour flavour) {
   statements += created(topology) + probing_grants(flavour, topology) + granted("SELECT", "meta.*", topology);
   const Account recovery = recovery_account();
   statements += created(recovery) + probing_grants(flavour, recovery) + granted("SELECT", "meta.*", recovery) +
-                recovery_grants(flavour, recovery);
+                recovery_grants(programs, recovery);
   statements += created(replication) + granted("REPLICATION SLAVE", "*.*", replication);
   statements += created(application) + granted("ALL", "app.*", application);
   return statements;

@@ -62,14 +62,8 @@ void clone_file(const fs::path& source, const fs::path& target) {
   }
 }
 
-std::vector<std::string> space_options(Flavour flavour) {
-  switch (flavour) {
-    case Flavour::mariadb:
-      return {"--innodb-log-file-size=4M", "--innodb-buffer-pool-size=8M", "--innodb-autoextend-increment=1"};
-    case Flavour::mysql:
-      return {"--innodb-redo-log-capacity=8M", "--innodb-buffer-pool-size=8M", "--innodb-autoextend-increment=1"};
-  }
-  throw std::logic_error("no such flavour");
+std::vector<std::string> space_options(const DatabasePrograms& programs) {
+  return {"--" + redo_log_setting(programs), "--innodb-buffer-pool-size=8M", "--innodb-autoextend-increment=1"};
 }
 
 void append(std::vector<std::string>& to, const std::vector<std::string>& what) {
@@ -100,7 +94,7 @@ std::vector<std::string> initialise_command(const DatabasePrograms& programs, co
       append(command, {"--initialize-insecure", "--init-file=" + statements.string()});
       break;
   }
-  append(command, space_options(programs.flavour));
+  append(command, space_options(programs));
   return command;
 }
 
@@ -111,7 +105,7 @@ void write_statements(const DatabasePrograms& programs, const fs::path& statemen
   for (const auto& file : programs.system_tables) {
     output << std::ifstream(file).rdbuf() << '\n';
   }
-  output << account_statements(programs.flavour);
+  output << account_statements(programs);
   if (!output.flush()) throw std::runtime_error("cannot write " + statements.string());
 }
 
@@ -131,7 +125,7 @@ void initialise(const DatabasePrograms& programs, const fs::path& work) {
 }
 
 std::string template_name(const DatabasePrograms& programs) {
-  std::string recipe = account_statements(programs.flavour);
+  std::string recipe = account_statements(programs);
   for (const auto& word : initialise_command(programs, "data", "accounts.sql")) recipe += word + "\n";
   std::ostringstream name;
   name << to_string(programs.flavour) << '-' << programs.version << '-' << std::hex << std::hash<std::string>{}(recipe);
@@ -139,6 +133,11 @@ std::string template_name(const DatabasePrograms& programs) {
 }
 
 }  // namespace
+
+std::string redo_log_setting(const DatabasePrograms& programs) {
+  const bool has_capacity = programs.flavour == Flavour::mysql && !is_mysql_before(programs, 8, 0);  // since 8.0.30
+  return has_capacity ? "innodb-redo-log-capacity=8M" : "innodb-log-file-size=4M";
+}
 
 fs::path data_template(const DatabasePrograms& programs) {
   const fs::path templates = cache_directory() / "templates";

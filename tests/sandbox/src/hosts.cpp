@@ -258,11 +258,11 @@ Hosts::Visit::~Visit() {
 
 Hosts hosts_or_skip(std::size_t count) {
   const std::string refused = enter_private_network();
-  if (!refused.empty()) skip_test_program(refused);
+  if (!refused.empty()) support::skip_test(refused);
   try {
     return Hosts(count);
   } catch (const std::system_error& failure) {
-    skip_test_program(std::string("A private network cannot be made here: ") + failure.what());
+    support::skip_test(std::string("A private network cannot be made here: ") + failure.what());
   }
 }
 

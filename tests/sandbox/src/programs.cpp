@@ -10,6 +10,7 @@
 #include <sstream>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
 
 namespace sandbox {
 namespace {
@@ -90,9 +91,9 @@ std::vector<std::string> through_own_loader(const fs::path& tree, const fs::path
 }
 
 // Where an unpacked server has its own files.
-std::vector<std::string> own_places(const fs::path& usr, const fs::path& share) {
+std::vector<std::string> own_places(const fs::path& usr, const fs::path& share, const fs::path& plugins) {
   return {"basedir=" + usr.string(), "lc-messages-dir=" + share.string(),
-          "character-sets-dir=" + (share / "charsets").string(), "plugin-dir=" + (usr / "lib/mysql/plugin").string()};
+          "character-sets-dir=" + (share / "charsets").string(), "plugin-dir=" + plugins.string()};
 }
 
 Found<DatabasePrograms> unpacked(Flavour flavour, const fs::path& tree, const fs::path& program,
@@ -109,8 +110,28 @@ Found<DatabasePrograms> unpacked(Flavour flavour, const fs::path& tree, const fs
 Found<DatabasePrograms> look_for_mysql() {
   const fs::path tree = cache_directory() / "servers" / "mysql";
   auto found = unpacked(Flavour::mysql, tree, "usr/sbin/mysqld", "MySQL 9", "./dev setup --mysql");
-  if (found) found.program->settings = own_places(tree / "usr", tree / "usr/share/mysql");
+  if (found)
+    found.program->settings = own_places(tree / "usr", tree / "usr/share/mysql", tree / "usr/lib/mysql/plugin");
   return found;
+}
+
+// A conda environment, whose programs find their own libraries.
+Found<DatabasePrograms> look_for_conda_mysql(const std::string& version) {
+  const fs::path tree = cache_directory() / "servers" / "conda" / version;
+  std::string remedy = "./dev setup --mysql " + version;
+  if (!find_in_path("micromamba")) remedy += ", which needs micromamba, and micromamba is not installed";
+  DatabasePrograms programs;
+  programs.flavour = Flavour::mysql;
+  programs.command = {tree / "bin" / "mysqld"};
+  if (is_executable(programs.command.front())) programs.version = version_of(programs.command);
+  if (programs.version.empty()) return missing<DatabasePrograms>("MySQL " + version, remedy);
+  programs.settings = own_places(tree, tree / "share/mysql", tree / "lib/plugin");
+  if (is_mysql_before(programs, 8, 0)) {
+    // The defaults since 8.0; named channels need them.
+    programs.settings.emplace_back("master-info-repository=TABLE");
+    programs.settings.emplace_back("relay-log-info-repository=TABLE");
+  }
+  return {programs, {}};
 }
 
 // Its files are named mysql_… in share/mysql before MariaDB 11, mariadb_… in share/mariadb since.
@@ -120,7 +141,7 @@ Found<DatabasePrograms> look_for_mariadb(const std::string& series) {
   if (!found) return found;
   const std::string name = fs::exists(tree / "usr/share/mariadb/mariadb_system_tables.sql") ? "mariadb" : "mysql";
   const fs::path share = tree / "usr/share" / name;
-  found.program->settings = own_places(tree / "usr", share);
+  found.program->settings = own_places(tree / "usr", share, tree / "usr/lib/mysql/plugin");
   // Since 11.4 a server without a certificate makes itself one at each start, which takes seconds; a test that wants it
   // says ssl=ON.
   if (name == "mariadb") found.program->settings.emplace_back("skip-ssl");
@@ -161,8 +182,15 @@ Found<fs::path> find_mariadb_plugins() {
 }
 
 Found<DatabasePrograms> find_mysql() {
-  static const auto found = look_for_mysql();
+  static const auto found = [] {
+    const char* version = std::getenv("ORCHESTRATOR_SANDBOX_MYSQL");
+    return find_mysql(version != nullptr && *version != '\0' ? version : "9");
+  }();
   return found;
+}
+
+Found<DatabasePrograms> find_mysql(const std::string& version) {
+  return version == "9" ? look_for_mysql() : look_for_conda_mysql(version);
 }
 
 Found<DatabasePrograms> find_database(Flavour flavour) {
@@ -211,10 +239,11 @@ std::string to_string(Flavour flavour) {
   throw std::logic_error("no such flavour");
 }
 
-void skip_test_program(const std::string& reason) {
-  std::printf("SKIPPED: %s\n", reason.c_str());
-  std::fflush(nullptr);
-  std::_Exit(77);
+bool is_mysql_before(const DatabasePrograms& programs, int major, int minor) {
+  std::pair<int, int> series;
+  char dot = 0;
+  std::istringstream(programs.version) >> series.first >> dot >> series.second;
+  return programs.flavour == Flavour::mysql && series < std::pair(major, minor);
 }
 
 }  // namespace sandbox

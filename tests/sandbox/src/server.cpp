@@ -9,6 +9,7 @@
 #include <stdexcept>
 
 #include "sandbox/data_template.hpp"
+#include "sandbox/old_terms.hpp"
 #include "wait_until.hpp"
 
 namespace sandbox {
@@ -37,7 +38,6 @@ relay-log=relay
 )";
 
 constexpr const char* mariadb_settings = R"(
-innodb-log-file-size=4M
 innodb-flush-method=fsync
 aria-pagecache-buffer-size=1M
 innodb-buffer-pool-dump-at-shutdown=OFF
@@ -45,12 +45,11 @@ innodb-buffer-pool-load-at-startup=OFF
 )";
 
 constexpr const char* mysql_settings = R"(
-innodb-redo-log-capacity=8M
 innodb-doublewrite=OFF
 gtid-mode=ON
 enforce-gtid-consistency=ON
 relay-log-recovery=ON
-mysqlx=OFF
+loose-mysqlx=OFF
 secure-file-priv=NULL
 performance-schema-max-table-instances=100
 innodb-buffer-pool-dump-at-shutdown=OFF
@@ -82,7 +81,7 @@ Server::Server(DatabasePrograms programs, const std::filesystem::path& parent_di
 void Server::write_configuration(const std::vector<std::string>& settings) const {
   std::ofstream file(directory_ / "my.cnf");
   const std::string here = directory_.string();
-  file << "[mysqld]\n" << common_settings << flavour_settings(programs_.flavour);
+  file << "[mysqld]\n" << common_settings << flavour_settings(programs_.flavour) << redo_log_setting(programs_) << '\n';
   for (const auto& setting : programs_.settings) file << setting << '\n';
   if (geteuid() == 0) file << "user=root\n";
   file << "datadir=" << here << "/data\n"
@@ -94,7 +93,7 @@ void Server::write_configuration(const std::vector<std::string>& settings) const
        << "report-host=" << address_ << "\n"
        << "report-port=" << port() << "\n"
        << "server-id=" << server_id_ << "\n";
-  for (const auto& setting : settings) file << setting << '\n';
+  for (const auto& setting : settings) file << in_terms_of(programs_.version, setting) << '\n';
   if (!file.flush()) throw std::runtime_error("cannot write " + here + "/my.cnf");
 }
 

@@ -6,6 +6,8 @@
 
 #include <utility>
 
+#include "sandbox/old_terms.hpp"
+
 namespace sandbox {
 namespace {
 
@@ -82,9 +84,11 @@ void SqlConnection::execute(const std::string& sql) {
 }
 
 ResultSet SqlConnection::query(const std::string& sql) {
-  if (mysql_real_query(&handle_->mysql, sql.data(), sql.size()) != 0) handle_->fail(shown(sql));
+  const std::string_view version = mysql_get_server_info(&handle_->mysql);
+  const std::string statement = in_terms_of(version, sql);
+  if (mysql_real_query(&handle_->mysql, statement.data(), statement.size()) != 0) handle_->fail(shown(sql));
   const Stored stored(mysql_store_result(&handle_->mysql), &mysql_free_result);
-  if (stored) return read_rows(*stored);
+  if (stored) return in_current_terms(version, read_rows(*stored));
   if (mysql_errno(&handle_->mysql) != 0) handle_->fail(shown(sql));
   return {};
 }
