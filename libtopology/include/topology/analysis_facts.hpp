@@ -13,7 +13,7 @@ enum class Reachability {
   lost,         // nobody seems to reach it, or the failure detector has judged it dead
 };
 
-// Computed once for an instance. The counts are those of the legacy interface: of direct replicas on their primary
+// Computed once for an instance. The counts are those of the legacy interface: of direct replicas on any
 // channel; "valid" replicas are those whose own last check is valid.
 struct AnalysisFacts {
   Reachability reachability = Reachability::answers;
@@ -22,7 +22,7 @@ struct AnalysisFacts {
   bool is_loss_confirmed = false;
   bool last_check_partial_success = false;
   bool was_measured = true;  // false: known by name only, so its role is a guess
-  bool is_master = false;    // replicates from nobody; in a group: is the primary
+  bool is_master = false;    // has no source, or is writable and has no known one; in a group: is the primary
   bool is_co_master = false;
   bool is_cluster_master = false;  // the one that the cluster is named after
   bool is_group_member = false;    // of a replication group that it has joined

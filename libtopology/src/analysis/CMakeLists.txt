@@ -6,9 +6,11 @@ target_sources(topology_core PRIVATE
   facts.cpp
   name_list.cpp
   replica_word.cpp
+  replication_links.cpp
   structure_text.cpp
   structure_warnings.cpp)
 target_sources(topology_core PUBLIC FILE_SET HEADERS FILES
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis_codes.hpp"
-  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis_facts.hpp")
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis_facts.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/replication_links.hpp")

@@ -8,6 +8,7 @@
 
 #include "analysis/evidence_text.hpp"
 #include "analysis/facts.hpp"
+#include "topology/replication_links.hpp"
 
 namespace topology {
 namespace {
@@ -38,7 +39,7 @@ std::vector<StructureWarning> all_matches(const AnalysisFacts& facts) {
 // An instance known only by name says something through its replicas, once it has been tried.
 bool is_judgeable(const Node& node) noexcept {
   return node.instance() != nullptr ||
-         (!node.replicas.empty() && node.observation->check.last_attempted != SystemTime{});
+         (!replicas_on_any_channel(node).empty() && node.observation->check.last_attempted != SystemTime{});
 }
 
 bool comes_before(const Topology& topology, const Suspect& left, const Suspect& right) {
@@ -59,7 +60,7 @@ RecoveryKind recovery_of(const AnalysisCodeInfo& code, const AnalysisFacts& fact
 }
 
 void describe_replicas(const Topology& topology, const Node& node, const AnalysisEvidence& evidence, Finding& finding) {
-  for (const auto each : node.replicas) {
+  for (const auto each : replicas_on_any_channel(node)) {
     const auto& replica = topology.node(each);
     finding.replicas.push_back(replica.key());
     const std::string_view mode = replica.instance() == nullptr ? "" : std::string_view(replica.instance()->gtid_mode);

@@ -10,6 +10,7 @@
 #include "analysis/replica_word.hpp"
 #include "analysis/structure_text.hpp"
 #include "error_numbers.hpp"
+#include "topology/replication_links.hpp"
 
 namespace topology {
 namespace {
@@ -93,8 +94,7 @@ std::string sentence_of(ReplicaWord word, std::uint32_t error, const Names& name
   return "";
 }
 
-std::uint32_t error_of(ReplicaWord word, const Node& replica) noexcept {
-  const auto* channel = replica.instance() == nullptr ? nullptr : replica.instance()->primary_channel();
+std::uint32_t error_of(ReplicaWord word, const ReplicationChannel* channel) noexcept {
   if (channel == nullptr || word == ReplicaWord::unreachable) {
     return 0;
   }
@@ -103,13 +103,14 @@ std::uint32_t error_of(ReplicaWord word, const Node& replica) noexcept {
 
 void explain_replicas(const Topology& topology, const Node& node, const AnalysisFacts& facts, Sentences& sentences) {
   std::map<std::pair<ReplicaWord, std::uint32_t>, Names> words;
-  for (const auto each : node.replicas) {
+  for (const auto each : replicas_on_any_channel(node)) {
     const auto& replica = topology.node(each);
-    const auto word = word_of(replica);
+    const auto* channel = channel_between(topology, node, replica);
+    const auto word = word_of(replica, channel);
     const bool is_outdated = facts.reachability == Reachability::lost &&
                              (word == ReplicaWord::replicating || word == ReplicaWord::receiving);
     if (!is_outdated) {
-      words[{word, error_of(word, replica)}].push_back(replica.key());
+      words[{word, error_of(word, channel)}].push_back(replica.key());
     }
   }
   for (const auto& [word, names] : words) {
@@ -118,8 +119,9 @@ void explain_replicas(const Topology& topology, const Node& node, const Analysis
 }
 
 void explain_source(const Node& node, Sentences& sentences) {
-  const auto word = word_of(node);
-  const auto error = error_of(word, node);
+  const auto* channel = node.instance()->primary_channel();
+  const auto word = word_of(node, channel);
+  const auto error = error_of(word, channel);
   const auto answer = word == ReplicaWord::refused ? ", which answers with error " : ": error ";
   sentences.push_back("it cannot connect to " + node.instance()->master_key().to_string() + answer +
                       std::to_string(error));
@@ -137,7 +139,7 @@ void explain_restraint(const Finding& finding, Sentences& sentences) {
 
 void explain_lag(const Topology& topology, const Node& node, Sentences& sentences) {
   auto least = std::chrono::seconds::max();
-  for (const auto each : node.replicas) {
+  for (const auto each : replicas_on_any_channel(node)) {
     least = std::min(least, topology.node(each).instance()->lag.value_or(least));
   }
   sentences.push_back("all of its replicas lag, by " + std::to_string(least.count()) + " s or more");
@@ -166,6 +168,10 @@ void explain_code(const Topology& topology, const Node& node, const Finding& fin
       explain_lag(topology, node, sentences);
     }
     explain_restraint(finding, sentences);
+    if (finding.facts.is_master && finding.master_key.is_valid()) {
+      sentences.push_back("it replicates from " + finding.master_key.to_string() +
+                          ", which is not a known instance; a server that replaces it will not");
+    }
   }
 }
 

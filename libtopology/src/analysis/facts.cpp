@@ -6,6 +6,7 @@
 
 #include "analysis/replica_word.hpp"
 #include "error_numbers.hpp"
+#include "topology/replication_links.hpp"
 
 namespace topology {
 namespace {
@@ -20,9 +21,12 @@ struct Tally {
   std::vector<VersionNumber> logging_versions{};
 };
 
-void count_word(AnalysisFacts& facts, Tally& tally, const Node& replica) {
-  const auto word = word_of(replica);
-  const bool is_trying = is_trying_to_connect(replica);
+void count_word(AnalysisFacts& facts, Tally& tally, const Node& replica, const ReplicationChannel* channel) {
+  const auto word = word_of(replica, channel);
+  // Only while the IO thread tries to connect does its last error tell something about now. A thread gives up after
+  // SOURCE_RETRY_COUNT attempts; since MySQL 8.4 these are ten.
+  const bool is_trying =
+      word != ReplicaWord::unreachable && channel != nullptr && channel->io_thread == ThreadState::other;
   facts.count_valid_replicas += word == ReplicaWord::unreachable ? 0 : 1;
   facts.count_valid_replicating_replicas += word == ReplicaWord::replicating ? 1 : 0;
   facts.count_valid_receiving_replicas += word == ReplicaWord::replicating || word == ReplicaWord::receiving ? 1 : 0;
@@ -47,9 +51,9 @@ void count_binlog_format(AnalysisFacts& facts, Tally& tally, const Instance& rep
   }
 }
 
-void count_settings(AnalysisFacts& facts, Tally& tally, const Node& replica, const ViewPolicy& view) {
+void count_settings(AnalysisFacts& facts, Tally& tally, const Node& replica, const ReplicationChannel* channel,
+                    const ViewPolicy& view) {
   const auto* instance = replica.instance();
-  const auto* channel = instance == nullptr ? nullptr : instance->primary_channel();
   if (channel == nullptr) {
     return;
   }
@@ -64,9 +68,13 @@ void count_settings(AnalysisFacts& facts, Tally& tally, const Node& replica, con
   count_binlog_format(facts, tally, *instance);
 }
 
-void describe_instance(AnalysisFacts& facts, const Instance& instance) {
+// A writable server whose sources are all outside the known topology is the master of its cluster: they only feed it.
+void describe_instance(AnalysisFacts& facts, const Node& node) {
+  const auto& instance = *node.instance();
   const auto& group = instance.group;
-  facts.is_master = !instance.master_key().is_valid() && (group.name.empty() || group.member_role == "PRIMARY");
+  const bool is_only_fed = !instance.read_only && !node.master && node.extra_masters.empty();
+  facts.is_master =
+      (!instance.master_key().is_valid() || is_only_fed) && (group.name.empty() || group.member_role == "PRIMARY");
   facts.is_group_member = !group.name.empty() && group.member_state != "OFFLINE";
   facts.is_binlog_server = instance.version.is_binlog_server();
   facts.is_read_only = instance.read_only;
@@ -167,8 +175,8 @@ AnalysisFacts collect_facts(const Topology& topology, NodeIndex index, const Ana
   facts.was_measured = node.instance() != nullptr;
   facts.is_master = !node.upstream();
   if (node.instance() != nullptr) {
-    describe_instance(facts, *node.instance());
-    const auto word = word_of(node);
+    describe_instance(facts, node);
+    const auto word = word_of(node, node.instance()->primary_channel());
     facts.is_failing_to_connect_to_master = word == ReplicaWord::cannot_connect || word == ReplicaWord::refused;
     facts.has_stale_coordinates = has_stale_coordinates(node, evidence, policy);
   }
@@ -179,16 +187,17 @@ AnalysisFacts collect_facts(const Topology& topology, NodeIndex index, const Ana
   facts.recover_non_writeable_master = policy.recover_non_writeable_master;
 
   Tally tally;
-  facts.count_replicas = static_cast<std::uint32_t>(node.replicas.size());
-  for (const auto each : node.replicas) {
+  facts.count_replicas = static_cast<std::uint32_t>(node.replicas.size() + node.extra_replicas.size());
+  for (const auto each : replicas_on_any_channel(node)) {
     const auto& replica = topology.node(each);
     const bool is_downtimed = active_downtime(evidence, replica.key()) != nullptr;
     facts.count_downtimed_replicas += is_downtimed ? 1 : 0;
     facts.has_errant_gtid_replicas |= !is_downtimed && !replica.errant_gtid_set.empty();
     facts.gtid_modes_differ |= node.instance() != nullptr && replica.instance() != nullptr &&
                                node.instance()->gtid_mode != replica.instance()->gtid_mode;
-    count_word(facts, tally, replica);
-    count_settings(facts, tally, replica, policy.view);
+    const auto* channel = channel_between(topology, node, replica);
+    count_word(facts, tally, replica, channel);
+    count_settings(facts, tally, replica, channel, policy.view);
   }
   take_tally(facts, tally);
   judge(facts, tally, node, evidence, policy);

@@ -24,17 +24,10 @@ ReplicaWord word_of(const ReplicationChannel& channel) noexcept {
   return is_trying ? ReplicaWord::connecting : ReplicaWord::stopped;
 }
 
-bool is_trying_to_connect(const Node& replica) noexcept {
-  const auto* channel = replica.instance() == nullptr ? nullptr : replica.instance()->primary_channel();
-  return replica.observation->check.last_check_valid && channel != nullptr && channel->io_thread == ThreadState::other;
-}
-
-ReplicaWord word_of(const Node& replica) noexcept {
-  const auto* instance = replica.instance();
-  if (!replica.observation->check.last_check_valid || instance == nullptr) {
+ReplicaWord word_of(const Node& replica, const ReplicationChannel* channel) noexcept {
+  if (!replica.observation->check.last_check_valid || replica.instance() == nullptr) {
     return ReplicaWord::unreachable;
   }
-  const auto* channel = instance->primary_channel();
   return channel == nullptr ? ReplicaWord::stopped : word_of(*channel);
 }
 

@@ -15,11 +15,9 @@ enum class ReplicaWord {
   stopped,         // nothing: the IO thread was stopped, or stopped itself over something else
 };
 
-[[nodiscard]] ReplicaWord word_of(const Node& replica) noexcept;
-// True while its IO thread tries to connect: only then does its last error tell something about now. A thread gives up
-// after SOURCE_RETRY_COUNT attempts; since MySQL 8.4 these are ten.
-[[nodiscard]] bool is_trying_to_connect(const Node& replica) noexcept;
-// Of a reachable instance's primary channel.
+// Of one of its channels, which may be null.
+[[nodiscard]] ReplicaWord word_of(const Node& replica, const ReplicationChannel* channel) noexcept;
+// Of a reachable instance's channel.
 [[nodiscard]] ReplicaWord word_of(const ReplicationChannel& channel) noexcept;
 
 }  // namespace topology

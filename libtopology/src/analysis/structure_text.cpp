@@ -3,6 +3,7 @@
 
 #include "analysis/facts.hpp"
 #include "analysis/name_list.hpp"
+#include "topology/replication_links.hpp"
 
 namespace topology {
 namespace {
@@ -10,7 +11,7 @@ namespace {
 template <class Predicate>
 Names replicas_that(const Topology& topology, const Node& node, Predicate&& predicate) {
   Names names;
-  for (const auto each : node.replicas) {
+  for (const auto each : replicas_on_any_channel(node)) {
     if (const auto& replica = topology.node(each); replica.instance() != nullptr && predicate(replica)) {
       names.push_back(replica.key());
     }
@@ -22,7 +23,7 @@ Names replicas_that(const Topology& topology, const Node& node, Predicate&& pred
 template <class Value>
 std::string logging_replicas_by(const Topology& topology, const Node& node, Value&& value) {
   std::map<std::string, Names> names;
-  for (const auto each : node.replicas) {
+  for (const auto each : replicas_on_any_channel(node)) {
     const auto* instance = topology.node(each).instance();
     if (instance != nullptr && instance->log_bin && instance->log_replica_updates) {
       names[value(*instance)].push_back(topology.node(each).key());
@@ -42,7 +43,7 @@ std::string explain_missing_gtid(const Topology& topology, const Node& node) {
 
 std::string explain_gtid_modes(const Topology& topology, const Node& node) {
   std::map<std::string, Names> names;
-  for (const auto each : node.replicas) {
+  for (const auto each : replicas_on_any_channel(node)) {
     const auto* instance = topology.node(each).instance();
     if (instance != nullptr && node.instance() != nullptr && instance->gtid_mode != node.instance()->gtid_mode) {
       names[instance->gtid_mode.empty() ? "none" : instance->gtid_mode].push_back(topology.node(each).key());

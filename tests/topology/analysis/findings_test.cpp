@@ -134,3 +134,33 @@ TEST_CASE("Coordinates of masters that may be blocked are remembered until they 
   CHECK(update(now + 13s) == "NoProblem");
   CHECK(fleet.evidence.stale_coordinates.empty());
 }
+
+TEST_CASE("A replica counts for the source of each of its channels") {
+  SickFleet fleet;
+  fleet.add("blog").add("shop").add("warehouse", "blog", [](Instance& instance) {
+    auto second = instance.channels[0];
+    second.name = "shop";
+    second.source = key("shop");
+    instance.channels.push_back(second);
+  });
+  fleet.fail("shop");
+  CHECK(fleet.code("shop") == "UnreachableMaster");
+  fleet["warehouse"].channels[1].io_thread = ThreadState::other;
+  fleet["warehouse"].channels[1].last_io_errno = 2003;
+  CHECK(fleet.code("shop") == "DeadMaster");
+  CHECK(fleet.finding("shop").replicas == std::vector{key("warehouse")});
+  CHECK(fleet.code("blog") == "NoProblem");
+}
+
+TEST_CASE("A writable server whose source is not known is a master") {
+  SickFleet fleet;
+  fleet.add("db1", "outside");
+  fleet.add_replicas("db1", {"db2", "db3"});
+  fleet.fail("db1").lose_source("db2").lose_source("db3");
+  CHECK(fleet.code("db1") == "DeadIntermediateMaster");
+  fleet["db1"].read_only = false;
+  CHECK(fleet.code("db1") == "DeadMaster");
+  CHECK(fleet.finding("db1").evidence.back().starts_with("it replicates from outside:3306"));
+  fleet.add("outside");
+  CHECK(fleet.code("db1") == "DeadIntermediateMaster");
+}

@@ -23,7 +23,7 @@ This page is written from the tables of `libtopology`.
 | answers | its last check is valid, or the failure detector has just reached it |
 | unreachable | not for this node, but a replica receives from it, it refuses connections with an error number of its own (1040, 1045, 1130 …), or the failure detector has not judged it dead |
 | lost | the failure detector has judged it dead; or its last check failed and nothing speaks for its being alive |
-| master | replicates from nobody, or from a detached (`//host`) master; not a member of a replication group |
+| master | replicates from nobody or from a detached (`//host`) master, or is writable and replicates only from servers that are not known instances; not a member of a replication group |
 | replica reachable | the replica's own last check is valid |
 | replicating | IO thread and SQL thread run |
 | receives | the IO thread runs, whatever the SQL thread does |
