@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "recovery/contenders.hpp"
+#include "topology/replication_links.hpp"
 
 namespace orchestrator {
 namespace {
@@ -48,13 +49,14 @@ class Scope {
       sources.push_back(*lost_);
     }
     for (std::size_t at = 0; at < sources.size(); ++at) {
-      for (const auto index : topology_.node(sources[at]).replicas) {
+      for (const auto index : topology::replicas_on_any_channel(topology_.node(sources[at]))) {
         const auto& node = topology_.node(index);
         if (node.instance() == nullptr || index == *lost_ || !seen.insert(index).second) {
           continue;
         }
         replicas.push_back(contender(node));
-        if (!node.observation->check.last_check_valid) {
+        // The replicas of a multi-source replica follow its primary source.
+        if (!node.observation->check.last_check_valid && node.master == sources[at]) {
           sources.push_back(index);
         }
       }
@@ -65,7 +67,7 @@ class Scope {
   [[nodiscard]] std::vector<Contender> direct_replicas() const {
     std::vector<Contender> replicas;
     if (lost_) {
-      add(topology_.node(*lost_).replicas, replicas);
+      add(topology::replicas_on_any_channel(topology_.node(*lost_)), replicas);
     }
     return replicas;
   }
@@ -99,7 +101,11 @@ class Scope {
     }
   }
 
-  [[nodiscard]] Contender contender(const Node& node) const { return contender_of(node, view_, details_.settings); }
+  [[nodiscard]] Contender contender(const Node& node) const {
+    auto contender = contender_of(node, view_, details_.settings);
+    contender.is_silent = std::ranges::count(details_.pings.silent_replicas, node.key()) > 0;
+    return contender;
+  }
 
   // The detector asks several times a second, the probe once.
   [[nodiscard]] topology::TransactionSet last_seen(const topology::Instance* instance) const {

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include "settings/recovery_policies.hpp"
 #include "topology/problems.hpp"
+#include "topology/replication_links.hpp"
 
 namespace orchestrator {
 
@@ -13,8 +15,10 @@ using topology::TransactionSet;
 std::vector<topology::WatchedMaster> masters_to_watch(const topology::Topology& topology,
                                                       const RecoverySettings& settings) {
   std::vector<topology::WatchedMaster> masters;
+  const auto prefers_consistency = cluster_filter(settings.prefer_consistency_cluster_filters);
   for (const auto& node : topology.nodes()) {
-    if (node.replicas.empty() || any_matches(settings.ignore_hostname_filters, node.key().hostname)) {
+    const auto replicas = topology::replicas_on_any_channel(node);
+    if (replicas.empty() || any_matches(settings.ignore_hostname_filters, node.key().hostname)) {
       continue;
     }
     const auto& cluster = topology.cluster_of(node);
@@ -22,8 +26,14 @@ std::vector<topology::WatchedMaster> masters_to_watch(const topology::Topology& 
     master.key = node.key();
     master.server_id = node.instance() == nullptr ? 0 : node.instance()->server_id;
     master.patience = settings.patience_with(cluster.name, cluster.alias);
-    for (const auto replica : node.replicas) {
-      master.replicas.push_back(topology.node(replica).key());
+    master.is_intermediate = node.upstream() && !node.is_co_master;
+    master.prefers_consistency = !master.is_intermediate && prefers_consistency(cluster);
+    for (const auto index : replicas) {
+      const auto& replica = topology.node(index);
+      master.replicas.push_back(replica.key());
+      if (replica.instance()->semi_sync.replica_enabled) {
+        master.semi_sync_replicas.push_back(replica.key());
+      }
     }
     masters.push_back(std::move(master));
   }

@@ -12,7 +12,7 @@
 
 namespace orchestrator {
 
-// Everybody who has replicas, but for what RecoveryIgnoreHostnameFilters names. Pure.
+// Every server that has replicas, on any channel, but for what RecoveryIgnoreHostnameFilters names. Pure.
 [[nodiscard]] std::vector<topology::WatchedMaster> masters_to_watch(const topology::Topology& topology,
                                                                     const RecoverySettings& settings);
 // Downtimes and maintenance as operators have said them. Pure.

@@ -112,6 +112,11 @@ topology::DetectionEvents MasterMonitor::events() {
     }
     judged(master.key, master.judgement);
   };
+  events.on_proven = [this](const topology::MasterJudged& master) {
+    if (is_dead(master.key)) {
+      judged(master.key, master.judgement);
+    }
+  };
   events.on_alive = [this](const InstanceKey& master) {
     judgements_.erase(master);
     lost_only_here_.erase(master);

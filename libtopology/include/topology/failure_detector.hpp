@@ -22,8 +22,9 @@ namespace topology {
 // Whether a replica's IO thread may be restarted, so that it connects to its master anew. That is done when nothing
 // else can tell a frozen master from a living one, and after a short outage, when the replica would wait for its next
 // try (60 s by default): at most once each per suspicion, never when somebody stopped the thread, never after on_dead.
-// Needs the privilege to stop and start replication; without it a frozen master is dead only when its replicas notice
-// by themselves (replica_net_timeout, 60 s by default).
+// For the moment of a restart, rpl_semi_sync_slave_kill_conn_timeout (MariaDB) or replica_net_timeout (MySQL) may be
+// set to one second. Needs the privilege to stop and start replication; without it a frozen master is dead only when
+// its replicas notice by themselves (replica_net_timeout, 60 s by default).
 enum class ReplicaReconnect { when_in_doubt, never };
 
 struct DetectionPolicy {
@@ -57,6 +58,8 @@ struct DetectionEvents {
   std::function<void(const InstanceKey&)> on_alive = [](const auto&) {};
   // only_for_us or cannot_judge: once when it becomes so, not at each look.
   std::function<void(const MasterJudged&)> on_undecided = [](const auto&) {};
+  // After an on_dead without Judgement::is_proven: the proof has come since.
+  std::function<void(const MasterJudged&)> on_proven = [](const auto&) {};
 };
 
 // Asks the other voters of the orchestrators' group what they see (their FailureDetector::sees). Called on the
@@ -70,7 +73,8 @@ using AskVoters =
 //
 // Confined to the executor it is made with, which must run one handler at a time: call every member from there.
 // Settings give account, TLS and connect_timeout. stop() and the destructor end all events and waits at once;
-// connections that are waiting for a server's answer close within the ping's time limit and hold only what is theirs.
+// connections that are waiting for a server's answer close within ping_timeout plus connect_timeout and hold only what
+// is theirs.
 class FailureDetector {
  public:
   FailureDetector(boost::asio::any_io_executor executor, DetectionPolicy policy,

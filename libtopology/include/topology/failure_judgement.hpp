@@ -2,6 +2,8 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,7 +19,13 @@ enum class Contact {
   timed_out,    // no word from it, also when the connection itself was accepted (a frozen server's host does that)
   rejected,     // with an error number that only a running server sends
   unreachable,  // no address, or no route to it
+  greeted,      // it sent its handshake packet, but logins do not complete in time
 };
+
+// Whether only a running server ends an attempt so.
+[[nodiscard]] constexpr bool is_sign_of_life(Contact contact) noexcept {
+  return contact == Contact::answered || contact == Contact::rejected || contact == Contact::greeted;
+}
 
 struct ContactAttempt {
   Contact contact = Contact::timed_out;
@@ -37,12 +45,21 @@ struct ReplicaTestimony {
     silent,       // it cannot be reached
   } word = Word::not_asked;
   bool tried_again = false;  // a connection attempt of its own has failed since the suspicion began
+  // Restarting its receiver would discard relay logs, so its connection cannot be tested.
+  bool cannot_reconnect = false;
+  bool is_semi_sync = false;  // it acknowledges transactions while it is connected
 };
 
 // What another voter of the orchestrators' group sees.
 struct VoterView {
   std::string voter;
   enum class Word { master_lost, master_answers, unknown } word = Word::unknown;
+};
+
+// What a master needs in order to go on acknowledging commits to its clients.
+struct AcknowledgementRule {
+  std::size_t required = 0;          // semi-sync replicas; 0 when it commits without waiting, or that is not known
+  std::size_t unknown_replicas = 0;  // its semi-sync clients that are not among the known replicas
 };
 
 struct FailureEvidence {
@@ -52,6 +69,10 @@ struct FailureEvidence {
   std::vector<ReplicaTestimony> replicas;
   std::vector<VoterView> voters;          // the others; empty when there are none
   std::chrono::milliseconds patience{0};  // MasterFailoverPatienceMilliseconds
+  // How long it may stay silent and still be merely slow.
+  std::chrono::milliseconds silence_limit{1500};
+  // Set for masters of the clusters in PreferConsistencyClusterFilters.
+  std::optional<AcknowledgementRule> prefer_consistency{};
 };
 
 enum class FailureVerdict {

@@ -22,6 +22,10 @@ struct WatchedMaster {
   // server. 0: learned from the master itself when it answers.
   std::uint32_t server_id = 0;
   std::chrono::milliseconds patience{0};  // MasterFailoverPatienceMilliseconds of its cluster
+  bool is_intermediate = false;
+  // PreferConsistencyClusterFilters: silence is no proof of death while it may still acknowledge commits.
+  bool prefers_consistency = false;
+  std::vector<InstanceKey> semi_sync_replicas{};  // those of the replicas that have semi-sync enabled
 
   friend bool operator==(const WatchedMaster&, const WatchedMaster&) = default;
 };
@@ -54,6 +58,8 @@ struct MasterPings {
   // What it had at one ping and no longer had at a later one, as after a power failure. It may have used these GTIDs
   // again since.
   TransactionSet lost_commits{};
+  // Direct replicas that have not answered the detector during the present suspicion.
+  std::vector<InstanceKey> silent_replicas{};
 };
 
 }  // namespace topology

@@ -10,6 +10,7 @@ target_sources(topology_discovery PRIVATE
   master_ping.cpp
   master_watch.cpp
   ping_history.cpp
+  receiver_restart.cpp
   replica_memory.cpp
   replica_watch.cpp
   verdict.cpp)

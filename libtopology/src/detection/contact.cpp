@@ -1,8 +1,10 @@
 // Sorts the ways in which connecting fails.
 #include "detection/contact.hpp"
 
+#include <array>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/read.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <tuple>
@@ -26,29 +28,34 @@ Contact contact_of(const boost::system::error_code& error) noexcept {
                                                                                              : Contact::timed_out;
 }
 
-// The client library has one number for every failure to connect: the system tells which it was.
-asio::awaitable<Contact> why_not_connected(asio::any_io_executor executor, std::string host, std::uint16_t port,
-                                           mysql::Deadline deadline) {
-  const auto addresses = co_await mysql::resolve(std::move(host), deadline);
-  boost::system::error_code unusable;
-  const auto address =
-      addresses && !addresses->empty() ? asio::ip::make_address(addresses->front(), unusable) : asio::ip::address();
-  if (!addresses || addresses->empty() || unusable) {
-    co_return Contact::unreachable;
-  }
-  // Shared with the timer's handler, which may be queued already when connecting ends.
-  const auto socket = std::make_shared<tcp::socket>(executor);
-  asio::steady_timer timer(executor, deadline);
+// Closes the socket at the deadline, unless the returned timer is destroyed before. The handler shares the socket
+// because it may be queued already.
+asio::steady_timer close_at(const std::shared_ptr<tcp::socket>& socket, mysql::Deadline deadline) {
+  asio::steady_timer timer(socket->get_executor(), deadline);
   timer.async_wait([socket](boost::system::error_code error) {
     if (!error) {
       boost::system::error_code ignored;
       socket->close(ignored);
     }
   });
-  const tcp::endpoint endpoint(address, port);
+  return timer;
+}
+
+// The system's own error, which the client library hides behind one number.
+asio::awaitable<boost::system::error_code> connect_socket(std::shared_ptr<tcp::socket> socket, InstanceKey server,
+                                                          mysql::Deadline deadline) {
+  const auto addresses = co_await mysql::resolve(server.hostname, deadline);
+  boost::system::error_code unusable;
+  const auto address =
+      addresses && !addresses->empty() ? asio::ip::make_address(addresses->front(), unusable) : asio::ip::address();
+  if (!addresses || addresses->empty() || unusable) {
+    co_return make_error_code(asio::error::host_unreachable);
+  }
+  const auto timer = close_at(socket, deadline);
+  const tcp::endpoint endpoint(address, server.port);
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   const auto [error] = co_await socket->async_connect(endpoint, token);
-  co_return contact_of(error);
+  co_return error;
 }
 
 }  // namespace
@@ -89,10 +96,28 @@ asio::awaitable<ContactOutcome> try_contact(asio::any_io_executor executor, mysq
                                error.number == mysql::server_errno::shutdown_in_progress;
     outcome.attempt.contact = Contact::refused;
     if (!was_connected) {
-      outcome.attempt.contact = co_await why_not_connected(executor, server.hostname, server.port, deadline);
+      const auto socket = std::make_shared<tcp::socket>(executor);
+      const auto cause = co_await connect_socket(socket, server, deadline);
+      outcome.attempt.contact = contact_of(cause);
     }
   }
   co_return outcome;
+}
+
+// Three bytes of length, sequence number 0, protocol version 10 (MySQL client/server protocol,
+// "Protocol::HandshakeV10").
+asio::awaitable<bool> await_greeting(std::shared_ptr<tcp::socket> socket, InstanceKey server,
+                                     mysql::Deadline deadline) {
+  const auto not_connected = co_await connect_socket(socket, std::move(server), deadline);
+  if (not_connected) {
+    co_return false;
+  }
+  const auto timer = close_at(socket, deadline);
+  std::array<unsigned char, 5> start{};
+  const auto buffer = asio::buffer(start);
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  const auto [error, size] = co_await asio::async_read(*socket, buffer, token);
+  co_return !error && start[3] == 0 && start[4] == 10;
 }
 
 }  // namespace topology

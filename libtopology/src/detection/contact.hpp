@@ -3,6 +3,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/ip/tcp.hpp>
 #include <memory>
 
 #include "topology/failure_judgement.hpp"
@@ -21,6 +22,11 @@ struct ContactOutcome {
 [[nodiscard]] boost::asio::awaitable<ContactOutcome> try_contact(boost::asio::any_io_executor executor,
                                                                  mysql::ConnectOptions options,
                                                                  mysql::Deadline deadline);
+
+// Connects the socket and waits for the server's handshake packet, without logging in. False at the deadline, and when
+// the socket is closed.
+[[nodiscard]] boost::asio::awaitable<bool> await_greeting(std::shared_ptr<boost::asio::ip::tcp::socket> socket,
+                                                          InstanceKey server, mysql::Deadline deadline);
 
 // What connecting to the server needs by the settings.
 [[nodiscard]] mysql::ConnectOptions connect_options(const InstanceKey& server, const mysql::ProbeSettings& settings);

@@ -10,10 +10,10 @@ namespace {
 using std::chrono::milliseconds;
 using Word = ReplicaTestimony::Word;
 
-// A server that swaps or waits for its disk is silent for a while and lives.
-constexpr milliseconds silence_limit{1500};
-// By then a replica has noticed the loss of its connection, or has been told to connect anew.
-constexpr milliseconds notice_limit{5000};
+// Replicas and other voters that are merely slow have answered by then.
+constexpr milliseconds answer_limit{1500};
+// So long after the silence limit a replica has noticed the loss of its connection, or has been told to reconnect.
+constexpr milliseconds notice_time{3500};
 
 // What the rules ask for, counted once.
 struct EvidenceSummary {
@@ -24,23 +24,39 @@ struct EvidenceSummary {
   std::size_t not_asked = 0;               // replicas, here and below
   std::size_t receives = 0;
   std::size_t connected = 0;
+  std::size_t untestable = 0;  // of the connected ones
   std::size_t lost = 0;
   std::size_t tried_again = 0;
   std::size_t silent = 0;
+  std::size_t may_acknowledge = 0;  // semi-sync replicas that are not known to have lost it
   std::size_t voters_lost = 0;
   std::size_t voters_answered = 0;
 
   [[nodiscard]] milliseconds age() const noexcept { return evidence.suspected_for; }
   [[nodiscard]] std::size_t reachable() const noexcept { return evidence.replicas.size() - silent; }
   // Nobody listens where the master was: that is seen at once. All else may be a server or a network that is slow.
-  [[nodiscard]] bool is_certain() const noexcept { return evidence.connection_ended && refused >= 2; }
+  [[nodiscard]] bool is_certain() const noexcept { return evidence.connection_ended && is_refused(); }
+  [[nodiscard]] bool is_refused() const noexcept { return refused >= 2; }
+  [[nodiscard]] milliseconds notice_limit() const noexcept { return evidence.silence_limit + notice_time; }
+  // A connection that cannot be tested abstains once it has had time to deliver something and another one has failed.
+  [[nodiscard]] bool is_still_connected() const noexcept {
+    return connected > (lost > 0 && age() >= evidence.silence_limit ? untestable : 0);
+  }
+  [[nodiscard]] bool may_still_commit() const noexcept {
+    const auto& rule = evidence.prefer_consistency;
+    return rule && !is_refused() && may_acknowledge + rule->unknown_replicas >= rule->required;
+  }
+  [[nodiscard]] bool has_majority() const noexcept {
+    const auto voters = evidence.voters.size() + 1;
+    return voters >= 3 && 2 * (voters_lost + 1) > voters;
+  }
 };
 
 void count_attempts(EvidenceSummary& facts) {
   bool only_refused = true;
   const auto& attempts = facts.evidence.attempts;
   for (auto attempt = attempts.rbegin(); attempt != attempts.rend(); ++attempt) {
-    if (attempt->contact == Contact::answered || attempt->contact == Contact::rejected) {
+    if (is_sign_of_life(attempt->contact)) {
       break;
     }
     ++facts.failed;
@@ -60,6 +76,8 @@ void count_replica(EvidenceSummary& facts, const ReplicaTestimony& replica) {
       break;
     case Word::connected:
       ++facts.connected;
+      facts.untestable += replica.cannot_reconnect ? 1 : 0;
+      facts.may_acknowledge += replica.is_semi_sync ? 1 : 0;
       break;
     case Word::lost_newly:
       ++facts.lost;
@@ -72,6 +90,7 @@ void count_replica(EvidenceSummary& facts, const ReplicaTestimony& replica) {
       break;
     case Word::silent:
       ++facts.silent;
+      facts.may_acknowledge += replica.is_semi_sync ? 1 : 0;
       break;
   }
 }
@@ -109,6 +128,16 @@ std::string why_voter_sees_it(const EvidenceSummary& facts) {
   return "it answers " + found->voter + ", only this node has lost it";
 }
 
+std::string why_it_may_commit(const EvidenceSummary& facts) {
+  const auto rule = facts.evidence.prefer_consistency.value_or(AcknowledgementRule{});
+  const auto replicas =
+      counted(facts.may_acknowledge + rule.unknown_replicas, "semi-sync replica", "semi-sync replicas");
+  return "it is silent but may still accept writes, because " +
+         (rule.required == 0 ? "it is not known to wait for semi-sync replicas" : replicas + " may still reach it") +
+         "; PreferConsistencyClusterFilters matches its cluster, so make sure that it is down or has no clients, then "
+         "run force-master-failover";
+}
+
 std::string why_dead(const EvidenceSummary& facts) {
   std::string reason = facts.evidence.connection_ended ? "its connection ended" : "it stopped answering";
   reason += ", " + counted(facts.failed, "new connection", "new connections");
@@ -130,8 +159,9 @@ struct Rule {
   milliseconds (*until)(const EvidenceSummary&) = [](const EvidenceSummary&) { return milliseconds(0); };
 };
 
-constexpr auto silence = [](const EvidenceSummary&) { return silence_limit; };
-constexpr auto notice = [](const EvidenceSummary&) { return notice_limit; };
+constexpr auto answer = [](const EvidenceSummary&) { return answer_limit; };
+constexpr auto silence = [](const EvidenceSummary& f) { return f.evidence.silence_limit; };
+constexpr auto notice = [](const EvidenceSummary& f) { return f.notice_limit(); };
 
 constexpr std::array rules{
     Rule{"the newest connection attempt was answered", FailureVerdict::alive,
@@ -141,6 +171,11 @@ constexpr std::array rules{
          FailureVerdict::cannot_judge,
          [](const EvidenceSummary& f) { return f.newest != nullptr && f.newest->contact == Contact::rejected; },
          why_rejected},
+    Rule{"the server sent its handshake packet to the newest attempt", FailureVerdict::cannot_judge,
+         [](const EvidenceSummary& f) { return f.newest != nullptr && f.newest->contact == Contact::greeted; },
+         [](const EvidenceSummary&) {
+           return std::string("the server runs and starts the handshake, but logins do not complete in time");
+         }},
     Rule{"fewer than two new connection attempts have failed", FailureVerdict::wait,
          [](const EvidenceSummary& f) { return f.failed < 2; },
          [](const EvidenceSummary&) { return std::string("new connections are being tried"); }},
@@ -154,27 +189,27 @@ constexpr std::array rules{
          [](const EvidenceSummary& f) { return f.not_asked > 0; },
          [](const EvidenceSummary& f) { return first_replica(f, Word::not_asked) + " has not answered yet"; }},
     Rule{"no replica can be reached, for less than 1.5 s", FailureVerdict::wait,
-         [](const EvidenceSummary& f) { return f.reachable() == 0 && f.age() < silence_limit; },
-         [](const EvidenceSummary&) { return std::string("none of its replicas can be reached"); }, silence},
+         [](const EvidenceSummary& f) { return f.reachable() == 0 && f.age() < answer_limit; },
+         [](const EvidenceSummary&) { return std::string("none of its replicas can be reached"); }, answer},
     Rule{"no replica can be reached", FailureVerdict::cannot_judge,
          [](const EvidenceSummary& f) { return f.reachable() == 0; },
          [](const EvidenceSummary&) {
            return std::string("none of its replicas can be reached either: this may be the network of this node");
          }},
     Rule{"a replica's IO thread still runs, for less than 5 s", FailureVerdict::wait,
-         [](const EvidenceSummary& f) { return f.connected > 0 && f.age() < notice_limit; },
+         [](const EvidenceSummary& f) { return f.is_still_connected() && f.age() < f.notice_limit(); },
          [](const EvidenceSummary& f) { return first_replica(f, Word::connected) + " has not noticed a loss"; },
          notice},
     Rule{"a replica's IO thread still runs", FailureVerdict::only_for_us,
-         [](const EvidenceSummary& f) { return f.connected > 0; },
+         [](const EvidenceSummary& f) { return f.is_still_connected(); },
          [](const EvidenceSummary& f) { return first_replica(f, Word::connected) + " is still connected to it"; }},
     Rule{"another voter reaches it, for less than 1.5 s", FailureVerdict::wait,
-         [](const EvidenceSummary& f) { return f.voters_answered > 0 && f.age() < silence_limit; }, why_voter_sees_it,
-         silence},
+         [](const EvidenceSummary& f) { return f.voters_answered > 0 && f.age() < answer_limit; }, why_voter_sees_it,
+         answer},
     Rule{"another voter reaches it", FailureVerdict::only_for_us,
          [](const EvidenceSummary& f) { return f.voters_answered > 0; }, why_voter_sees_it},
     Rule{"no replica has lost it since the suspicion began, for less than 5 s", FailureVerdict::wait,
-         [](const EvidenceSummary& f) { return f.lost == 0 && f.age() < notice_limit; },
+         [](const EvidenceSummary& f) { return f.lost == 0 && f.age() < f.notice_limit(); },
          [](const EvidenceSummary&) {
            return std::string("its replicas were without it before, and have not tried again");
          },
@@ -186,12 +221,16 @@ constexpr std::array rules{
          }},
     Rule{"there are other voters and none has lost it, for less than 1.5 s", FailureVerdict::wait,
          [](const EvidenceSummary& f) {
-           return !f.evidence.voters.empty() && f.voters_lost == 0 && f.age() < silence_limit;
+           return !f.evidence.voters.empty() && f.voters_lost == 0 && f.age() < answer_limit;
          },
-         [](const EvidenceSummary&) { return std::string("no other node has confirmed it yet"); }, silence},
-    Rule{"time-outs instead of refusals, or a watch that did not end, for less than 1.5 s", FailureVerdict::wait,
-         [](const EvidenceSummary& f) { return !f.is_certain() && f.age() < silence_limit; },
+         [](const EvidenceSummary&) { return std::string("no other node has confirmed it yet"); }, answer},
+    Rule{"time-outs instead of refusals, or a watch that did not end, for less than the silence limit",
+         FailureVerdict::wait,
+         [](const EvidenceSummary& f) { return !f.is_certain() && f.age() < f.evidence.silence_limit; },
          [](const EvidenceSummary&) { return std::string("it is silent, and may be slow"); }, silence},
+    Rule{"time-outs instead of refusals, its cluster prefers consistency, and it may still acknowledge commits",
+         FailureVerdict::cannot_judge, [](const EvidenceSummary& f) { return f.may_still_commit(); },
+         why_it_may_commit},
     Rule{"time-outs instead of refusals, with less than half of the replicas in reach and no other voter who has lost "
          "it",
          FailureVerdict::cannot_judge,
@@ -221,7 +260,7 @@ milliseconds look_interval(milliseconds age) noexcept {
   if (age < milliseconds(500)) {
     return milliseconds(5);
   }
-  return age < notice_limit ? milliseconds(25) : milliseconds(250);
+  return age < milliseconds(5000) ? milliseconds(25) : milliseconds(250);
 }
 
 }  // namespace
@@ -230,6 +269,7 @@ Judgement judge_failure(const FailureEvidence& evidence) {
   const EvidenceSummary facts = count(evidence);
   const auto& rule = *std::ranges::find_if(rules, [&](const Rule& candidate) { return candidate.holds(facts); });
   Judgement judgement{.verdict = rule.verdict, .reason = rule.reason(facts)};
+  judgement.is_proven = rule.verdict == FailureVerdict::dead && (facts.is_refused() || facts.has_majority());
   if (rule.verdict == FailureVerdict::wait) {
     const auto interval = look_interval(facts.age());
     const auto left = rule.until(facts) - facts.age();

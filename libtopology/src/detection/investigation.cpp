@@ -21,12 +21,20 @@ constexpr std::size_t kept_attempts = 8;
 // Each doubt ends a receiver of a living master for a moment.
 constexpr milliseconds longest_evidence_lifetime{60'000};
 
-// How long to wait between two attempts: a master that restarts is found soon, one that is down is not pestered.
-milliseconds contact_interval(const Suspicion& suspicion) noexcept {
+// Longer than the two timeouts of 5 s after which a server gives up a reverse DNS lookup, which precedes its greeting.
+constexpr milliseconds greeting_limit{15'000};
+
+// From the start of one attempt to the next: a master that restarts is found soon, one that is down is not pestered.
+// Abandoned handshakes count towards max_connect_errors, so attempts that time out slow down most.
+milliseconds contact_interval(const Suspicion& suspicion, Contact outcome) noexcept {
+  const auto open_for = Suspicion::Clock::now() - suspicion.opened;
+  if (outcome == Contact::timed_out && (suspicion.reported || open_for > milliseconds(3000))) {
+    return milliseconds(1500);
+  }
   if (suspicion.reported) {
     return milliseconds(500);
   }
-  return suspicion.age() < milliseconds(1000) ? milliseconds(50) : milliseconds(200);
+  return open_for < milliseconds(1000) ? milliseconds(50) : milliseconds(200);
 }
 
 asio::awaitable<void> pause(asio::any_io_executor executor, milliseconds time) {
@@ -42,7 +50,18 @@ milliseconds MasterWatch::contact_limit() const noexcept {
   return std::max(shortest_contact_limit, std::min(4 * usual, context_->settings->connect_timeout));
 }
 
-void MasterWatch::suspect(Clock::time_point first_sign, bool connection_ended) {
+// Only an open connection that is silent rules out slow logins. Without one, a login gets all of its timeout.
+milliseconds MasterWatch::silence_limit() const noexcept {
+  const auto shortest = FailureEvidence{}.silence_limit;
+  if (suspicion_->cause == Suspicion::Cause::ping_unanswered) {
+    return std::max(shortest, context_->policy.ping_timeout + contact_limit());
+  }
+  return suspicion_->is_newest_attempt(Contact::timed_out) ? std::max(shortest, context_->settings->connect_timeout)
+                                                           : shortest;
+}
+
+void MasterWatch::suspect(Clock::time_point first_sign, Suspicion::Cause cause) {
+  const bool connection_ended = cause == Suspicion::Cause::host_responded;
   if (retired_) {
     return;
   }
@@ -51,20 +70,29 @@ void MasterWatch::suspect(Clock::time_point first_sign, bool connection_ended) {
     return;
   }
   suspicion_ = std::make_shared<Suspicion>();
-  suspicion_->began = first_sign;
-  suspicion_->began_at =
-      std::chrono::system_clock::now() - std::chrono::duration_cast<SystemTime::duration>(Clock::now() - first_sign);
+  suspicion_->cause = cause;
   suspicion_->connection_ended = connection_ended;
-  for (const auto& replica : replicas_) {
-    replica->begin_suspicion(first_sign);
-  }
+  restart_clock(first_sign);
   begin_afresh();
   // It may end while the first attempts begin.
   const auto suspicion = suspicion_;
-  gather(suspicion, Repeat::until_over);
-  gather(suspicion, Repeat::once);
+  gather(suspicion, Attempt::full_repeated);
+  gather(suspicion, Attempt::short_repeated);
   ask(suspicion, Repeat::until_over);
   judge();
+}
+
+// The replicas of a master that was judged dead keep their testimony: a recovery may have stopped them since.
+void MasterWatch::restart_clock(Clock::time_point first_sign) {
+  suspicion_->began = first_sign;
+  suspicion_->began_at =
+      std::chrono::system_clock::now() - std::chrono::duration_cast<SystemTime::duration>(Clock::now() - first_sign);
+  if (suspicion_->was_dead) {
+    return;
+  }
+  for (const auto& replica : replicas_) {
+    replica->begin_suspicion(first_sign);
+  }
 }
 
 void MasterWatch::begin_afresh() {
@@ -75,8 +103,8 @@ void MasterWatch::begin_afresh() {
   }
 }
 
-void MasterWatch::gather(const SuspicionPtr& suspicion, Repeat repeat) {
-  asio::co_spawn(context_->executor, contact(shared_from_this(), suspicion, repeat), asio::detached);
+void MasterWatch::gather(const SuspicionPtr& suspicion, Attempt kind) {
+  asio::co_spawn(context_->executor, contact(shared_from_this(), suspicion, kind), asio::detached);
 }
 
 void MasterWatch::ask(const SuspicionPtr& suspicion, Repeat repeat) {
@@ -85,31 +113,52 @@ void MasterWatch::ask(const SuspicionPtr& suspicion, Repeat repeat) {
   }
 }
 
-asio::awaitable<void> MasterWatch::contact(std::shared_ptr<MasterWatch> self, SuspicionPtr suspicion, Repeat repeat) {
+asio::awaitable<void> MasterWatch::contact(std::shared_ptr<MasterWatch> self, SuspicionPtr suspicion, Attempt kind) {
+  const auto executor = self->context_->executor;
   while (!suspicion->over) {
     const auto began = Clock::now();
     const auto settings = self->context_->settings;
     auto options = connect_options(self->master_.key, *settings);
-    // One that was silent for so long gets less time when it is looked at once more.
-    const bool is_last_look = repeat == Repeat::once && suspicion->was_dead;
-    const auto deadline = began + (is_last_look ? self->contact_limit() / 2 : self->contact_limit());
-    auto outcome = co_await try_contact(self->context_->executor, std::move(options), deadline);
+    const bool is_full = kind == Attempt::full_repeated;
+    const auto deadline = began + (is_full ? settings->connect_timeout : self->contact_limit() / 2);
+    auto outcome = co_await try_contact(executor, std::move(options), deadline);
     if (suspicion->over) {
       break;
     }
+    const auto contact = outcome.attempt.contact;
     if (outcome.session) {
       self->settings_ = settings;
       self->connect_time_ = Clock::now() - began;
       self->adopt(std::move(outcome.session));
+    } else if (contact == Contact::timed_out) {
+      suspicion->timed_out_attempt = std::max(suspicion->timed_out_attempt, began);
     }
-    if (outcome.attempt.contact == Contact::answered || began >= suspicion->fresh_since) {
+    if (is_sign_of_life(contact) || began >= suspicion->fresh_since) {
       self->add_attempt(std::move(outcome.attempt));
     }
-    if (repeat == Repeat::once) {
+    if (kind == Attempt::short_once) {
       break;
     }
-    const auto interval = contact_interval(*suspicion);
-    co_await pause(self->context_->executor, interval);
+    if (contact == Contact::timed_out && !is_full) {
+      asio::co_spawn(executor, listen_for_greeting(self, suspicion), asio::detached);
+    }
+    const auto interval = is_full ? milliseconds(1000) : contact_interval(*suspicion, contact);
+    const auto rest = std::chrono::ceil<milliseconds>(began + interval - Clock::now());
+    co_await pause(executor, rest);
+  }
+}
+
+// A greeting shows life where a login takes longer than its timeout. One at a time.
+asio::awaitable<void> MasterWatch::listen_for_greeting(std::shared_ptr<MasterWatch> self, SuspicionPtr suspicion) {
+  if (suspicion->over || suspicion->greeting_socket) {
+    co_return;
+  }
+  suspicion->greeting_socket = std::make_shared<asio::ip::tcp::socket>(self->context_->executor);
+  const auto deadline = Clock::now() + greeting_limit;
+  const bool greeted = co_await await_greeting(suspicion->greeting_socket, self->master_.key, deadline);
+  suspicion->greeting_socket.reset();
+  if (greeted && !suspicion->over) {
+    self->add_attempt({.contact = Contact::greeted});
   }
 }
 
@@ -138,6 +187,12 @@ void MasterWatch::add_attempt(ContactAttempt attempt) {
   if (!suspicion_) {
     return;
   }
+  // It ran just now, so everything that spoke against it is void.
+  if (is_sign_of_life(attempt.contact) && attempt.contact != Contact::answered) {
+    suspicion_->cause = Suspicion::Cause::host_responded;
+    restart_clock(Clock::now());
+    begin_afresh();
+  }
   auto& attempts = suspicion_->attempts;
   if (attempts.size() == kept_attempts) {
     attempts.erase(attempts.begin());
@@ -146,27 +201,32 @@ void MasterWatch::add_attempt(ContactAttempt attempt) {
   judge();
 }
 
-// Forgets all but losses, and asks everybody.
+// Forgets all but losses, and asks everybody. An attempt that has just timed out is as recent as a new one would be
+// when it timed out, so it is not repeated.
 void MasterWatch::look_anew() {
-  begin_afresh();
+  const auto suspicion = suspicion_;
+  const bool is_recent = suspicion->was_dead && suspicion->is_newest_attempt(Contact::timed_out) &&
+                         Clock::now() - suspicion->timed_out_attempt <= contact_limit();
   for (const auto& replica : replicas_) {
     replica->ask_anew();
   }
-  const auto suspicion = suspicion_;
-  gather(suspicion, Repeat::once);
-  gather(suspicion, Repeat::once);
-  ask(suspicion, Repeat::once);
+  if (!is_recent) {
+    begin_afresh();
+    gather(suspicion, Attempt::short_once);
+    gather(suspicion, Attempt::short_once);
+    ask(suspicion, Repeat::once);
+  }
   judge();
 }
 
 // The master may have frozen since a replica connected to it, and an idle connection does not tell.
 void MasterWatch::renew_suspicion() {
   suspicion_->evidence_lifetime = std::min(2 * suspicion_->evidence_lifetime, longest_evidence_lifetime);
-  suspicion_->began = Clock::now();
   suspicion_->connection_ended = false;
-  for (const auto& replica : replicas_) {
-    replica->begin_suspicion(suspicion_->began);
+  if (suspicion_->cause == Suspicion::Cause::host_responded) {
+    suspicion_->cause = Suspicion::Cause::no_connection;
   }
+  restart_clock(Clock::now());
   look_anew();
 }
 
@@ -183,7 +243,7 @@ asio::awaitable<Judgement> MasterWatch::investigate(std::shared_ptr<MasterWatch>
       co_return Judgement{FailureVerdict::alive, "it answers a new connection"};
     }
     if (!self->retired_) {
-      self->suspect(began, false);
+      self->suspect(began, Suspicion::Cause::no_connection);
       self->add_attempt(std::move(outcome.attempt));
       suspicion = self->suspicion_;
     }

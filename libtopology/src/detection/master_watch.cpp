@@ -17,7 +17,8 @@ MasterWatch::MasterWatch(std::shared_ptr<DetectionContext> context, WatchedMaste
     : context_(std::move(context)),
       master_(std::move(master)),
       turn_(context_->executor),
-      next_judgement_(context_->executor) {}
+      next_judgement_(context_->executor),
+      ping_overdue_(context_->executor) {}
 
 void MasterWatch::start() {
   follow_replicas();
@@ -27,7 +28,7 @@ void MasterWatch::start() {
 void MasterWatch::retire() {
   retired_ = true;
   if (suspicion_) {
-    suspicion_->over = true;
+    suspicion_->end();
     suspicion_.reset();
   }
   for (const auto& replica : replicas_) {
@@ -36,9 +37,13 @@ void MasterWatch::retire() {
   replicas_.clear();
   turn_.cancel();
   next_judgement_.cancel();
+  ping_overdue_.cancel();
 }
 
 void MasterWatch::update(WatchedMaster master) {
+  if (master.is_intermediate != master_.is_intermediate) {
+    history_.forget_lost_commits();
+  }
   if (master != master_) {
     master_ = std::move(master);
     follow_replicas();
@@ -81,16 +86,18 @@ VoterView::Word MasterWatch::sees() const noexcept {
   if (suspicion_->attempts.empty()) {
     return VoterView::Word::unknown;
   }
-  const auto contact = suspicion_->attempts.back().contact;
-  const bool answers = contact == Contact::answered || contact == Contact::rejected;
+  const bool answers = is_sign_of_life(suspicion_->attempts.back().contact);
   return answers ? VoterView::Word::master_answers : VoterView::Word::master_lost;
 }
 
 MasterPings MasterWatch::pings() const {
-  MasterPings pings{.answered = history_.pings(), .receivers = {}};
+  MasterPings pings{.answered = history_.pings(), .receivers = {}, .lost_commits = history_.lost_commits()};
   for (const auto& replica : replicas_) {
     if (replica->was_connected()) {
       pings.receivers.push_back(replica->key());
+    }
+    if (suspicion_ && replica->testimony().word == ReplicaTestimony::Word::silent) {
+      pings.silent_replicas.push_back(replica->key());
     }
   }
   return pings;
@@ -98,35 +105,20 @@ MasterPings MasterWatch::pings() const {
 
 asio::awaitable<void> MasterWatch::run(std::shared_ptr<MasterWatch> self) {
   while (!self->retired_) {
-    if (self->next_session_) {
-      self->session_ = std::move(self->next_session_);
-      self->learned_ = false;
-      self->session_->set_lost_handler([watch = self.get()] {
-        watch->session_.reset();
-        watch->suspect(Clock::now(), true);
-      });
-    }
-    if (self->session_ && !same_account(*self->settings_, *self->context_->settings)) {
+    if (self->session_ && !self->ping_sent_ && !same_account(*self->settings_, *self->context_->settings)) {
       self->session_.reset();
     }
-    if (self->suspicion_ && !self->session_) {
-      self->turn_.expires_at(Clock::time_point::max());
-    } else if (self->session_) {
-      const bool was_learned = self->learned_;
-      const auto asked = Clock::now();
-      co_await self->ping();
-      const bool has_just_learned = !was_learned && self->learned_;
-      self->turn_.expires_at(has_just_learned ? asked : asked + self->context_->policy.ping_interval);
-    } else {
+    const bool can_ping = self->session_ && !self->ping_sent_;
+    if (!self->session_ && !self->suspicion_) {
       co_await self->connect();
-      self->turn_.expires_at(Clock::now());
-    }
-    if (!self->retired_ && !self->next_session_) {
+    } else if (can_ping && Clock::now() >= self->next_ping_) {
+      self->send_ping();
+    } else {
+      self->turn_.expires_at(can_ping ? self->next_ping_ : Clock::time_point::max());
       co_await timer_end(self->turn_);
     }
   }
   self->session_.reset();
-  self->next_session_.reset();
 }
 
 // The first connection, or one with new settings.
@@ -148,31 +140,64 @@ asio::awaitable<void> MasterWatch::connect() {
     connect_time_ = Clock::now() - began;
     adopt(std::move(outcome.session));
   } else {
-    suspect(began, false);
+    // Counted from now: the replicas have not been asked yet what they receive.
+    suspect(Clock::now(), Suspicion::Cause::no_connection);
     add_attempt(std::move(outcome.attempt));
   }
 }
 
 void MasterWatch::adopt(std::unique_ptr<mysql::Session> session) {
-  next_session_ = std::move(session);
+  session_ = std::move(session);
+  session_->set_lost_handler([this] {
+    session_.reset();
+    suspect(Clock::now(), Suspicion::Cause::host_responded);
+  });
+  learned_ = false;
+  // A server whose statements hang gets no more than one of them per timeout.
+  next_ping_ = ping_sent_ ? *ping_sent_ + context_->policy.ping_timeout : Clock::now();
+  ping_sent_.reset();
+  ping_overdue_.cancel();
   turn_.cancel();
 }
 
-asio::awaitable<void> MasterWatch::ping() {
+// The investigation begins before the ping times out, which gives slow logins and replicas time to show life. Nothing
+// is changed or decided before the timeout.
+void MasterWatch::send_ping() {
+  constexpr std::chrono::milliseconds head_start{750};
+  const Clock::duration timeout = context_->policy.ping_timeout;
+  const auto sent = Clock::now();
+  ping_sent_ = sent;
+  ping_overdue_.expires_at(sent + std::min(timeout, std::max({timeout - head_start, timeout / 4, 2 * connect_time_})));
+  ping_overdue_.async_wait([weak = weak_from_this(), sent](boost::system::error_code error) {
+    const auto self = weak.lock();
+    if (!error && self && self->ping_sent_ == sent) {
+      self->suspect(sent, Suspicion::Cause::ping_unanswered);
+    }
+  });
+  asio::co_spawn(context_->executor, ping(shared_from_this(), session_), asio::detached);
+}
+
+// Waits beyond the timeout: a late answer is a sign of life, too.
+asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::shared_ptr<mysql::Session> session) {
   const auto asked = Clock::now();
   const auto asked_at = std::chrono::system_clock::now();
-  const auto deadline = asked + context_->policy.ping_timeout;
-  auto statement = learned_ ? ping_.statement() : MasterPing::first_statement();
-  const auto answer = co_await session_->query(std::move(statement), deadline);
-  if (retired_) {
+  const auto deadline = asked + self->context_->policy.ping_timeout + self->settings_->connect_timeout;
+  const bool was_learned = self->learned_;
+  auto statement = was_learned ? self->ping_.statement() : MasterPing::first_statement();
+  const auto answer = co_await session->query(std::move(statement), deadline);
+  if (self->retired_ || session != self->session_) {
     co_return;
   }
-  if (!answer) {
-    const bool ended = answer.error().code == Errc::connection_lost;
-    session_.reset();
-    suspect(asked, ended);
+  self->ping_sent_.reset();
+  self->ping_overdue_.cancel();
+  self->turn_.cancel();
+  if (answer) {
+    self->pinged(*answer, asked_at);
+    self->next_ping_ = !was_learned && self->learned_ ? asked : asked + self->context_->policy.ping_interval;
   } else {
-    pinged(*answer, asked_at);
+    const bool ended = answer.error().code == Errc::connection_lost;
+    self->session_.reset();
+    self->suspect(asked, ended ? Suspicion::Cause::host_responded : Suspicion::Cause::ping_unanswered);
   }
 }
 

@@ -17,8 +17,8 @@
 namespace topology {
 
 // Confined to the context's executor; coroutines keep it until they end. master_watch.cpp pings, investigation.cpp
-// gathers evidence while there is a suspicion, verdict.cpp judges it. Only the ping's coroutine uses the held session,
-// and the others leave it a new one.
+// gathers evidence while there is a suspicion, verdict.cpp judges it. A ping shares the held session,
+// which a newer one may replace meanwhile.
 class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
  public:
   using Clock = std::chrono::steady_clock;
@@ -38,19 +38,24 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
  private:
   using SuspicionPtr = std::shared_ptr<Suspicion>;
   enum class Repeat { once, until_over };
+  // Short attempts notice soon that the network is back; a full one is always open, and succeeds when logins are slow.
+  enum class Attempt { short_once, short_repeated, full_repeated };
 
   static boost::asio::awaitable<void> run(std::shared_ptr<MasterWatch> self);
   boost::asio::awaitable<void> connect();
-  boost::asio::awaitable<void> ping();
+  void send_ping();
+  static boost::asio::awaitable<void> ping(std::shared_ptr<MasterWatch> self, std::shared_ptr<mysql::Session> session);
   void pinged(const mysql::StatementResults& answer, SystemTime asked_at);
   void adopt(std::unique_ptr<mysql::Session> session);
   void follow_replicas();
 
-  void suspect(Clock::time_point first_sign, bool connection_ended);
+  void suspect(Clock::time_point first_sign, Suspicion::Cause cause);
+  void restart_clock(Clock::time_point first_sign);
   void begin_afresh();
-  void gather(const SuspicionPtr& suspicion, Repeat repeat);
+  void gather(const SuspicionPtr& suspicion, Attempt kind);
   void ask(const SuspicionPtr& suspicion, Repeat repeat);
-  static boost::asio::awaitable<void> contact(std::shared_ptr<MasterWatch> self, SuspicionPtr suspicion, Repeat repeat);
+  static boost::asio::awaitable<void> contact(std::shared_ptr<MasterWatch> self, SuspicionPtr suspicion, Attempt kind);
+  static boost::asio::awaitable<void> listen_for_greeting(std::shared_ptr<MasterWatch> self, SuspicionPtr suspicion);
   static boost::asio::awaitable<void> ask_voters(std::shared_ptr<MasterWatch> self, SuspicionPtr suspicion,
                                                  Repeat repeat);
   void add_attempt(ContactAttempt attempt);
@@ -63,15 +68,19 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   void report(const FailureEvidence& evidence);
   void end_suspicion();
   [[nodiscard]] FailureEvidence evidence() const;
+  [[nodiscard]] AcknowledgementRule acknowledgement_rule() const noexcept;
   [[nodiscard]] std::chrono::milliseconds contact_limit() const noexcept;
+  [[nodiscard]] std::chrono::milliseconds silence_limit() const noexcept;
+  [[nodiscard]] bool may_reconnect_replicas() const;
 
   std::shared_ptr<DetectionContext> context_;
   WatchedMaster master_;
   std::vector<std::shared_ptr<ReplicaWatch>> replicas_;
 
   std::shared_ptr<const mysql::ProbeSettings> settings_;  // those that the session was made with
-  std::unique_ptr<mysql::Session> session_;
-  std::unique_ptr<mysql::Session> next_session_;  // takes its place before the next ping
+  std::shared_ptr<mysql::Session> session_;
+  std::optional<Clock::time_point> ping_sent_;  // while its answer is awaited
+  Clock::time_point next_ping_{};
   MasterPing ping_;
   std::optional<MasterLastSeen> last_seen_;
   PingHistory history_;
@@ -80,6 +89,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   SuspicionPtr suspicion_;  // null: it is well
   boost::asio::steady_timer turn_;
   boost::asio::steady_timer next_judgement_;
+  boost::asio::steady_timer ping_overdue_;
   bool learned_ = false;  // which variables the session's server has
   bool retired_ = false;
 };

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <utility>
 
 namespace topology {
 namespace {
@@ -19,11 +20,28 @@ std::size_t text_size(const MasterLastSeen& ping) noexcept {
 
 }  // namespace
 
+// Only MariaDB has a binary log state. An empty set is the same for both vendors.
+void PingHistory::compare_with_previous(const MasterLastSeen& ping) {
+  if (!pings_.empty() && pings_.back().gtid == ping.gtid && pings_.back().gtid_binlog_state == ping.gtid_binlog_state) {
+    return;
+  }
+  auto committed = ping.gtid_binlog_state.empty() ? TransactionSet::parse(Flavour::mysql, ping.gtid)
+                                                  : TransactionSet::parse(Flavour::mariadb, ping.gtid_binlog_state);
+  if (!committed) {
+    return;
+  }
+  if (!committed->contains(committed_)) {
+    lost_commits_ = lost_commits_.united(committed_.subtracted(*committed));
+  }
+  committed_ = std::move(*committed);
+}
+
 void PingHistory::add(const MasterLastSeen& ping) {
   // An address may have been given to another server.
   if (!pings_.empty() && pings_.back().server_id != ping.server_id) {
-    pings_.clear();
+    *this = {};
   }
+  compare_with_previous(ping);
   const auto count = pings_.size();
   if (count >= 2 && pings_[count - 1].at - pings_[count - 2].at < shortest_interval) {
     pings_.pop_back();

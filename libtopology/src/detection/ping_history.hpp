@@ -15,9 +15,16 @@ class PingHistory {
   void add(const MasterLastSeen& ping);
   // The oldest first; the last one is the latest that was added.
   [[nodiscard]] const std::vector<MasterLastSeen>& pings() const noexcept { return pings_; }
+  // What one ping showed and the next did not. Kept beyond the ten seconds, until another server answers.
+  [[nodiscard]] const TransactionSet& lost_commits() const noexcept { return lost_commits_; }
+  void forget_lost_commits() { lost_commits_ = {}; }
 
  private:
+  void compare_with_previous(const MasterLastSeen& ping);
+
   std::vector<MasterLastSeen> pings_;
+  TransactionSet committed_;  // at the latest ping
+  TransactionSet lost_commits_;
 };
 
 }  // namespace topology

@@ -50,14 +50,13 @@ void ReplicaMemory::begin_suspicion(Age connect_limit) {
   tried_again_ = false;
   reconnecting_ = false;
   connecting_since_ = Age(-1);
-  received_.clear();
-  received_at_ = Age(-1);
+  position_.clear();
+  moved_at_ = Age(-1);
   word_ = reachable_ ? Word::not_asked : Word::silent;
 }
 
 void ReplicaMemory::ask_anew() {
   word_ = reachable_ ? Word::not_asked : Word::silent;
-  received_.clear();
 }
 
 void ReplicaMemory::unreachable() noexcept {
@@ -65,7 +64,12 @@ void ReplicaMemory::unreachable() noexcept {
   word_ = Word::silent;
 }
 
-void ReplicaMemory::reconnecting(Age age) {
+bool ReplicaMemory::has_just_received(Age age) const noexcept {
+  return moved_at_ >= Age(0) && age - moved_at_ < proof_lifetime;
+}
+
+void ReplicaMemory::reconnecting(Age age, Age connect_limit) {
+  connect_limit_ = connect_limit;
   reconnecting_ = true;
   connecting_since_ = age;
   old_error_.clear();
@@ -91,17 +95,15 @@ void ReplicaMemory::answered(const ReplicationChannel* channel, Age age) {
 }
 
 void ReplicaMemory::running(const ReplicationChannel& channel, Age age) {
-  if (age >= drain_limit) {
-    auto position = position_of(channel);
-    received_at_ = !received_.empty() && position != received_ ? age : received_at_;
-    received_ = std::move(position);
-  }
+  auto position = position_of(channel);
+  moved_at_ = !position_.empty() && position != position_ ? age : moved_at_;
+  position_ = std::move(position);
   // An old connection may be one whose end nobody has noticed; a new one needs a living source. It is new when the
   // replica was seen without one in this suspicion: what was seen earlier may have changed before the source died.
   const bool anew = was_without_ || reconnecting_;
   had_connection_ = true;
   old_error_.clear();
-  const bool has_received = received_at_ >= Age(0) && age - received_at_ < proof_lifetime;
+  const bool has_received = moved_at_ > drain_limit && has_just_received(age);
   word_ = anew || has_received ? Word::receives : Word::connected;
   connecting_since_ = Age(-1);
 }

@@ -31,11 +31,13 @@ class ReplicaMemory {
   // there is no suspicion.
   void answered(const ReplicationChannel* channel, Age age);
   void unreachable() noexcept;
-  // Its IO thread has been restarted: it has no old connection any more.
-  void reconnecting(Age age);
+  // Its IO thread has been restarted: it has no old connection any more. The limit replaces that of the suspicion.
+  void reconnecting(Age age, Age connect_limit = std::chrono::milliseconds(300));
 
   [[nodiscard]] ReplicaTestimony::Word word() const noexcept { return word_; }
   [[nodiscard]] bool tried_again() const noexcept { return tried_again_; }
+  // Its position has moved in the last second, if only by what was left in the socket.
+  [[nodiscard]] bool has_just_received(Age age) const noexcept;
   // At the latest answer, and at the last one before the suspicion.
   [[nodiscard]] bool is_connected() const noexcept { return is_running_; }
   [[nodiscard]] bool was_connected() const noexcept { return was_connected_; }
@@ -66,8 +68,8 @@ class ReplicaMemory {
   bool was_without_ = false;  // a connection
   bool reconnecting_ = false;
   Age connecting_since_{-1};  // without an error; negative: it does not
-  std::string received_;      // the latest position, once what was in the socket has been read
-  Age received_at_{-1};       // when it last moved on; negative: never
+  std::string position_;      // at the latest answer
+  Age moved_at_{-1};          // when it last moved on; negative: never
 };
 
 }  // namespace topology

@@ -2,6 +2,7 @@
 #include "detection/replica_watch.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <utility>
@@ -22,25 +23,8 @@ constexpr std::chrono::milliseconds usual_interval{5000};
 constexpr std::chrono::milliseconds idle_interval{1000};
 constexpr std::chrono::milliseconds answer_limit{1000};
 constexpr std::chrono::milliseconds shortest_connect_limit{300};
-// Stopping the IO thread of a semi-synchronous MariaDB replica whose master is frozen takes 2 s.
+// For a replica that still answers a second connection.
 constexpr std::chrono::milliseconds restart_limit{5000};
-
-std::string quoted(const std::string& name) {
-  std::string text = "'";
-  for (const char letter : name) {
-    text.append(letter == '\'' || letter == '\\' ? 2 : 1, letter);
-  }
-  return text + "'";
-}
-
-// action is STOP or START.
-std::string receiver_statement(const std::string& action, const ServerVersion& version, const std::string& channel) {
-  if (version.is_mariadb()) {
-    return action + " SLAVE " + quoted(channel) + " IO_THREAD";
-  }
-  const std::string replica = version.has_replica_words() ? " REPLICA" : " SLAVE";
-  return action + replica + " IO_THREAD FOR CHANNEL " + quoted(channel);
-}
 
 }  // namespace
 
@@ -79,22 +63,25 @@ ReplicaWatch::Clock::duration ReplicaWatch::age() const noexcept {
   return suspected_ ? Clock::now() - *suspected_ : Clock::duration(0);
 }
 
+// The way from the replica to its master is no longer than that by way of this node.
+ReplicaWatch::Clock::duration ReplicaWatch::connect_limit() const noexcept {
+  return std::max<Clock::duration>(shortest_connect_limit, 2 * (master_connect_time_ + connect_time_));
+}
+
 void ReplicaWatch::begin_suspicion(Clock::time_point began) {
   suspected_ = began;
   fresh_since_ = Clock::now();
   reconnected_.reset();
-  reconnect_wanted_ = false;
+  reconnect_wanted_.reset();
   reconnect_if_waiting_ = false;
-  // The way from the replica to its master is no longer than that by way of this node.
-  memory_.begin_suspicion(
-      std::max<Clock::duration>(shortest_connect_limit, 2 * (master_connect_time_ + connect_time_)));
+  memory_.begin_suspicion(connect_limit());
   look_now();
 }
 
 void ReplicaWatch::end_suspicion(ReplicaReconnect reconnect) {
   suspected_.reset();
   interval_ = usual_interval;
-  reconnect_wanted_ = false;
+  reconnect_wanted_.reset();
   reconnect_if_waiting_ = reconnect == ReplicaReconnect::when_in_doubt;
   look_now();
 }
@@ -105,18 +92,21 @@ void ReplicaWatch::ask_anew() {
   look_now();
 }
 
-bool ReplicaWatch::can_reconnect() const noexcept {
-  if (reconnected_ || reconnect_wanted_ || !channel_ || !session_) {
-    return false;
-  }
-  // A stopped thread was stopped by somebody. MariaDB drops received transactions that nobody applies when the IO
-  // thread starts again.
-  const bool is_on = is_started(channel_->io_thread);
-  return is_on && (!version_.is_mariadb() || channel_->sql_thread == ThreadState::running);
+// Nothing is decided while its IO thread is being restarted: a recovery would stop the thread at the same time.
+ReplicaTestimony ReplicaWatch::testimony() const {
+  return {.key = key_,
+          .word = restarting_ ? ReplicaTestimony::Word::not_asked : memory_.word(),
+          .tried_again = memory_.tried_again(),
+          .cannot_reconnect = channel_ && !can_restart_receiver(version_, *channel_)};
 }
 
-void ReplicaWatch::reconnect() {
-  reconnect_wanted_ = true;
+bool ReplicaWatch::can_reconnect() const noexcept {
+  return !reconnected_ && !reconnect_wanted_ && channel_ && session_ && can_restart_receiver(version_, *channel_);
+}
+
+void ReplicaWatch::reconnect(Reconnect how) {
+  reconnect_wanted_ = how;
+  reconnected_ = Clock::now();
   look_now();
 }
 
@@ -126,8 +116,8 @@ void ReplicaWatch::reconnect_if_waiting() {
 }
 
 void ReplicaWatch::leave_alone() noexcept {
-  reconnect_wanted_ = false;
-  start_owed_ = false;
+  reconnect_wanted_.reset();
+  start_owed_.clear();
 }
 
 std::optional<ReplicaWatch::Clock::duration> ReplicaWatch::reconnecting_for() const noexcept {
@@ -137,9 +127,10 @@ std::optional<ReplicaWatch::Clock::duration> ReplicaWatch::reconnecting_for() co
 asio::awaitable<void> ReplicaWatch::run(std::shared_ptr<ReplicaWatch> self) {
   while (!self->retired_) {
     self->wanted_again_ = false;
-    if ((self->reconnect_wanted_ || self->start_owed_) && self->session_) {
+    if (self->reconnect_wanted_ && self->session_) {
       co_await self->restart_receiver();
     }
+    co_await self->finish_restart();
     co_await self->look();
     if (!self->retired_ && !self->wanted_again_) {
       const bool is_receiving = self->channel_ && self->channel_->io_thread == ThreadState::running;
@@ -158,7 +149,10 @@ asio::awaitable<void> ReplicaWatch::connect() {
   settings_ = context_->settings;
   auto options = connect_options(key_, *settings_);
   const auto began = Clock::now();
-  const auto deadline = began + std::min(settings_->connect_timeout, answer_limit);
+  // A judgement waits for it only until it is silent; after that a slow login gets all of its time.
+  const bool is_awaited = in_haste && memory_.word() != ReplicaTestimony::Word::silent;
+  const auto deadline =
+      began + (is_awaited ? std::min(settings_->connect_timeout, answer_limit) : settings_->connect_timeout);
   auto contact = co_await try_contact(context_->executor, std::move(options), deadline);
   if (!in_haste) {
     context_->connecting.give_back();
@@ -190,15 +184,20 @@ asio::awaitable<void> ReplicaWatch::look() {
       channels = mysql::decode_channels(answer->results.front());
     }
   }
-  if (retired_ || asked < fresh_since_) {
-    co_return;  // look_now() has been called since
-  }
-  if (channels) {
+  // A failure that took its time is news even to a question that was asked since.
+  if (!channels && (asked >= fresh_since_ || Clock::now() - asked >= answer_limit)) {
+    fell_silent();
+  } else if (channels && asked >= fresh_since_ && !retired_) {
     take(*channels, asked);
-  } else {
-    memory_.unreachable();
+    if (suspected_) {
+      on_answer_();
+    }
   }
-  if (suspected_) {
+}
+
+void ReplicaWatch::fell_silent() {
+  memory_.unreachable();
+  if (suspected_ && !retired_) {
     on_answer_();
   }
 }
@@ -207,32 +206,64 @@ void ReplicaWatch::take(const std::vector<ReplicationChannel>& channels, Clock::
   const auto* channel = channel_from(channels, master_, server_id_);
   channel_ = channel == nullptr ? std::nullopt : std::optional(*channel);
   memory_.answered(channel, suspected_ ? asked - *suspected_ : Clock::duration(0));
-  if (std::exchange(reconnect_if_waiting_, false) && channel_ && channel_->io_thread == ThreadState::other) {
+  if (std::exchange(reconnect_if_waiting_, false) && channel_ && channel_->io_thread != ThreadState::running) {
     reconnected_.reset();
-    reconnect_wanted_ = can_reconnect();
-    wanted_again_ = reconnect_wanted_;
+    if (can_reconnect()) {
+      reconnect({});
+    }
   }
 }
 
+// All statements go in one round trip, so that the server finishes them even if this process stops.
 asio::awaitable<void> ReplicaWatch::restart_receiver() {
-  const std::string channel = channel_ ? channel_->name : "";
-  const auto start = receiver_statement("START", version_, channel);
-  auto statements = start_owed_ ? start : receiver_statement("STOP", version_, channel) + "; " + start;
-  reconnect_wanted_ = false;
-  reconnected_ = Clock::now();
-  const auto deadline = Clock::now() + restart_limit;
+  const auto how = std::exchange(reconnect_wanted_, std::nullopt).value_or(Reconnect{});
+  const ReceiverRestart restart(version_, channel_ ? channel_->name : "");
+  const auto began = Clock::now();
+  const auto deadline = began + restart_limit;
   restarting_ = true;
+  // A host that freezes is silent after a second, whatever it was asked.
+  session_->set_liveness_interval(
+      std::chrono::ceil<std::chrono::milliseconds>(std::max<Clock::duration>(answer_limit / 2, 2 * connect_time_)));
+  std::optional<std::uint32_t> timeout;
+  if (restore_owed_.empty() && (version_.is_mariadb() || how.precedes_recovery)) {
+    auto question = restart.lowering_check();
+    const auto value = co_await session_->query(std::move(question), deadline);
+    timeout = value ? ReceiverRestart::timeout_to_lower(*value) : std::nullopt;
+  }
+  auto statements = restart.statements(timeout);
   const auto answer = co_await session_->query(std::move(statements), deadline);
   restarting_ = false;
+  if (!answer || answer->failure) {
+    const bool may_have_stopped = !answer || answer->results.size() > (timeout ? 1U : 0U);
+    start_owed_ = may_have_stopped ? restart.start() : "";
+    restore_owed_ = timeout ? restart.restore(*timeout) : restore_owed_;
+  }
   if (!answer) {
     session_.reset();
-    start_owed_ = true;  // it may have been stopped and not started
-  } else {
-    // The first of two statements has stopped it, and the second one was refused.
-    start_owed_ = answer->failure && (start_owed_ || answer->results.size() == 1);
-    reconnected_ = Clock::now();
-    if (!answer->failure) {
-      memory_.reconnecting(age());
+    fell_silent();
+    co_return;
+  }
+  session_->set_liveness_interval(std::chrono::milliseconds(0));
+  if (!answer->failure) {
+    const auto usual = std::max<Clock::duration>(connect_limit(), how.connect_limit);
+    memory_.reconnecting(age(), restart.connect_limit(usual, Clock::now() - began, timeout));
+  }
+}
+
+// Starts the receiver and restores the timeout; again at the next look until the server has done so.
+asio::awaitable<void> ReplicaWatch::finish_restart() {
+  for (auto* const owed : std::array{&restore_owed_, &start_owed_}) {
+    if (owed->empty() || !session_) {
+      continue;
+    }
+    auto statement = *owed;
+    const auto deadline = Clock::now() + answer_limit;
+    const auto answer = co_await session_->query(std::move(statement), deadline);
+    if (!answer) {
+      session_.reset();
+      fell_silent();
+    } else if (!answer->failure) {
+      owed->clear();
     }
   }
 }

@@ -10,10 +10,17 @@
 #include <string>
 
 #include "detection/context.hpp"
+#include "detection/receiver_restart.hpp"
 #include "detection/replica_memory.hpp"
 #include "topology/mysql/session.hpp"
 
 namespace topology {
+
+// How a replica is made to reconnect.
+struct Reconnect {
+  std::chrono::milliseconds connect_limit{0};  // its attempt gets at least so long before it counts as failed
+  bool precedes_recovery = false;              // if the attempt fails, a recovery stops the receiver next
+};
 
 // Looks now and then as long as nothing is suspected, so that a loss can be told from an old one. Confined to the
 // context's executor. Its coroutine keeps it until the look under way has ended.
@@ -39,7 +46,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
 
   // Its IO thread can be restarted, once per suspicion, without harm.
   [[nodiscard]] bool can_reconnect() const noexcept;
-  void reconnect();
+  void reconnect(Reconnect how);
   // The same after the next look, if it then waits for its next try.
   void reconnect_if_waiting();
   // A recovery has begun: its threads are no longer touched.
@@ -52,19 +59,20 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   [[nodiscard]] bool was_connected() const noexcept {
     return suspected_ ? memory_.was_connected() : memory_.is_connected();
   }
-  // Nothing is decided while its IO thread is being restarted: a recovery would stop the thread at the same time.
-  [[nodiscard]] ReplicaTestimony testimony() const {
-    return {key_, restarting_ ? ReplicaTestimony::Word::not_asked : memory_.word(), memory_.tried_again()};
-  }
+  [[nodiscard]] bool has_just_received() const noexcept { return memory_.has_just_received(age()); }
+  [[nodiscard]] ReplicaTestimony testimony() const;
 
  private:
   static boost::asio::awaitable<void> run(std::shared_ptr<ReplicaWatch> self);
   boost::asio::awaitable<void> look();
   boost::asio::awaitable<void> connect();
   boost::asio::awaitable<void> restart_receiver();
+  boost::asio::awaitable<void> finish_restart();
   void take(const std::vector<ReplicationChannel>& channels, Clock::time_point asked);
   void look_now();
+  void fell_silent();
   [[nodiscard]] Clock::duration age() const noexcept;
+  [[nodiscard]] Clock::duration connect_limit() const noexcept;
 
   std::shared_ptr<DetectionContext> context_;
   InstanceKey key_;
@@ -85,10 +93,12 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   std::optional<Clock::time_point> suspected_;
   Clock::time_point fresh_since_{};  // answers to older questions do not count
   std::optional<Clock::time_point> reconnected_;
-  bool reconnect_wanted_ = false;
+  std::optional<Reconnect> reconnect_wanted_;
   bool reconnect_if_waiting_ = false;
   bool restarting_ = false;
-  bool start_owed_ = false;  // a restart ended without an answer
+  // What a restart may have left undone; empty when nothing.
+  std::string start_owed_;
+  std::string restore_owed_;
   bool wanted_again_ = false;
   bool retired_ = false;
 };

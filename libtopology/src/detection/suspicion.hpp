@@ -1,7 +1,9 @@
 // What has come in about a master since it was last known to be well.
 #pragma once
 
+#include <boost/asio/ip/tcp.hpp>
 #include <chrono>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -14,19 +16,41 @@ namespace topology {
 struct Suspicion {
   using Clock = std::chrono::steady_clock;
 
+  // Decides how much time logins get, and when replicas are made to reconnect.
+  enum class Cause {
+    ping_unanswered,  // an open connection is silent, which slow logins cannot explain
+    host_responded,   // it closed the connection, or showed life; if it had died, its replicas would notice
+    no_connection,    // a login failed, or a replica has shown that only this node has lost it
+  };
+
+  Cause cause = Cause::no_connection;
+  Clock::time_point opened = Clock::now();
   Clock::time_point began{};  // the first sign, or when doubt began again
   SystemTime began_at{};
   std::chrono::milliseconds evidence_lifetime{5000};  // after so long what proved that the master lives is too old
   bool connection_ended = false;
   std::vector<ContactAttempt> attempts;
   std::vector<VoterView> voters;
-  Clock::time_point fresh_since{};  // evidence that was asked for earlier does not count
+  Clock::time_point fresh_since{};                                // evidence that was asked for earlier does not count
+  Clock::time_point timed_out_attempt{};                          // when the newest attempt that timed out began
+  std::shared_ptr<boost::asio::ip::tcp::socket> greeting_socket;  // while a greeting is awaited
   Judgement judgement;
   std::optional<FailureVerdict> reported;  // to the events
   bool was_dead = false;                   // reported so at least once
+  bool was_proven = false;                 // likewise, since it was last reported dead
   bool tried_after_return = false;         // it was dead, and a replica reached it again
   bool over = false;
 
+  void end() {
+    over = true;
+    if (greeting_socket) {
+      boost::system::error_code ignored;
+      greeting_socket->close(ignored);
+    }
+  }
+  [[nodiscard]] bool is_newest_attempt(Contact contact) const noexcept {
+    return !attempts.empty() && attempts.back().contact == contact;
+  }
   [[nodiscard]] std::chrono::milliseconds age() const {
     return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began);
   }

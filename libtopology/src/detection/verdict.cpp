@@ -10,10 +10,10 @@ using std::chrono::milliseconds;
 
 namespace {
 
-// A replica is made to connect anew when by then neither it nor the master has shown anything.
-constexpr milliseconds reconnect_after{1100};
-// The first replica is the trial; the others follow when it had no answer for so long.
-constexpr milliseconds trial_time{100};
+// No receiver is restarted earlier.
+constexpr milliseconds reconnect_after{1000};
+// Of a master that does not answer its ping: the other replicas follow the first when that had no answer for so long.
+constexpr milliseconds short_trial{100};
 // Between two looks when there is a verdict that may still change.
 constexpr milliseconds slow_pace{500};
 
@@ -25,11 +25,26 @@ FailureEvidence MasterWatch::evidence() const {
                            .attempts = suspicion_->attempts,
                            .replicas = {},
                            .voters = suspicion_->voters,
-                           .patience = master_.patience};
+                           .patience = master_.patience,
+                           .silence_limit = silence_limit()};
   for (const auto& replica : replicas_) {
     evidence.replicas.push_back(replica->testimony());
+    evidence.replicas.back().is_semi_sync = std::ranges::count(master_.semi_sync_replicas, replica->key()) > 0;
+  }
+  if (master_.prefers_consistency) {
+    evidence.prefer_consistency = acknowledgement_rule();
   }
   return evidence;
+}
+
+// By its latest ping. MariaDB always waits for one replica.
+AcknowledgementRule MasterWatch::acknowledgement_rule() const noexcept {
+  if (!last_seen_ || !last_seen_->semi_sync.master_status || !last_seen_->waits_without_replicas) {
+    return {};
+  }
+  const std::size_t clients = last_seen_->semi_sync.master_clients;
+  return {.required = std::max<std::size_t>(1, last_seen_->semi_sync.master_wait_for_replica_count),
+          .unknown_replicas = clients - std::min(clients, master_.semi_sync_replicas.size())};
 }
 
 // Of a master that only this node has lost.
@@ -49,6 +64,11 @@ void MasterWatch::judge() {
     return;
   }
   const auto seen = evidence();
+  const bool is_received_from =
+      std::ranges::count(seen.replicas, ReplicaTestimony::Word::receives, &ReplicaTestimony::word) > 0;
+  if (is_received_from && suspicion->cause == Suspicion::Cause::ping_unanswered) {
+    suspicion->cause = Suspicion::Cause::no_connection;
+  }
   suspicion->judgement = judge_failure(seen);
   const bool undecided = suspicion->judgement.verdict == FailureVerdict::wait;
   const auto pace = undecided ? suspicion->judgement.look_again : slow_pace;
@@ -73,23 +93,38 @@ void MasterWatch::judge_after(milliseconds time) {
   });
 }
 
+bool MasterWatch::may_reconnect_replicas() const {
+  const bool is_ping_unanswered = suspicion_->cause == Suspicion::Cause::ping_unanswered;
+  const auto earliest = is_ping_unanswered ? std::max(reconnect_after, context_->policy.ping_timeout) : reconnect_after;
+  return context_->policy.replica_reconnect == ReplicaReconnect::when_in_doubt && !suspicion_->was_dead &&
+         suspicion_->age() >= earliest && !suspicion_->attempts.empty() &&
+         std::ranges::none_of(replicas_, [](const auto& replica) { return replica->has_just_received(); });
+}
+
 // A frozen master keeps its connections: only a new one shows that it is gone. One replica tries first, so that a
 // living master, which only this node has lost, loses no more than one receiver for a moment.
 void MasterWatch::let_replicas_reconnect() {
-  const bool allowed = context_->policy.replica_reconnect == ReplicaReconnect::when_in_doubt;
-  if (!allowed || suspicion_->was_dead || suspicion_->age() < reconnect_after) {
+  using Word = ReplicaTestimony::Word;
+  if (!may_reconnect_replicas()) {
     return;
   }
+  const bool is_ping_unanswered = suspicion_->cause == Suspicion::Cause::ping_unanswered;
+  const auto trial_time = is_ping_unanswered ? short_trial : context_->settings->connect_timeout;
   const auto trial = std::ranges::find_if(replicas_, [](const auto& r) { return r->reconnecting_for().has_value(); });
   const bool is_first = trial == replicas_.end();
-  if (!is_first && (*trial)->reconnecting_for() < trial_time) {
+  if (!is_first && (*trial)->reconnecting_for() < trial_time && (*trial)->testimony().word != Word::lost_newly) {
     return;
   }
+  // Logins are slow on a host that has just responded: a receiver that is ended might not get back in.
+  const bool keeps_connections =
+      suspicion_->cause == Suspicion::Cause::host_responded && suspicion_->is_newest_attempt(Contact::timed_out);
+  const Reconnect how{.connect_limit = is_first ? trial_time : milliseconds(0),
+                      .precedes_recovery = is_ping_unanswered && master_.patience <= silence_limit()};
   for (const auto& replica : replicas_) {
     const auto word = replica->testimony().word;
-    const bool in_doubt = word == ReplicaTestimony::Word::connected || word == ReplicaTestimony::Word::lost_before;
+    const bool in_doubt = (word == Word::connected && !keeps_connections) || word == Word::lost_before;
     if (in_doubt && replica->can_reconnect()) {
-      replica->reconnect();
+      replica->reconnect(how);
       if (is_first) {
         return;
       }
@@ -104,7 +139,15 @@ void MasterWatch::report(const FailureEvidence& evidence) {
     end_suspicion();
     return;
   }
-  if (verdict == FailureVerdict::wait || suspicion->reported == verdict) {
+  if (suspicion->reported == verdict && suspicion->judgement.is_proven && !suspicion->was_proven) {
+    suspicion->was_proven = true;
+    context_->events.on_proven({master_.key, suspicion->judgement, evidence});
+    return;
+  }
+  // The login that follows a greeting may still complete.
+  const bool is_logging_in = suspicion->is_newest_attempt(Contact::greeted) && !suspicion->was_dead &&
+                             Clock::now() - suspicion->opened < context_->settings->connect_timeout;
+  if (verdict == FailureVerdict::wait || suspicion->reported == verdict || is_logging_in) {
     return;
   }
   // Replicas are often the first to notice that a master is back.
@@ -114,13 +157,14 @@ void MasterWatch::report(const FailureEvidence& evidence) {
     return;
   }
   // After a failover its replicas are no longer its own, which is no news of it.
-  const bool refuses = !evidence.attempts.empty() && evidence.attempts.back().contact == Contact::rejected;
-  if (verdict == FailureVerdict::cannot_judge && suspicion->was_dead && !refuses) {
+  const bool runs = !evidence.attempts.empty() && is_sign_of_life(evidence.attempts.back().contact);
+  if (verdict == FailureVerdict::cannot_judge && suspicion->was_dead && !runs) {
     return;
   }
   suspicion->reported = verdict;
   if (verdict == FailureVerdict::dead) {
     suspicion->was_dead = true;
+    suspicion->was_proven = suspicion->judgement.is_proven;
     for (const auto& replica : replicas_) {
       replica->leave_alone();
     }
@@ -141,10 +185,13 @@ void MasterWatch::reconnect_replicas() {
 
 void MasterWatch::end_suspicion() {
   const auto suspicion = std::exchange(suspicion_, nullptr);
-  suspicion->over = true;
+  suspicion->end();
   next_judgement_.cancel();
-  // Replicas that were about to be promoted or moved are left to the recovery.
-  const auto reconnect = suspicion->was_dead ? ReplicaReconnect::never : context_->policy.replica_reconnect;
+  // Replicas that were about to be promoted or moved are left to the recovery; a late ping has cost none its
+  // connection.
+  const bool was_outage = suspicion->connection_ended || suspicion->attempts.size() > 1 || suspicion->reported;
+  const auto reconnect =
+      suspicion->was_dead || !was_outage ? ReplicaReconnect::never : context_->policy.replica_reconnect;
   for (const auto& replica : replicas_) {
     replica->end_suspicion(reconnect);
   }

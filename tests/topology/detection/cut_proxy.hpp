@@ -4,7 +4,9 @@
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
+#include <chrono>
 #include <cstdint>
 #include <list>
 #include <memory>
@@ -29,6 +31,9 @@ class CutProxy {
     end_connections();
   }
 
+  // New connections wait so long for their greeting; open ones are as fast as ever.
+  void delay_logins(std::chrono::milliseconds delay) { login_delay_ = delay; }
+
   // New connections are refused, open ones go on.
   void refuse() { acceptor_.close(); }
 
@@ -41,7 +46,7 @@ class CutProxy {
   using Tcp = boost::asio::ip::tcp;
 
   struct Ends {
-    explicit Ends(boost::asio::io_context& context) : client(context), server(context) {}
+    explicit Ends(boost::asio::io_context& context) : client(context), server(context), delay(context) {}
     void close() {
       boost::system::error_code ignored;
       client.close(ignored);
@@ -49,6 +54,7 @@ class CutProxy {
     }
     Tcp::socket client;
     Tcp::socket server;
+    boost::asio::steady_timer delay;
     std::array<char, 16384> up{};
     std::array<char, 16384> down{};
   };
@@ -69,12 +75,13 @@ class CutProxy {
         return;
       }
       open_.push_back(ends);
+      ends->delay.expires_after(login_delay_);
       ends->server.async_connect(target_, [ends](boost::system::error_code failed) {
         if (failed) {
           return ends->close();
         }
         relay(ends, ends->client, ends->server, ends->up);
-        relay(ends, ends->server, ends->client, ends->down);
+        ends->delay.async_wait([ends](auto) { relay(ends, ends->server, ends->client, ends->down); });
       });
       accept();
     });
@@ -99,6 +106,7 @@ class CutProxy {
   Tcp::acceptor acceptor_{context_, Tcp::endpoint(boost::asio::ip::address_v4::loopback(), 0)};
   std::uint16_t port_ = acceptor_.local_endpoint().port();
   std::list<std::weak_ptr<Ends>> open_;
+  std::chrono::milliseconds login_delay_{0};
 };
 
 }  // namespace test

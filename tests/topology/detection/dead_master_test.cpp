@@ -6,6 +6,7 @@
 
 #include "detection_fixture.hpp"
 #include "sandbox/replication.hpp"
+#include "wait_until.hpp"
 
 using namespace test;
 
@@ -39,6 +40,7 @@ TEST_CASE("A killed master is known to be dead within milliseconds") {
               << " ms: " << dead.judgement.reason << '\n';
     CHECK(dead.key == key_of(servers.master()));
     CHECK(dead.evidence.connection_ended);
+    CHECK(dead.judgement.is_proven);
     REQUIRE(dead.last_seen);
     CHECK(dead.last_seen->server_id == servers.master().server_id());
     CHECK(detection.detector.sees(dead.key) == topology::VoterView::Word::master_lost);
@@ -107,4 +109,18 @@ TEST_CASE("A master that was dead before the detector began is found out through
   std::cout << "dead before, known after " << milliseconds_of(detection.dead.back().judged_in)
             << " ms: " << detection.dead.back().judgement.reason << '\n';
   CHECK_FALSE(detection.dead.back().last_seen);
+}
+
+TEST_CASE("A receiver that has used all its retries is started again to confirm a death") {
+  if (!is_mysql) {
+    return;  // MariaDB has no retry count for each connection
+  }
+  sandbox::Topology servers(of_flavour(sandbox::star(2)));
+  servers.master().kill();
+  change_source_option(servers[1], "RETRY_COUNT=1");
+  REQUIRE(support::wait_until(
+      [&] { return servers[1].query("SHOW REPLICA STATUS").text("Replica_IO_Running") == "No"; }, 20s));
+  Detection detection(sandbox::recovery_account());
+  detection.detector.watch({first_of(servers)});
+  CHECK(detection.wait([&] { return !detection.dead.empty(); }));
 }

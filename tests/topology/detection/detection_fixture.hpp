@@ -4,6 +4,7 @@
 #include <chrono>
 #include <iostream>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -32,6 +33,14 @@ inline topology::WatchedMaster first_of(sandbox::Topology& servers) {
     }
   }
   return master;
+}
+
+// Sets one option of a replica's default channel, such as "PORT=3307", and starts it again.
+inline void change_source_option(sandbox::Server& replica, const std::string& option) {
+  const bool has_new_words = replica.flavour() == sandbox::Flavour::mysql;
+  replica.execute(has_new_words ? "STOP REPLICA" : "STOP SLAVE");
+  replica.execute((has_new_words ? "CHANGE REPLICATION SOURCE TO SOURCE_" : "CHANGE MASTER TO MASTER_") + option);
+  replica.execute(has_new_words ? "START REPLICA" : "START SLAVE");
 }
 
 class Detection {

@@ -160,6 +160,66 @@ TEST_CASE("Silence takes 1.5 s and a replica's fresh attempt") {
   });
 }
 
+TEST_CASE("Slow is not dead") {
+  using enum FailureVerdict;
+  check({
+      {"it greets", frozen(), [](auto& e) { e.attempts.push_back({Contact::greeted}); }, cannot_judge},
+      {"attempts before a greeting do not count", frozen(),
+       [](auto& e) { e.attempts = {{Contact::timed_out}, {Contact::greeted}, {Contact::timed_out}}; }, wait},
+      {"a login may still complete", frozen(), [](auto& e) { e.silence_limit = 2s; }, wait},
+  });
+}
+
+TEST_CASE("A replica whose connection cannot be tested abstains unless it receives") {
+  using enum FailureVerdict;
+  auto evidence = frozen();
+  evidence.replicas[1] = replica(Word::connected);
+  evidence.replicas[1].cannot_reconnect = true;
+  check({
+      {"the other one has lost it", evidence, [](auto&) {}, dead},
+      {"it receives", evidence, [](auto& e) { e.replicas[1].word = Word::receives; }, only_for_us},
+      {"it has had no time to receive", killed(), [&](auto& e) { e.replicas = evidence.replicas; }, wait},
+      {"nobody else has lost it", evidence, [](auto& e) { e.replicas[0] = replica(Word::lost_before); }, wait},
+  });
+}
+
+TEST_CASE("Where consistency is preferred, a silent master that may still commit is not dead") {
+  using enum FailureVerdict;
+  auto evidence = frozen();
+  evidence.prefer_consistency = AcknowledgementRule{.required = 1};
+  evidence.replicas[1] = replica(Word::silent);
+  evidence.replicas[0].is_semi_sync = evidence.replicas[1].is_semi_sync = true;
+  const auto all_lost = [](auto& e) { e.replicas[1].word = Word::lost_newly; };
+  check({
+      {"a semi-sync replica is silent too", evidence, [](auto&) {}, cannot_judge},
+      {"other nodes agree", evidence, [](auto& e) { e.voters = {{"a", Sees::master_lost}}; }, cannot_judge},
+      {"consistency is not preferred", evidence, [](auto& e) { e.prefer_consistency.reset(); }, dead},
+      {"the silent replica is asynchronous", evidence, [](auto& e) { e.replicas[1].is_semi_sync = false; }, dead},
+      {"it needs two", evidence, [](auto& e) { e.prefer_consistency = {{.required = 2}}; }, dead},
+      {"it refuses connections", evidence, [](auto& e) { e.attempts = killed().attempts; }, dead},
+      {"all have lost it", evidence, all_lost, dead},
+      {"it has a semi-sync client that nobody knows", frozen(),
+       [](auto& e) { e.prefer_consistency = {{.required = 1, .unknown_replicas = 1}}; }, cannot_judge},
+      {"it waits for nobody", frozen(), [](auto& e) { e.prefer_consistency = AcknowledgementRule{}; }, cannot_judge},
+  });
+  CHECK(judge_failure(evidence).reason.find("PreferConsistencyClusterFilters") != std::string::npos);
+  CHECK(judge_failure(evidence).reason.find("force-master-failover") != std::string::npos);
+}
+
+TEST_CASE("A death is proven by refused connections, or by a majority of at least three voters") {
+  const auto is_proven_with = [](const std::vector<Sees>& others) {
+    auto evidence = frozen();
+    for (const auto word : others) evidence.voters.push_back({"node", word});
+    return judge_failure(evidence).is_proven;
+  };
+  CHECK(judge_failure(killed()).is_proven);
+  CHECK_FALSE(is_proven_with({}));
+  CHECK_FALSE(is_proven_with({Sees::master_lost}));
+  CHECK(is_proven_with({Sees::master_lost, Sees::unknown}));
+  CHECK_FALSE(is_proven_with({Sees::master_lost, Sees::unknown, Sees::unknown}));
+  CHECK_FALSE(is_proven_with({Sees::master_lost, Sees::master_answers}));
+}
+
 TEST_CASE("A cluster's patience postpones the verdict to the moment it ends") {
   auto evidence = killed();
   evidence.patience = 3s;

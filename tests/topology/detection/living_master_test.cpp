@@ -156,3 +156,36 @@ TEST_CASE("A master is not called dead when no replica can be reached") {
   let_time_pass(detection, 2s);
   CHECK(detection.dead.empty());
 }
+
+TEST_CASE("An idle master whose logins are slow is alive, and keeps its replicas' connections") {
+  sandbox::Topology servers(of_flavour(sandbox::star(3)));
+  Detection detection(sandbox::recovery_account());
+  CutProxy proxy(detection.loop.context(), servers.master().port());
+  auto master = first_of(servers);
+  master.key = proxy.key();
+  for (const std::size_t replica : {1U, 2U}) {
+    change_source_option(servers[replica], "PORT=" + std::to_string(master.key.port));
+  }
+  const auto dump_threads = [&] {
+    return servers.master()
+        .query("SELECT ID FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%' ORDER BY ID")
+        .rows;
+  };
+  REQUIRE(
+      detection.wait([&] { return sandbox::replication_runs(servers[1]) && sandbox::replication_runs(servers[2]); }));
+  detection.watch(master);
+  const auto threads_before = dump_threads();
+
+  proxy.delay_logins(700ms);
+  end_connections(servers.master(), sandbox::recovery_account());
+  const auto ended_at = std::chrono::system_clock::now();
+  REQUIRE(detection.wait([&] { return detection.detector.last_seen(master.key).value().at > ended_at; }));
+
+  // Longer than connect_timeout: only the greeting gets through.
+  proxy.delay_logins(3s);
+  end_connections(servers.master(), sandbox::recovery_account());
+  REQUIRE(detection.wait([&] { return !detection.undecided.empty(); }));
+  CHECK(detection.undecided.back().evidence.attempts.back().contact == topology::Contact::greeted);
+  CHECK(detection.dead.empty());
+  CHECK(dump_threads() == threads_before);
+}

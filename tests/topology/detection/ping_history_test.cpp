@@ -53,3 +53,21 @@ TEST_CASE("Another server at the same address begins a history of its own") {
   REQUIRE(history.pings().size() == 1);
   CHECK(history.pings().front().server_id == 2);
 }
+
+TEST_CASE("Commits that a master has lost are remembered, even after it has used their GTIDs again") {
+  const bool is_mariadb = GENERATE(false, true);
+  const std::string uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+  PingHistory history;
+  const auto ping = [&](std::chrono::seconds after, int last) {
+    const auto set = (is_mariadb ? "0-1-" : uuid + ":1-") + std::to_string(last);
+    history.add({.at = start + after, .server_id = 1, .gtid = set, .gtid_binlog_state = is_mariadb ? set : ""});
+  };
+  ping(0s, 10);
+  ping(1s, 20);
+  CHECK(history.lost_commits().empty());
+  ping(2s, 15);
+  ping(60s, 30);
+  CHECK(history.lost_commits().to_string() == (is_mariadb ? "0-1-20" : uuid + ":16-20"));
+  history.add({.at = start + 61s, .server_id = 2});
+  CHECK(history.lost_commits().empty());
+}

@@ -2,6 +2,7 @@
 #include "detection/replica_memory.hpp"
 
 #include "catch.hpp"
+#include "detection/receiver_restart.hpp"
 
 using namespace std::chrono_literals;
 using namespace topology;
@@ -85,6 +86,8 @@ TEST_CASE("Only a new connection or new data shows that the master lives") {
   memory.answered(&running, 1ms);
   memory.answered(&further, 2ms);  // may have been in the socket
   CHECK(memory.word() == Word::connected);
+  CHECK(memory.has_just_received(1000ms));
+  CHECK_FALSE(memory.has_just_received(1002ms));
   memory.answered(&further, 1000ms);
   CHECK(memory.word() == Word::connected);
   further.read_coordinates.position = 200;
@@ -147,4 +150,15 @@ TEST_CASE("The channel from the master is found by its name or its server id") {
   CHECK(channel_from(channels, {"other-name", 3306}, 7) != nullptr);
   CHECK(channel_from(channels, {"other-name", 3306}, 0) == nullptr);
   CHECK(channel_from(channels, {"other-name", 3306}, 8) == nullptr);
+}
+
+TEST_CASE("A receiver that gave up may be restarted, one that somebody stopped may not") {
+  const auto can_restart = [](const std::string& error) {
+    auto stopped = channel(ThreadState::stopped, 2003, error);
+    stopped.sql_thread = ThreadState::running;
+    return can_restart_receiver(parse_server_version("8.4.2", ""), stopped);
+  };
+  CHECK(can_restart("Error connecting to source 'r@db:3306'. This was attempt 10/10, with a delay of 60 seconds"));
+  CHECK_FALSE(can_restart("Error connecting to source 'r@db:3306'. This was attempt 1/10, with a delay of 60 seconds"));
+  CHECK_FALSE(can_restart(""));
 }

@@ -125,3 +125,47 @@ TEST_CASE("Many silent servers delay nobody who finds out that another master is
   std::cout << "judged in " << detection.dead.back().judged_in.count() / 1000 << " ms\n";
   CHECK(detection.dead.back().judged_in < 1s);
 }
+
+TEST_CASE("A replica whose applier is stopped does not keep a silent master alive") {
+  auto layout = of_flavour(sandbox::star(3));
+  layout.timers = sandbox::server_default_timers;
+  sandbox::Topology servers(layout);
+  hold_rows_back(servers);
+  Detection detection(sandbox::recovery_account());
+  detection.watch(first_of(servers));
+  servers.master().freeze();
+  CHECK(detection.wait([&] { return !detection.dead.empty(); }, 15s));
+  check_rows_held_back(servers);
+}
+
+TEST_CASE("A semi-sync master falls silent together with one of its replicas") {
+  auto layout = of_flavour(sandbox::star(3));
+  layout.timers = sandbox::server_default_timers;
+  layout.semi_sync = sandbox::SemiSync::on;
+  sandbox::Topology servers(layout);
+  const auto timeout = [&] {
+    return servers[1]
+        .query(is_mysql ? "SELECT @@slave_net_timeout" : "SELECT @@rpl_semi_sync_slave_kill_conn_timeout")
+        .scalar();
+  };
+  const auto timeout_before = timeout();
+  Detection detection(sandbox::recovery_account());
+  auto master = first_of(servers);
+  master.semi_sync_replicas = master.replicas;
+  master.prefers_consistency = true;
+  detection.watch(master);
+  servers.master().freeze();
+  servers[2].freeze();
+
+  // The two may be working on behind a partition.
+  REQUIRE(detection.wait([&] { return !detection.undecided.empty() || !detection.dead.empty(); }));
+  REQUIRE(detection.dead.empty());
+  CHECK(detection.undecided.back().judgement.reason.find("PreferConsistencyClusterFilters") != std::string::npos);
+  CHECK(detection.detector.pings(master.key).silent_replicas == std::vector{key_of(servers[2])});
+
+  master.prefers_consistency = false;
+  detection.detector.watch({master});
+  REQUIRE(detection.wait([&] { return !detection.dead.empty(); }));
+  CHECK_FALSE(detection.dead.back().judgement.is_proven);
+  CHECK(timeout() == timeout_before);
+}
