@@ -62,9 +62,13 @@ void add_tls(ChangeOptions& options, const ReplicationTls& tls) {
   }
 }
 
-void add_source(ChangeOptions& options, const SourceChange& change) {
+// A new host resets the heartbeat period to its default (tried on MySQL 8.4.2), unlike the other options.
+void add_source(ChangeOptions& options, const SourceChange& change, std::string_view heartbeat) {
   options.add("HOST", quoted(change.source.hostname));
   options.add("PORT", std::to_string(change.source.port));
+  if (!heartbeat.empty()) {
+    options.add("HEARTBEAT_PERIOD", std::string(heartbeat));
+  }
   if (change.credentials) {
     options.add("USER", quoted(change.credentials->user));
     options.add_secret("PASSWORD", quoted(change.credentials->password));
@@ -84,10 +88,10 @@ bool must_ask_for_public_key(const SourceChange& change, const ReplicationChanne
 }
 
 ControlStatement mariadb_change(const ServerVersion& version, const SourceChange& change,
-                                const ReplicationChannel* before) {
+                                const ReplicationChannel* before, std::string_view heartbeat) {
   constexpr VersionNumber first_with_demotion{10, 10, 0};
   ChangeOptions options("MASTER_");
-  add_source(options, change);
+  add_source(options, change, heartbeat);
   const bool demoted = change.positioning == Positioning::former_primary;
   if (demoted && version.number < first_with_demotion) {
     options.add("USE_GTID", "current_pos");
@@ -115,11 +119,11 @@ void add_mysql_tls(ChangeOptions& options, const ReplicationTls& tls) {
 }
 
 ControlStatement mysql_change(const ServerVersion& version, const SourceChange& change,
-                              const ReplicationChannel* before) {
+                              const ReplicationChannel* before, std::string_view heartbeat) {
   constexpr VersionNumber first_with_public_key{8, 0, 4};
   const bool new_words = version.has_replica_words();
   ChangeOptions options(new_words ? "SOURCE_" : "MASTER_");
-  add_source(options, change);
+  add_source(options, change, heartbeat);
   if (before == nullptr || !keeps_applier(version, *before)) {
     options.add("AUTO_POSITION", "1");  // not accepted, even unchanged, while the applier runs
   }
@@ -140,8 +144,9 @@ bool keeps_applier(const ServerVersion& version, const ReplicationChannel& befor
 }
 
 ControlStatement change_source_statement(const ServerVersion& version, const SourceChange& change,
-                                         const ReplicationChannel* before) {
-  return version.is_mariadb() ? mariadb_change(version, change, before) : mysql_change(version, change, before);
+                                         const ReplicationChannel* before, std::string_view heartbeat) {
+  return version.is_mariadb() ? mariadb_change(version, change, before, heartbeat)
+                              : mysql_change(version, change, before, heartbeat);
 }
 
 }  // namespace topology::mysql

@@ -9,8 +9,8 @@ namespace topology::mysql {
 // both threads are stopped. MariaDB always wants both stopped.
 [[nodiscard]] bool keeps_applier(const ServerVersion& version, const ReplicationChannel& before) noexcept;
 
-// before: the channel as it is; nullptr when there is none.
+// before: the channel as it is; nullptr when there is none. heartbeat: its period in seconds; "" when it is not known.
 [[nodiscard]] ControlStatement change_source_statement(const ServerVersion& version, const SourceChange& change,
-                                                       const ReplicationChannel* before);
+                                                       const ReplicationChannel* before, std::string_view heartbeat);
 
 }  // namespace topology::mysql

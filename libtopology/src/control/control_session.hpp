@@ -27,6 +27,8 @@ class ControlSession {
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<ResultSet>>> ask(ControlStatements statements,
                                                                            Deadline deadline);
 
+  [[nodiscard]] boost::asio::awaitable<void> close(Deadline deadline) { return session_->close(deadline); }
+
   [[nodiscard]] const InstanceKey& key() const noexcept { return key_; }
   [[nodiscard]] const ServerVersion& version() const noexcept { return version_; }
   // Names of the system variables that the server has, of those that matter here.

@@ -125,13 +125,13 @@ ControlStatements stop_statements(const ServerVersion& version, std::string_view
 }
 
 ControlStatements change_source_statements(const ServerVersion& version, const SourceChange& change,
-                                           const ReplicationChannel* before) {
+                                           const ReplicationChannel* before, std::string_view heartbeat) {
   ControlStatements statements;
   if (before != nullptr) {
     const auto threads = keeps_applier(version, *before) ? ReplicationThreads::receiver : ReplicationThreads::both;
     statements = stop_statements(version, change.channel, threads);
   }
-  statements.push_back(change_source_statement(version, change, before));
+  statements.push_back(change_source_statement(version, change, before, heartbeat));
   switch (change.threads) {
     case ThreadsAfterChange::both:
       append(statements, start_statements(version, change.channel, ReplicationThreads::both));
@@ -146,6 +146,16 @@ ControlStatements change_source_statements(const ServerVersion& version, const S
       break;
   }
   return statements;
+}
+
+ControlStatements heartbeat_statements(const ServerVersion& version) {
+  if (version.is_mariadb()) {
+    return {{.text = std::string(dialect_for(version).channels)}};
+  }
+  return {{.text = "SELECT CHANNEL_NAME AS Connection_name, HEARTBEAT_INTERVAL AS Slave_heartbeat_period "
+                   "FROM performance_schema.replication_connection_configuration"},
+          {.text = "SELECT Channel_name AS Connection_name, ROUND(Heartbeat, 3) AS Slave_heartbeat_period "
+                   "FROM mysql.slave_master_info"}};
 }
 
 ControlStatements forget_source_statements(const ServerVersion& version, std::string_view channel) {
@@ -202,18 +212,57 @@ ControlStatement end_session_statement(std::uint64_t connection_id, Need need) {
   return {.text = "KILL " + std::to_string(connection_id), .need = need, .fulfilled_by = {no_such_thread}};
 }
 
-ControlStatement client_sessions_statement(const ServerVersion& version) {
+ControlStatement client_sessions_statement(const ServerVersion& version, SessionList list) {
   // Names of the form mysql.… are MySQL's own accounts.
-  const std::string table = version.has_performance_schema_processlist() ? "performance_schema" : "information_schema";
+  const std::string table = list == SessionList::performance_schema ? "performance_schema" : "information_schema";
   // Ending a session of MariaDB that waits for a replica acknowledges its whole commit group, so that clients are told
   // of a success that no replica knows of: by then the others of the group should have no connection any more.
   const std::string order = version.is_mariadb() ? " ORDER BY STATE LIKE 'Waiting for semi-sync ACK%'" : "";
-  return {.text = "SELECT ID FROM " + table +
+  return {.text = "SELECT ID, USER, HOST, COMMAND, TIME FROM " + table +
                   ".processlist WHERE USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user') "
                   "AND USER NOT LIKE 'mysql.%' AND COMMAND NOT LIKE 'Binlog Dump%' "
                   "AND USER <> LEFT(USER(), CHAR_LENGTH(USER()) - LOCATE('@', REVERSE(USER())))" +
                   order,
           .need = Need::see_sessions};
+}
+
+ControlStatement applier_sessions_statement() {
+  return {.text = "SELECT ID FROM information_schema.processlist WHERE COMMAND = 'Slave_SQL'",
+          .need = Need::see_sessions};
+}
+
+// XA ROLLBACK takes the lock that every commit takes, needs no privilege, and logs nothing of an empty transaction
+// (tried under FLUSH TABLES WITH READ LOCK on MariaDB 10.11, MySQL 5.7.20 and 8.4.2). MySQL waits at least a second.
+ControlStatements commit_probe_statements(const ServerVersion& version) {
+  const std::string xid = " 'orchestrator-commit-probe'";
+  return {{.text = "SET SESSION lock_wait_timeout = " + std::string(version.is_mariadb() ? "0" : "1")},
+          {.text = "XA START" + xid},
+          {.text = "XA END" + xid},
+          {.text = "XA ROLLBACK" + xid},
+          {.text = "SET SESSION lock_wait_timeout = DEFAULT"}};
+}
+
+ControlStatement binary_logs_statement() {
+  return {.text = "SHOW BINARY LOGS"};
+}
+
+ControlStatement log_start_statement(std::string_view file) {
+  return {.text = "SELECT BINLOG_GTID_POS(" + quoted(file) + ", 4)"};
+}
+
+// A fenced server must not come back as a semi-sync source: its applier would wait for replicas that it does not have.
+ControlStatements persist_role_statements(const VariableNames& variables, const ServerState& state) {
+  const std::string value = state.read_only ? "1" : "0";
+  ControlStatements statements;
+  statements.push_back({.text = "SET PERSIST read_only = " + value, .need = Need::read_only});
+  statements.push_back({.text = "SET PERSIST super_read_only = " + value, .need = Need::read_only});
+  const std::string source(existing(variables, {"rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled"}));
+  if (!source.empty() && (state.read_only || state.semi_sync.master_enabled)) {
+    statements.push_back(
+        {.text = state.read_only ? "RESET PERSIST IF EXISTS " + source : "SET PERSIST " + source + " = 1",
+         .need = Need::semi_sync_source});
+  }
+  return statements;
 }
 
 std::string wait_statement(const ServerVersion& version, const TransactionSet& transactions,
@@ -224,14 +273,15 @@ std::string wait_statement(const ServerVersion& version, const TransactionSet& t
 
 std::string state_variable_names_statement() {
   return std::string(variable_names_statement()) +
-         " OR Variable_name IN ('gtid_slave_pos', 'gtid_binlog_pos', 'rpl_semi_sync_master_wait_no_slave', "
+         " OR Variable_name IN ('gtid_slave_pos', 'gtid_binlog_pos', 'gtid_owned', "
+         "'rpl_semi_sync_master_wait_no_slave', "
          "'rpl_semi_sync_source_wait_no_replica')";
 }
 
 std::string state_variables_statement(const VariableNames& existing) {
   auto statement = variables_statement(existing);
-  for (const std::string_view name : {"gtid_slave_pos", "gtid_binlog_pos", "rpl_semi_sync_master_wait_no_slave",
-                                      "rpl_semi_sync_source_wait_no_replica"}) {
+  for (const std::string_view name : {"gtid_slave_pos", "gtid_binlog_pos", "gtid_owned",
+                                      "rpl_semi_sync_master_wait_no_slave", "rpl_semi_sync_source_wait_no_replica"}) {
     if (existing.contains(name)) {
       statement.append(", @@GLOBAL.").append(name).append(" AS ").append(name);
     }

@@ -51,9 +51,12 @@ enum class ReplicationThreads { receiver, applier, both };
                                                  ReplicationThreads threads);
 [[nodiscard]] ControlStatements stop_statements(const ServerVersion& version, std::string_view channel,
                                                 ReplicationThreads threads);
-// Stops, changes and starts. before: the channel as it is; nullptr when there is none.
+// Stops, changes and starts. before and heartbeat: see change_source_statement().
 [[nodiscard]] ControlStatements change_source_statements(const ServerVersion& version, const SourceChange& change,
-                                                         const ReplicationChannel* before);
+                                                         const ReplicationChannel* before,
+                                                         std::string_view heartbeat = {});
+// Each gives rows of Connection_name and Slave_heartbeat_period; the account may be allowed only one of them, or none.
+[[nodiscard]] ControlStatements heartbeat_statements(const ServerVersion& version);
 [[nodiscard]] ControlStatements forget_source_statements(const ServerVersion& version, std::string_view channel);
 
 [[nodiscard]] ControlStatements writable_statements(const ServerVersion& version);
@@ -67,8 +70,20 @@ using VariableNames = std::set<std::string, std::less<>>;
 
 // need: nothing for a session of the own account.
 [[nodiscard]] ControlStatement end_session_statement(std::uint64_t connection_id, Need need);
-// Rows of one column, the session's number: of clients that are no replicas and not of the own account.
-[[nodiscard]] ControlStatement client_sessions_statement(const ServerVersion& version);
+enum class SessionList { information_schema, performance_schema };
+// Rows of ID, USER, HOST, COMMAND and TIME: of clients that are no replicas and not of the own account.
+[[nodiscard]] ControlStatement client_sessions_statement(const ServerVersion& version, SessionList list);
+// MariaDB: the ID of each SQL thread.
+[[nodiscard]] ControlStatement applier_sessions_statement();
+
+// Fail with error 1205 while a lock holds up commits, and change nothing.
+[[nodiscard]] ControlStatements commit_probe_statements(const ServerVersion& version);
+// MariaDB: the binary logs, oldest first, and the GTID position at the start of one.
+[[nodiscard]] ControlStatement binary_logs_statement();
+[[nodiscard]] ControlStatement log_start_statement(std::string_view file);
+
+// MySQL 8. Persist the role that the server has in this state.
+[[nodiscard]] ControlStatements persist_role_statements(const VariableNames& variables, const ServerState& state);
 
 // One row of one column: 0 when the transactions are applied within the limit.
 [[nodiscard]] std::string wait_statement(const ServerVersion& version, const TransactionSet& transactions,

@@ -2,6 +2,7 @@
 #include "control/decode_state.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "mysql/decode.hpp"
 
@@ -47,6 +48,15 @@ std::chrono::seconds uptime_of(const ResultSet& status) noexcept {
   return std::chrono::seconds(0);
 }
 
+// "uuid:5#12:6#13": each GTID with the session that owns it.
+std::vector<std::uint64_t> owners_in(std::string_view owned) {
+  std::vector<std::uint64_t> sessions;
+  for (auto at = owned.find('#'); at != std::string_view::npos; at = owned.find('#', at + 1)) {
+    std::from_chars(owned.data() + at + 1, owned.data() + owned.size(), sessions.emplace_back());
+  }
+  return sessions;
+}
+
 ServerState without_sets(const InstanceKey& key, const ServerVersion& version, const StateRows& rows) {
   const auto variables = rows.variables.row(0);
   const auto server = decode_server(variables);
@@ -61,6 +71,7 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   state.log_bin = server.log_bin;
   state.log_replica_updates = server.log_replica_updates;
   state.channels = decode_channels(rows.channels);
+  state.gtid_owners = owners_in(variables.text("gtid_owned"));
   state.semi_sync = decode_semi_sync(rows.variables, rows.status);
   state.semi_sync_waits_without_replicas =
       variables.flag("rpl_semi_sync_master_wait_no_slave") || variables.flag("rpl_semi_sync_source_wait_no_replica");

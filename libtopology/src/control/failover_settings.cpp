@@ -58,6 +58,15 @@ std::optional<bool> any_after_restart(const ResultSet& variables) {
   return is_known ? std::optional(false) : std::nullopt;
 }
 
+bool is_any_persisted(const ResultSet& variables) {
+  for (std::size_t i = 0; i < variables.size(); ++i) {
+    if (variables.row(i).get("PERSISTED")) {
+      return true;
+    }
+  }
+  return false;
+}
+
 // The other needs make a failover better.
 bool may_promote(const std::vector<std::string_view>& missing, const ServerVersion& version) {
   constexpr std::array indispensable{Need::replication_status, Need::replication_threads, Need::read_only};
@@ -73,7 +82,7 @@ std::optional<bool> flag_if_known(const Row& row, std::string_view column) {
 }  // namespace
 
 ControlStatements failover_settings_statements(const ServerVersion& version, const VariableNames& variables) {
-  std::string values = "SELECT @@GLOBAL.relay_log_recovery AS relay_log_recovery";
+  std::string values = "SELECT @@GLOBAL.relay_log_recovery AS relay_log_recovery, @@GLOBAL.sync_binlog AS sync_binlog";
   for (const std::string_view name : {"rpl_semi_sync_master_wait_no_slave", "rpl_semi_sync_source_wait_no_replica"}) {
     if (variables.contains(name)) {
       values.append(", @@GLOBAL.").append(name).append(" AS waits_without_replicas");
@@ -88,6 +97,23 @@ ControlStatements failover_settings_statements(const ServerVersion& version, con
   return statements;
 }
 
+ControlStatements role_origin_statements(const ServerVersion& version) {
+  const auto text = version.is_mariadb() ? "" : read_only_statement(version);
+  return text.empty() ? ControlStatements() : ControlStatements{{.text = std::string(text)}};
+}
+
+// Persisting read_only = 0 lets a dead master come back writable, so it is done only where roles are persisted already.
+// Setting super_read_only leaves the source of read_only as it was.
+bool must_persist_role(const ResultSet& origins) {
+  for (std::size_t i = 0; i < origins.size(); ++i) {
+    const auto row = origins.row(i);
+    if (row.text("VARIABLE_NAME") == "read_only" && row.flag("VALUE") && row.text("SOURCE") == "COMPILED") {
+      return true;
+    }
+  }
+  return is_any_persisted(origins);
+}
+
 FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers, const ServerVersion& version,
                                           std::string_view account) {
   FailoverSettings settings;
@@ -99,10 +125,19 @@ FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers,
   if (!answers.at(1).empty()) {
     const auto values = answers[1].row(0);
     settings.relay_log_recovery = flag_if_known(values, "relay_log_recovery");
+    settings.sync_binlog = values.number<std::uint64_t>("sync_binlog");
     settings.semi_sync_waits_without_replicas = flag_if_known(values, "waits_without_replicas");
   }
   if (answers.size() > 2) {
     settings.read_only_after_restart = any_after_restart(answers[2]);
+    settings.is_read_only_persisted = is_any_persisted(answers[2]);
+  }
+  constexpr VersionNumber first_with_system_user{8, 0, 16};
+  if (!version.is_mariadb() && version.number >= first_with_system_user && !has_privilege(answers[0], "SYSTEM_USER")) {
+    settings.optional_grants.push_back(
+        {grant_text("SYSTEM_USER", account),
+         "a fence can end the sessions of administrators, and a half-received transaction is rolled back at once "
+         "even without a second replica"});
   }
   return settings;
 }

@@ -124,11 +124,20 @@ std::string_view privilege_for(Need need, const ServerVersion& version) noexcept
   return version.number < VersionNumber{8, 0, 0} ? coarse_privilege(need) : mysql_privilege(need);
 }
 
-std::string grant_text(std::string_view privilege, std::string_view account) {
+std::string grant_text(std::string_view privilege, std::string_view account, std::string_view object) {
   const auto at = account.rfind('@');
   const auto host = at == std::string_view::npos ? std::string_view("%") : account.substr(at + 1);
-  return "GRANT " + std::string(privilege) + " ON *.* TO '" + std::string(account.substr(0, at)) + "'@'" +
-         std::string(host) + "'";
+  return "GRANT " + std::string(privilege) + " ON " + std::string(object) + " TO '" +
+         std::string(account.substr(0, at)) + "'@'" + std::string(host) + "'";
+}
+
+bool has_privilege(const ResultSet& grants, std::string_view privilege) {
+  for (std::size_t i = 0; i < grants.size(); ++i) {
+    if (global_privileges(grants.row(i).text(std::size_t{0})).contains(privilege)) {
+      return true;
+    }
+  }
+  return false;
 }
 
 std::vector<std::string_view> missing_privileges(const ResultSet& grants, const ServerVersion& version) {

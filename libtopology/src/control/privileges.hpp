@@ -28,7 +28,11 @@ enum class Need {
 [[nodiscard]] std::string_view privilege_for(Need need, const ServerVersion& version) noexcept;
 
 // "GRANT … ON *.* TO …" for the privilege; the account is CURRENT_USER()'s, "name@host".
-[[nodiscard]] std::string grant_text(std::string_view privilege, std::string_view account);
+[[nodiscard]] std::string grant_text(std::string_view privilege, std::string_view account,
+                                     std::string_view object = "*.*");
+
+// Whether the rows of SHOW GRANTS name the global privilege itself.
+[[nodiscard]] bool has_privilege(const ResultSet& grants, std::string_view privilege);
 
 // The needed privileges that the rows of SHOW GRANTS lack, each once.
 [[nodiscard]] std::vector<std::string_view> missing_privileges(const ResultSet& grants, const ServerVersion& version);

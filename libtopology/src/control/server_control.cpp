@@ -32,6 +32,26 @@ bool is_one_line(std::string_view text) noexcept {
   return text.find_first_of(std::string_view("\0\r\n", 3)) == std::string_view::npos;
 }
 
+std::vector<std::uint64_t> session_ids(const ResultSet& sessions) {
+  std::vector<std::uint64_t> ids;
+  for (std::size_t i = 0; i < sessions.size(); ++i) {
+    ids.push_back(sessions.row(i).number<std::uint64_t>("ID").value_or(0));
+  }
+  return ids;
+}
+
+// "" when it is not there, or no number.
+std::string_view heartbeat_of(const ResultSet& periods, std::string_view channel) noexcept {
+  for (std::size_t i = 0; i < periods.size(); ++i) {
+    const auto period = periods.row(i).text("Slave_heartbeat_period");
+    if (periods.row(i).text("Connection_name") == channel &&
+        period.find_first_not_of("0123456789.") == std::string_view::npos) {
+      return period;
+    }
+  }
+  return {};
+}
+
 // Why the change cannot succeed; looked for before replication is stopped for it.
 std::optional<Error> find_obstacle(const SourceChange& change, const ReplicationChannel* before) {
   // "//" before a host name detaches the replica from it, which is wanted.
@@ -59,6 +79,11 @@ class ServerControl::Impl {
   asio::awaitable<Result<void>> change_source(SourceChange change, Deadline deadline);
   asio::awaitable<Result<void>> wait_until_applied(TransactionSet transactions, Deadline deadline);
   asio::awaitable<Result<std::size_t>> end_client_sessions(Deadline deadline);
+  asio::awaitable<Result<std::vector<std::string>>> busy_client_sessions(Deadline deadline);
+  asio::awaitable<Result<TransactionSet>> read_purged(Deadline deadline);
+  asio::awaitable<Result<bool>> is_commit_blocked(Deadline deadline);
+  asio::awaitable<Result<void>> kill_applier(Deadline deadline);
+  asio::awaitable<Result<void>> persist_role(Deadline deadline);
   asio::awaitable<Result<std::vector<std::string>>> missing_grants(Deadline deadline);
   asio::awaitable<Result<FailoverSettings>> read_failover_settings(Deadline deadline);
   asio::awaitable<Result<void>> change(ControlStatements statements, Deadline deadline) {
@@ -68,8 +93,108 @@ class ServerControl::Impl {
   [[nodiscard]] ControlSession& session() noexcept { return *session_; }
 
  private:
+  asio::awaitable<Result<ResultSet>> ask(ControlStatement statement, Deadline deadline);
+  asio::awaitable<Result<ResultSet>> client_sessions(Deadline deadline);
+  asio::awaitable<Result<ResultSet>> heartbeat_periods(Deadline deadline);
+  asio::awaitable<Result<void>> kill(const std::vector<std::uint64_t>& sessions, Deadline deadline);
+
   std::unique_ptr<ControlSession> session_;
 };
+
+asio::awaitable<Result<ResultSet>> ServerControl::Impl::ask(ControlStatement statement, Deadline deadline) {
+  ControlStatements statements;
+  statements.push_back(std::move(statement));
+  auto answers = co_await session_->ask(std::move(statements), deadline);
+  if (!answers) {
+    co_return answers.error();
+  }
+  co_return std::move(answers->front());
+}
+
+asio::awaitable<Result<ResultSet>> ServerControl::Impl::heartbeat_periods(Deadline deadline) {
+  auto rows = Result<ResultSet>();
+  auto statements = heartbeat_statements(session_->version());
+  for (auto& statement : statements) {
+    rows = co_await ask(std::move(statement), deadline);
+    if (rows || !session_->is_alive()) {
+      break;
+    }
+  }
+  co_return rows;
+}
+
+asio::awaitable<Result<TransactionSet>> ServerControl::Impl::read_purged(Deadline deadline) {
+  auto question = binary_logs_statement();
+  auto rows = co_await ask(std::move(question), deadline);
+  if (rows && !rows->empty()) {
+    question = log_start_statement(rows->row(0).text(std::size_t{0}));
+    rows = co_await ask(std::move(question), deadline);
+  }
+  if (!rows) {
+    co_return rows.error();
+  }
+  co_return TransactionSet::parse(Flavour::mariadb, rows->empty() ? "" : rows->row(0).text(std::size_t{0}));
+}
+
+asio::awaitable<Result<bool>> ServerControl::Impl::is_commit_blocked(Deadline deadline) {
+  constexpr unsigned lock_wait_timeout = 1205;
+  auto statements = commit_probe_statements(session_->version());
+  const auto probed = co_await session_->run(std::move(statements), deadline);
+  if (probed) {
+    co_return false;
+  }
+  co_await session_->close(deadline);  // it is left in the XA transaction
+  co_return probed.error().number == lock_wait_timeout ? Result<bool>(true) : Result<bool>(probed.error());
+}
+
+// Goes on after a refusal: MySQL lets nobody end the sessions of an account with SYSTEM_USER who does not have it.
+asio::awaitable<Result<void>> ServerControl::Impl::kill(const std::vector<std::uint64_t>& sessions, Deadline deadline) {
+  ControlStatements statements;
+  for (const auto id : sessions) {
+    statements.push_back(end_session_statement(id, Need::end_sessions));
+    statements.back().purpose = Purpose::restore;
+  }
+  return session_->run(std::move(statements), deadline);
+}
+
+asio::awaitable<Result<void>> ServerControl::Impl::kill_applier(Deadline deadline) {
+  const auto state = co_await read_state(deadline);
+  if (!state) {
+    co_return state.error();
+  }
+  if (state->channels.size() != 1) {
+    co_return make_error(Errc::unsupported, session_->key().to_string() + ": it has several appliers");
+  }
+  auto sessions = state->gtid_owners;
+  if (state->version.is_mariadb()) {
+    auto question = applier_sessions_statement();
+    const auto rows = co_await ask(std::move(question), deadline);
+    if (!rows) {
+      co_return rows.error();
+    }
+    sessions = session_ids(*rows);
+  }
+  const auto killed = co_await kill(sessions, deadline);
+  co_return killed;
+}
+
+asio::awaitable<Result<void>> ServerControl::Impl::persist_role(Deadline deadline) {
+  auto statements = role_origin_statements(session_->version());
+  if (statements.empty()) {
+    co_return Result<void>();
+  }
+  const auto origins = co_await session_->ask(std::move(statements), deadline);
+  if (!origins || !must_persist_role(origins->front())) {
+    co_return origins ? Result<void>() : Result<void>(origins.error());
+  }
+  const auto state = co_await read_state(deadline);
+  if (!state) {
+    co_return state.error();
+  }
+  statements = persist_role_statements(session_->variables(), *state);
+  const auto persisted = co_await session_->run(std::move(statements), deadline);
+  co_return persisted;
+}
 
 asio::awaitable<Result<ServerState>> ServerControl::Impl::read_state(Deadline deadline) {
   ControlStatements statements;
@@ -108,7 +233,9 @@ asio::awaitable<Result<void>> ServerControl::Impl::change_source(SourceChange ch
   if (before != nullptr && before->source == change.source && before->is_replicating() && !change.credentials) {
     co_return Result<void>();
   }
-  auto statements = change_source_statements(session_->version(), change, before);
+  const auto periods = co_await heartbeat_periods(deadline);
+  const auto heartbeat = periods ? heartbeat_of(*periods, change.channel) : std::string_view();
+  auto statements = change_source_statements(session_->version(), change, before, heartbeat);
   const auto changed = co_await session_->run(std::move(statements), deadline);
   co_return changed;
 }
@@ -140,24 +267,39 @@ asio::awaitable<Result<void>> ServerControl::Impl::wait_until_applied(Transactio
   co_return Result<void>();
 }
 
+// performance_schema.processlist is there but empty while performance_schema is off.
+asio::awaitable<Result<ResultSet>> ServerControl::Impl::client_sessions(Deadline deadline) {
+  const auto& version = session_->version();
+  const bool is_filled = version.has_performance_schema_processlist() && session_->has_performance_schema();
+  return ask(
+      client_sessions_statement(version, is_filled ? SessionList::performance_schema : SessionList::information_schema),
+      deadline);
+}
+
 asio::awaitable<Result<std::size_t>> ServerControl::Impl::end_client_sessions(Deadline deadline) {
-  ControlStatements question;
-  question.push_back(client_sessions_statement(session_->version()));
-  const auto answers = co_await session_->ask(std::move(question), deadline);
-  if (!answers) {
-    co_return answers.error();
+  const auto sessions = co_await client_sessions(deadline);
+  if (!sessions) {
+    co_return sessions.error();
   }
-  const auto& sessions = answers->front();
-  ControlStatements statements;
-  for (std::size_t i = 0; i < sessions.size(); ++i) {
-    const auto id = sessions.row(i).number<std::uint64_t>("ID").value_or(0);
-    auto statement = end_session_statement(id, Need::end_sessions);
-    // Executed also after a refusal: MySQL lets nobody end the sessions of an account with SYSTEM_USER who has it not.
-    statement.purpose = Purpose::restore;
-    statements.push_back(std::move(statement));
+  const auto ids = session_ids(*sessions);
+  const auto ended = co_await kill(ids, deadline);
+  co_return ended ? Result<std::size_t>(ids.size()) : Result<std::size_t>(ended.error());
+}
+
+asio::awaitable<Result<std::vector<std::string>>> ServerControl::Impl::busy_client_sessions(Deadline deadline) {
+  const auto sessions = co_await client_sessions(deadline);
+  if (!sessions) {
+    co_return sessions.error();
   }
-  const auto ended = co_await session_->run(std::move(statements), deadline);
-  co_return ended ? Result<std::size_t>(sessions.size()) : Result<std::size_t>(ended.error());
+  std::vector<std::string> busy;
+  for (std::size_t i = 0; i < sessions->size(); ++i) {
+    const auto column = [row = sessions->row(i)](std::string_view name) { return std::string(row.text(name)); };
+    if (column("COMMAND") != "Sleep" && column("COMMAND") != "Killed") {
+      busy.push_back("session " + column("ID") + " of " + column("USER") + "@" + column("HOST") + " (" +
+                     column("COMMAND") + ", " + column("TIME") + " s)");
+    }
+  }
+  co_return busy;
 }
 
 asio::awaitable<Result<std::vector<std::string>>> ServerControl::Impl::missing_grants(Deadline deadline) {
@@ -180,7 +322,14 @@ asio::awaitable<Result<FailoverSettings>> ServerControl::Impl::read_failover_set
   if (!answers) {
     co_return answers.error();
   }
-  co_return decode_failover_settings(*answers, session_->version(), session_->account());
+  auto settings = decode_failover_settings(*answers, session_->version(), session_->account());
+  const auto periods = co_await heartbeat_periods(deadline);
+  if (!periods && periods.error().code == Errc::access_denied && !session_->version().is_mariadb()) {
+    settings.optional_grants.push_back(
+        {grant_text("SELECT", session_->account(), "performance_schema.replication_connection_configuration"),
+         "a replica keeps its heartbeat period when its source changes"});
+  }
+  co_return settings;
 }
 
 ServerControl::ServerControl(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -218,6 +367,21 @@ asio::awaitable<Result<ServerState>> ServerControl::read_state(Deadline deadline
 }
 asio::awaitable<Result<BinlogCoordinates>> ServerControl::read_log_position(Deadline deadline) {
   return without_throwing(impl_->read_log_position(deadline));
+}
+asio::awaitable<Result<TransactionSet>> ServerControl::read_purged(Deadline deadline) {
+  return without_throwing(impl_->read_purged(deadline));
+}
+asio::awaitable<Result<bool>> ServerControl::is_commit_blocked(Deadline deadline) {
+  return without_throwing(impl_->is_commit_blocked(deadline));
+}
+asio::awaitable<Result<void>> ServerControl::kill_applier(Deadline deadline) {
+  return without_throwing(impl_->kill_applier(deadline));
+}
+asio::awaitable<Result<void>> ServerControl::persist_role(Deadline deadline) {
+  return without_throwing(impl_->persist_role(deadline));
+}
+asio::awaitable<Result<std::vector<std::string>>> ServerControl::busy_client_sessions(Deadline deadline) {
+  return without_throwing(impl_->busy_client_sessions(deadline));
 }
 asio::awaitable<Result<void>> ServerControl::stop_receiver(const std::string& channel, Deadline deadline) {
   return impl_->change(stop_statements(version(), channel, ReplicationThreads::receiver), deadline);

@@ -2,6 +2,8 @@
 #include "candidates.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <utility>
 
 #include "following.hpp"
 #include "transactions.hpp"
@@ -9,39 +11,54 @@
 namespace topology::recovery {
 namespace {
 
-// What a server received and cannot soon apply is of no use to others: they read its binary log.
-TransactionSet served_by(const Candidate& candidate, const Situation& situation) {
+// A master that waits for semi-sync replicas has acknowledged nothing that all of them lack. Had it given up waiting
+// since its last ping, it would have lived for the whole timeout without answering another one.
+bool only_ackers_count(const Situation& situation, std::span<const Contender> all) {
+  constexpr std::chrono::seconds least_timeout{5};
+  const auto& pings = situation.lost.pings.answered;
+  if (pings.empty()) {
+    return false;
+  }
+  const auto& last = pings.back();
+  const auto is_acker = [](const Contender& each) {
+    return each.trouble.empty() && each.state.semi_sync.replica_status;
+  };
+  return last.semi_sync.master_enabled && last.semi_sync.master_status && last.waits_without_replicas &&
+         last.semi_sync.master_timeout >= least_timeout && last.semi_sync.master_clients > 0 &&
+         std::cmp_greater_equal(std::ranges::count_if(all, is_acker), last.semi_sync.master_clients);
+}
+
+// Others read its binary log, so it must apply first. That is waited for unless nothing acknowledged is at stake.
+TransactionSet served_by(const Candidate& candidate, const TransactionSet& executed, const Situation& situation) {
   const auto& state = candidate.contender->state;
-  const bool serves = state.log_bin && state.log_replica_updates && !has_filters(state) &&
-                      !state.version.is_binlog_server() &&
+  const bool serves = state.log_bin && state.log_replica_updates && !state.version.is_binlog_server() &&
                       situation.history.errant(*candidate.contender).transactions.empty();
   if (!serves) {
     return {};
   }
-  return candidate.backlog <= situation.policy.catch_up_limit
-             ? candidate.has
-             : situation.history.part_of(state.executed, *candidate.contender);
-}
-
-BinlogCoordinates received_log(const ServerState& state, const InstanceKey& master) {
-  for (const auto& channel : state.channels) {
-    if (channel.source.reattached() == master) {
-      return channel.read_coordinates;
-    }
-  }
-  return {};
+  const bool is_worth_waiting = candidate.may_have_acknowledged || candidate.backlog <= situation.policy.catch_up_limit;
+  return is_worth_waiting ? candidate.has : executed;
 }
 
 void read_sets(Candidate& candidate, const Situation& situation) {
   const auto& contender = *candidate.contender;
+  const auto& lost = situation.lost;
   const auto executed = situation.history.part_of(contender.state.executed, contender);
+  const bool can_apply = why_cannot_apply(contender, lost).empty();
   candidate.received = situation.history.part_of(contender.state.received, contender);
-  candidate.has = applier_error(contender.state) == 0 ? candidate.received : executed;
+  candidate.has = can_apply ? candidate.received : executed;
   candidate.backlog = count_missing(candidate.has, executed);
-  candidate.serves = served_by(candidate, situation);
-  if (!situation.has_gtids) {
-    candidate.received_log = received_log(contender.state, situation.lost.key);
+  candidate.serves = served_by(candidate, executed, situation);
+  const auto* channel = source_channel(contender.state, lost);
+  if (channel != nullptr && is_from(*channel, lost)) {
+    candidate.received_log = channel->read_coordinates;
   }
+  candidate.has_uncounted = !situation.has_gtids || (!can_apply && has_uncounted_relay_log(contender.state, lost));
+  const auto promoted = caught_up(contender, situation.received);
+  candidate.lost_followers =
+      static_cast<std::size_t>(std::ranges::count_if(situation.servers, [&](const Contender* other) {
+        return other != &contender && !why_cannot_follow(*other, promoted, lost).empty();
+      }));
 }
 
 }  // namespace
@@ -57,17 +74,24 @@ Candidates make_candidates(const LostMaster& lost, std::span<const Contender> co
   std::erase_if(readable, [](const Contender* contender) { return !contender->trouble.empty(); });
 
   const auto history = MasterHistory::make(lost, readable);
-  Candidates result{.all = {}, .seen = history->seen()};
+  TransactionSet received;
   for (const auto* contender : readable) {
-    result.seen = result.seen.united(history->part_of(contender->state.received, *contender));
+    received = received.united(history->part_of(contender->state.received, *contender));
   }
-  const Situation situation{
-      .lost = lost, .policy = policy, .history = *history, .servers = readable, .has_gtids = !result.seen.empty()};
+  Candidates result{.all = {}, .seen = history->seen().united(received)};
+  const Situation situation{.lost = lost,
+                            .policy = policy,
+                            .history = *history,
+                            .servers = readable,
+                            .received = received,
+                            .has_gtids = !result.seen.empty()};
+  const bool trusts_semi_sync = only_ackers_count(situation, contenders);
   for (const auto* contender : sorted) {
     auto& candidate = result.all.emplace_back();
     candidate.contender = contender;
     candidate.assessment = assess(*contender, situation);
     if (contender->trouble.empty()) {
+      candidate.may_have_acknowledged = !trusts_semi_sync || contender->state.semi_sync.replica_status;
       read_sets(candidate, situation);
     }
   }

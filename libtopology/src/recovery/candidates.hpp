@@ -1,6 +1,7 @@
 // The contenders with what they have, and what they can give to others.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -14,11 +15,14 @@ namespace topology::recovery {
 struct Candidate {
   const Contender* contender = nullptr;
   Assessment assessment;
-  TransactionSet received;         // all that it received, even if it cannot be applied
-  TransactionSet has;              // what it has once its relay logs are applied
-  TransactionSet serves;           // what others can soon get from it; empty when nothing
-  std::uint64_t backlog = 0;       // how many transactions it has yet to apply
-  BinlogCoordinates received_log;  // how far it received the master's binary log, where there are no GTIDs
+  TransactionSet received;             // all that it received, even if it cannot be applied
+  TransactionSet has;                  // what it has once its relay logs are applied
+  TransactionSet serves;               // what others can soon get from it; empty when nothing
+  std::uint64_t backlog = 0;           // how many transactions it has yet to apply
+  BinlogCoordinates received_log;      // how far it received the master's binary log
+  bool has_uncounted = false;          // only received_log tells what it holds: it has no GTIDs for it
+  bool may_have_acknowledged = false;  // what only it has may have been acknowledged to a client
+  std::size_t lost_followers = 0;      // replicas that could not follow it
 
   [[nodiscard]] const InstanceKey& key() const noexcept { return contender->state.key; }
 };

@@ -1,9 +1,10 @@
-// Goes through the candidates by their standing until one can be promoted, and gives every contender its verdict.
+// Selects among the candidates that are not excluded, and gives every contender its verdict.
 #include "topology/recovery/choice.hpp"
 
 #include <algorithm>
 #include <utility>
 
+#include "following.hpp"
 #include "ranking.hpp"
 #include "selection.hpp"
 #include "transactions.hpp"
@@ -13,29 +14,16 @@ namespace {
 
 using Field = std::vector<const Candidate*>;
 
-Field up_to(Standing standing, const Candidates& candidates) {
+// Empty when the wanted server is not among them.
+Field field_of(const Candidates& candidates, const ChoicePolicy& policy) {
   Field field;
   for (const auto& candidate : candidates.all) {
-    if (candidate.assessment.standing <= standing) {
+    if (candidate.assessment.standing != Standing::excluded) {
       field.push_back(&candidate);
     }
   }
-  return field;
-}
-
-// Who is in question: plain candidates if there are any, or else second choices, or else those that most others could
-// not replicate from. A wanted second choice competes with all others.
-Field field_of(const Candidates& candidates, const ChoicePolicy& policy) {
   const auto& wanted = wanted_by(policy);
-  for (const auto standing : {Standing::candidate, Standing::second_choice, Standing::unfollowable}) {
-    auto field = up_to(standing, candidates);
-    const bool has_wanted = !wanted || std::any_of(field.begin(), field.end(),
-                                                   [&wanted](const Candidate* each) { return each->key() == *wanted; });
-    if (!field.empty() && (has_wanted || standing != Standing::candidate)) {
-      return has_wanted ? field : Field();
-    }
-  }
-  return {};
+  return !wanted || std::ranges::count(field, *wanted, &Candidate::key) > 0 ? field : Field();
 }
 
 // Why there is nobody to choose from.
@@ -43,22 +31,18 @@ std::string refuse_all(const Candidates& candidates, const LostMaster& lost, con
   constexpr std::size_t named_at_most = 5;
   std::string reasons;
   std::size_t named = 0;
-  bool is_acceptable = false;
   const auto& wanted = wanted_by(policy);
   for (const auto& candidate : candidates.all) {
     const auto& assessment = candidate.assessment;
     if ((wanted && candidate.key() != *wanted) || assessment.standing == Standing::candidate) {
       continue;
     }
-    is_acceptable = is_acceptable || (assessment.is_acceptable && !policy.accept_any_loss);
     if (++named <= named_at_most) {
       reasons += (reasons.empty() ? "" : "; ") + candidate.key().to_string() + ": " + assessment.reason;
+      reasons += assessment.option.empty() ? "" : " (" + std::string(assessment.option) + " overrides that)";
     }
   }
   reasons += named > named_at_most ? "; and " + std::to_string(named - named_at_most) + " more" : "";
-  reasons += is_acceptable ? "; accept-data-loss allows a replica that lags, has transactions of its own or cannot "
-                             "apply what it received"
-                           : "";
   if (wanted) {
     const auto by = policy.requested ? "was requested" : "is the co-master that must be promoted";
     return wanted->to_string() + " " + by + " and " +
@@ -75,7 +59,7 @@ std::string refuse_loss(const Choice& choice, const InstanceKey& successor, cons
   }
   return successor.to_string() + " lacks " + count_of(choice.missing_count, "transaction") + " (" +
          brief(choice.missing) + ") that " + lost.key.to_string() + " had, and at most " +
-         std::to_string(policy.acceptable_loss) + " may be lost; accept-data-loss promotes it all the same";
+         std::to_string(policy.acceptable_loss) + " may be lost; --accept-data-loss promotes it all the same";
 }
 
 class Verdicts {
@@ -87,10 +71,10 @@ class Verdicts {
         ranking_(lost, policy, selection.complete) {}
 
   [[nodiscard]] InstanceVerdict of(const Candidate& candidate, bool is_refused) const {
-    const auto& [standing, reason, is_acceptable] = candidate.assessment;
+    const auto& [standing, reason, option] = candidate.assessment;
     InstanceVerdict verdict{.key = candidate.key(), .verdict = Verdict::eligible, .reason = reason};
     const auto* successor = selection_.successor;
-    if (standing == Standing::excluded || standing == Standing::unfollowable) {
+    if (standing == Standing::excluded) {
       verdict.verdict = Verdict::excluded;
     }
     if (&candidate == successor && !is_refused) {
@@ -158,6 +142,13 @@ Choice choose_successor(const LostMaster& lost, std::span<const Contender> conte
   const Verdicts verdicts(candidates, selection, lost, policy);
   for (const auto& candidate : candidates.all) {
     choice.verdicts.push_back(verdicts.of(candidate, !choice.refusal.empty()));
+    if (choice.successor && &candidate != selection.successor && candidate.contender->trouble.empty()) {
+      auto reason =
+          why_cannot_follow(*candidate.contender, caught_up(*selection.successor->contender, selection.result), lost);
+      if (!reason.empty()) {
+        choice.cannot_follow.push_back({candidate.key(), Verdict::excluded, std::move(reason)});
+      }
+    }
   }
   return choice;
 }

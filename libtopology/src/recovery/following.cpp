@@ -39,6 +39,26 @@ bool can_continue(const ServerState& source, const MariadbGtid& position) {
   });
 }
 
+// Where the replica asks a new source to continue. One that applies without a delay does so before it is moved, and
+// MySQL keeps the relay log of a running applier.
+const TransactionSet& position_at_move(const Contender& replica, const LostMaster& lost) {
+  const auto& state = replica.state;
+  const auto* channel = source_channel(state, lost);
+  const bool applies = channel != nullptr && channel->sql_thread == ThreadState::running;
+  return applies && (channel->auto_position || why_cannot_apply(replica, lost).empty()) ? state.received
+                                                                                        : state.executed;
+}
+
+bool lacks_gtids(const Contender& server) {
+  const auto* instance = server.instance.get();
+  return instance != nullptr && !instance->gtid_mode.empty() && !instance->supports_mysql_gtid();
+}
+
+// MySQL stops with error 1666 at a row event that it would have to log as a statement; MariaDB logs it as it came.
+bool rejects_row_events(const Contender& replica, const Contender& source) {
+  return !replica.state.version.is_mariadb() && format_rank(replica) == 1 && !can_log_format(replica, source);
+}
+
 }  // namespace
 
 bool can_read_version(const ServerVersion& replica, const ServerVersion& source) {
@@ -56,12 +76,46 @@ std::string find_gap_in_log(const ServerState& source, const TransactionSet& pos
   if (!position.contains(source.purged)) {
     return "has purged " + describe_missing(source.purged, position) + " that would be needed";
   }
+  if (source.version.is_mariadb() && !source.channels.empty() && !source.log_replica_updates &&
+      !position.contains(source.received)) {
+    return "has not logged " + describe_missing(source.received, position) + " because log_slave_updates is off";
+  }
   for (const auto& gtid : gtids_of(mariadb_position(position))) {
     if (!can_continue(source, gtid)) {
       return "has not logged " + gtid.to_string() + ", after which it would have to continue";
     }
   }
   return "";
+}
+
+Contender caught_up(Contender server, const TransactionSet& transactions) {
+  server.state.received = server.state.received.united(transactions);
+  return server;
+}
+
+std::string why_cannot_follow(const Contender& replica, const Contender& source, const LostMaster& lost) {
+  const auto name = source.state.key.to_string();
+  const auto& version = source.state.version;
+  // What it could read of the lost master it can read of a server that is no newer.
+  const bool is_no_newer = lost.instance != nullptr && can_read_version(lost.instance->version, version);
+  if (!is_no_newer && !can_read_version(replica.state.version, version)) {
+    return "is " + name_of(replica.state.version) + " and cannot replicate from " + name + ", which is " +
+           name_of(version);
+  }
+  if (!source.state.log_bin) {
+    return "log_bin is off on " + name;
+  }
+  if (lacks_gtids(replica) || lacks_gtids(source)) {
+    return "cannot find its position in the binary log of " + name + " without gtid_mode=ON";
+  }
+  if (rejects_row_events(replica, source)) {
+    return "its binlog_format is STATEMENT, that of " + name + " is " + source.instance->binlog_format;
+  }
+  if (const auto filters = own_binlog_filters(source, lost); !filters.empty()) {
+    return "would miss writes, because " + name + " has " + filters;
+  }
+  const auto gap = find_gap_in_log(source.state, position_at_move(replica, lost));
+  return gap.empty() ? "" : name + " cannot continue its replication: it " + gap;
 }
 
 std::string name_of(const ServerVersion& version) {
@@ -77,13 +131,68 @@ bool has_filters(const ServerState& state) {
                      [](const ReplicationChannel& channel) { return channel.has_filters; });
 }
 
-std::uint32_t applier_error(const ServerState& state) {
-  for (const auto& channel : state.channels) {
-    if (channel.last_sql_errno != 0 && channel.sql_thread != ThreadState::running) {
-      return channel.last_sql_errno;
-    }
+bool is_from(const ReplicationChannel& channel, const LostMaster& lost) {
+  if (channel.source.reattached() == lost.key) {
+    return true;
   }
-  return 0;
+  const auto* master = lost.instance.get();
+  if (master == nullptr) {
+    return false;
+  }
+  return channel.source_uuid.empty() ? channel.source_server_id != 0 && channel.source_server_id == master->server_id
+                                     : channel.source_uuid == master->server_uuid;
+}
+
+const ReplicationChannel* source_channel(const ServerState& state, const LostMaster& lost) {
+  // By name first: the masters of two clusters may have the same server id.
+  auto found = std::ranges::find(state.channels, lost.key, &ReplicationChannel::source);
+  if (found == state.channels.end()) {
+    found = std::ranges::find_if(state.channels, [&lost](const auto& channel) { return is_from(channel, lost); });
+  }
+  if (found == state.channels.end()) {
+    found = state.channels.begin();
+  }
+  return found == state.channels.end() ? nullptr : &*found;
+}
+
+std::string filters_of(const ServerState& state, const LostMaster& lost) {
+  const auto* channel = source_channel(state, lost);
+  if (channel == nullptr || !channel->has_filters) {
+    return "";
+  }
+  // An observation that an earlier version stored does not say which they are, so they equal no others.
+  return channel->filters.empty() ? "those of " + state.key.to_string() : channel->filters;
+}
+
+std::string own_binlog_filters(const Contender& server, const LostMaster& lost) {
+  const auto* own = server.instance.get();
+  const bool is_shared =
+      own == nullptr || (lost.instance != nullptr && lost.instance->binlog_filters == own->binlog_filters);
+  return is_shared ? "" : own->binlog_filters;
+}
+
+std::string why_cannot_apply(const Contender& replica, const LostMaster& lost) {
+  const auto* channel = source_channel(replica.state, lost);
+  if (!replica.failure.empty() || channel == nullptr) {
+    return replica.failure;
+  }
+  const bool applies = channel->sql_thread == ThreadState::running;
+  if (!applies && channel->last_sql_errno != 0) {
+    return "its SQL thread stopped with error " + std::to_string(channel->last_sql_errno);
+  }
+  if (channel->sql_delay.count() > 0) {
+    return "it is delayed by " + std::to_string(channel->sql_delay.count()) + " s on purpose";
+  }
+  if (channel->uses_mariadb_gtid() && !applies && !is_started(channel->io_thread)) {
+    return "both replication threads are stopped, and starting one would delete its relay log";
+  }
+  return "";
+}
+
+bool has_uncounted_relay_log(const ServerState& state, const LostMaster& lost) {
+  const auto* channel = source_channel(state, lost);
+  return channel != nullptr && channel->mariadb_using_gtid == "No" &&
+         channel->read_coordinates != channel->exec_coordinates;
 }
 
 std::vector<const Contender*> direct_replicas(std::span<const Contender* const> servers) {

@@ -18,6 +18,11 @@ namespace topology::recovery {
 // yet to apply counts as logged. MariaDB says only what was logged last, not what is purged.
 [[nodiscard]] std::string find_gap_in_log(const ServerState& source, const TransactionSet& position);
 
+// The server as it will be once it has caught up to these transactions.
+[[nodiscard]] Contender caught_up(Contender server, const TransactionSet& transactions);
+// Why the replica could not be moved below the source once that has replaced the lost master; "" when it could.
+[[nodiscard]] std::string why_cannot_follow(const Contender& replica, const Contender& source, const LostMaster& lost);
+
 // "MySQL 8.4", "MariaDB 10.11".
 [[nodiscard]] std::string name_of(const ServerVersion& version);
 
@@ -25,9 +30,19 @@ namespace topology::recovery {
 [[nodiscard]] std::string name_of_log_updates(const ServerVersion& version);
 
 [[nodiscard]] bool has_filters(const ServerState& state);
-// The error that stopped the applier of any channel; 0 when none did. What waits in the relay logs is then out of
-// reach.
-[[nodiscard]] std::uint32_t applier_error(const ServerState& state);
+// A source may be known to a replica by another name than to us; its server id or UUID tells.
+[[nodiscard]] bool is_from(const ReplicationChannel& channel, const LostMaster& lost);
+// The channel from the lost master, or else the first one; null without any.
+[[nodiscard]] const ReplicationChannel* source_channel(const ServerState& state, const LostMaster& lost);
+// The replication filters of that channel; "" without any.
+[[nodiscard]] std::string filters_of(const ServerState& state, const LostMaster& lost);
+// Its binary log filters, if the lost master did not have the same; "" otherwise.
+[[nodiscard]] std::string own_binlog_filters(const Contender& server, const LostMaster& lost);
+// Why what waits in its relay log is out of reach; "" when it can be applied.
+[[nodiscard]] std::string why_cannot_apply(const Contender& replica, const LostMaster& lost);
+// MariaDB shows no received GTIDs for a channel that replicates by file and position: this says whether its relay log
+// holds more than ServerState::received tells.
+[[nodiscard]] bool has_uncounted_relay_log(const ServerState& state, const LostMaster& lost);
 // Those that replicate from none of the others.
 [[nodiscard]] std::vector<const Contender*> direct_replicas(std::span<const Contender* const> servers);
 // Whether the server receives from the ancestor, directly or through others of these servers.

@@ -26,8 +26,11 @@ Rank Ranking::rank(const Candidate& candidate) const {
   const auto& masters = attributes_of(lost_.instance.get());
   const auto lacking = count_missing(complete_, candidate.has);
   const auto first = lacking + candidate.backlog;
-  return {.far_behind = first > policy_.catch_up_limit ? first : 0,
+  return {.standing = candidate.assessment.standing,
+          .far_behind = first > policy_.catch_up_limit ? first : 0,
+          .is_blocked = !candidate.contender->blocked_by.empty(),
           .rule = candidate.contender->rule,
+          .lost_followers = candidate.lost_followers,
           .lacks_some = lacking != 0,
           .other_data_center = !masters.data_center.empty() && own.data_center != masters.data_center,
           .other_environment =
@@ -42,13 +45,23 @@ std::string Ranking::explain(const Candidate& worse, const Candidate& better) co
   const auto name = better.key().to_string();
   const auto& own = attributes_of(worse.contender->instance.get());
   const auto& others = attributes_of(better.contender->instance.get());
+  if (low < high) {
+    return "cannot get every transaction that " + name + " has";
+  }
   if (low.far_behind != high.far_behind) {
     return "has " + count_of(low.far_behind, "transaction") + " to receive or apply first, " + name + " has " +
            std::to_string(count_missing(complete_, better.has) + better.backlog);
   }
+  if (low.is_blocked != high.is_blocked) {
+    return worse.contender->blocked_by;
+  }
   if (low.rule != high.rule) {
     return "its promotion rule is " + std::string(to_string(low.rule)) + ", that of " + name + " is " +
            std::string(to_string(high.rule));
+  }
+  if (low.lost_followers != high.lost_followers) {
+    return count_of(low.lost_followers, "replica") + " could not follow it, " + std::to_string(high.lost_followers) +
+           " could not follow " + name;
   }
   if (low.lacks_some != high.lacks_some) {
     return "lacks " + describe_missing(complete_, worse.has) + " that " + name + " has";

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -11,8 +12,11 @@ namespace topology::recovery {
 
 // The smaller is better; members in the order in which they decide.
 struct Rank {
+  Standing standing = Standing::candidate;
   std::uint64_t far_behind = 0;  // transactions to receive and apply first, if more than catch_up_limit
+  bool is_blocked = false;
   PromotionRule rule = PromotionRule::neutral;
+  std::size_t lost_followers = 0;
   bool lacks_some = false;  // that another one has
   bool other_data_center = false;
   bool other_environment = false;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 #include <tuple>
+#include <utility>
 
 #include "following.hpp"
 #include "ranking.hpp"
@@ -37,42 +38,63 @@ std::string find_divergence(Field field, const Candidate& best) {
   return first.key().to_string() + " and " + second.key().to_string() + " have diverged: " + first.key().to_string() +
          " lacks " + describe_missing(second.has, first.has) + ", " + second.key().to_string() + " lacks " +
          describe_missing(first.has, second.has) +
-         "; request one of them with accept-data-loss to give up what only the other one has";
+         "; request one of them with --accept-data-loss to give up what only the other one has";
 }
 
-// Without GTIDs nobody can catch up from another one, so only who received most of the master's log counts.
-const Candidate* with_longer_log(const Candidate& candidate, Field field) {
-  const auto found = std::find_if(field.begin(), field.end(), [&candidate](const Candidate* other) {
-    return candidate.received_log < other->received_log;
-  });
-  return found == field.end() ? nullptr : *found;
+bool can_catch_up(const Candidate& replica, const Candidate& source, const LostMaster& lost) {
+  const auto& to = *replica.contender;
+  const auto& from = *source.contender;
+  if (replica.has.contains(source.serves) || !source.serves.contains(replica.has)) {
+    return false;
+  }
+  const auto filters = filters_of(from.state, lost);
+  return (filters.empty() || filters == filters_of(to.state, lost)) && why_cannot_apply(to, lost).empty() &&
+         can_read_version(to.state.version, from.state.version) && can_log_format(to, from) &&
+         own_binlog_filters(from, lost).empty() && find_gap_in_log(from.state, to.state.received).empty();
 }
 
-bool can_catch_up(const Candidate& replica, const Candidate& source) {
-  const auto& from = source.contender->state;
-  const auto& to = replica.contender->state;
-  return !replica.has.contains(source.serves) && applier_error(to) == 0 && can_read_version(to.version, from.version) &&
-         can_log_format(*replica.contender, *source.contender) && find_gap_in_log(from, to.received).empty() &&
-         source.serves.contains(replica.has);
-}
-
-// Who can give at least the wanted transactions, the one that can give most first.
-std::vector<const Candidate*> sources_of(const TransactionSet& wanted, const Candidates& candidates) {
-  std::vector<std::tuple<std::uint64_t, Standing, const Candidate*>> found;
-  for (const auto& candidate : candidates.all) {
-    if (!candidate.serves.empty() && candidate.serves.contains(wanted)) {
-      found.emplace_back(count_missing(candidate.serves, wanted), candidate.assessment.standing, &candidate);
+// The one that can give it most, and soonest; null when nobody can give it anything.
+const Candidate* best_source(const Candidate& replica, const Candidates& candidates, const LostMaster& lost) {
+  const auto order = [&replica](const Candidate& source) {
+    return std::tuple(~count_missing(source.serves, replica.has), !source.contender->blocked_by.empty(),
+                      source.assessment.standing);
+  };
+  const Candidate* best = nullptr;
+  for (const auto& source : candidates.all) {
+    if (can_catch_up(replica, source, lost) && (best == nullptr || order(source) < order(*best))) {
+      best = &source;
     }
   }
-  std::stable_sort(found.begin(), found.end(), [](const auto& left, const auto& right) {
-    return std::get<0>(left) != std::get<0>(right) ? std::get<0>(left) > std::get<0>(right)
-                                                   : std::get<1>(left) < std::get<1>(right);
-  });
-  std::vector<const Candidate*> sources;
-  for (const auto& [extra, standing, candidate] : found) {
-    sources.push_back(candidate);
+  return best;
+}
+
+// What a promotion would discard although a living replica holds it.
+struct Discarded {
+  std::uint64_t count = 0;
+  std::string refusal{};  // "" when nothing
+};
+
+Discarded find_discarded(const Selection& selection, const Candidates& candidates, const LostMaster& lost) {
+  const auto& successor = *selection.successor;
+  const auto& reached = selection.source == nullptr ? successor.received_log
+                                                    : std::max(successor.received_log, selection.source->received_log);
+  Discarded most;
+  for (const auto& holder : candidates.all) {
+    const bool has_longer_log = holder.has_uncounted && reached < holder.received_log;
+    const auto count =
+        std::max<std::uint64_t>(count_missing(holder.received, selection.result), has_longer_log ? 1 : 0);
+    if (!holder.may_have_acknowledged || count <= most.count) {
+      continue;
+    }
+    const auto name = holder.key().to_string();
+    const auto what = has_longer_log ? "what " + name + " received after " + reached.to_string()
+                                     : describe_missing(holder.received, selection.result) + " that " + name + " has";
+    const auto stuck = why_cannot_apply(*holder.contender, lost);
+    const auto& why = stuck.empty() ? holder.assessment.reason : stuck;
+    most = {count, successor.key().to_string() + " lacks " + what + ", and cannot get it" +
+                       (why.empty() ? "" : " (" + name + ": " + why + ")") + "; --accept-data-loss gives it up"};
   }
-  return sources;
+  return most;
 }
 
 }  // namespace
@@ -84,46 +106,35 @@ const std::optional<InstanceKey>& wanted_by(const ChoicePolicy& policy) {
 Selection select_successor(Field field, const Candidates& candidates, const LostMaster& lost,
                            const ChoicePolicy& policy) {
   const auto& wanted = wanted_by(policy);
-  const bool gives_up_others = wanted && policy.accept_any_loss;
-  const auto& best = most_complete(field);
-  Selection selection;
-  selection.complete = best.has;
-  selection.refusal = gives_up_others ? "" : find_divergence(field, best);
-  if (!selection.refusal.empty()) {
-    return selection;
+  const auto& most = most_complete(field);
+  Selection best;
+  best.complete = most.has;
+  best.refusal = wanted && policy.accept_any_loss ? "" : find_divergence(field, most);
+  if (!best.refusal.empty()) {
+    return best;
   }
-  const Ranking ranking(lost, policy, selection.complete);
-  std::optional<Rank> best_rank;
-  const auto sources = sources_of(gives_up_others ? TransactionSet() : best.has, candidates);
+  const Ranking ranking(lost, policy, most.has);
+  std::optional<std::pair<std::uint64_t, Rank>> best_order;
   for (const auto* candidate : field) {
     if (wanted && candidate->key() != *wanted) {
       continue;
     }
-    const auto source = std::find_if(sources.begin(), sources.end(),
-                                     [candidate](const Candidate* each) { return can_catch_up(*candidate, *each); });
-    const auto result = source == sources.end() ? candidate->has : candidate->has.united((*source)->serves);
-    const auto* longer = with_longer_log(*candidate, field);
-    if (!gives_up_others && (longer != nullptr || !result.contains(best.has))) {
-      selection.refusal =
-          candidate->key().to_string() + " lacks " +
-          (longer == nullptr
-               ? describe_missing(best.has, candidate->has) + " that " + best.key().to_string() + " has"
-               : "what " + longer->key().to_string() + " received after " + candidate->received_log.to_string()) +
-          ", and cannot get it; accept-data-loss gives it up";
-      continue;
+    Selection next{candidate, best_source(*candidate, candidates, lost), most.has, candidate->has, ""};
+    if (next.source != nullptr) {
+      next.result = next.result.united(next.source->serves);
     }
-    const auto rank = ranking.rank(*candidate);
-    if (!best_rank || rank < *best_rank) {
-      best_rank = rank;
-      selection.successor = candidate;
-      selection.source = source == sources.end() ? nullptr : *source;
-      selection.result = result;
+    auto discarded = find_discarded(next, candidates, lost);
+    std::pair order(discarded.count, ranking.rank(*candidate));
+    if (!best_order || order < *best_order) {
+      best_order = std::move(order);
+      best = std::move(next);
+      best.refusal = policy.accept_any_loss ? "" : std::move(discarded.refusal);
     }
   }
-  if (selection.successor != nullptr) {
-    selection.refusal.clear();
+  if (!best.refusal.empty()) {
+    best.successor = nullptr;
   }
-  return selection;
+  return best;
 }
 
 }  // namespace topology::recovery

@@ -1,4 +1,4 @@
-// Selects the successor among candidates of equal standing, and from whom it catches up.
+// Selects the successor, with the replica that it catches up from.
 #pragma once
 
 #include <span>
@@ -19,7 +19,8 @@ struct Selection {
 // The server that must be taken, or none, by an operator's request or for the sake of a co-master.
 [[nodiscard]] const std::optional<InstanceKey>& wanted_by(const ChoicePolicy& policy);
 
-// Preconditions: the field is sorted by key and not empty, and has the wanted server if the policy names one.
+// Preconditions: the field has no excluded candidate, is sorted by key and not empty, and has the wanted server if the
+// policy names one.
 [[nodiscard]] Selection select_successor(std::span<const Candidate* const> field, const Candidates& candidates,
                                          const LostMaster& lost, const ChoicePolicy& policy);
 

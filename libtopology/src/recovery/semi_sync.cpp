@@ -8,7 +8,7 @@
 
 namespace topology::recovery {
 
-SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor, std::span<const Contender> replicas) {
+SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor, std::uint32_t ackers) {
   const auto& now = successor.semi_sync;
   const bool was_on = lost.instance != nullptr && lost.instance->semi_sync.master_enabled;
   if (!was_on && !now.master_enabled) {
@@ -17,9 +17,6 @@ SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor
   if (!now.available) {
     return {std::nullopt, "has no semi-synchronous replication, which the lost master had"};
   }
-  const auto ackers = static_cast<std::uint32_t>(std::ranges::count_if(replicas, [&](const Contender& each) {
-    return each.trouble.empty() && each.state.key != successor.key && each.state.semi_sync.replica_enabled;
-  }));
   const auto wanted = std::max(
       {1U, now.master_wait_for_replica_count, was_on ? lost.instance->semi_sync.master_wait_for_replica_count : 0U});
   const mysql::SemiSyncSource plan{.enabled = ackers > 0, .wait_for_replica_count = std::min(wanted, ackers)};

@@ -1,8 +1,8 @@
 // Decides how many acknowledgements a new master waits for.
 #pragma once
 
+#include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
 
 #include "topology/mysql/server_control.hpp"
@@ -16,8 +16,7 @@ struct SemiSyncPlan {
 };
 
 // As many as the lost master waited for, but no more than there are replicas to give them: with too few, every write
-// would wait for the time-out. The replicas include the successor; those that could not be read do not count. Pure.
-[[nodiscard]] SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor,
-                                          std::span<const Contender> replicas);
+// would wait for the timeout. Pure.
+[[nodiscard]] SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor, std::uint32_t ackers);
 
 }  // namespace topology::recovery

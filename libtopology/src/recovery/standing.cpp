@@ -2,6 +2,9 @@
 #include "standing.hpp"
 
 #include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
 
 #include "following.hpp"
 #include "topology/instance.hpp"
@@ -12,29 +15,42 @@ namespace {
 
 using Rule = std::string (*)(const Contender&, const Situation&);
 
-std::string forbidden(const Contender& contender, const Situation& /*situation*/) {
+std::string is_unusable(const Contender& contender, const Situation& /*situation*/) {
   if (!contender.trouble.empty()) {
     return "its state could not be read: " + contender.trouble;
   }
+  return contender.state.version.is_binlog_server() ? "is a binlog server without data of its own" : "";
+}
+
+std::string forbidden(const Contender& contender, const Situation& /*situation*/) {
   if (!contender.veto.empty()) {
     return contender.veto;
   }
-  return contender.rule == PromotionRule::must_not ? "its promotion rule is must_not" : "";
+  if (contender.rule == PromotionRule::must_not) {
+    return "its promotion rule is must_not";
+  }
+  return contender.state.log_bin ? "" : "log_bin is off";
 }
 
-// Others can only replicate from who logs everything.
-std::string logs_too_little(const Contender& contender, const Situation& /*situation*/) {
-  const auto& state = contender.state;
-  if (state.version.is_binlog_server()) {
-    return "is a binlog server without data of its own";
+// MySQL does not show the filters of a server without a source. They are taken to be those that all its replicas share,
+// unless a single replica keeps only some schemas or tables.
+bool has_filters_of_master(const std::string& filters, const Situation& situation) {
+  const auto* master = situation.lost.instance.get();
+  if (master != nullptr && master->replication_filters) {
+    return filters == *master->replication_filters;
   }
-  if (!state.log_bin) {
-    return "log_bin is off";
-  }
-  if (!state.log_replica_updates) {
-    return name_of_log_updates(state.version) + " is off";
-  }
-  return has_filters(state) ? "has replication filters" : "";
+  const bool is_shared = std::ranges::all_of(
+      situation.servers, [&](const Contender* other) { return filters_of(other->state, situation.lost) == filters; });
+  const bool only_ignores = filters.find("ignore_") != std::string::npos && filters.find("do_") == std::string::npos &&
+                            filters.find("rewrite_") == std::string::npos;
+  return is_shared && (situation.servers.size() > 1 || only_ignores);
+}
+
+std::string lacks_filtered_data(const Contender& contender, const Situation& situation) {
+  const auto filters = filters_of(contender.state, situation.lost);
+  return filters.empty() || has_filters_of_master(filters, situation)
+             ? ""
+             : "has replication filters (" + filters + "), so it lacks data of " + situation.lost.key.to_string();
 }
 
 std::string has_no_transactions(const Contender& contender, const Situation& situation) {
@@ -58,15 +74,29 @@ std::string has_errant_transactions(const Contender& contender, const Situation&
   return "has " + amount + " that " + situation.lost.key.to_string() + " never had: " + brief(errant.transactions);
 }
 
-// What waits behind the error may be the only copy, and a promotion deletes it.
+// What waits in its relay log may be the only copy, and a promotion deletes it.
 std::string cannot_apply(const Contender& contender, const Situation& situation) {
-  const auto error = applier_error(contender.state);
-  const auto waiting = count_missing(contender.state.received, contender.state.executed);
-  if (error == 0 || (situation.has_gtids && waiting == 0)) {
-    return "";
+  const auto reason = why_cannot_apply(contender, situation.lost);
+  const auto& state = contender.state;
+  const auto waiting = count_missing(situation.history.part_of(state.received, contender),
+                                     situation.history.part_of(state.executed, contender));
+  const auto* channel = source_channel(state, situation.lost);
+  const bool has_more = has_uncounted_relay_log(state, situation.lost) ||
+                        (!situation.has_gtids && channel != nullptr &&
+                         (channel->last_sql_errno != 0 || channel->read_coordinates != channel->exec_coordinates));
+  if (reason.empty() || (waiting == 0 && !has_more)) {
+    return contender.failure;
   }
-  const auto amount = situation.has_gtids ? count_of(waiting, "transaction") : "transactions";
-  return "has " + amount + " that it cannot apply: its SQL thread stopped with error " + std::to_string(error);
+  return "has " + (waiting == 0 ? "transactions" : count_of(waiting, "transaction")) +
+         " that it cannot apply: " + reason;
+}
+
+// A replica that did replicate, or a ping of the master, would show what it lacks.
+std::string may_be_stale(const Contender& contender, const Situation& situation) {
+  const auto is_stale = [](const Contender* server) { return !server->staleness.empty(); };
+  return situation.lost.pings.answered.empty() && std::ranges::all_of(situation.servers, is_stale)
+             ? "may lack any number of transactions: " + contender.staleness
+             : "";
 }
 
 std::string applier_is_behind(const Contender& contender, const Situation& situation) {
@@ -137,36 +167,91 @@ std::string is_unfollowable(const Contender& contender, const Situation& situati
   return reason;
 }
 
-std::string is_second_choice(const Contender& contender, const Situation& /*situation*/) {
+std::string is_second_choice(const Contender& contender, const Situation& situation) {
   for (const auto& channel : contender.state.channels) {
     if (channel.sql_delay.count() > 0) {
       return "has an SQL delay of " + std::to_string(channel.sql_delay.count()) + " s";
     }
   }
+  if (!contender.state.log_replica_updates) {
+    return name_of_log_updates(contender.state.version) + " is off";
+  }
+  const auto is_unfiltered = [&situation](const Contender* server) {
+    return filters_of(server->state, situation.lost).empty();
+  };
+  if (!is_unfiltered(&contender) && std::ranges::any_of(situation.servers, is_unfiltered)) {
+    return "has replication filters";
+  }
   return contender.second_choice;
+}
+
+std::string has_another_purpose(const Contender& contender, const Situation& situation) {
+  if (const auto filters = own_binlog_filters(contender, situation.lost); !filters.empty()) {
+    return "would not log all writes: it has " + filters;
+  }
+  const auto sources =
+      std::ranges::count_if(contender.state.channels, [](const auto& channel) { return channel.source.is_valid(); });
+  return sources > 1 ? "replicates from " + count_of(static_cast<std::uint64_t>(sources), "source") : "";
+}
+
+enum class LiftedBy { nothing, force, accepted_loss, either };
+
+struct Veto {
+  Rule rule;
+  LiftedBy lifted_by;
+};
+
+constexpr std::array vetoes{
+    Veto{is_unusable, LiftedBy::nothing},        Veto{forbidden, LiftedBy::force},
+    Veto{lacks_filtered_data, LiftedBy::either}, Veto{has_no_transactions, LiftedBy::nothing},
+    Veto{applier_is_behind, LiftedBy::force},    Veto{is_in_forbidden_place, LiftedBy::force},
+    Veto{cannot_apply, LiftedBy::accepted_loss}, Veto{lags, LiftedBy::either},
+    Veto{may_be_stale, LiftedBy::accepted_loss},
+};
+
+constexpr std::array<std::pair<Rule, Standing>, 4> demotions{{
+    {has_errant_transactions, Standing::last_resort},
+    {has_another_purpose, Standing::last_resort},
+    {is_unfollowable, Standing::unfollowable},
+    {is_second_choice, Standing::second_choice},
+}};
+
+// The option that is still needed; "" when none lifts the veto, and nothing when it is lifted.
+std::optional<std::string_view> missing_option(LiftedBy lifted_by, const ChoicePolicy& policy) {
+  switch (lifted_by) {
+    case LiftedBy::nothing:
+      return "";
+    case LiftedBy::force:
+      return policy.force ? std::nullopt : std::optional("--force");
+    case LiftedBy::accepted_loss:
+      return policy.accept_any_loss ? std::nullopt : std::optional("--accept-data-loss");
+    case LiftedBy::either:
+      return policy.accept_any_loss || policy.force ? std::nullopt : std::optional("--accept-data-loss");
+  }
+  return "";
 }
 
 }  // namespace
 
 Assessment assess(const Contender& contender, const Situation& situation) {
-  for (const Rule rule : {forbidden, logs_too_little, has_no_transactions, applier_is_behind, is_in_forbidden_place}) {
-    if (auto reason = rule(contender, situation); !reason.empty()) {
-      return {.standing = Standing::excluded, .reason = std::move(reason)};
+  Assessment overridden;
+  for (const auto& [rule, lifted_by] : vetoes) {
+    auto reason = rule(contender, situation);
+    if (reason.empty()) {
+      continue;
     }
-  }
-  for (const Rule rule : {has_errant_transactions, cannot_apply, lags}) {
-    if (auto reason = rule(contender, situation); !reason.empty()) {
-      const bool is_accepted = situation.policy.accept_any_loss;
-      return {.standing = is_accepted ? Standing::second_choice : Standing::excluded,
-              .reason = std::move(reason),
-              .is_acceptable = true};
+    if (const auto option = missing_option(lifted_by, situation.policy)) {
+      return {.standing = Standing::excluded, .reason = std::move(reason), .option = *option};
     }
+    overridden = {.standing = Standing::last_resort, .reason = std::move(reason)};
   }
-  if (auto reason = is_unfollowable(contender, situation); !reason.empty()) {
-    return {.standing = Standing::unfollowable, .reason = std::move(reason)};
+  if (!overridden.reason.empty()) {
+    return overridden;
   }
-  if (auto reason = is_second_choice(contender, situation); !reason.empty()) {
-    return {.standing = Standing::second_choice, .reason = std::move(reason)};
+  for (const auto& [rule, standing] : demotions) {
+    if (auto reason = rule(contender, situation); !reason.empty()) {
+      return {.standing = standing, .reason = std::move(reason)};
+    }
   }
   return {};
 }

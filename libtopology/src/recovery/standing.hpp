@@ -3,24 +3,26 @@
 
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "master_history.hpp"
 #include "topology/recovery/choice.hpp"
 
 namespace topology::recovery {
 
-// Later ones are taken only when the earlier ones leave nobody.
+// A later one is taken only when no earlier one has, or can get, every transaction that a living replica holds.
 enum class Standing {
   candidate,
   second_choice,
   unfollowable,  // most of the other replicas could not replicate from it
+  last_resort,   // it has transactions or sources of its own, or an operator has overridden a veto
   excluded,
 };
 
 struct Assessment {
   Standing standing = Standing::candidate;
-  std::string reason;          // why it is no plain candidate
-  bool is_acceptable = false;  // the reason is one that an operator may accept
+  std::string reason{};       // why it is no plain candidate
+  std::string_view option{};  // of an excluded one: the option that lifts the veto; "" when none does
 };
 
 // What one contender is judged by. Refers to the arguments of choose_successor().
@@ -29,6 +31,7 @@ struct Situation {
   const ChoicePolicy& policy;
   const MasterHistory& history;
   std::span<const Contender* const> servers;  // those whose state could be read
+  const TransactionSet& received;             // of the lost master's history, by any of them
   bool has_gtids = false;                     // the master, or any of the servers, has transactions with GTIDs
 };
 

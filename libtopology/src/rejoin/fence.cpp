@@ -73,7 +73,12 @@ class Closing {
     auto& helper = **connected;
     // Who came before the statement began to wait would be told of success.
     const auto ended = co_await helper.end_client_sessions(end);
-    if (!ended || closed_) {
+    // An idle session that cannot be ended waits for no acknowledgement, and the statement keeps its next write out.
+    auto busy = Result<std::vector<std::string>>();
+    if (!ended) {
+      busy = co_await helper.busy_client_sessions(end);
+    }
+    if (!busy || !busy->empty() || closed_) {
       co_return;
     }
     mysql::SemiSyncSource role;
@@ -126,10 +131,15 @@ asio::awaitable<Result<FenceReport>> detail::fence(mysql::ServerControl& control
   }
   Closing closing(executor, control, std::move(connect), options);
   const auto closed = co_await closing.run(before->semi_sync.master_enabled);
-  if (!closed) {
-    co_return closed.error();
-  }
   const auto look_deadline = steady_clock::now() + options.statement_timeout;
+  if (!closed) {
+    auto error = closed.error();
+    const auto busy = co_await control.busy_client_sessions(look_deadline);
+    if (busy && !busy->empty()) {
+      error.context += "; " + busy->front() + " is still running";
+    }
+    co_return error;
+  }
   auto after = co_await control.read_state(look_deadline);
   if (!after) {
     co_return after.error();
@@ -137,6 +147,10 @@ asio::awaitable<Result<FenceReport>> detail::fence(mysql::ServerControl& control
   report.state = std::move(*after);
   if (!refuses_writes(report.state)) {
     co_return make_error(Errc::query_failed, control.key().to_string() + ": it took read-only and is writable again");
+  }
+  const auto persisted = co_await control.persist_role(look_deadline);
+  if (!persisted && report.trouble.empty()) {
+    report.trouble = "the fence will not outlast a restart: " + persisted.error().message();
   }
   co_return report;
 }

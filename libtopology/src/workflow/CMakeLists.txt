@@ -5,11 +5,13 @@ target_sources(topology_recovery PRIVATE
   living_master.cpp
   master_recovery.cpp
   progress.cpp
+  promotion.cpp
   read_only_master.cpp
   recovery_context.cpp
   replica_role.cpp
   replica_session.cpp
   replica_sessions.cpp
+  replica_threads.cpp
   replica_waits.cpp
   report.cpp
   run_all.cpp

@@ -21,6 +21,8 @@ namespace {
 
 using Task = asio::awaitable<void>;
 
+constexpr auto keep_waiting = ReplicaSession::OnStall::keep_waiting;
+
 class IntermediateMasterRecovery {
  public:
   IntermediateMasterRecovery(const asio::any_io_executor& executor, IntermediateMasterFailure failure,
@@ -144,7 +146,7 @@ asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
 asio::awaitable<void> IntermediateMasterRecovery::wait_for_source(ReplicaSession& source, TransactionSet transactions) {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::apply, source.key(), "applying what its new replicas have");
-  const auto applied = co_await source.wait_until_applied(std::move(transactions));
+  const auto applied = co_await source.wait_until_applied(std::move(transactions), keep_waiting);
   if (!applied) {
     context_.failed(Step::apply, begun, source.key(), applied.error().message());
     source.exclude(applied.error().message());
@@ -152,10 +154,6 @@ asio::awaitable<void> IntermediateMasterRecovery::wait_for_source(ReplicaSession
 }
 
 asio::awaitable<void> IntermediateMasterRecovery::move(const Move& move) {
-  const bool allowed = co_await context_.may_act();
-  if (!allowed) {
-    co_return;
-  }
   const auto begun = steady_clock::now();
   auto& replica = *move.replica;
   const auto running =
@@ -164,7 +162,7 @@ asio::awaitable<void> IntermediateMasterRecovery::move(const Move& move) {
                   ? Result<void>()
                   : Result<void>(make_error(Errc::timeout, move.source.to_string() + " has not applied enough"));
   if (done && !replica.names_source(move.source) && replica.is_applying()) {
-    done = co_await replica.apply_received();
+    done = co_await replica.apply_received(keep_waiting);
   }
   if (done) {
     done = co_await replica.follow(move.source);

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "topology/instance.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace topology::recovery {
@@ -11,25 +12,40 @@ namespace topology::recovery {
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
 
-LivingMaster::LivingMaster(asio::any_io_executor executor, InstanceKey key, const RecoveryOptions& options,
+LivingMaster::LivingMaster(asio::any_io_executor executor, const MasterFailure& failure, const RecoveryOptions& options,
                            RecoveryContext& context, bool is_closed)
     : executor_(std::move(executor)),
-      key_(std::move(key)),
+      failure_(failure),
+      key_(failure.lost.key),
       options_(options),
       context_(context),
       is_closed_(is_closed) {}
 
 asio::awaitable<Result<LivingMaster::Control>> LivingMaster::connect() {
   auto connect = options_.connect_options(key_);
+  if (const auto& measured = failure_.lost.instance; measured != nullptr && measured->server_id != 0) {
+    connect.expected_identity = identity_of(*measured);
+  }
   const auto deadline = steady_clock::now() + options_.connect_timeout;
   auto connected = co_await mysql::ServerControl::connect(executor_, std::move(connect), deadline);
   co_return connected;
+}
+
+bool LivingMaster::tolerate(steady_clock::time_point begun, const Error& error) {
+  const bool is_forced = failure_.policy.force;
+  context_.failed(Step::fence, begun, key_,
+                  "cannot be fenced and may go on taking writes: " + error.message() +
+                      (is_forced ? "" : "; --force replaces it all the same"));
+  return is_forced;
 }
 
 asio::awaitable<bool> LivingMaster::close() {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::fence, key_, "closing it for writes");
   const auto control = co_await connect();
+  if (!control && (is_from_server(control.error()) || control.error().code == Errc::tls_failed)) {
+    co_return tolerate(begun, control.error());
+  }
   if (!control) {
     context_.done(Step::fence, begun, key_, "does not answer");
     co_return true;
@@ -41,6 +57,13 @@ asio::awaitable<bool> LivingMaster::close() {
     context_.done(Step::fence, begun, key_, "takes no writes");
     co_return true;
   }
+  if (const auto& reused = failure_.lost.pings.lost_commits; !reused.empty() && !failure_.policy.accept_any_loss) {
+    context_.failed(Step::fence, begun, key_,
+                    "has lost " + reused.to_string() +
+                        " and taken writes since, which may have the same GTIDs and be on no replica; "
+                        "--accept-data-loss gives them up");
+    co_return false;
+  }
   JournalEntry entry{.step = Step::fence, .instance = key_, .message = "ending its clients' sessions, then read-only"};
   const bool recorded = co_await context_.begin(std::move(entry));
   if (!recorded) {
@@ -49,13 +72,14 @@ asio::awaitable<bool> LivingMaster::close() {
   is_closed_ = true;  // also after an error: read-only may have come to it late
   auto connect = options_.connect_options(key_);
   const auto fenced = co_await fence(**control, std::move(connect));
-  if (fenced) {
-    end_ = ended_master(fenced->state, std::chrono::system_clock::now());
-    context_.done(Step::fence, begun, key_,
-                  "takes no more writes; " + std::to_string(fenced->ended_sessions) + " client sessions were ended");
-  } else {
-    context_.failed(Step::fence, begun, key_, "may go on taking writes: " + fenced.error().message());
+  if (!fenced) {
+    co_return tolerate(begun, fenced.error());
   }
+  end_ = ended_master(fenced->state, std::chrono::system_clock::now());
+  context_.done(Step::fence, begun, key_,
+                "takes no more writes; " + (fenced->trouble.empty()
+                                                ? std::to_string(fenced->ended_sessions) + " client sessions were ended"
+                                                : fenced->trouble));
   co_return true;
 }
 
@@ -78,11 +102,14 @@ asio::awaitable<void> LivingMaster::reopen() {
   if (control) {
     const auto deadline = steady_clock::now() + options_.statement_timeout;
     opened = co_await (*control)->make_writable(deadline);
+    if (opened) {
+      opened = co_await (*control)->persist_role(deadline);
+    }
   }
   if (opened) {
     context_.done(Step::thaw, begun, key_, "takes writes again");
   } else {
-    context_.failed(Step::thaw, begun, key_, "is left read-only: " + opened.error().message());
+    context_.failed(Step::thaw, begun, key_, "may be left read-only: " + opened.error().message());
   }
 }
 

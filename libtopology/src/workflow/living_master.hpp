@@ -12,15 +12,15 @@
 
 namespace topology::recovery {
 
-// Confined to the recovery's executor. Options and context outlive it.
+// Confined to the recovery's executor. Failure, options and context outlive it.
 class LivingMaster {
  public:
   // is_closed: another program has closed it for this recovery.
-  LivingMaster(boost::asio::any_io_executor executor, InstanceKey key, const RecoveryOptions& options,
+  LivingMaster(boost::asio::any_io_executor executor, const MasterFailure& failure, const RecoveryOptions& options,
                RecoveryContext& context, bool is_closed);
 
-  // Ends its clients' sessions and makes it read-only. One that does not answer, or takes no writes, is left alone, and
-  // one that cannot be closed is replaced all the same: both are in the report. False when the step must not be taken.
+  // Ends its clients' sessions and makes it read-only. One that does not answer, or takes no writes, is left alone.
+  // False when it must not be replaced: it answers and cannot be fenced, or it has reused GTIDs.
   [[nodiscard]] boost::asio::awaitable<bool> close();
   // Undoes that.
   [[nodiscard]] boost::asio::awaitable<void> reopen();
@@ -30,8 +30,11 @@ class LivingMaster {
  private:
   using Control = std::unique_ptr<mysql::ServerControl>;
   [[nodiscard]] boost::asio::awaitable<Result<Control>> connect();
+  // False unless an operator overrides the failure.
+  [[nodiscard]] bool tolerate(RecoveryContext::Clock::time_point begun, const Error& error);
 
   boost::asio::any_io_executor executor_;
+  const MasterFailure& failure_;
   InstanceKey key_;
   const RecoveryOptions& options_;
   RecoveryContext& context_;

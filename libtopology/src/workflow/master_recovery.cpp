@@ -2,7 +2,10 @@
 #include "topology/recovery/master_recovery.hpp"
 
 #include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <iterator>
 #include <utility>
 
@@ -23,8 +26,19 @@ namespace {
 using Task = asio::awaitable<void>;
 using Consent = RecoveryContext::Consent;
 
-// What a closed master still has for its replicas is on its way to them, or they are far behind.
-constexpr std::chrono::seconds patience_for_rest{1};
+// How long the clients of the new master wait for a semi-sync replica that is slow to follow.
+constexpr std::chrono::seconds acker_limit{2};
+
+// A resumed recovery does what was asked of the one that it continues.
+MasterFailure with_journaled_request(MasterFailure failure) {
+  const auto request = read_journal(failure.journal).request;
+  auto& policy = failure.policy;
+  policy.requested = request.candidate ? request.candidate : policy.requested;
+  policy.accept_any_loss = policy.accept_any_loss || request.accept_any_loss;
+  policy.force = policy.force || request.force;
+  failure.may_live = failure.may_live || request.may_live;
+  return failure;
+}
 
 class MasterRecovery {
  public:
@@ -42,7 +56,9 @@ class MasterRecovery {
   Task hand_over();
   Task publish();
   Task repoint(ReplicaSession& replica);
+  Task repoint_all();
   Task lose(ReplicaSession& replica, steady_clock::time_point begun, std::string reason);
+  Task settle_successor();
   Task forget_source();
 
   [[nodiscard]] JournalEntry evidence() const;
@@ -58,11 +74,12 @@ class MasterRecovery {
   Succession succession_;
   LivingMaster master_;
   CertificateEvidence certified_;
+  asio::steady_timer repointed_;  // expires when all replicas are moved, or have had their time
 };
 
 MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFailure failure, RecoveryOptions options,
                                Ports ports)
-    : failure_(std::move(failure)),
+    : failure_(with_journaled_request(std::move(failure))),
       options_(std::move(options)),
       ports_(ports),
       interrupted_(read_journal(failure_.journal)),
@@ -70,7 +87,8 @@ MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFail
       report_(context_.report),
       replicas_(executor, std::move(failure_.replicas), failure_.lost, options_, context_),
       succession_(failure_, options_, replicas_, context_),
-      master_(executor, failure_.lost.key, options_, context_, interrupted_.has_closed_master) {
+      master_(executor, failure_, options_, context_, interrupted_.has_closed_master),
+      repointed_(executor) {
   replicas_.resume(interrupted_.replicas);
   certified_.judged_at = std::chrono::system_clock::now();
 }
@@ -93,6 +111,9 @@ JournalEntry MasterRecovery::evidence() const {
     facts.emplace_back("semi_sync.wait_point", semi_sync.wait_point);
     std::ranges::move(journal_facts(identity_of(*master)), std::back_inserter(facts));
   }
+  const auto& policy = failure_.policy;
+  const JournaledRequest request{policy.requested, policy.accept_any_loss, policy.force, failure_.may_live};
+  std::ranges::move(journal_facts(request), std::back_inserter(facts));
   std::ranges::move(replicas_.facts(), std::back_inserter(facts));
   return entry;
 }
@@ -140,10 +161,11 @@ asio::awaitable<bool> MasterRecovery::ask_hooks() {
 asio::awaitable<bool> MasterRecovery::fence() {
   const bool allowed = co_await master_.close();
   if (allowed && master_.end()) {
-    const auto deadline = steady_clock::now() + patience_for_rest;
+    const auto deadline = steady_clock::now() + options_.apply_timeout;
     const auto running =
         context_.show_running(Step::fence, {}, "waiting for a replica to receive the last transactions");
     co_await replicas_.receive(master_.end()->transactions, deadline);
+    succession_.keep_all(master_.end()->transactions);
   }
   co_return allowed;
 }
@@ -203,19 +225,24 @@ asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
   const auto begun = steady_clock::now();
   const auto successor = succession_.successor().key();
   const auto running = context_.show_running(Step::repoint, replica.key(), "moving it below " + successor.to_string());
-  if (replica.can_follow() && !replica.is_frozen()) {
+  if (replica.is_usable() && !replica.is_frozen()) {
     co_await replica.refresh();  // what it had received was not final
   }
-  auto obstacle = replica.can_follow() && !replica.names_source(successor) ? succession_.obstacle_to(replica) : "";
+  const bool must_move = replica.is_usable() && !replica.names_source(successor);
+  auto obstacle = must_move ? succession_.obstacle_to(replica) : "";
+  auto moved = Result<void>();
+  // The move deletes the relay log, except that of a running applier with auto-positioning.
+  if (must_move && obstacle.empty() && replica.is_applying() && !replica.channel()->auto_position &&
+      !succession_.can_continue(replica.contender().state.executed)) {
+    moved = co_await replica.apply_received(ReplicaSession::OnStall::give_way);
+    obstacle =
+        moved ? "" : successor.to_string() + " does not have what it has yet to apply: " + moved.error().message();
+  }
   if (!obstacle.empty()) {
     co_await lose(replica, begun, std::move(obstacle));
     co_return;
   }
-  const bool allowed = co_await context_.may_act();
-  if (!allowed) {
-    co_return;
-  }
-  const auto moved = co_await replica.follow(successor);
+  moved = co_await replica.follow(successor);
   if (moved) {
     replicas_.report_follower(replica, successor, begun);
   } else {
@@ -224,16 +251,27 @@ asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
   }
 }
 
+asio::awaitable<void> MasterRecovery::repoint_all() {
+  std::vector<Task> tasks;
+  for (const auto& replica : replicas_.all()) {
+    if (replica.get() != &succession_.successor()) {
+      tasks.push_back(repoint(*replica));
+    }
+  }
+  co_await run_all(std::move(tasks));
+  repointed_.expires_at(steady_clock::time_point::min());
+}
+
 asio::awaitable<void> MasterRecovery::lose(ReplicaSession& replica, steady_clock::time_point begun,
                                            std::string reason) {
   report_.lost.push_back(replica.key());
   context_.failed(Step::repoint, begun, replica.key(), std::move(reason));
-  if (options_.lost_replicas != LostReplicas::detach || !replica.can_follow()) {
-    co_return;
-  }
-  const bool allowed = co_await context_.may_act();
-  if (!allowed) {
-    co_return;
+  const auto* channel = replica.channel();
+  const bool names_lost_master =
+      replica.is_usable() && channel != nullptr && !replica.names_source(succession_.successor().key());
+  if (options_.lost_replicas != LostReplicas::detach || !names_lost_master ||
+      !(channel->auto_position || channel->uses_mariadb_gtid())) {
+    co_return;  // without GTIDs it would lose its position
   }
   const auto detached = co_await replica.detach();
   if (detached) {
@@ -262,6 +300,10 @@ asio::awaitable<void> MasterRecovery::forget_source() {
   if (forgotten) {
     context_.done(Step::forget_source, begun, successor.key(),
                   (opened ? "has forgotten " : "is detached from ") + lost);
+  } else if (successor.applier_lingers()) {
+    context_.failed(
+        Step::forget_source, begun, successor.key(),
+        "its applier waits up to a minute for the rest of a transaction; it forgets " + lost + " after that");
   } else {
     context_.failed(Step::forget_source, begun, successor.key(), forgotten.error().message());
   }
@@ -275,19 +317,36 @@ void MasterRecovery::draw_certificate() {
   report_.certificate = certify(certified_);
 }
 
-// The successor's session does one thing at a time, and clients come first.
+// The successor's session does one thing at a time.
+asio::awaitable<void> MasterRecovery::settle_successor() {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  co_await forget_source();
+  if (options_.promotion != Promotion::writable) {
+    co_return;
+  }
+  const auto begun = steady_clock::now();
+  const auto persisted = co_await succession_.successor().persist_role();
+  if (!persisted) {
+    context_.failed(Step::promote, begun, succession_.successor().key(),
+                    "may be read-only after a restart: " + persisted.error().message());
+  }
+  [[maybe_unused]] const auto [code] = co_await repointed_.async_wait(token);
+  co_await succession_.match_semi_sync_to_followers();
+}
+
 asio::awaitable<void> MasterRecovery::hand_over() {
+  const bool is_writable = options_.promotion == Promotion::writable;
+  repointed_.expires_after(acker_limit);
   std::vector<Task> tasks;
-  if (options_.promotion == Promotion::writable) {
+  if (is_writable) {
     tasks.push_back(publish());
   }
-  tasks.push_back(forget_source());
-  for (const auto& replica : replicas_.all()) {
-    if (replica.get() != &succession_.successor()) {
-      tasks.push_back(repoint(*replica));
-    }
-  }
+  tasks.push_back(settle_successor());
+  tasks.push_back(repoint_all());
   co_await run_all(std::move(tasks));
+  if (is_writable) {
+    co_await succession_.match_semi_sync_to_followers();
+  }
   std::ranges::sort(report_.followers);
   std::ranges::sort(report_.lost);
 }

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
+#include <map>
 #include <memory>
 #include <optional>
 
+#include "recovery/transactions.hpp"
 #include "topology/mysql/server_control.hpp"
+#include "topology/recovery/fence.hpp"
 #include "topology/recovery/journal.hpp"
 #include "workflow/recovery_context.hpp"
 #include "workflow/run_all.hpp"
@@ -20,6 +23,21 @@ namespace {
 
 bool replicates(const ServerState& state) noexcept {
   return std::ranges::any_of(state.channels, [](const auto& channel) { return is_started(channel.io_thread); });
+}
+
+// What the master wrote and no longer has, as after a power failure without sync_binlog.
+TransactionSet lost_commits(const ServerState& master, const TransactionSet& elsewhere) {
+  const auto missing = elsewhere.subtracted(ended_master(master, {}).transactions);
+  if (const auto* gtids = missing.mysql()) {
+    return TransactionSet(gtids->subtracted(gtids->without_uuids(std::span(&master.server_uuid, 1))));
+  }
+  MariadbGtidPosition own;
+  for (const auto& gtid : gtids_of(mariadb_position(missing))) {
+    if (gtid.server_id == master.server_id) {
+      own.add(gtid);
+    }
+  }
+  return TransactionSet(std::move(own));
 }
 
 class MasterOpening {
@@ -52,6 +70,8 @@ class MasterOpening {
   RecoveryContext context_;
   std::unique_ptr<mysql::ServerControl> control_;  // of the master
   std::optional<InstanceKey> rival_;
+  ServerState state_;                               // of the master
+  std::map<InstanceKey, TransactionSet> received_;  // by its replicas
   bool is_open_ = false;
 };
 
@@ -79,6 +99,9 @@ asio::awaitable<bool> MasterOpening::prepare() {
 
 asio::awaitable<Result<ServerState>> MasterOpening::read(const InstanceKey& key) {
   auto connect = options_.connect_options(key);
+  if (key == master_.key && master_.identity) {
+    connect.expected_identity = master_.identity;
+  }
   const auto deadline = steady_clock::now() + options_.connect_timeout;
   auto connected = co_await mysql::ServerControl::connect(executor_, std::move(connect), deadline);
   if (!connected) {
@@ -100,11 +123,15 @@ asio::awaitable<void> MasterOpening::look_at_master() {
     refuse(RecoveryEnd::outdated, master_.key, "replicates from " + state->channels.front().source.to_string());
   } else {
     is_open_ = !state->read_only;
+    state_ = *state;
   }
 }
 
 asio::awaitable<void> MasterOpening::look_at_replica(const InstanceKey& key) {
   const auto state = co_await read(key);
+  if (state) {
+    received_[key] = state->received;
+  }
   if (state && !state->read_only && !replicates(*state)) {
     rival_ = key;
   }
@@ -129,6 +156,15 @@ asio::awaitable<bool> MasterOpening::look() {
     refuse(RecoveryEnd::refused, *rival_, "takes writes and replicates from nobody: it may be the master now");
     co_return false;
   }
+  received_[master_.key] = master_.last_seen;
+  for (const auto& [holder, transactions] : received_) {
+    if (const auto lost = lost_commits(state_, transactions); !is_open_ && !lost.empty()) {
+      refuse(RecoveryEnd::refused, master_.key,
+             "has lost transactions that " + (holder == master_.key ? "it had before" : holder.to_string() + " has") +
+                 " (" + brief(lost) + ") and would use their GTIDs again; replace it with force-master-failover");
+      co_return false;
+    }
+  }
   context_.done(Step::look_again, begun, master_.key, is_open_ ? "takes writes already" : "answers and is read-only");
   co_return true;
 }
@@ -145,7 +181,13 @@ asio::awaitable<bool> MasterOpening::open() {
     const auto begun = steady_clock::now();
     const auto deadline = begun + options_.statement_timeout;
     const auto running = context_.show_running(Step::promote, master_.key, "opening it for writes again");
-    const auto opened = co_await control_->make_writable(deadline);
+    auto opened = co_await control_->make_writable(deadline);
+    if (opened) {
+      const auto state = co_await control_->read_state(deadline);
+      opened = !state             ? Result<void>(state.error())
+               : state->read_only ? Result<void>(make_error(Errc::query_failed, "is still read-only"))
+                                  : opened;
+    }
     if (!opened) {
       context_.failed(Step::promote, begun, master_.key, opened.error().message());
       co_return false;

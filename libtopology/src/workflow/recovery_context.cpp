@@ -179,7 +179,7 @@ void RecoveryContext::done(Step step, Clock::time_point begun, const InstanceKey
 
 void RecoveryContext::failed(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message) {
   const auto where = instance.hostname.empty() ? std::string() : instance.to_string() + ": ";
-  report.errors.push_back(std::string(to_string(step)) + ": " + where + message);
+  report.errors.push_back(std::string(to_string(step)) + ": " + (message.starts_with(where) ? "" : where) + message);
   add(step, begun, instance, std::move(message), true);
 }
 

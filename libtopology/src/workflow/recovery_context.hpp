@@ -30,6 +30,7 @@ class RecoveryContext {
   [[nodiscard]] boost::asio::awaitable<bool> begin(JournalEntry entry);
   // Asked before each change. False for good once another program acts for the cluster.
   [[nodiscard]] boost::asio::awaitable<bool> may_act();
+  [[nodiscard]] bool is_left() const noexcept { return is_left_; }
   // The claim stays, and nothing more is changed or undone here: the journal says how to go on.
   void leave_unfinished(std::string reason);
   enum class Consent {

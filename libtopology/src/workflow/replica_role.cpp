@@ -7,9 +7,15 @@
 namespace topology::recovery {
 
 ReplicaSession::Done ReplicaSession::make_writable() {
-  const auto deadline = statement_deadline();
-  const auto opened = co_await control_->make_writable(deadline);
-  co_return opened;
+  return change([](auto& control, auto deadline) { return control.make_writable(deadline); });
+}
+
+ReplicaSession::Done ReplicaSession::make_read_only() {
+  return change([](auto& control, auto deadline) { return control.make_read_only(deadline); });
+}
+
+ReplicaSession::Done ReplicaSession::persist_role() {
+  return change([](auto& control, auto deadline) { return control.persist_role(deadline); });
 }
 
 boost::asio::awaitable<BinlogCoordinates> ReplicaSession::log_position() {
@@ -18,91 +24,111 @@ boost::asio::awaitable<BinlogCoordinates> ReplicaSession::log_position() {
   co_return position ? *position : BinlogCoordinates();
 }
 
-ReplicaSession::Done ReplicaSession::make_read_only() {
-  const auto connected = co_await reconnect();
-  if (!connected) {
-    co_return connected;
-  }
+boost::asio::awaitable<void> ReplicaSession::check_locks() {
   const auto deadline = statement_deadline();
-  const auto closed = co_await control_->make_read_only(deadline);
-  co_return closed;
+  const auto is_blocked = co_await control_->is_commit_blocked(deadline);
+  if (is_blocked && *is_blocked) {
+    contender_.blocked_by = "a global lock, such as that of a backup, blocks its commits";
+  }
 }
 
 ReplicaSession::Done ReplicaSession::set_semi_sync(mysql::SemiSyncSource source) {
-  const auto deadline = statement_deadline();
-  const auto set = co_await control_->set_semi_sync_source(source, deadline);
-  semi_sync_off_ = semi_sync_off_ && !set;
-  co_return set;
+  semi_sync_changed_ = true;  // also when the answer does not come
+  return change([source](auto& control, auto deadline) { return control.set_semi_sync_source(source, deadline); });
 }
 
 ReplicaSession::Done ReplicaSession::suspend_semi_sync() {
   const auto& role = contender_.state.semi_sync;
-  if (semi_sync_off_ || !role.master_enabled || !role.master_status) {
+  if (semi_sync_changed_ || !role.master_enabled || !role.master_status) {
     co_return Result<void>();
   }
   const mysql::SemiSyncSource off{.enabled = false, .wait_for_replica_count = 0};
   const auto done = co_await set_semi_sync(off);
-  semi_sync_off_ = done.has_value();
+  semi_sync_changed_ = done || is_outcome_unknown(done.error());
   co_return done;
 }
 
 ReplicaSession::Done ReplicaSession::restore_semi_sync() {
-  const mysql::SemiSyncSource as_before{.enabled = true, .wait_for_replica_count = 0};
+  const mysql::SemiSyncSource as_before{before_.semi_sync_source.value_or(false), wait_count_before_};
   auto done = Result<void>();
-  if (semi_sync_off_) {
+  if (semi_sync_changed_) {
     done = co_await set_semi_sync(as_before);
   }
+  semi_sync_changed_ = !done;
   co_return done;
 }
 
+// The server goes on with the statements when the session ends first.
 ReplicaSession::Done ReplicaSession::forget_source() {
-  const auto deadline = statement_deadline();
-  const auto forgotten = co_await control_->forget_source(before_.channel, deadline);
-  co_return forgotten;
+  constexpr std::chrono::milliseconds lingering_limit{200};
+  return change([this](auto& control, auto deadline) { return control.forget_source(before_.channel, deadline); },
+                applier_lingers_ ? lingering_limit : options_.statement_timeout);
+}
+
+// A source names its binary log only after it has accepted the replica's position; before that it answers error 1236.
+ReplicaSession::Done ReplicaSession::verify_following(const InstanceKey& source) {
+  const auto is_decided = [](const ReplicationChannel& now) {
+    return !is_started(now.io_thread) || (now.io_thread == ThreadState::running && !now.read_coordinates.file.empty());
+  };
+  const bool decided = co_await await_channel(is_decided, options_.statement_timeout);
+  const auto* now = channel();
+  const auto fault = [&](const std::string& what) {
+    return make_error(Errc::query_failed, key().to_string() + ": " + what);
+  };
+  if (!is_usable() || !names_source(source)) {
+    co_return fault(is_usable() ? "does not name " + source.to_string() + " as its source" : contender_.trouble);
+  }
+  if (will_receive() && (!decided || now->io_thread != ThreadState::running)) {
+    co_return fault("does not receive from " + source.to_string() + ": " +
+                    (now->last_io_error.empty() ? "it is still connecting" : now->last_io_error));
+  }
+  if (before_.sql_thread == ThreadState::running && now->sql_thread != ThreadState::running) {
+    co_return fault("its SQL thread has stopped: " + now->last_sql_error);
+  }
+  is_following_ = will_receive();
+  co_return Result<void>();
 }
 
 ReplicaSession::Done ReplicaSession::follow(InstanceKey source) {
-  if (!can_follow()) {
+  if (!is_usable()) {
     co_return make_error(Errc::connection_failed, contender_.trouble);
-  }
-  auto done = co_await reconnect();
-  if (!done) {
-    co_return done;
   }
   // Without it the change may have to wait, which is no reason not to try.
   [[maybe_unused]] const auto suspended = co_await suspend_semi_sync();
   moved_ = true;
-  auto change = change_to(std::move(source));
-  const auto deadline = statement_deadline();
-  done = co_await control_->change_source(std::move(change), deadline);
+  auto next = change_to(source);
+  auto done = co_await change_source(std::move(next));
   // MySQL changes the source while the applier runs, which somebody had stopped before the recovery.
-  if (done && applier_ == Applier::started && !control_->version().is_mariadb()) {
-    done = co_await control_->stop_applier(before_.channel, deadline);
+  if (done && applier_ == Applier::started && !contender_.state.version.is_mariadb()) {
+    done = co_await stop_applier();
   }
   // Whether or not it gets its role as a source back, it follows.
   const auto restored = co_await restore_semi_sync();
   semi_sync_trouble_ = restored ? "" : restored.error().message();
+  if (done) {
+    done = co_await verify_following(source);
+  }
   co_return done;
 }
 
 ReplicaSession::Done ReplicaSession::detach() {
   const auto* now = channel();
-  if (!can_follow() || now == nullptr || now->source.is_detached()) {
+  if (!is_usable() || now == nullptr || now->source.is_detached()) {
     co_return Result<void>();
   }
-  if (!frozen_ || !is_applying()) {
+  auto nowhere = change_to({"//" + now->source.hostname, now->source.port});
+  nowhere.threads = mysql::ThreadsAfterChange::none;
+  const auto received = contender_.state.received;
+  const bool is_drained = contender_.state.executed.contains(received);
+  if (!frozen_ || (!is_applying() && !is_drained)) {
     co_return make_error(Errc::canceled, key().to_string() + ": what it has received is not being applied");
   }
-  const auto received = contender_.state.received;
   const auto deadline = statement_deadline();
-  const auto applied = co_await control_->wait_until_applied(received, deadline);
-  if (!applied) {
-    co_return applied;
+  auto done = co_await control_->wait_until_applied(received, deadline);
+  if (done) {
+    done = co_await change_source(std::move(nowhere));
   }
-  auto change = change_to({"//" + now->source.hostname, now->source.port});
-  change.threads = mysql::ThreadsAfterChange::none;
-  const auto changed = co_await control_->change_source(std::move(change), deadline);
-  co_return changed;
+  co_return done;
 }
 
 }  // namespace topology::recovery

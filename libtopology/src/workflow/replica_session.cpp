@@ -1,8 +1,10 @@
-// Statements in the order that keeps relay logs (tried on real servers: docs/explanation/failover.md).
+// The session with one replica, and what is known of it.
 #include "workflow/replica_session.hpp"
 
 #include <algorithm>
 #include <chrono>
+
+#include "recovery/following.hpp"
 
 namespace topology::recovery {
 
@@ -23,8 +25,12 @@ mysql::ThreadsAfterChange running_threads(const JournaledReplica& before) noexce
 }  // namespace
 
 ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contender, const LostMaster& lost,
-                               const RecoveryOptions& options)
-    : executor_(std::move(executor)), contender_(std::move(contender)), lost_(lost), options_(options) {
+                               const RecoveryOptions& options, RecoveryContext& context)
+    : executor_(std::move(executor)),
+      contender_(std::move(contender)),
+      lost_(lost),
+      options_(options),
+      context_(context) {
   before_.key = key();
   if (contender_.instance->server_id != 0) {
     before_.identity = identity_of(*contender_.instance);
@@ -33,13 +39,15 @@ ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contend
 }
 
 void ReplicaSession::resume(JournaledReplica before) {
+  before.identity = before.identity ? before.identity : before_.identity;
   before_ = std::move(before);
   is_resumed_ = before_.source.is_valid();
+  contender_.is_silent = contender_.is_silent || !is_resumed_;  // the other program has waited for it in vain
 }
 
-void ReplicaSession::exclude(std::string reason) {
-  contender_.trouble = std::move(reason);
-  is_excluded_ = true;
+asio::awaitable<void> ReplicaSession::fail(std::string reason) {
+  contender_.failure = std::move(reason);
+  co_await refresh();
 }
 
 mysql::Deadline ReplicaSession::statement_deadline() const {
@@ -47,11 +55,11 @@ mysql::Deadline ReplicaSession::statement_deadline() const {
 }
 
 // A receiver that looks up the name of its source cannot be interrupted, and a silent name server keeps it for long.
-mysql::Deadline ReplicaSession::stop_deadline() const {
-  constexpr std::chrono::seconds look_up_limit{30};
+std::chrono::milliseconds ReplicaSession::stop_timeout() const {
+  constexpr std::chrono::milliseconds look_up_limit{30'000};
   const auto* now = channel();
   const bool is_connecting = now != nullptr && now->io_thread == ThreadState::other;
-  return is_connecting ? std::max(statement_deadline(), steady_clock::now() + look_up_limit) : statement_deadline();
+  return is_connecting ? std::max(options_.statement_timeout, look_up_limit) : options_.statement_timeout;
 }
 
 const ReplicationChannel* ReplicaSession::channel() const noexcept {
@@ -71,13 +79,17 @@ mysql::SourceChange ReplicaSession::change_to(InstanceKey source) const {
 // ---- Session and state ---------------------------------------------------------------------------------------------
 
 ReplicaSession::Done ReplicaSession::connect() {
+  constexpr std::chrono::milliseconds silent_limit{300};
   auto options = options_.connect_options(key());
-  const auto deadline = steady_clock::now() + options_.connect_timeout;
+  options.expected_identity = before_.identity;
+  const auto limit = contender_.is_silent ? std::min(silent_limit, options_.connect_timeout) : options_.connect_timeout;
+  const auto deadline = steady_clock::now() + limit;
   auto connected = co_await mysql::ServerControl::connect(executor_, std::move(options), deadline);
   if (!connected) {
     co_return connected.error();
   }
   control_ = std::move(*connected);
+  contender_.is_silent = false;
   control_->set_liveness_interval(options_.connect_timeout);
   co_return Result<void>();
 }
@@ -94,14 +106,47 @@ ReplicaSession::Done ReplicaSession::reconnect() {
   co_return ended;
 }
 
+ReplicaSession::Done ReplicaSession::change(Statement statement, std::optional<std::chrono::milliseconds> timeout) {
+  auto done = co_await reconnect();
+  if (!done) {
+    co_return done;
+  }
+  const bool allowed = co_await context_.may_act();
+  if (!allowed) {
+    co_return make_error(Errc::canceled, key().to_string() + ": not changed, because the lease has ended");
+  }
+  const auto deadline = steady_clock::now() + timeout.value_or(options_.statement_timeout);
+  auto& control = *control_;
+  done = co_await statement(control, deadline);
+  co_return done;
+}
+
+ReplicaSession::Done ReplicaSession::change_source(mysql::SourceChange source) {
+  return change(
+      [source = std::move(source)](auto& control, auto deadline) { return control.change_source(source, deadline); });
+}
+
 asio::awaitable<void> ReplicaSession::refresh() {
+  const auto connected = co_await reconnect();
+  if (!connected) {
+    contender_.trouble = connected.error().message();
+    co_return;
+  }
   const auto deadline = statement_deadline();
   auto state = co_await control_->read_state(deadline);
-  if (state) {
-    contender_.state = std::move(*state);
-    contender_.state.semi_sync.master_enabled |= semi_sync_off_;  // by its own settings
-  } else if (!is_excluded_) {
+  if (!state) {
     contender_.trouble = state.error().message();
+    co_return;
+  }
+  contender_.state = std::move(*state);
+  contender_.state.purged = contender_.state.purged.united(purged_);
+  if (semi_sync_changed_) {
+    contender_.state.semi_sync.master_enabled = before_.semi_sync_source.value_or(false);
+    contender_.state.semi_sync.master_wait_for_replica_count = wait_count_before_;
+  }
+  if (const auto* now = channel(); stalled_at_ && now != nullptr && now->exec_coordinates != *stalled_at_) {
+    stalled_at_.reset();
+    contender_.blocked_by.clear();
   }
 }
 
@@ -128,10 +173,14 @@ ReplicaSession::Done ReplicaSession::end_earlier_sessions() {
 }
 
 asio::awaitable<void> ReplicaSession::open() {
-  if (!is_excluded_) {
-    contender_.trouble.clear();
-  }
+  contender_.trouble.clear();
   auto done = co_await connect();
+  if (done && control_->version().is_mariadb()) {
+    // Without an answer a gap in its binary log shows only when a replica is moved.
+    const auto deadline = statement_deadline();
+    const auto purged = co_await control_->read_purged(deadline);
+    purged_ = purged ? *purged : purged_;
+  }
   if (done) {
     co_await refresh();
   }
@@ -152,22 +201,12 @@ asio::awaitable<void> ReplicaSession::open() {
   }
 }
 
-// A source may be known to the replica by another name than to us; its number or UUID tells.
-bool ReplicaSession::is_from_lost(const ReplicationChannel& channel) const {
-  if (channel.source == lost_.key) {
-    return true;
-  }
-  const auto* master = lost_.instance.get();
-  return master != nullptr && ((channel.source_server_id != 0 && channel.source_server_id == master->server_id) ||
-                               (!channel.source_uuid.empty() && channel.source_uuid == master->server_uuid));
-}
-
 void ReplicaSession::remember_state() {
-  const auto& channels = contender_.state.channels;
-  const auto from_lost = std::ranges::find_if(channels, [&](const auto& each) { return is_from_lost(each); });
+  const auto* from = source_channel(contender_.state, lost_);
+  const bool is_from_lost = from != nullptr && is_from(*from, lost_);
   const auto* measured = contender_.instance->primary_channel();
-  if (from_lost != channels.end()) {
-    before_.channel = from_lost->name;
+  if (is_from_lost) {
+    before_.channel = from->name;
   } else if (measured != nullptr) {
     before_.channel = measured->name;
   }
@@ -176,7 +215,13 @@ void ReplicaSession::remember_state() {
   before_.io_thread = now == nullptr ? ThreadState::none : now->io_thread;
   before_.sql_thread = now == nullptr ? ThreadState::none : now->sql_thread;
   before_.tls = now == nullptr ? std::nullopt : std::optional(now->tls);
-  other_source_ = from_lost == channels.end() ? find_other_source() : std::nullopt;
+  // Nobody chose to stop a receiver that has given up, as that of MySQL 8.4 does after ten attempts.
+  if (before_.io_thread == ThreadState::stopped && now->last_io_errno != 0) {
+    before_.io_thread = ThreadState::other;
+  }
+  before_.semi_sync_source = contender_.state.semi_sync.master_enabled;
+  wait_count_before_ = contender_.state.semi_sync.master_wait_for_replica_count;
+  other_source_ = is_from_lost ? std::nullopt : find_other_source();
 }
 
 // The numbers decide: discovery may have given the measured source another name than the replica does.
@@ -202,6 +247,13 @@ void ReplicaSession::find_changes() {
   frozen_ = is_started(before_.io_thread) && !(now != nullptr && is_started(now->io_thread));
   applier_ = applied == applies_now ? Applier::as_before : applied ? Applier::stopped : Applier::started;
   moved_ = now == nullptr || now->source != before_.source;
+  auto& role = contender_.state.semi_sync;
+  if (!semi_sync_changed_) {
+    before_.semi_sync_source = before_.semi_sync_source.value_or(role.master_enabled);
+    wait_count_before_ = role.master_wait_for_replica_count;
+    semi_sync_changed_ = role.master_enabled != *before_.semi_sync_source;
+    role.master_enabled = *before_.semi_sync_source;
+  }
 }
 
 bool ReplicaSession::names_source(const InstanceKey& source) const noexcept {
@@ -240,102 +292,6 @@ std::vector<std::pair<std::string, std::string>> ReplicaSession::facts() const {
     facts.emplace_back(name + "/using_gtid", now->auto_position ? "auto_position" : now->mariadb_using_gtid);
   }
   return facts;
-}
-
-// ---- Threads -------------------------------------------------------------------------------------------------------
-
-// MariaDB deletes unapplied relay logs when a thread starts while both are stopped.
-std::string ReplicaSession::loss_by_starting() const {
-  const auto* now = channel();
-  const auto& state = contender_.state;
-  const bool both_stopped = now != nullptr && !is_started(now->io_thread) && now->sql_thread != ThreadState::running;
-  if (!state.version.is_mariadb() || !both_stopped || state.executed.contains(state.received)) {
-    return {};
-  }
-  return "both replication threads are stopped, and starting one would delete what it has received and not applied";
-}
-
-ReplicaSession::Done ReplicaSession::start_applier() {
-  const auto loss = loss_by_starting();
-  if (!loss.empty()) {
-    co_return make_error(Errc::canceled, key().to_string() + ": " + loss);
-  }
-  const auto deadline = statement_deadline();
-  const auto started = co_await control_->start_applier(before_.channel, deadline);
-  if (started) {
-    applier_ = before_.sql_thread == ThreadState::running ? Applier::as_before : Applier::started;
-  }
-  co_return started;
-}
-
-ReplicaSession::Done ReplicaSession::stop_receiver() {
-  frozen_ = is_started(before_.io_thread);  // also when the answer does not come: the server may have stopped it
-  const auto deadline = stop_deadline();
-  const auto stopped = co_await control_->stop_receiver(before_.channel, deadline);
-  if (stopped) {
-    co_await refresh();
-  }
-  co_return stopped;
-}
-
-ReplicaSession::Done ReplicaSession::start_receiver() {
-  const auto loss = loss_by_starting();
-  if (!loss.empty()) {
-    co_return make_error(Errc::canceled, key().to_string() + ": " + loss);
-  }
-  const auto deadline = statement_deadline();
-  const auto started = co_await control_->start_receiver(before_.channel, deadline);
-  frozen_ = frozen_ && !started;
-  co_return started;
-}
-
-asio::awaitable<void> ReplicaSession::freeze() {
-  const auto* now = channel();
-  if (!is_usable() || !is_applying() || !is_started(now->io_thread)) {
-    co_return;
-  }
-  const auto stopped = co_await stop_receiver();
-  if (!stopped) {
-    contender_.trouble = stopped.error().message();
-  }
-}
-
-ReplicaSession::Done ReplicaSession::thaw() {
-  auto done = co_await reconnect();
-  if (!done) {
-    co_return done;
-  }
-  co_await refresh();
-  const auto restored = co_await restore_semi_sync();
-  if (moved_) {
-    auto back = change_to(before_.source);
-    const auto deadline = statement_deadline();
-    done = co_await control_->change_source(std::move(back), deadline);
-    moved_ = moved_ && !done;
-    frozen_ = frozen_ && !done;
-    co_return done ? restored : done;
-  }
-  if (applier_ == Applier::stopped) {
-    done = co_await start_applier();
-    co_await refresh();
-  }
-  if (done && frozen_) {
-    done = co_await start_receiver();
-  }
-  if (done && applier_ == Applier::started) {
-    const auto deadline = statement_deadline();
-    done = co_await control_->stop_applier(before_.channel, deadline);
-    applier_ = done ? Applier::as_before : applier_;
-  }
-  co_return done ? restored : done;
-}
-
-ReplicaSession::Done ReplicaSession::stop_replication() {
-  const auto deadline = stop_deadline();
-  const auto stopped = co_await control_->stop_replication(before_.channel, deadline);
-  frozen_ = is_started(before_.io_thread);
-  applier_ = before_.sql_thread == ThreadState::running ? Applier::stopped : Applier::as_before;
-  co_return stopped;
 }
 
 }  // namespace topology::recovery

@@ -20,7 +20,7 @@ ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vec
                                  const LostMaster& lost, const RecoveryOptions& options, RecoveryContext& context)
     : context_(context) {
   for (auto& replica : replicas) {
-    all_.push_back(std::make_unique<ReplicaSession>(executor, std::move(replica), lost, options));
+    all_.push_back(std::make_unique<ReplicaSession>(executor, std::move(replica), lost, options, context));
   }
 }
 
@@ -87,24 +87,37 @@ asio::awaitable<void> ReplicaSessions::open() {
   co_await for_all(all_, &ReplicaSession::open);
 }
 
+asio::awaitable<void> ReplicaSessions::refresh() {
+  std::vector<Task> tasks;
+  for (const auto& replica : all_) {
+    if (replica->is_usable()) {
+      tasks.push_back(replica->refresh());
+    }
+  }
+  return run_all(std::move(tasks));
+}
+
 asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted, steady_clock::time_point deadline) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   constexpr std::chrono::milliseconds look_interval{20};  // no server tells when something is received
+  constexpr std::chrono::seconds stall_limit{2};
   const auto has_all = [&](const auto& replica) {
     return replica->is_usable() && replica->contender().state.received.contains(wanted);
   };
   const auto executor = co_await asio::this_coro::executor;
   asio::steady_timer pause(executor);
-  while (std::ranges::none_of(all_, has_all) && steady_clock::now() < deadline) {
+  BinlogCoordinates farthest;
+  auto progressed_at = steady_clock::now();
+  while (std::ranges::none_of(all_, has_all) && steady_clock::now() < std::min(deadline, progressed_at + stall_limit)) {
     pause.expires_after(look_interval);
     [[maybe_unused]] const auto [code] = co_await pause.async_wait(token);
-    std::vector<Task> tasks;
+    co_await refresh();
     for (const auto& replica : all_) {
-      if (replica->is_usable()) {
-        tasks.push_back(replica->refresh());
+      if (const auto* channel = replica->channel(); channel != nullptr && farthest < channel->read_coordinates) {
+        farthest = channel->read_coordinates;
+        progressed_at = steady_clock::now();
       }
     }
-    co_await run_all(std::move(tasks));
   }
 }
 
@@ -120,7 +133,11 @@ asio::awaitable<void> ReplicaSessions::freeze() {
 void ReplicaSessions::report_follower(const ReplicaSession& replica, const InstanceKey& source,
                                       steady_clock::time_point begun) {
   context_.report.followers.push_back(replica.key());
-  context_.done(Step::repoint, begun, replica.key(), "follows " + source.to_string());
+  context_.done(Step::repoint, begun, replica.key(),
+                !replica.is_following() ? "has " + source.to_string() + " as its source; its receiver stays stopped"
+                : replica.channel()->is_replicating()
+                    ? "follows " + source.to_string()
+                    : "receives from " + source.to_string() + "; its SQL thread stays stopped");
   if (const auto& trouble = replica.semi_sync_trouble(); !trouble.empty()) {
     context_.failed(Step::repoint, begun, replica.key(),
                     "is no semi-sync source any more; switch it on again by hand: " + trouble);

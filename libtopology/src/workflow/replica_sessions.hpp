@@ -25,7 +25,9 @@ class ReplicaSessions {
   void resume(const std::vector<JournaledReplica>& before);
 
   Task open();
-  // Until one of them has received it all, or the deadline.
+  // Reads the state of those that answer.
+  Task refresh();
+  // Until one of them has received it all, none makes progress any more, or the deadline.
   Task receive(TransactionSet wanted, RecoveryContext::Clock::time_point deadline);
   Task freeze();
   // Undoes what was changed, unless another program goes on with it.

@@ -4,6 +4,8 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +27,8 @@ class Succession {
         context_(context),
         report_(context.report) {}
 
+  // The master is fenced and has these transactions. It lives, so none of them may be lost.
+  void keep_all(TransactionSet transactions);
   // False when nobody takes the master's place, or the master is back, or another program acts now.
   [[nodiscard]] Done run();
   // The same after another program was about to open these servers, the latest last.
@@ -34,8 +38,12 @@ class Succession {
   [[nodiscard]] ReplicaSession& successor() const noexcept { return *successor_; }
   // What it had when it was opened.
   [[nodiscard]] const TransactionSet& transactions() const noexcept { return has_; }
+  // Whether its binary log still has what follows the position.
+  [[nodiscard]] bool can_continue(const TransactionSet& position) const;
   // Why the replica cannot follow it without losing something; "" when it can.
   [[nodiscard]] std::string obstacle_to(const ReplicaSession& replica) const;
+  // Makes it wait for no more replicas than have been seen to follow it, and for as many as it may.
+  [[nodiscard]] boost::asio::awaitable<void> match_semi_sync_to_followers();
 
  private:
   using Task = boost::asio::awaitable<void>;
@@ -45,14 +53,15 @@ class Succession {
   Task look_again();
   Task keep_looking();
   Task apply(ReplicaSession& replica);
+  Task apply_uncounted();
+  Task roll_back_partial_transaction();
+  [[nodiscard]] Done choose();
   [[nodiscard]] Done catch_up(ReplicaSession& source);
   [[nodiscard]] Done bring_up_to_date();
   [[nodiscard]] boost::asio::awaitable<Attempt> open();
   [[nodiscard]] Change stop_and_open(Attempt& attempt);
-  Task ask_leave(bool& allowed);
-  Task note_log_position();
   [[nodiscard]] Change make_writable();
-  Task set_semi_sync();
+  Task set_semi_sync(std::uint32_t ackers);
   Task confirm_read_only(ReplicaSession& server);
   Task wait_for(ReplicaSession& server);
   [[nodiscard]] Done replace_lost_successor();
@@ -60,15 +69,19 @@ class Succession {
   void succeed(RecoveryContext::Clock::time_point begun, std::string message);
 
   LostMaster lost_;
-  const ChoicePolicy policy_;
+  ChoicePolicy policy_;
   const RecoveryOptions& options_;
   ReplicaSessions& replicas_;
   RecoveryContext& context_;
   RecoveryReport& report_;
   ReplicaSession* successor_ = nullptr;
-  TransactionSet has_;          // what the successor had when it was opened
-  bool gives_up_rest_ = false;  // of what it received: it cannot be applied, and an operator accepts the loss
-  bool is_dead_ = true;         // the lost master
+  Contender promoted_;                   // the successor as a replica, just before it was opened
+  TransactionSet has_;                   // what the successor had when it was opened
+  bool master_lives_ = false;            // and is fenced
+  std::vector<InstanceKey> checked_;     // for locks
+  std::vector<InstanceKey> tried_;       // their promotion has failed
+  std::optional<std::uint32_t> ackers_;  // that the successor was last set up for
+  bool is_dead_ = true;                  // the lost master
   RecoveryContext::Clock::time_point looked_at_{};
   std::size_t applying_ = 0;                      // replicas
   boost::asio::steady_timer* applied_ = nullptr;  // cancelled when none does any more

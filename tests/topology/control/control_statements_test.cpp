@@ -173,7 +173,8 @@ TEST_CASE("the server itself waits for transactions") {
 }
 
 TEST_CASE("clients are looked for where the server lists them without a lock") {
-  CHECK(client_sessions_statement(mysql_9_7).text.find(" FROM performance_schema.processlist ") != std::string::npos);
-  CHECK(client_sessions_statement(mariadb_10_11).text.find(" FROM information_schema.processlist ") !=
-        std::string::npos);
+  CHECK(client_sessions_statement(mysql_9_7, SessionList::performance_schema)
+            .text.find(" FROM performance_schema.processlist ") != std::string::npos);
+  CHECK(client_sessions_statement(mariadb_10_11, SessionList::information_schema)
+            .text.find(" FROM information_schema.processlist ") != std::string::npos);
 }

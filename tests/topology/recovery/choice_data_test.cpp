@@ -29,13 +29,19 @@ TEST_CASE("Received counts, applied or not") {
   CHECK(replicas.successor() == "db3");
 }
 
-TEST_CASE("What waits behind an error of the applier does not count") {
+TEST_CASE("What waits behind an error of the applier is given up only by an operator") {
   Replicas replicas;
   replicas.add(2, up_to(99)).add(3, up_to(100), [](Contender& db) {
     db.state.executed = mysql(up_to(10));
     db.state.channels.front().sql_thread = topology::ThreadState::stopped;
     db.state.channels.front().last_sql_errno = 1062;
   });
+  CHECK(replicas.choose().refusal == "db2:3306 lacks 1 transaction (" + uuid(1) +
+                                         ":100) that db3:3306 has, and cannot get it (db3:3306: its SQL thread stopped "
+                                         "with error 1062); --accept-data-loss gives it up");
+  replicas.policy.force = true;
+  CHECK(replicas.successor().empty());
+  replicas.policy.accept_any_loss = true;
   const auto choice = replicas.choose();
   CHECK(choice.successor == key("db2"));
   CHECK(choice.missing == mysql(uuid(1) + ":100"));
@@ -80,6 +86,8 @@ TEST_CASE("An excluded server gives what only it has") {
   CHECK(choice.missing.empty());
 
   replicas.contenders.back().state.log_bin = false;
+  CHECK(replicas.successor().empty());
+  replicas.policy.accept_any_loss = true;
   choice = replicas.choose();
   CHECK(choice.successor == key("db2"));
   CHECK(!choice.catch_up_from);
@@ -98,14 +106,16 @@ TEST_CASE("Two replicas that do not contain each other are both named") {
   CHECK(choice.refusal ==
         "db2:3306 and db3:3306 have diverged: db2:3306 lacks 1 transaction (" + uuid(9) +
             ":5), db3:3306 lacks 1 transaction (" + uuid(1) +
-            ":100); request one of them with accept-data-loss to give up what only the other one has");
+            ":100); request one of them with --accept-data-loss to give up what only the other one has");
 
   SECTION("unless a third one has what both have") {
     replicas.add(4, uuid(1) + ":1-100," + uuid(9) + ":1-5");
     CHECK(replicas.successor() == "db4");
   }
-  SECTION("unless a policy excludes one") {
+  SECTION("unless a policy excludes one, and an operator gives up what it has") {
     replicas.contenders.back().rule = PromotionRule::must_not;
+    CHECK(replicas.successor().empty());
+    replicas.policy.accept_any_loss = true;
     choice = replicas.choose();
     CHECK(choice.successor == key("db2"));
     CHECK(choice.missing == mysql(uuid(9) + ":5"));
@@ -127,9 +137,10 @@ TEST_CASE("A greater loss than the limit is refused, and the override named") {
   replicas.policy.acceptable_loss = 999;
   const auto choice = replicas.choose();
   CHECK(!choice.successor);
-  CHECK(choice.refusal == "db2:3306 lacks 1000 transactions (" + uuid(1) +
-                              ":101-1100) that db1:3306 had, and at most 999 may be lost; accept-data-loss promotes it "
-                              "all the same");
+  CHECK(choice.refusal ==
+        "db2:3306 lacks 1000 transactions (" + uuid(1) +
+            ":101-1100) that db1:3306 had, and at most 999 may be lost; --accept-data-loss promotes it "
+            "all the same");
   CHECK(choice.missing_count == 1000);
   replicas.policy.accept_any_loss = true;
   CHECK(replicas.successor() == "db2");
@@ -141,24 +152,100 @@ TEST_CASE("A lag beyond the limit is refused, and the override named") {
   replicas.add(2, up_to(100), [](Contender& db) { db.lag = std::chrono::seconds(3600); });
   CHECK(replicas.choose().refusal ==
         "no replica can be promoted: db2:3306: was 3600 s behind db1:3306 and FailMasterPromotionOnLagMinutes allows "
-        "less than 60 s; accept-data-loss allows a replica that lags, has transactions of its own or cannot apply what "
-        "it received");
+        "less than 60 s (--accept-data-loss overrides that)");
   replicas.policy.accept_any_loss = true;
   CHECK(replicas.successor() == "db2");
   replicas.add(3, up_to(100));
   CHECK(replicas.successor() == "db3");
 }
 
-TEST_CASE("When all have transactions of their own an operator may accept them") {
+TEST_CASE("Transactions of its own lower a replica's rank, and are named") {
   Replicas replicas;
   replicas.master_had(up_to(100));
   replicas.add(2, up_to(100) + "," + uuid(2) + ":1").add(3, up_to(99) + "," + uuid(3) + ":1");
-  CHECK(replicas.choose().refusal.ends_with(
-      "accept-data-loss allows a replica that lags, has transactions of its own or cannot apply what it received"));
-  replicas.policy.accept_any_loss = true;
   CHECK(replicas.successor() == "db2");
+  CHECK(replicas.reason(2).ends_with("has 1 transaction that db1:3306 never had: " + uuid(2) + ":1"));
   replicas.add(4, up_to(99));
-  CHECK(replicas.successor() == "db4");
+  CHECK(replicas.successor() == "db2");  // only it has the last one
+  replicas.add(5, up_to(100));
+  CHECK(replicas.successor() == "db5");
+}
+
+TEST_CASE("A newer replica that alone has the last transactions is promoted, and the older one is named") {
+  Replicas replicas;
+  replicas.add(2, up_to(80)).add(3, up_to(100), [](Contender& db) {
+    db.state.version = topology::parse_server_version("8.4.3", "MySQL");
+  });
+  const auto choice = replicas.choose();
+  CHECK(choice.successor == key("db3"));
+  REQUIRE(choice.cannot_follow.size() == 1);
+  CHECK(choice.cannot_follow[0].reason == "is MySQL 8.0 and cannot replicate from db3:3306, which is MySQL 8.4");
+}
+
+TEST_CASE("What a replica holds still counts after it has failed to apply it") {
+  Replicas replicas;
+  replicas.add(2, up_to(90)).add(3, up_to(100), [](Contender& db) {
+    db.state.executed = mysql(up_to(90));
+    db.failure = "not applied within 5 s";
+  });
+  CHECK(replicas.choose().refusal.find("(db3:3306: not applied within 5 s)") != std::string::npos);
+  replicas.contenders.back().trouble = "connection refused";
+  CHECK(replicas.successor() == "db2");
+}
+
+TEST_CASE("What only a replica without semi-sync has received was not acknowledged, if the master waited") {
+  Replicas replicas;
+  replicas.add(2, up_to(99), [](Contender& db) { db.state.semi_sync.replica_status = true; });
+  replicas.add(3, up_to(100), [](Contender& db) {
+    db.state.executed = mysql(up_to(10));
+    db.state.channels.front().sql_delay = std::chrono::hours(1);
+  });
+  auto& ping = replicas.lost.pings.answered.emplace_back();
+  ping.semi_sync.master_enabled = ping.semi_sync.master_status = ping.waits_without_replicas = true;
+  ping.semi_sync.master_timeout = std::chrono::seconds(10);
+  ping.semi_sync.master_clients = 1;
+  CHECK(replicas.successor() == "db2");
+  SECTION("not after a fallback") {
+    ping.semi_sync.master_status = false;
+  }
+  SECTION("not with a short timeout") {
+    ping.semi_sync.master_timeout = std::chrono::seconds(1);
+  }
+  SECTION("not if it went on without replicas") {
+    ping.waits_without_replicas = false;
+  }
+  SECTION("not if another replica may have acknowledged") {
+    ping.semi_sync.master_clients = 2;
+  }
+  CHECK(replicas.successor().empty());
+}
+
+TEST_CASE("A replica that did not replicate before the failure needs proof that it is current") {
+  Replicas replicas;
+  replicas.add(2, up_to(1), [](Contender& db) { db.staleness = "it was unreachable"; });
+  CHECK(replicas.choose().refusal.ends_with("it was unreachable (--accept-data-loss overrides that)"));
+  SECTION("a ping of the master") {
+    replicas.lost.pings.answered.emplace_back();
+  }
+  SECTION("a replica that did replicate") {
+    replicas.add(3, up_to(1));
+  }
+  SECTION("or an operator") {
+    replicas.policy.accept_any_loss = true;
+  }
+  CHECK(replicas.successor() == "db2");
+}
+
+TEST_CASE("A blocked replica comes after the others, whatever its promotion rule") {
+  Replicas replicas;
+  replicas.add(2, up_to(100), [](Contender& db) {
+    db.rule = PromotionRule::prefer;
+    db.blocked_by = "a lock blocks its commits";
+  });
+  CHECK(replicas.successor() == "db2");
+  replicas.add(3, up_to(100));
+  CHECK(replicas.successor() == "db3");
+  CHECK(replicas.reason(2) == "a lock blocks its commits");
 }
 
 TEST_CASE("Without GTIDs the longest copy of the master's binary log decides") {
@@ -173,7 +260,7 @@ TEST_CASE("Without GTIDs the longest copy of the master's binary log decides") {
   replicas.add(2, "", received(500, PromotionRule::prefer)).add(3, "", received(900, PromotionRule::neutral));
   CHECK(replicas.successor() == "db3");
   replicas.policy.requested = key("db2");
-  CHECK(
-      replicas.choose().refusal ==
-      "db2:3306 lacks what db3:3306 received after binlog.000009:500, and cannot get it; accept-data-loss gives it up");
+  CHECK(replicas.choose().refusal ==
+        "db2:3306 lacks what db3:3306 received after binlog.000009:500, and cannot get it; --accept-data-loss gives it "
+        "up");
 }

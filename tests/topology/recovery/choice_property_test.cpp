@@ -88,15 +88,18 @@ void check_successor(const Replicas& replicas, const Choice& choice) {
     CHECK(result.contains(source.purged));
     result = result.united(source.received);
   }
+  // Nothing that a living replica has received from the master is discarded.
   for (const auto& verdict : choice.verdicts) {
     const auto& other = contender(replicas, verdict.key);
-    const bool is_plain = other.second_choice.empty() && other.state.channels.front().sql_delay.count() == 0;
-    if (verdict.verdict == Verdict::eligible && is_plain) {
+    if (other.trouble.empty()) {
       INFO(verdict.key.to_string());
       // Of the domain 5 nobody misses anything.
       const auto* position = other.state.received.mariadb();
       const auto zero = position == nullptr ? std::nullopt : position->domain(0);
-      CHECK(result.contains(zero ? mariadb(zero->to_string()) : other.state.received));
+      const auto* gtids = other.state.received.mysql();
+      const std::vector not_of_master{other.state.server_uuid, uuid(9)};
+      CHECK((!zero || result.contains(mariadb(zero->to_string()))));
+      CHECK((gtids == nullptr || result.contains(topology::TransactionSet(gtids->without_uuids(not_of_master)))));
     }
   }
 }

@@ -21,6 +21,11 @@ void in_data_center(Contender& contender, const std::string& name) {
   remeasure(contender, [&name](topology::Instance& instance) { instance.attributes.data_center = name; });
 }
 
+void filter(Contender& contender, const std::string& filters) {
+  contender.state.channels.front().has_filters = true;
+  contender.state.channels.front().filters = filters;
+}
+
 const std::vector<Veto>& vetoes() {
   static const std::vector<Veto> table{
       {"who could not be read", [](Contender& db) { db.trouble = "connection refused"; },
@@ -30,10 +35,8 @@ const std::vector<Veto>& vetoes() {
       {"who must not be promoted", [](Contender& db) { db.rule = PromotionRule::must_not; },
        "its promotion rule is must_not"},
       {"who writes no binary log", [](Contender& db) { db.state.log_bin = false; }, "log_bin is off"},
-      {"who leaves out what it replicates", [](Contender& db) { db.state.log_replica_updates = false; },
-       "log_replica_updates is off"},
-      {"who has replication filters", [](Contender& db) { db.state.channels.front().has_filters = true; },
-       "has replication filters"},
+      {"who has replication filters", [](Contender& db) { filter(db, "replicate_do_db=reports"); },
+       "has replication filters (replicate_do_db=reports), so it lacks data of db1:3306"},
       {"who was wiped", [](Contender& db) { db.state.received = db.state.executed = {}; },
        "has none of the transactions of db1:3306, like a server that was set up anew"},
       {"who replicates without GTIDs beside others with them",
@@ -42,9 +45,6 @@ const std::vector<Veto>& vetoes() {
          remeasure(db, [](topology::Instance& instance) { instance.gtid_mode = "OFF"; });
        },
        "gtid_mode is OFF, so its transactions cannot be compared with those of the others"},
-      {"who wrote by itself",
-       [](Contender& db) { db.state.received = db.state.executed = mysql(all + "," + uuid(2) + ":1-3"); },
-       "has 3 transactions that db1:3306 never had: " + uuid(2) + ":1-3"},
       {"who is in another data center, if that is forbidden", [](Contender& db) { in_data_center(db, "ams"); },
        "is in data center ams; db1:3306 was in fra and PreventCrossDataCenterMasterFailover is on",
        [](ChoicePolicy& policy) { policy.prevent_cross_data_center = true; }},
@@ -62,9 +62,6 @@ const std::vector<Veto>& vetoes() {
        [](Contender& db) { db.state.executed = mysql(uuid(1) + ":1-95"); },
        "has 5 transactions left to apply and FailMasterPromotionIfSQLThreadNotUpToDate is on",
        [](ChoicePolicy& policy) { policy.fail_if_applier_behind = true; }},
-      {"who is of a version that most others cannot follow",
-       [](Contender& db) { db.state.version = topology::parse_server_version("8.4.3", "MySQL"); },
-       "is MySQL 8.4, which 2 of the 2 other replicas could not replicate from"},
   };
   return table;
 }
@@ -109,6 +106,77 @@ TEST_CASE("An operator's request spares a server no check") {
   }
 }
 
+TEST_CASE("A refusal names the option that overrides the veto, if there is one") {
+  for (const auto& veto : vetoes()) {
+    INFO(veto.name);
+    auto replicas = three_replicas();
+    replicas.policy.requested = key("db2");
+    if (veto.policy) {
+      veto.policy(replicas.policy);
+    }
+    veto.change(replicas.contenders.front());
+    const auto refusal = replicas.choose().refusal;
+    const bool names_force = refusal.ends_with("(--force overrides that)");
+    const bool names_loss = refusal.ends_with("(--accept-data-loss overrides that)");
+    replicas.policy.force = !names_loss;
+    replicas.policy.accept_any_loss = !names_force;
+    CHECK(replicas.successor() == (names_force || names_loss ? "db2" : ""));
+  }
+}
+
+TEST_CASE("What loses no data lowers a replica's rank, and is no veto") {
+  const std::vector<Veto> drawbacks{
+      {"it leaves out what it replicates", [](Contender& db) { db.state.log_replica_updates = false; },
+       "log_replica_updates is off"},
+      {"it wrote by itself",
+       [](Contender& db) { db.state.received = db.state.executed = mysql(all + "," + uuid(2) + ":1-3"); },
+       "has 3 transactions that db1:3306 never had: " + uuid(2) + ":1-3"},
+      {"most others cannot follow its version",
+       [](Contender& db) { db.state.version = topology::parse_server_version("8.4.3", "MySQL"); },
+       "is MySQL 8.4, which 2 of the 2 other replicas could not replicate from"},
+      {"it filters its binary log",
+       [](Contender& db) { remeasure(db, [](auto& it) { it.binlog_filters = "binlog_do_db=old"; }); },
+       "would not log all writes: it has binlog_do_db=old"},
+      {"it has another source", [](Contender& db) { db.state.channels.emplace_back().source = key("blog"); },
+       "replicates from 2 sources"},
+  };
+  for (const auto& drawback : drawbacks) {
+    INFO(drawback.name);
+    auto replicas = three_replicas();
+    drawback.change(replicas.contenders.front());
+    CHECK(replicas.successor() == "db3");
+    CHECK(replicas.reason(2) == drawback.reason);
+    replicas.policy.requested = key("db2");
+    CHECK(replicas.successor() == "db2");
+  }
+}
+
+TEST_CASE("Filters that the master had too are no veto") {
+  const std::string scratch = "replicate_wild_ignore_table=scratch.%";
+  auto replicas = three_replicas();
+  for (auto& db : replicas.contenders) {
+    filter(db, scratch);
+  }
+  const auto master_has = [&replicas](const std::string& filters) {
+    auto master = *replicas.lost.instance;
+    master.replication_filters = filters;
+    replicas.lost.instance = std::make_shared<const topology::Instance>(master);
+  };
+  SECTION("where the master shows its own") {
+    master_has(scratch);
+    CHECK(replicas.successor() == "db2");
+    master_has("");
+    CHECK(replicas.successor().empty());
+  }
+  SECTION("where it does not, those that all replicas share") {
+    CHECK(replicas.successor() == "db2");
+    replicas.contenders.resize(1);
+    CHECK(replicas.successor() == "db2");
+    filter(replicas.contenders.front(), "replicate_do_db=reports");
+    CHECK(replicas.successor().empty());
+  }
+}
+
 TEST_CASE("What a policy does not forbid is no veto") {
   for (const auto& veto : vetoes()) {
     if (veto.policy) {
@@ -129,12 +197,15 @@ TEST_CASE("A lag below the limit, and an unknown one, disqualify nobody") {
   CHECK(replicas.successor() == "db2");
 }
 
-TEST_CASE("A later version that half of the others can follow is no obstacle") {
+TEST_CASE("Of equal replicas the one is taken that all others can follow") {
   auto replicas = three_replicas();
   for (const auto index : {0U, 1U}) {
     replicas.contenders.at(index).state.version = topology::parse_server_version("8.4.3", "MySQL");
   }
+  CHECK(replicas.successor() == "db4");
+  replicas.contenders.front().rule = PromotionRule::prefer;
   CHECK(replicas.successor() == "db2");
+  CHECK(replicas.choose().cannot_follow.at(0).key == key("db4"));
 }
 
 TEST_CASE("A server that nobody could follow is taken when nobody else is left") {
@@ -162,7 +233,8 @@ TEST_CASE("Without any replica, and without any that may, the refusal says so") 
   replicas.add(2, all, [](Contender& db) { db.state.log_bin = false; });
   replicas.add(3, all, [](Contender& db) { db.veto = "is in maintenance"; });
   CHECK(replicas.choose().refusal ==
-        "no replica can be promoted: db2:3306: log_bin is off; db3:3306: is in maintenance");
+        "no replica can be promoted: db2:3306: log_bin is off (--force overrides that); db3:3306: is in maintenance "
+        "(--force overrides that)");
   replicas.policy.requested = key("db9");
   CHECK(replicas.choose().refusal == "db9:3306 was requested and is not among the replicas of db1:3306");
 }

@@ -40,10 +40,9 @@ TEST_CASE("The last replica was master before: its old transactions are no obsta
     replicas.add(3, history);
     CHECK(replicas.successor() == "db2");
   }
-  SECTION("but what it wrote since then is one") {
+  SECTION("but what it wrote since then is named") {
     replicas.contenders.front().state.received = mysql(uuid(2) + ":1-5001," + uuid(1) + ":1-100");
-    CHECK(replicas.successor().empty());
-    CHECK(replicas.reason(2) == "has 1 transaction that db1:3306 never had: " + uuid(2) + ":5001");
+    CHECK(replicas.reason(2).ends_with("has 1 transaction that db1:3306 never had: " + uuid(2) + ":5001"));
   }
 }
 
@@ -86,7 +85,7 @@ TEST_CASE("The master died in the middle of a probe: its data center and region 
   CHECK(replicas.successor() == "db2");
 }
 
-TEST_CASE("All replicas are delayed by an hour: the one that applied most is taken") {
+TEST_CASE("All replicas are delayed by an hour: an operator may take the one that applied most") {
   Replicas replicas;
   const auto delayed = [](int executed) {
     return [executed](Contender& db) {
@@ -95,10 +94,12 @@ TEST_CASE("All replicas are delayed by an hour: the one that applied most is tak
     };
   };
   replicas.add(2, uuid(1) + ":1-9000", delayed(100)).add(3, uuid(1) + ":1-9000", delayed(200));
+  CHECK(replicas.choose().refusal.find("it is delayed by 3600 s on purpose") != std::string::npos);
+  replicas.policy.accept_any_loss = true;
   CHECK(replicas.successor() == "db3");
 }
 
-TEST_CASE("Of one hour's backlog on a reporting server nobody waits to get the last transaction") {
+TEST_CASE("A reporting server gives the last transaction, however long its backlog is") {
   Replicas replicas;
   replicas.add(2, uuid(1) + ":1-9000").add(3, uuid(1) + ":1-9001", [](Contender& db) {
     db.state.executed = mysql(uuid(1) + ":1-100");
@@ -106,8 +107,8 @@ TEST_CASE("Of one hour's backlog on a reporting server nobody waits to get the l
   });
   const auto choice = replicas.choose();
   CHECK(choice.successor == key("db2"));
-  CHECK(!choice.catch_up_from);
-  CHECK(choice.missing_count == 1);
+  CHECK(choice.catch_up_from == key("db3"));
+  CHECK(choice.missing_count == 0);
 }
 
 TEST_CASE("A server that was wiped is no evidence and no candidate") {
@@ -130,9 +131,9 @@ TEST_CASE("All replicas have stopped with a data error and went on receiving: no
   replicas.master_had(uuid(1) + ":1-100").add(2, uuid(1) + ":1-100", broken(90)).add(3, uuid(1) + ":1-100", broken(80));
   const auto refused = replicas.choose();
   CHECK(!refused.successor);
-  CHECK(
-      refused.refusal.starts_with("no replica can be promoted: db2:3306: has 10 transactions that it cannot apply: its "
-                                  "SQL thread stopped with error 1032; db3:3306: has 20 transactions"));
+  CHECK(refused.refusal.starts_with(
+      "no replica can be promoted: db2:3306: has 10 transactions that it cannot apply: its "
+      "SQL thread stopped with error 1032 (--accept-data-loss overrides that); db3:3306: has 20 transactions"));
   SECTION("an operator may give up what cannot be applied") {
     replicas.policy.accept_any_loss = true;
     CHECK(replicas.successor() == "db2");
@@ -140,6 +141,8 @@ TEST_CASE("All replicas have stopped with a data error and went on receiving: no
   }
   SECTION("a replica that applies what it receives is taken before them") {
     replicas.add(4, uuid(1) + ":1-95");
+    CHECK(replicas.successor().empty());
+    replicas.policy.accept_any_loss = true;
     CHECK(replicas.successor() == "db4");
   }
   SECTION("an error behind which nothing waits is no obstacle") {

@@ -25,11 +25,10 @@ void check(const Row& row) {
   for (int number = 2; number < 5; ++number) {
     fleet.add(number, uuid(1) + ":1-10", [&](Contender& each) {
       each.state.semi_sync.available = true;
-      each.state.semi_sync.replica_enabled = number < 3 + row.ackers;
       each.state.semi_sync.master_enabled = number == 2 && row.successor_has_it;
     });
   }
-  const auto plan = plan_semi_sync(fleet.lost, fleet.contenders.front().state, fleet.contenders);
+  const auto plan = plan_semi_sync(fleet.lost, fleet.contenders.front().state, static_cast<std::uint32_t>(row.ackers));
   CAPTURE(row.master_had_it, row.successor_has_it, row.ackers, plan.reason);
   REQUIRE(plan.wanted.has_value() == row.wanted.has_value());
   if (row.wanted) {

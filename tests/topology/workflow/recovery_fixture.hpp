@@ -31,7 +31,7 @@ class MemoryJournal final : public topology::recovery::Journal {
   }
   boost::asio::awaitable<bool> may_act() override {
     const bool is_promoting = !entries.empty() && entries.back().step == Step::promote;
-    if (is_promoting && ++asked_while_promoting == 2) {
+    if (is_promoting && ++asked_while_promoting == 3) {
       before_opening();
     }
     if (consents) {
@@ -48,7 +48,7 @@ class MemoryJournal final : public topology::recovery::Journal {
   std::optional<Step> refused;
   bool acting = true;
   std::optional<int> consents;  // how often it may act before it may no more
-  // Called just before the successor takes writes, which is when the recovery asks for the second time.
+  // Called just before the successor takes writes, which is when the recovery asks for the third time.
   std::function<void()> before_opening = [] {};
   int asked_while_promoting = 0;
   int finished = 0;

@@ -38,8 +38,8 @@ RecoveryReport resume(Recovery& recovery, topology::recovery::MasterFailure fail
 }  // namespace
 
 TEST_CASE("Wherever a recovery is cut off, another program finishes it, and there is one master") {
-  // Asked before each change, so that this is every place between two of them.
-  const int consents = GENERATE(0, 1, 2, 3, 4);
+  // Asked before each change: here before the freeze, in its middle, and before each statement from the promotion on.
+  const int consents = GENERATE(0, 1, 3, 5, 6, 7, 8);
   auto topology = small_topology();
   Recovery first;
   first.journal.consents = consents;
@@ -64,7 +64,7 @@ TEST_CASE("Wherever a recovery is cut off, another program finishes it, and ther
 TEST_CASE("When the master is back before the other program begins, that one undoes what the first one did") {
   auto topology = small_topology();
   Recovery first;
-  first.journal.consents = 2;  // until the receivers are stopped
+  first.journal.consents = 4;  // until the receivers are stopped
   const auto failure = first.failure(topology);
   const auto before = threads_and_flags(topology);
   REQUIRE(first.recover(failure).end == RecoveryEnd::unfinished);
@@ -81,7 +81,7 @@ TEST_CASE("When the master is back before the other program begins, that one und
 TEST_CASE("When the server that was being opened has died, too, another one takes its place") {
   auto topology = small_topology();
   Recovery first;
-  first.journal.consents = 3;  // until the successor's name is in the journal
+  first.journal.consents = 6;  // until the successor's name is in the journal
   const auto failure = first.failure(topology);
   topology.master().kill();
   REQUIRE(first.recover(failure).end == RecoveryEnd::unfinished);
@@ -97,6 +97,20 @@ TEST_CASE("When the server that was being opened has died, too, another one take
   CHECK(report.successor == key_of(left));
   CHECK(report.may_be_writable == std::vector{chosen});
   CHECK(report.lost == std::vector{chosen});
+}
+
+TEST_CASE("A resumed recovery promotes the replica that was requested") {
+  auto topology = small_topology();
+  Recovery first;
+  first.journal.consents = 1;
+  auto failure = first.failure(topology);
+  failure.policy.requested = key_of(topology[2]);
+  topology.master().kill();
+  REQUIRE(first.recover(failure).end == RecoveryEnd::unfinished);
+
+  failure.policy.requested.reset();
+  Recovery second;
+  CHECK(resume(second, failure, first).successor == key_of(topology[2]));
 }
 
 TEST_CASE("A recovery that begins on an old picture changes nothing") {

@@ -106,7 +106,7 @@ TEST_CASE("A transaction that only the replica with the least applied has receiv
   CHECK(has_rows(servers[1], 11));
 }
 
-TEST_CASE("A write that only a reader has received reaches the new master, or stays where it is") {
+TEST_CASE("A write that only a reader has received reaches the new master, or an operator gives it up") {
   const bool reader_logs = GENERATE(true, false);
   Trio servers([&](sandbox::Layout& layout) {
     if (!reader_logs) {
@@ -122,6 +122,10 @@ TEST_CASE("A write that only a reader has received reaches the new master, or st
   auto failure = recovery.failure(servers.servers());
   failure.replicas.back().rule = topology::PromotionRule::must_not;
   servers.master().kill();
+  if (!reader_logs) {
+    REQUIRE(recovery.recover(failure).end == RecoveryEnd::no_successor);
+    failure.policy.accept_any_loss = true;
+  }
   const auto report = recovery.recover(std::move(failure));
   INFO(timeline(report));
   REQUIRE(report.successor == key_of(servers[1]));

@@ -95,7 +95,7 @@ class ServerControl {
   // MariaDB: the position at which its oldest binary log begins, which is what ServerState::purged is on MySQL.
   [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> read_purged(Deadline deadline);
   // Whether a lock such as FLUSH TABLES WITH READ LOCK would hold up every commit. Changes nothing. On MySQL a yes
-  // takes a second.
+  // takes a second. The session ends unless the answer is no.
   [[nodiscard]] boost::asio::awaitable<Result<bool>> is_commit_blocked(Deadline deadline);
 
   // The thread that receives from the source, and the one that applies. Starting one that runs, and stopping one that

@@ -62,7 +62,7 @@ struct Contender {
 };
 
 struct ChoicePolicy {
-  std::optional<InstanceKey> requested;  // by an operator: this one or none, and it is spared no check
+  std::optional<InstanceKey> requested;  // by an operator: this one or none; the vetoes apply to it too
   // CoMasterRecoveryMustPromoteOtherCoMaster: this one or none.
   std::optional<InstanceKey> other_co_master = {};
   bool prevent_cross_data_center = false;
@@ -72,10 +72,10 @@ struct ChoicePolicy {
   // receiver was stopped, so this is for a choice that is made, or repeated, once the relay logs had time to be
   // applied.
   bool fail_if_applier_behind = false;
-  // How many transactions that were seen on the master may be missing in every contender.
+  // How many transactions that were seen on the master, and that no readable replica has, may be lost.
   std::uint64_t acceptable_loss = 1000;
-  // An operator's explicit override ("accept-data-loss") of acceptable_loss and fail_on_lag, and of the exclusion of
-  // those that have transactions of their own. With a requested server it also gives up what only others have.
+  // An operator's explicit override ("accept-data-loss") of acceptable_loss and of every veto against a loss. It also
+  // gives up what only other replicas have, if the successor cannot get it.
   bool accept_any_loss = false;
   // How many transactions a server may have to receive and apply before it is promoted, and still be preferred for its
   // promotion rule or place.
@@ -116,16 +116,16 @@ struct Choice {
 };
 
 // Pure; the order of the contenders does not matter. Vetoes come first, then data, then preferences:
-//  1. Excluded is who could not be read, has a veto or must_not, writes no binary log or leaves out what it replicates,
-//     has replication filters, has no transactions, or some that the master never had, cannot apply what it received,
-//     lags too far, or is in a place that the policy forbids. So is who is of a later version or binary log format than
-//     most of the others could follow, unless nobody else is left. Second choices and deliberately delayed replicas
-//     count only when no other replica is left.
-//  2. The successor has, or can get before it is promoted, every transaction that any of the others in question
-//     received. Two that do not contain each other have diverged, and nobody is chosen. An excluded server, too, gives
-//     what only it has, if it can. On MySQL without GTIDs those count that received most of the master's binary log.
-//  3. Then promotion rule, who lacks nothing, the lost master's data center and environment, how much is applied
-//     already, the smaller key. Who is farther behind than catch_up_limit comes after all others.
+//  1. A replica is excluded if it cannot be read or has none of the master's transactions; unless forced, if it has a
+//     veto, must_not, no binary log or a forbidden place; unless the loss is accepted, if it has filters that the
+//     master did not have, cannot apply what it received, lags too far or may be stale.
+//  2. The successor has, or gets before it is promoted, every transaction that any readable replica has received and
+//     that may have been acknowledged. If no candidate can, or two have diverged, nobody is chosen. Where GTIDs do not
+//     tell, the position in the master's binary log does.
+//  3. Plain candidates come before second choices (downtimed, delayed, filtered, no log_replica_updates), those before
+//     replicas that most others cannot follow, and those before replicas with transactions, sources or binary log
+//     filters of their own. Then: not farther behind than catch_up_limit, not blocked, the promotion rule, fewer
+//     replicas that cannot follow, lacking nothing, the master's data center and environment, backlog, key.
 [[nodiscard]] Choice choose_successor(const LostMaster& lost, std::span<const Contender> contenders,
                                       const ChoicePolicy& policy);
 

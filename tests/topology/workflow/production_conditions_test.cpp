@@ -1,0 +1,301 @@
+// Failovers of real servers with locks, purged logs, half-received transactions and reused addresses.
+#include <algorithm>
+#include <chrono>
+#include <string>
+
+#include "backlog.hpp"
+#include "eventful_recovery.hpp"
+#include "topology/recovery/read_only_master.hpp"
+
+namespace test {
+namespace {
+
+using namespace std::chrono_literals;
+using topology::recovery::RecoveryEnd;
+
+// A master and its replicas, which all have an empty table.
+struct Cluster {
+  explicit Cluster(const sandbox::Layout& layout = sandbox::star(3)) : servers(of_flavour(layout)) {
+    prepare_for_load(servers.master());
+    REQUIRE(servers.wait_caught_up(servers.master(), 20s));
+  }
+
+  // With the least privileges that the manual names.
+  RecoveryReport recover(topology::recovery::MasterFailure failure, const Events& events = {}) {
+    options.connect_options = [](const topology::InstanceKey& key) {
+      auto connect = recovery_options().connect_options(key);
+      connect.credentials = credentials_of(sandbox::recovery_account());
+      return connect;
+    };
+    return recover_with(recovery, std::move(failure), options, events);
+  }
+
+  RecoveryReport lose_master(const Events& events = {}) {
+    auto failure = recovery.failure(servers);
+    servers.master().kill();
+    return recover(std::move(failure), events);
+  }
+
+  sandbox::Topology servers;
+  Recovery recovery;
+  topology::recovery::RecoveryOptions options = recovery_options();
+};
+
+sandbox::SqlConnection session_that_ran(const sandbox::Server& server, const std::string& statement) {
+  auto session = server.connect(sandbox::root_account());
+  session.execute(statement);
+  return session;
+}
+
+void change_channel(sandbox::Server& replica, const std::string& option) {
+  change_thread(replica, "STOP", "");
+  replica.execute((is_mysql ? "CHANGE REPLICATION SOURCE TO SOURCE_" : "CHANGE MASTER TO MASTER_") + option);
+  change_thread(replica, "START", "");
+  REQUIRE(support::wait_until([&] { return sandbox::replication_runs(replica); }, 20s));
+}
+
+bool says(const RecoveryReport& report, const std::string& text) {
+  return std::ranges::any_of(report.steps,
+                             [&](const auto& step) { return step.message.find(text) != std::string::npos; });
+}
+
+bool reaches_rows(sandbox::Server& server, int rows) {
+  return support::wait_until([&] { return rows_of(server) == rows; }, 20s);
+}
+
+}  // namespace
+
+TEST_CASE("A half-received transaction is rolled back, and does not hold up the promotion") {
+  const std::size_t size = GENERATE(2U, 3U);
+  CAPTURE(size);
+  Cluster cluster(sandbox::star(size));
+  auto& servers = cluster.servers;
+  auto failure = cluster.recovery.failure(servers);
+  servers.master().execute("CREATE TABLE app.big (id INT PRIMARY KEY, data BLOB)");
+  REQUIRE(servers.wait_caught_up(servers.master(), 20s));
+  // Frozen replicas get only what the sockets' buffers hold.
+  auto client = session_that_ran(servers.master(), "BEGIN");
+  for (int id = 1; id <= 600; ++id) {
+    client.execute("INSERT INTO app.big VALUES (" + std::to_string(id) + ", REPEAT('x', 60000))");
+  }
+  for (std::size_t at = 1; at < size; ++at) {
+    servers[at].freeze();
+  }
+  client.execute("COMMIT");
+  const auto is_stuck = [&] {
+    const auto sending = servers.master().query(
+        "SELECT COUNT(*) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' AND state NOT LIKE "
+        "'%has sent all%'");
+    return sending.scalar() == std::to_string(size - 1);
+  };
+  REQUIRE(support::wait_until(is_stuck, 20s));
+  servers.master().kill();
+  for (std::size_t at = 1; at < size; ++at) {
+    servers[at].thaw();
+  }
+  Controlled first(servers[1]);
+  REQUIRE(support::wait_until(
+      [&] {
+        const auto state = first.state();
+        return state.channels.at(0).io_thread != topology::ThreadState::running &&
+               (!is_mysql || !state.gtid_owners.empty());
+      },
+      20s));
+
+  const auto report = cluster.recover(std::move(failure));
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(servers[1]));
+  CHECK(servers[1].query("SELECT COUNT(*) FROM app.big").scalar() == "0");
+  insert_rows(servers[1], 1);
+  if (size == 2) {
+    CHECK(report.errors.empty() != says(report, "stay locked"));
+    return;
+  }
+  CHECK(report.errors.empty());
+  servers[1].execute("INSERT INTO app.big VALUES (1, 'the row is not locked')");
+  CHECK(reaches_rows(servers[2], 1));
+}
+
+TEST_CASE("A replica under a backup's lock is passed over") {
+  Cluster cluster;
+  auto backup = session_that_ran(cluster.servers[1], "FLUSH TABLES WITH READ LOCK");
+  const auto report = cluster.lose_master({.once_writable = [&] { backup.execute("UNLOCK TABLES"); }});
+  INFO(timeline(report));
+  CHECK(report.successor == key_of(cluster.servers[2]));
+  CHECK(report.followers == std::vector{key_of(cluster.servers[1])});
+}
+
+TEST_CASE("A preferred replica that makes no progress gives way before its timeout") {
+  Cluster cluster;
+  auto& servers = cluster.servers;
+  auto backup = session_that_ran(servers[1], "LOCK TABLES app.t READ");
+  insert_rows(servers.master(), 1);
+  await_received(servers[1], servers.master());
+  REQUIRE(reaches_rows(servers[2], 1));
+  auto failure = cluster.recovery.failure(servers);
+  failure.replicas.front().rule = topology::PromotionRule::prefer;
+  servers.master().kill();
+  cluster.options.apply_timeout = 1h;
+  const auto report = cluster.recover(std::move(failure), {.once_writable = [&] { backup.execute("UNLOCK TABLES"); }});
+  INFO(timeline(report));
+  CHECK(report.successor == key_of(servers[2]));
+  CHECK(report.errors.empty());
+}
+
+TEST_CASE("Rows that only a slow replica has received are waited for, or nobody is promoted") {
+  const bool by_position = GENERATE(false, true);
+  CAPTURE(by_position);
+  Cluster cluster;
+  auto& servers = cluster.servers;
+  if (by_position) {
+    change_channel(servers[2], is_mysql ? "AUTO_POSITION = 0" : "USE_GTID = no");
+  }
+  auto backup = session_that_ran(servers[2], "LOCK TABLES app.t READ");
+  change_thread(servers[1], "STOP", "IO_THREAD");
+  insert_rows(servers.master(), 3);
+  Controlled master(servers.master());
+  const auto end = *master.run(master->read_log_position(Controlled::soon()));
+  Controlled slow(servers[2]);
+  REQUIRE(support::wait_until([&] { return slow.state().channels.at(0).read_coordinates == end; }, 20s));
+  const auto failure = cluster.recovery.failure(servers);
+  servers.master().kill();
+  cluster.options.apply_timeout = 500ms;
+  const auto refused = cluster.recover(failure);
+  INFO(timeline(refused));
+  REQUIRE(refused.end == RecoveryEnd::no_successor);
+  CHECK(refused.choice.refusal.find("--accept-data-loss") != std::string::npos);
+
+  backup.execute("UNLOCK TABLES");
+  cluster.options.apply_timeout = 20s;
+  const auto report = cluster.recover(failure);
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(servers[2]));
+  CHECK(rows_of(servers[2]) == 3);
+}
+
+TEST_CASE("A replica that the new master turns away is reported as lost, and is not waited for") {
+  auto layout = sandbox::star(3);
+  layout.semi_sync = sandbox::SemiSync::on;
+  layout.settings.emplace_back(is_mysql ? "loose-rpl_semi_sync_source_timeout=3600000"
+                                        : "rpl_semi_sync_master_timeout=3600000");
+  Cluster cluster(layout);
+  auto& successor = cluster.servers[1];
+  auto administrator = session_that_ran(successor, "SET sql_log_bin = 0");
+  if (is_mysql) {
+    administrator.execute("SET GLOBAL super_read_only = 0");
+  }
+  administrator.execute("DROP USER " + sandbox::replication_account().name);
+  cluster.options.statement_timeout = 2s;
+  const auto report = cluster.lose_master();
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(successor));
+  CHECK(report.followers.empty());
+  CHECK(report.lost == std::vector{key_of(cluster.servers[2])});
+  CHECK_FALSE(Controlled(successor).state().semi_sync.master_enabled);
+}
+
+TEST_CASE("A delayed replica keeps its relay log when the new master has purged what it has yet to apply") {
+  auto layout = sandbox::star(3);
+  Cluster cluster(layout);
+  auto& servers = cluster.servers;
+  change_channel(servers[2], "DELAY = 3600");
+  insert_rows(servers.master(), 3);
+  await_received(servers[2], servers.master());
+  REQUIRE(reaches_rows(servers[1], 3));
+  REQUIRE(support::wait_until(
+      [&] {
+        servers[1].execute("FLUSH LOCAL BINARY LOGS");
+        Controlled control(servers[1]);
+        const auto newest = control.run(control->read_log_position(Controlled::soon()))->file;
+        servers[1].execute("PURGE BINARY LOGS TO '" + newest + "'");
+        return servers[1].query("SHOW BINARY LOGS").text("Log_name") == newest;
+      },
+      20s));
+  const auto received = Controlled(servers[2]).state().received;
+  const auto report = cluster.lose_master();
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(servers[1]));
+  CHECK(Controlled(servers[2]).state().received == received);
+  // MySQL keeps the relay log across the move.
+  CHECK((is_mysql ? report.followers : report.lost) == std::vector{key_of(servers[2])});
+}
+
+TEST_CASE("A replica keeps its heartbeat period when it is moved") {
+  Cluster cluster;
+  auto& replica = cluster.servers[2];
+  change_channel(replica, "HEARTBEAT_PERIOD = 2.5");
+  const auto failure = cluster.recovery.failure(cluster.servers);
+  cluster.servers.master().kill();
+  REQUIRE(cluster.recovery.recover(failure).followers == std::vector{key_of(replica)});
+  CHECK((is_mysql
+             ? replica.query("SELECT HEARTBEAT_INTERVAL FROM performance_schema.replication_connection_configuration")
+                   .scalar()
+             : replica.query("SHOW ALL SLAVES STATUS").text("Slave_heartbeat_period")) == "2.500");
+}
+
+TEST_CASE("Another server at a replica's address is left alone") {
+  Cluster cluster;
+  auto& servers = cluster.servers;
+  auto failure = cluster.recovery.failure(servers);
+  auto earlier = *failure.replicas.front().instance;
+  earlier.server_uuid = "00000000-0000-0000-0000-000000000001";
+  earlier.data_directory = "/another";
+  failure.replicas.front().instance = std::make_shared<const topology::Instance>(earlier);
+  servers.master().kill();
+  const auto before = replication_of(servers[1], Controlled(servers[1]).state());
+  const auto report = cluster.recover(std::move(failure));
+  INFO(timeline(report));
+  CHECK(report.successor == key_of(servers[2]));
+  CHECK(says(report, "another server answers there"));
+  CHECK(replication_of(servers[1], Controlled(servers[1]).state()) == before);
+}
+
+TEST_CASE("A living master is not replaced while it cannot be fenced, or alone has a transaction") {
+  Cluster cluster(sandbox::star(2));
+  auto& servers = cluster.servers;
+  auto failure = cluster.recovery.failure(servers);
+  failure.may_live = true;
+  SECTION("it cannot be fenced") {
+    // The account's own sessions are never ended.
+    servers.master().execute("GRANT ALL ON app.* TO " + sandbox::recovery_account().name);
+    REQUIRE(servers.wait_caught_up(servers.master(), 20s));
+    auto writer = servers.master().connect(sandbox::recovery_account());
+    writer.execute("LOCK TABLES app.t WRITE");
+    const auto refused = cluster.recover(failure);
+    INFO(timeline(refused));
+    REQUIRE_FALSE(refused.successful());
+    CHECK(says(refused, "--force"));
+    failure.policy.force = true;
+    const auto forced = cluster.recover(failure);
+    CHECK(forced.successful());
+    CHECK(says(forced, "cannot be fenced"));
+  }
+  SECTION("it alone has a transaction") {
+    change_thread(servers[1], "STOP", "IO_THREAD");
+    insert_rows(servers.master(), 1);
+    const auto refused = cluster.recover(failure);
+    INFO(timeline(refused));
+    REQUIRE(refused.end == RecoveryEnd::no_successor);
+    CHECK(says(refused, "--accept-data-loss"));
+    CHECK_FALSE(Controlled(servers.master()).state().read_only);
+    failure.policy.accept_any_loss = true;
+    CHECK(cluster.recover(failure).successful());
+  }
+}
+
+TEST_CASE("A read-only master that has lost commits is not made writable") {
+  Cluster cluster(sandbox::star(2));
+  auto& master = cluster.servers.master();
+  change_thread(cluster.servers[1], "STOP", "IO_THREAD");
+  master.execute(is_mysql ? "RESET BINARY LOGS AND GTIDS" : "RESET MASTER");
+  master.execute("SET GLOBAL read_only = 1");
+  auto& recovery = cluster.recovery;
+  topology::recovery::ReadOnlyMaster request{"test", key_of(master), {key_of(cluster.servers[1])}, "it is read-only"};
+  const auto report = recovery.loop.run(open_master(
+      request, recovery_options(), {recovery.journal, recovery.publication, recovery.hooks, recovery.witness}));
+  INFO(timeline(report));
+  CHECK(says(report, "has lost transactions"));
+  CHECK(Controlled(master).state().read_only);
+}
+
+}  // namespace test
