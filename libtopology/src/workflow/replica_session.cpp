@@ -45,6 +45,12 @@ void ReplicaSession::resume(JournaledReplica before) {
   contender_.is_silent = contender_.is_silent || !is_resumed_;  // the other program has waited for it in vain
 }
 
+void ReplicaSession::set_trouble(const Error& error) {
+  constexpr unsigned shutting_down = 1053;
+  contender_.trouble = error.message();
+  is_refusing_ = is_from_server(error) && error.number != shutting_down && error.code != Errc::connection_lost;
+}
+
 asio::awaitable<void> ReplicaSession::fail(std::string reason) {
   contender_.failure = std::move(reason);
   co_await refresh();
@@ -129,13 +135,13 @@ ReplicaSession::Done ReplicaSession::change_source(mysql::SourceChange source) {
 asio::awaitable<void> ReplicaSession::refresh() {
   const auto connected = co_await reconnect();
   if (!connected) {
-    contender_.trouble = connected.error().message();
+    set_trouble(connected.error());
     co_return;
   }
   const auto deadline = statement_deadline();
   auto state = co_await control_->read_state(deadline);
   if (!state) {
-    contender_.trouble = state.error().message();
+    set_trouble(state.error());
     co_return;
   }
   contender_.state = std::move(*state);
@@ -193,7 +199,7 @@ asio::awaitable<void> ReplicaSession::open() {
     }
   }
   if (!done) {
-    contender_.trouble = done.error().message();
+    set_trouble(done.error());
   } else if (is_usable() && (is_resumed_ || is_changed())) {
     find_changes();
   } else if (is_usable()) {

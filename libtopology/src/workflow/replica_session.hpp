@@ -35,6 +35,8 @@ class ReplicaSession {
   // With the state as it was last read; its trouble says why it could not be.
   [[nodiscard]] const Contender& contender() const noexcept { return contender_; }
   [[nodiscard]] bool is_usable() const noexcept { return contender_.trouble.empty(); }
+  // It cannot be read because it refuses the session or a statement, so it lives.
+  [[nodiscard]] bool refuses_us() const noexcept { return !is_usable() && is_refusing_; }
   // It counts as unreadable from now on.
   void exclude(std::string reason) { contender_.trouble = std::move(reason); }
   // It is not to be chosen any more. If it still answers, what it has received counts, and it may follow.
@@ -139,6 +141,7 @@ class ReplicaSession {
   [[nodiscard]] Done start_applier();
   [[nodiscard]] Done stop_receiver();
   [[nodiscard]] Done start_receiver();
+  void set_trouble(const Error& error);
   void remember_state();
   void find_changes();
   [[nodiscard]] std::optional<InstanceKey> find_other_source() const;
@@ -153,6 +156,7 @@ class ReplicaSession {
   JournaledReplica before_;  // the recovery
   bool is_resumed_ = false;
   bool is_following_ = false;
+  bool is_refusing_ = false;
   bool applier_lingers_ = false;
   TransactionSet purged_;  // MariaDB, whose state does not tell
   std::optional<mysql::Deadline> apply_deadline_;

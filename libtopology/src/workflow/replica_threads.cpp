@@ -71,7 +71,7 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
   }
   const auto stopped = co_await stop_receiver();
   if (!stopped && !control_->is_alive()) {
-    contender_.trouble = stopped.error().message();
+    set_trouble(stopped.error());
   } else if (!stopped) {
     auto reason = stopped.error().message();
     co_await fail(std::move(reason));

@@ -205,6 +205,23 @@ asio::awaitable<bool> Succession::bring_up_to_date() {
   co_return is_dead_ && successor_->is_usable();
 }
 
+// One that was unreadable before the failure does not count: it would prevent every failover.
+bool Succession::refuse_for_unread_replica() {
+  const auto& all = replicas_.all();
+  const auto unread = std::ranges::find_if(
+      all, [](const auto& replica) { return replica->refuses_us() && replica->contender().staleness.empty(); });
+  if (unread == all.end() || master_lives_ || policy_.accept_any_loss) {
+    return false;
+  }
+  report_.choice = {};
+  report_.choice.refusal =
+      (*unread)->contender().trouble +
+      "; it lives and may have transactions that the others lack; --accept-data-loss gives them up";
+  context_.failed(Step::choose, steady_clock::now(), (*unread)->key(), report_.choice.refusal);
+  report_.end = RecoveryEnd::no_successor;
+  return true;
+}
+
 asio::awaitable<bool> Succession::choose() {
   const auto begun = steady_clock::now();
   const auto* const earlier = successor_;
@@ -243,7 +260,7 @@ asio::awaitable<bool> Succession::run() {
     }
   }
   co_await apply_uncounted();
-  while (is_dead_ && !context_.is_left()) {
+  while (is_dead_ && !context_.is_left() && !refuse_for_unread_replica()) {
     const bool chosen = co_await choose();
     if (!chosen) {
       break;

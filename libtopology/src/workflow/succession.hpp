@@ -56,6 +56,7 @@ class Succession {
   Task apply_uncounted();
   Task roll_back_partial_transaction();
   [[nodiscard]] Done choose();
+  [[nodiscard]] bool refuse_for_unread_replica();
   [[nodiscard]] Done catch_up(ReplicaSession& source);
   [[nodiscard]] Done bring_up_to_date();
   [[nodiscard]] boost::asio::awaitable<Attempt> open();

@@ -13,9 +13,10 @@ namespace {
 using namespace std::chrono_literals;
 using topology::recovery::RecoveryEnd;
 
-// A master and its replicas, which all have an empty table.
+// A master and its replicas, which all have an empty table. Of equal replicas the first is promoted.
 struct Cluster {
-  explicit Cluster(const sandbox::Layout& layout = sandbox::star(3)) : servers(of_flavour(layout)) {
+  explicit Cluster(const sandbox::Layout& layout = sandbox::star(3))
+      : servers(of_flavour(sandbox::on_different_hosts(layout))) {
     prepare_for_load(servers.master());
     REQUIRE(servers.wait_caught_up(servers.master(), 20s));
   }
@@ -173,11 +174,25 @@ TEST_CASE("Rows that only a slow replica has received are waited for, or nobody 
   CHECK(rows_of(servers[2]) == 3);
 }
 
+TEST_CASE("A replica that refuses the login lives, and may have what the others lack") {
+  Cluster cluster;
+  auto failure = cluster.recovery.failure(cluster.servers);
+  auto administrator = session_that_ran(cluster.servers[2], "SET sql_log_bin = 0");
+  if (is_mysql) {
+    administrator.execute("SET GLOBAL super_read_only = 0");
+  }
+  administrator.execute("ALTER USER " + sandbox::recovery_account().name + " ACCOUNT LOCK");
+  cluster.servers.master().kill();
+  const auto refused = cluster.recover(failure);
+  INFO(timeline(refused));
+  REQUIRE(refused.end == RecoveryEnd::no_successor);
+  failure.policy.accept_any_loss = true;
+  CHECK(cluster.recover(failure).successor == key_of(cluster.servers[1]));
+}
+
 TEST_CASE("A replica that the new master turns away is reported as lost, and is not waited for") {
   auto layout = sandbox::star(3);
   layout.semi_sync = sandbox::SemiSync::on;
-  layout.settings.emplace_back(is_mysql ? "loose-rpl_semi_sync_source_timeout=3600000"
-                                        : "rpl_semi_sync_master_timeout=3600000");
   Cluster cluster(layout);
   auto& successor = cluster.servers[1];
   auto administrator = session_that_ran(successor, "SET sql_log_bin = 0");
@@ -195,8 +210,7 @@ TEST_CASE("A replica that the new master turns away is reported as lost, and is 
 }
 
 TEST_CASE("A delayed replica keeps its relay log when the new master has purged what it has yet to apply") {
-  auto layout = sandbox::star(3);
-  Cluster cluster(layout);
+  Cluster cluster;
   auto& servers = cluster.servers;
   change_channel(servers[2], "DELAY = 3600");
   insert_rows(servers.master(), 3);
