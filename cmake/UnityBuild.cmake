@@ -22,15 +22,19 @@ set(orchestrator_compiled_alone
   tests/sandbox/src/process.cpp)
 list(TRANSFORM orchestrator_compiled_alone PREPEND "${PROJECT_SOURCE_DIR}/")
 
-# Of a target that is neither a test nor a benchmark; the demo waits for the sandbox, too.
+# orchestrator_enable_unity_build(TARGET SOURCE…): all of its sources as one file, except those that are named.
+function(orchestrator_enable_unity_build target)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+  set_source_files_properties(${ARGN} TARGET_DIRECTORY ${target} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  # A coroutine's frame has members of types in anonymous namespaces, which are in an included file now.
+  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+endfunction()
+
+# Of a target that is neither a test (see TestPrograms.cmake) nor a benchmark; the demo waits for the sandbox, too.
 function(orchestrator_compile_together target)
   cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE folder)
   if(NOT ORCHESTRATOR_UNITY_BUILD OR (folder MATCHES "^tests" AND NOT target STREQUAL "sandbox"))
     return()
   endif()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
-  set_source_files_properties(${orchestrator_compiled_alone} TARGET_DIRECTORY ${target}
-    PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  # A coroutine's frame has members of types in anonymous namespaces, which are in an included file now.
-  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+  orchestrator_enable_unity_build(${target} ${orchestrator_compiled_alone})
 endfunction()

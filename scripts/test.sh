@@ -1,27 +1,35 @@
 # shellcheck shell=bash
 # Runs the tests and says which were skipped and why; sourced by ./dev.
 
-# list_skipped OUTPUT LOG: prints "test<tab>reason" for each test that ctest's output shows as skipped; the reason is what
-# the test printed after "SKIPPED: ", from ctest's log of its last run.
+# list_skipped OUTPUT LOG: prints "test<tab>reason" for each test that ctest's output shows as skipped, once for each
+# reason; a reason is what the test printed after "SKIPPED: ", from ctest's log of its last run.
 list_skipped() {
   awk '
     FNR == 1 { ++part }
     part == 1 && /^[0-9]+\/[0-9]+ Test: / { name = $3 }
-    part == 1 && /^SKIPPED: / && !(name in reason) { reason[name] = substr($0, 10) }
+    part == 1 && /^SKIPPED: / && !seen[name, $0]++ { lines[name] = lines[name] name "\t" substr($0, 10) "\n" }
     part == 2 && match($0, /Test +#[0-9]+: [^ ]+ .*\*\*\*(Skipped|Not Run)/) {
       split(substr($0, RSTART), word, /[ #:]+/)
-      print word[3] "\t" (word[3] in reason ? reason[word[3]] : "no reason given")
+      printf "%s", (word[3] in lines ? lines[word[3]] : word[3] "\tno reason given\n")
     }
   ' "$2" "$1"
 }
 
-# run_tests [--preset P] [--allow-skip REGEX] [ctest arguments]
+# list_slowest OUTPUT: the 20 tests that took longest, from ctest's output.
+list_slowest() {
+  sed -nE 's/^ *[0-9]+\/[0-9]+ Test +#[0-9]+: ([^ ]+) .* ([0-9]+[.][0-9]+) sec$/\2 \1/p' "$1" | LC_ALL=C sort -rn |
+    LC_ALL=C awk 'NR <= 20 { printf "%8.1f s  %s\n", $1, $2 }'
+}
+
+# run_tests [--preset P] [--target T] [--allow-skip REGEX] [ctest arguments]
 # With --allow-skip a skipped test is a failure unless its reason matches.
 run_tests() {
   local preset=release allowed='' strict=0 status=0 directory line name reason wrong=0
+  local -a targets=()
   while (($# > 0)); do
     case $1 in
       --preset) preset=${2:?--preset wants a name} && shift 2 ;;
+      --target) targets+=("${2:?--target wants a name}") && shift 2 ;;
       --allow-skip) strict=1 allowed=${2:?--allow-skip wants a regular expression} && shift 2 ;;
       *) break ;;
     esac
@@ -33,14 +41,17 @@ run_tests() {
   local fetching=$!
   # shellcheck disable=SC2064 # the process of now
   trap "kill $fetching 2>/dev/null || true" EXIT
-  (cd "$ROOT" && build "$preset")
+  (cd "$ROOT" && build "$preset" "${targets[@]}")
   wait "$fetching"
   trap - EXIT
   directory=$(build_directory "$preset")
   local output="$directory/dev-test.log"
   say "testing"
-  ctest --test-dir "$directory" --parallel 2 --output-on-failure --no-tests=error "$@" 2>&1 </dev/null |
+  # Most tests count as two jobs; see tests/schedule.cmake.
+  ctest --test-dir "$directory" --parallel 4 --output-on-failure --no-tests=error "$@" 2>&1 </dev/null |
     tee "$output" || status=$?
+  say "the slowest tests:"
+  list_slowest "$output"
   local -a skipped
   mapfile -t skipped < <(list_skipped "$output" "$directory/Testing/Temporary/LastTest.log")
   for line in "${skipped[@]}"; do
@@ -51,10 +62,8 @@ run_tests() {
       wrong=1
     fi
   done
-  if ((${#skipped[@]} > 0)); then
-    # Again as the last word, where people look.
-    grep -E 'tests passed|^Total Test time' "$output" || true
-  fi
+  # Again as the last word, where people look.
+  grep -E 'tests passed|^Total Test time' "$output" || true
   ((wrong == 0)) || return 1
   return "$status"
 }

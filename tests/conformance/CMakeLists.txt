@@ -2,7 +2,7 @@
 add_executable(raft-conformance
   main.cpp change_script.cpp changes.cpp differences.cpp gate.cpp interaction_script.cpp network.cpp node.cpp
   quorum_script.cpp script.cpp)
-orchestrator_configure_target(raft-conformance)
+orchestrator_configure_test_target(raft-conformance)
 target_link_libraries(raft-conformance PRIVATE consensus_scripted_disk)
 
 # Our own scripts; those that must be found wrong; and, when RAFT_CONFORMANCE_DIR names a folder, those of others.
@@ -16,3 +16,5 @@ if(DEFINED ENV{RAFT_CONFORMANCE_DIR})
   list(APPEND conformance_tests consensus_conformance_of_others)
 endif()
 set_tests_properties(${conformance_tests} PROPERTIES LABELS scenario TIMEOUT 60 ENVIRONMENT "${orchestrator_test_environment}")
+
+orchestrator_schedule_this_folder()

@@ -1,20 +1,18 @@
 # Other people's projects, each in two ways: with the installed package, and with the sources taken in.
 foreach(project IN ITEMS project consensus)
-  foreach(way IN ITEMS find_package add_subdirectory)
-    set(name consumer_${way})
-    if(NOT project STREQUAL "project")
-      set(name consumer_${project}_${way})
-    endif()
-    add_test(NAME ${name}
-      COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" ${project} ${way}
-        "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${ORCHESTRATOR_SANITIZE}")
-    set_tests_properties(${name} PROPERTIES LABELS package TIMEOUT 600)
-  endforeach()
+  set(name consumer)
+  if(NOT project STREQUAL "project")
+    set(name consumer_${project})
+  endif()
+  set(run bash "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" ${project})
+  set(places "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
+  add_test(NAME ${name}_find_package COMMAND ${run} find_package ${places} "${ORCHESTRATOR_SANITIZE}")
+  set_tests_properties(${name}_find_package PROPERTIES LABELS package TIMEOUT 600)
+  # This compiles the libraries again, which takes minutes.
+  orchestrator_add_long_test(${name}_add_subdirectory ${run} add_subdirectory ${places} ${ORCHESTRATOR_SANITIZE})
   # An object that is destroyed twice may go unnoticed without.
   if(NOT ORCHESTRATOR_SANITIZE)
-    add_test(NAME consumer_${project}_with_address_sanitizer
-      COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" ${project} find_package
-        "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" address)
+    add_test(NAME consumer_${project}_with_address_sanitizer COMMAND ${run} find_package ${places} address)
     set_tests_properties(consumer_${project}_with_address_sanitizer PROPERTIES LABELS package TIMEOUT 600)
   endif()
 endforeach()
@@ -28,3 +26,5 @@ if(TARGET orchestrator AND TARGET orchestrator-client)
       "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
   set_tests_properties(package_components PROPERTIES LABELS package TIMEOUT 300)
 endif()
+
+orchestrator_schedule_this_folder()

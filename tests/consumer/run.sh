@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Builds and runs a small project that uses the libraries: run.sh PROJECT find_package|add_subdirectory SOURCE BUILD CXX SANITIZE
+# Builds and runs a small project that uses the libraries: run.sh PROJECT find_package|add_subdirectory SOURCE BUILD CXX [SANITIZE]
 set -euo pipefail
-project=$1 way=$2 source_dir=$3 build_dir=$4 compiler=$5 sanitize=$6
+project=$1 way=$2 source_dir=$3 build_dir=$4 compiler=$5 sanitize=${6:-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 arguments=(-G Ninja -S "$source_dir/tests/consumer/$project" -B "$work/build" -DCMAKE_CXX_COMPILER="$compiler")

@@ -10,3 +10,5 @@ if(ORCHESTRATOR_BUILD_APPS)
     ENVIRONMENT "${orchestrator_test_environment}")
   set_tests_properties(docs_commands PROPERTIES RESOURCE_LOCK demo_ports)  # as tests/e2e says
 endif()
+
+orchestrator_schedule_this_folder()

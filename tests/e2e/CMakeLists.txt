@@ -3,13 +3,18 @@ add_library(e2e_harness STATIC group_of_servers.cpp group_on_hosts.cpp mariadb_s
 target_include_directories(e2e_harness PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_compile_definitions(e2e_harness PRIVATE ORCHESTRATOR_PROGRAMS="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 target_link_libraries(e2e_harness PUBLIC sandbox)
-orchestrator_configure_target(e2e_harness)
+orchestrator_configure_test_target(e2e_harness)
 add_dependencies(e2e_harness orchestrator orchestrator-client)
 
 foreach(name IN ITEMS server_client_test last_requests_test survival_test trouble_test attributes_test identity_test names_test tls_reload_test full_disk_test group_test group_nemesis_test group_partition_test group_partition_kv_test group_tls_test backend_tls_test deposed_leader_test backend_test consul_test failover_by_hand_test failover_test recovery_limits_test operators_test read_only_master_test readiness_test rejoin_test mysql_test
     ed25519_test mariadb_versions_test mixed_versions_test access_token_test awkward_values_test existing_setups_test monitoring_test)
   orchestrator_add_test(e2e_${name} LABELS e2e SOURCES ${name}.cpp DEPENDS e2e_harness TIMEOUT 180)
 endforeach()
+
+orchestrator_add_test(e2e_failover_versions_test LABELS e2e SOURCES failover_versions_test.cpp DEPENDS e2e_harness TIMEOUT 300)
+orchestrator_add_long_test(e2e_long_mixed_versions
+  "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_failover_versions_test,orchestrator_program>>" "[mixed-versions]")
+set_tests_properties(e2e_long_mixed_versions PROPERTIES LABELS "long;versions")
 
 target_link_libraries(e2e_awkward_values_test PRIVATE Boost::json)
 target_link_libraries(e2e_monitoring_test PRIVATE Boost::json)
@@ -34,10 +39,11 @@ add_library(failover_harness STATIC
   failover/installation.cpp failover/network.cpp failover/noted_hooks.cpp failover/published_masters.cpp
   failover/recorded_recoveries.cpp)
 target_link_libraries(failover_harness PUBLIC e2e_harness PRIVATE Boost::json)
-orchestrator_configure_target(failover_harness)
+orchestrator_configure_test_target(failover_harness)
 orchestrator_add_test(failover_check_test LABELS unit SOURCES failover/failover_check_test.cpp DEPENDS failover_harness)
-orchestrator_add_test(e2e_failover_chaos_test LABELS e2e TIMEOUT 300
+orchestrator_add_test(e2e_failover_chaos_test LABELS e2e TIMEOUT 300 OWN_PROGRAM
   SOURCES failover_chaos_test.cpp failover/chaos_run.cpp failover/nemesis.cpp DEPENDS failover_harness)
+set_property(TEST e2e_failover_chaos_test APPEND PROPERTY ENVIRONMENT CHAOS_SECONDS=45)
 orchestrator_add_long_test(e2e_long_failover_chaos
   "${PROJECT_SOURCE_DIR}/tests/long/failover_chaos.sh" $<TARGET_FILE:e2e_failover_chaos_test>)
 orchestrator_add_test(e2e_leader_dies_test LABELS e2e SOURCES leader_dies_test.cpp DEPENDS failover_harness TIMEOUT 300)
@@ -48,7 +54,7 @@ orchestrator_add_test(e2e_mass_failure_test LABELS e2e SOURCES mass_failure_test
 # What looks into the nodes' stores, or makes them.
 add_library(e2e_storage STATIC compacted_log.cpp damaged_file.cpp kept_state.cpp seeded_node.cpp)
 target_link_libraries(e2e_storage PUBLIC e2e_harness orchestrator_group orchestrator_state PRIVATE consensus::storage SQLiteCpp SQLite::SQLite3)
-orchestrator_configure_target(e2e_storage)
+orchestrator_configure_test_target(e2e_storage)
 orchestrator_add_test(e2e_rolling_restart_test LABELS e2e SOURCES rolling_restart_test.cpp DEPENDS e2e_storage TIMEOUT 180)
 orchestrator_add_test(e2e_group_returns_test LABELS e2e SOURCES group_returns_test.cpp DEPENDS e2e_storage TIMEOUT 180)
 orchestrator_add_test(e2e_group_snapshots_test LABELS e2e SOURCES group_snapshots_test.cpp flipping_proxy.cpp
@@ -63,7 +69,7 @@ orchestrator_add_test(e2e_upgrade_test LABELS e2e SOURCES upgrade_test.cpp DEPEN
 target_compile_definitions(e2e_upgrade_test PRIVATE ORCHESTRATOR_NEXT="$<TARGET_FILE:orchestrator-next>")
 add_dependencies(e2e_upgrade_test orchestrator-next)
 
-orchestrator_add_test_runs_with_mariadb(e2e_mariadb_versions_test)
+orchestrator_add_version_runs(MARIADB e2e_mariadb_versions_test)
 
 foreach(name IN ITEMS tls_reload_test group_tls_test backend_tls_test)
   target_sources(e2e_${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql/certificates.cpp")

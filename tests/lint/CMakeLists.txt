@@ -6,3 +6,5 @@ add_test(NAME lint_catches_bad_code
   COMMAND "${PERL_PROGRAM}" "${CMAKE_CURRENT_SOURCE_DIR}/house_rules.pl" --self-test
     "${CMAKE_CURRENT_SOURCE_DIR}/samples")
 set_tests_properties(lint_house_rules lint_catches_bad_code PROPERTIES LABELS lint TIMEOUT 60)
+
+orchestrator_schedule_this_folder()

@@ -12,3 +12,5 @@ add_test(NAME consensus_mutants CONFIGURATIONS Mutants
 orchestrator_add_long_test(consensus_long_mutants
   "${PERL_PROGRAM}" "${mutate}" --run "${CMAKE_SOURCE_DIR}" "${CMAKE_BINARY_DIR}")
 set_tests_properties(consensus_mutants PROPERTIES LABELS mutants TIMEOUT 7200)
+
+orchestrator_schedule_this_folder()

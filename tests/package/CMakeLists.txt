@@ -4,3 +4,5 @@ if(TARGET orchestrator AND TARGET orchestrator-client AND NOT ORCHESTRATOR_SANIT
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}")
   set_tests_properties(package_debian PROPERTIES LABELS package TIMEOUT 1800 SKIP_RETURN_CODE 77)
 endif()
+
+orchestrator_schedule_this_folder()

@@ -5,6 +5,7 @@ set(server "${PROJECT_SOURCE_DIR}/apps/orchestrator")
 add_executable(orchestrator-next ${server}/main.cpp ${server}/server/program_version.cpp ${server}/state/records_layout.cpp
   ${server}/state/version.cpp)
 orchestrator_configure_target(orchestrator-next)
+orchestrator_optimise_lightly(orchestrator-next)
 target_compile_definitions(orchestrator-next PRIVATE ORCHESTRATOR_VERSION="${PROJECT_VERSION}-next"
   ORCHESTRATOR_STATE_VERSION=4 ORCHESTRATOR_TAG_LAYOUT="${CMAKE_CURRENT_SOURCE_DIR}/tag_layout.hpp")
 target_link_libraries(orchestrator-next PRIVATE orchestrator_doctor orchestrator_server fmt::fmt)

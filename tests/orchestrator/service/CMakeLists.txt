@@ -1,6 +1,6 @@
 # The server as a service of its machine.
 add_library(notify_listener STATIC notify_listener.cpp)
-orchestrator_configure_target(notify_listener)
+orchestrator_configure_test_target(notify_listener)
 target_include_directories(notify_listener PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 orchestrator_add_test(service_test LABELS unit
   SOURCES manual_page_test.cpp service_notifier_test.cpp service_status_test.cpp state_directories_test.cpp

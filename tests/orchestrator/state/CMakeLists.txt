@@ -6,20 +6,25 @@ target_compile_definitions(state_test PRIVATE GOLDEN_COMMANDS="${CMAKE_CURRENT_S
   STATE_REFERENCE="${PROJECT_SOURCE_DIR}/docs/reference/state.md")
 
 # What every database must do: one suite, run over each.
-set(contract commands_test.cpp history_test.cpp recovery_commands_test.cpp sample_commands.cpp snapshot_test.cpp
-  state_test.cpp)
-orchestrator_add_test(state_contract_memory_test LABELS unit
-  SOURCES ${contract} memory_backend.cpp DEPENDS orchestrator_state)
-orchestrator_add_test(state_contract_file_test LABELS unit SOURCES ${contract} file_backend.cpp DEPENDS orchestrator_state)
+add_library(state_contract OBJECT commands_test.cpp history_test.cpp recovery_commands_test.cpp sample_commands.cpp
+  snapshot_test.cpp state_test.cpp)
+orchestrator_configure_test_target(state_contract)
+orchestrator_compile_tests_together(state_contract)
+target_include_directories(state_contract PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/..")
+target_link_libraries(state_contract PUBLIC orchestrator_state test_main)
+foreach(backend IN ITEMS memory file)
+  orchestrator_add_test(state_contract_${backend}_test LABELS unit OWN_PROGRAM
+    SOURCES ${backend}_backend.cpp DEPENDS state_contract)
+endforeach()
 foreach(server IN ITEMS mariadb mysql)
-  orchestrator_add_test(state_contract_${server}_test LABELS integration
-    SOURCES ${contract} mysql_backend.cpp DEPENDS orchestrator_state sandbox TIMEOUT 600)
+  orchestrator_add_test(state_contract_${server}_test LABELS integration OWN_PROGRAM
+    SOURCES mysql_backend.cpp DEPENDS state_contract sandbox TIMEOUT 600)
   orchestrator_add_test(state_trouble_${server}_test LABELS integration
     SOURCES mysql_lease_test.cpp mysql_trouble_test.cpp mysql_backend.cpp DEPENDS orchestrator_state sandbox TIMEOUT 600)
 endforeach()
 target_compile_definitions(state_contract_mysql_test PRIVATE TEST_WITH_MYSQL)
 target_compile_definitions(state_trouble_mysql_test PRIVATE TEST_WITH_MYSQL)
-orchestrator_add_test_runs_with_mariadb(state_contract_mariadb_test state_trouble_mariadb_test)
+orchestrator_add_version_runs(MARIADB LONG state_contract_mariadb_test state_trouble_mariadb_test)
 
 # Under Raft, in the simulator.
 orchestrator_add_test(replicated_state_test LABELS simulation

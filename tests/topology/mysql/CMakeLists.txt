@@ -32,5 +32,5 @@ orchestrator_add_test(mysql_host_book_test LABELS integration SOURCES host_book_
   DEPENDS topology::mysql sandbox TIMEOUT 120)
 orchestrator_add_test(mysql_ed25519_mariadb_test LABELS integration SOURCES clear_text_test.cpp ed25519_test.cpp
   DEPENDS topology::mysql sandbox TIMEOUT 120)
-orchestrator_add_test_runs_with_mariadb(
+orchestrator_add_version_runs(MARIADB LONG
   mysql_session_mariadb_test mysql_tls_mariadb_test mysql_probe_mariadb_test mysql_probe_trouble_mariadb_test)

@@ -1,5 +1,5 @@
 # The recovery of a dead master, against real servers; each program is built once for MariaDB and once for MySQL.
-foreach(name IN ITEMS master_recovery read_only_master resumed_recovery)
+foreach(name IN ITEMS master_recovery production_conditions read_only_master resumed_recovery)
   foreach(server IN ITEMS mariadb mysql)
     orchestrator_add_test(${name}_${server}_test LABELS integration SOURCES ${name}_test.cpp
       DEPENDS topology::recovery sandbox TIMEOUT 240)
