@@ -137,8 +137,10 @@ asio::awaitable<Connected> race(Endpoints endpoints, Deadline deadline) {
   co_return attempts->result();
 }
 
-asio::awaitable<Connected> connect(HostPort where, Deadline deadline) {
+asio::awaitable<Connected> connect(HostPort where, Deadline deadline, IfNameIsGone if_gone) {
   auto resolved = co_await resolve(std::move(where), deadline);
+  const bool is_gone = resolved.look_up_error == asio::error::host_not_found;
+  if (is_gone && if_gone == IfNameIsGone::fail) resolved.error = resolved.look_up_error;
   if (resolved.error) co_return Connected{.error = resolved.error, .stage = ConnectStage::resolving};
   auto connected = co_await race(std::move(resolved.endpoints), deadline);
   co_return connected;

@@ -19,8 +19,15 @@ struct Connected {
   ConnectStage stage = ConnectStage::connecting;         // the last one
 };
 
+// What to do when a name that was resolved before no longer exists.
+enum class IfNameIsGone {
+  try_old_addresses,  // for a protocol that checks who answers
+  fail,
+};
+
 // Looks the host up and connects to whichever of its addresses answers. Runs on a strand; may be cancelled.
-[[nodiscard]] boost::asio::awaitable<Connected> connect(HostPort where, Deadline deadline);
+[[nodiscard]] boost::asio::awaitable<Connected> connect(HostPort where, Deadline deadline,
+                                                        IfNameIsGone if_gone = IfNameIsGone::try_old_addresses);
 
 // Tries the endpoints in turn, IPv4 and IPv6 alternately: the next one when the last failed or has not answered for a
 // quarter of a second (less when the deadline is near), without giving up the earlier ones. So an address that drops

@@ -133,7 +133,8 @@ awaitable<std::optional<ConnectError>> HttpConnection::Impl::open(Deadline deadl
     co_return std::nullopt;
   }
   HostPort address = server.address;
-  auto connected = co_await net::connect(std::move(address), deadline);
+  constexpr auto if_gone = IfNameIsGone::fail;
+  auto connected = co_await net::connect(std::move(address), deadline, if_gone);
   if (connected.error) co_return ConnectError{connected.stage, connected.error};
   error_code ignored;  // the option only saves time
   connected.socket->set_option(tcp::no_delay(true), ignored);

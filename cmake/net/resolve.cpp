@@ -169,6 +169,7 @@ asio::awaitable<Resolved> Resolver::resolve(HostPort where, Deadline deadline) {
   const Deadline until = known.empty() ? deadline : now + (deadline - now) / 3;
   auto found = co_await state_->ask(std::move(where.host), until);
   if (found.error && found.error != asio::error::operation_aborted && !known.empty()) {
+    resolved.look_up_error = found.error;
     found = {error_code(), std::move(known)};
   }
   resolved.error = found.error;

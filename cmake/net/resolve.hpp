@@ -21,6 +21,8 @@ using Endpoints = std::vector<boost::asio::ip::tcp::endpoint>;
 struct Resolved {
   boost::system::error_code error;  // asio::error::timed_out when the deadline passed first
   Endpoints endpoints;
+  // Set if the endpoints are from an earlier look-up: why this one failed. Another host may have them by now.
+  boost::system::error_code look_up_error{};
 };
 
 // Blocks until it knows the addresses of a host.
@@ -36,7 +38,8 @@ using BlockingLookUp = std::function<FoundAddresses(const std::string& host)>;
 // end.
 //
 // A name that was found before stays known while name servers err or hang: after a third of the time that is left, the
-// addresses found last are the answer.
+// addresses found last are the answer. So they are when the name no longer exists, as that of a pod that is not ready;
+// a caller may then use them only if it checks who answers there (RFC 8767, section 4).
 class Resolver {
  public:
   explicit Resolver(BlockingLookUp look_up);

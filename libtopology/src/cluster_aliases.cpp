@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <compare>
 #include <map>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -12,7 +13,7 @@ namespace topology {
 namespace {
 
 // What the cluster's masters say, the root first; "" when they say nothing.
-std::string said_by_masters(const Cluster& cluster, const std::vector<Node>& nodes,
+std::string said_by_masters(const Cluster& cluster, std::span<const Node> nodes,
                             std::string InstanceAttributes::* attribute) {
   const auto& root = nodes[cluster.root];
   const auto said_by = [attribute](const Node& node) {
@@ -30,11 +31,21 @@ std::string remembered(const std::unordered_map<ClusterId, std::string>& texts, 
   return found == texts.end() ? std::string() : found->second;
 }
 
+// Whether the master's result of the alias query gives way to the alias that the cluster had before it.
+bool is_overruled(const TopologyInputs::DetectedAlias& before, const InstanceKey& master, const std::string& detected) {
+  return before.master == master ? before.is_overruled && before.alias == detected : !before.alias.empty();
+}
+
 // The alias that a cluster has if no other one has it; "" when nothing gives it one.
 std::string wanted_alias(const Cluster& cluster, const std::vector<Node>& nodes, const TopologyInputs& inputs) {
   auto alias = remembered(inputs.alias_overrides, cluster.id);
   if (alias.empty()) {
     alias = said_by_masters(cluster, nodes, &InstanceAttributes::cluster_alias);
+    const auto before = inputs.detected_aliases.find(cluster.id);
+    if (!alias.empty() && before != inputs.detected_aliases.end() && inputs.aliases.contains(cluster.id) &&
+        is_overruled(before->second, nodes[cluster.root].key(), alias)) {
+      alias = inputs.aliases.at(cluster.id);
+    }
   }
   if (alias.empty() && inputs.alias_of_name) {
     alias = inputs.alias_of_name(cluster.name);
@@ -135,6 +146,29 @@ void assign_aliases(std::vector<Cluster>& clusters, const std::vector<Node>& nod
 }
 
 }  // namespace
+
+void TopologyInputs::remember_detected_aliases(const Topology& topology) {
+  for (const auto& cluster : topology.clusters()) {
+    if (alias_overrides.contains(cluster.id) || !cluster.claimed_alias.empty()) {
+      continue;  // what the master says has not come into effect
+    }
+    const auto& master = topology.node(cluster.root);
+    const auto detected = said_by_masters(cluster, topology.nodes(), &InstanceAttributes::cluster_alias);
+    const auto known = detected_aliases.find(cluster.id);
+    if (!detected.empty()) {
+      detected_aliases[cluster.id] = {master.key(), detected, detected != cluster.alias};
+    } else if (known != detected_aliases.end() && (master.instance() == nullptr || !known->second.master.is_valid())) {
+      // Only a known member inherits, and only a detected alias. A query that fails for a moment changes nothing.
+      detected_aliases.erase(known);
+    }
+  }
+}
+
+void TopologyInputs::inherit_aliases() {
+  for (const auto& [id, alias] : aliases) {
+    detected_aliases[id] = {InstanceKey(), alias};
+  }
+}
 
 void name_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs) {
   assign_aliases(clusters, nodes, inputs);

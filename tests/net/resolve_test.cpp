@@ -80,6 +80,8 @@ TEST_CASE("a name that was found stays known while the name server errs or hangs
   for (int i = 0; i < 3; ++i) {
     const auto found = run(resolver.resolve({"db1", 1}, in(300ms)));
     CHECK(found.endpoints == net::Endpoints{{make_address("10.0.0.1"), 1}});
+    CHECK(found.look_up_error.failed() == (i > 0));
+    CHECK((found.look_up_error == boost::asio::error::host_not_found) == (i == 1));
   }
   answers->set_value();
   // The answer came too late for the question, and not for the next one.

@@ -328,3 +328,51 @@ TEST_CASE("A co-master that becomes writable is a rival of the master") {
   die(fleet, "db1");
   CHECK(fleet.look_again().build().clusters().front().name == "db2:3306");
 }
+
+TEST_CASE("A successor inherits a detected alias until its own result changes") {
+  Fleet fleet;
+  const auto alias_of = [&fleet](const std::string& name) {
+    const auto topology = fleet.look_again().build();
+    fleet.inputs.remember_detected_aliases(topology);
+    return cluster(topology, name).alias;
+  };
+  fleet.add("db1").add("db2", "db1").add("db3", "db1");
+  for (const auto* name : {"db1", "db2", "db3"}) fleet[name].attributes.cluster_alias = name;
+  REQUIRE(alias_of("db1") == "db1");
+  die(fleet, "db1");
+  fleet["db2"].channels.clear();
+  (void)alias_of("db2");  // apart from the others and still read-only
+  fleet["db2"].read_only = false;
+  Fleet::replicate(fleet["db3"], "db2");
+  CHECK(alias_of("db2") == "db1");
+  SECTION("after a restart") {
+    fleet.inputs.detected_aliases.clear();
+    fleet.inputs.inherit_aliases();
+  }
+  SECTION("after the query has failed once") {
+    fleet["db2"].attributes.cluster_alias = "";
+    CHECK(alias_of("db2") == "db1");
+    fleet["db2"].attributes.cluster_alias = "db2";
+  }
+  SECTION("with the old master back") {
+    fleet.check("db1").last_check_valid = true;
+  }
+  CHECK(alias_of("db2") == "db1");
+  CHECK(alias_of("db2") == "db1");
+  fleet["db2"].attributes.cluster_alias = "shop";
+  CHECK(alias_of("db2") == "shop");
+}
+
+TEST_CASE("A master that was not a member of the cluster brings its own alias") {
+  Fleet fleet;
+  fleet.add("db2");
+  fleet["db2"].attributes.cluster_alias = "alone";
+  fleet.inputs.remember_detected_aliases(fleet.build());
+  Fleet::replicate(fleet["db2"], "db1");
+  Fleet found = fleet;
+  fleet.add_unmeasured("db1");
+  fleet.inputs.remember_detected_aliases(fleet.build());
+  found.inputs = fleet.inputs;
+  found.add("db1")["db1"].attributes.cluster_alias = "shop";
+  CHECK(cluster(found.build(), "db2").alias == "shop");
+}

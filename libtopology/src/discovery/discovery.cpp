@@ -46,6 +46,10 @@ asio::awaitable<ObservationResult> Discovery::refresh_instance(InstanceKey key) 
   return fleet_->refresh(std::move(key));
 }
 
+asio::awaitable<std::shared_ptr<const Observation>> Discovery::inspect(InstanceKey key) {
+  return Fleet::inspect(fleet_, std::move(key));
+}
+
 bool Discovery::forget(const InstanceKey& key) {
   return fleet_->forget(key);
 }
@@ -64,6 +68,10 @@ InstanceKey Discovery::resolved(const InstanceKey& key) const {
 
 void Discovery::set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases) {
   fleet_->set_alias_overrides(std::move(aliases));
+}
+
+void Discovery::grant_claimed_alias(const Cluster& cluster) {
+  fleet_->grant_claimed_alias(cluster);
 }
 
 std::shared_ptr<const Topology> Discovery::topology() {

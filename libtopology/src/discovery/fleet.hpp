@@ -49,6 +49,8 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
 
   boost::asio::awaitable<ObservationResult> discover(InstanceKey key);
   boost::asio::awaitable<ObservationResult> refresh(InstanceKey key);
+  static boost::asio::awaitable<std::shared_ptr<const Observation>> inspect(std::shared_ptr<Fleet> self,
+                                                                            InstanceKey key);
   void discover_later(InstanceKey key);
   FleetEntryPtr know(const InstanceKey& name);
   bool forget(const InstanceKey& key);
@@ -58,6 +60,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   boost::asio::awaitable<Result<InstanceKey>> resolve(InstanceKey key, NameAsker asker);
   InstanceKey resolved(const InstanceKey& key) const;
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
+  void grant_claimed_alias(const Cluster& cluster);
   std::shared_ptr<const Topology> topology();
   FleetEntryPtr find(const InstanceKey& key) const;
 
@@ -88,6 +91,8 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void check_names(std::vector<InstanceKey> names);
   void check_moved_sources(const Instance& replica);
   [[nodiscard]] FleetEntryPtr find_server(const SeenServer& server, const FleetEntry* except = nullptr) const;
+  [[nodiscard]] FleetEntryPtr find_in_other_cluster(const Instance& found);
+  [[nodiscard]] Result<void> check_identity(FleetEntry& entry, const Instance& found);
   bool unite_with_twin(const FleetEntryPtr& entry);
   void unite_twins();
 

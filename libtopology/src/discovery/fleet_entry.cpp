@@ -70,6 +70,15 @@ bool is_same_server(const SeenServer& one, const SeenServer& other) noexcept {
   return !one.instance.server_uuid.empty() && identity(one.instance) == identity(other.instance) && started_together;
 }
 
+SystemTime not_receiving_since(const Observation& observation) {
+  const auto* channel = observation.instance ? observation.instance->primary_channel() : nullptr;
+  if (channel == nullptr || (observation.check.last_check_valid && channel->io_thread == ThreadState::running)) {
+    return {};
+  }
+  const auto since = observation.not_receiving_since;
+  return since == SystemTime{} ? observation.check.last_checked : since;
+}
+
 InstanceKey shown_name(InstanceKey name) {
   auto plain = plain_host(name.hostname);
   if (is_ip_address(plain)) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -42,9 +43,10 @@ struct FleetEntry {
   std::chrono::steady_clock::time_point known_since;          // or named again
   std::chrono::steady_clock::time_point watched_since;        // by this discovery
   std::chrono::steady_clock::time_point better_name_tried{};  // when one was last found not to lead to it
-  std::string address;                                        // the IP address that it was last measured at
   std::map<std::uint32_t, InstanceKey> found_replicas;        // by server id, where report_host does not lead to them
   std::chrono::steady_clock::time_point next_search{};        // for replicas that are listed and not found
+  std::optional<std::chrono::steady_clock::time_point> other_server_since;  // another server answers at its name
+  std::chrono::steady_clock::time_point reconnect_until{};  // each probe resolves the name and connects again
   unsigned searches = 0;
   unsigned failures = 0;
   bool naming = false;     // a better name is being tried; `named` ends with it, or when nobody is to wait any longer
@@ -85,6 +87,9 @@ struct SeenServer {
 // Whether one server has been reached by two names. Copies of a server may have its UUID and all its settings, but did
 // not start in the same seconds.
 [[nodiscard]] bool is_same_server(const SeenServer& one, const SeenServer& other) noexcept;
+
+// Observation::not_receiving_since after the probe that the observation tells of.
+[[nodiscard]] SystemTime not_receiving_since(const Observation& observation);
 
 // The name as the fleet shows it: letters as they came, no dot at the end, an IPv6 address in its shortest form.
 [[nodiscard]] InstanceKey shown_name(InstanceKey name);

@@ -1,4 +1,5 @@
 // One server has one entry, whatever names lead to it.
+#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <tuple>
@@ -6,6 +7,7 @@
 
 #include "discovery/fleet.hpp"
 #include "topology/instance_name.hpp"
+#include "topology/server_identity.hpp"
 
 namespace topology {
 
@@ -28,7 +30,62 @@ auto merits_of(const FleetEntry& entry, ServerNameMethod method) {
                     entry.key.port == instance.report_port, -entry.watched_since.time_since_epoch(), entry.key);
 }
 
+// How long caches may go on resolving a name to an address that another server has taken.
+std::chrono::milliseconds name_settling_time(const DiscoveryPolicy& policy) {
+  constexpr int polls = 300;
+  return std::min<std::chrono::milliseconds>(polls * policy.poll_interval, std::chrono::minutes(5));
+}
+
+// The known server reported the instance's name as its own, and the one found reports another name.
+bool reports_another_name(const Instance& found, const Instance& known) {
+  const auto name = plain_host(found.key.hostname);
+  return found.server_id != known.server_id && !is_ip_address(name) && plain_host(known.report_host) == name &&
+         !found.report_host.empty() && plain_host(found.report_host) != name;
+}
+
 }  // namespace
+
+// The entry of an unrelated cluster that has this server; null when there is none.
+FleetEntryPtr Fleet::find_in_other_cluster(const Instance& found) {
+  const auto picture = topology();
+  const auto own = picture->find(found.key);
+  const auto identity = identity_of(found);
+  for (const auto& node : picture->nodes()) {
+    if (own && node.instance() != nullptr && is_same_server(identity_of(*node.instance()), identity) &&
+        !have_common_origin(picture->cluster_of(node).id, picture->cluster_of(picture->node(*own)).id)) {
+      return find(node.key());
+    }
+  }
+  return nullptr;
+}
+
+// A rebuilt server takes over the entry at once. One that evidently belongs elsewhere does so only when the name has
+// led to it for longer than a stale DNS answer lasts; until then the instance counts as unreachable.
+Result<void> Fleet::check_identity(FleetEntry& entry, const Instance& found) {
+  const auto known = entry.observation->instance;
+  if (!known || known->server_uuid == found.server_uuid || is_same_server(identity_of(*known), identity_of(found))) {
+    entry.other_server_since.reset();
+    return {};
+  }
+  const auto now = steady_clock::now();
+  const auto since = std::exchange(entry.other_server_since, std::nullopt).value_or(now);
+  const bool is_address = is_ip_address(plain_host(entry.key.hostname));
+  if (is_address && known->is_replica() && known->replicas.empty()) {
+    return {};  // nobody is sent to it, and the server's own cluster needs to see it
+  }
+  entry.reconnect_until = now + name_settling_time(policy_);
+  const auto other = find_in_other_cluster(found);
+  if ((other || reports_another_name(found, *known)) && now - since < name_settling_time(policy_)) {
+    entry.other_server_since = since;
+    const auto name = other ? other->key.to_string() : found.report_host;
+    return make_error(Errc::wrong_server, entry.key.to_string() + " leads to the server known as " + name +
+                                              "; forget " + entry.key.to_string() + " if that is intended");
+  }
+  if (other && !other->observation->check.last_check_valid) {
+    std::swap(cluster_ids_[entry.key], cluster_ids_[other->key]);  // the id and the alias follow the server
+  }
+  return {};
+}
 
 FleetEntryPtr Fleet::find_server(const SeenServer& server, const FleetEntry* except) const {
   const auto names = by_uuid_.find(server.instance.server_uuid);
@@ -102,7 +159,6 @@ void Fleet::rename(const FleetEntryPtr& entry, const InstanceKey& wanted) {
     known->key = instance->key = name;
     known->instance = std::move(instance);
     replacement->observation = std::move(known);
-    replacement->address = entry->address;
   }
   if (!replacement->probed) {
     probe_soon(*replacement);

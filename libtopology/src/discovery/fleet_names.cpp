@@ -151,7 +151,8 @@ asio::awaitable<InstanceKey> Fleet::instance_at(InstanceKey name) {
   std::vector<FleetEntryPtr> by_address;
   bool has_address = false;
   for (const auto& [key, entry] : entries_) {
-    const auto is_its = [&](const std::string& each) { return plain_host(each) == plain_host(entry->address); };
+    const auto address = plain_host(entry->observation->address);
+    const auto is_its = [&](const std::string& each) { return plain_host(each) == address; };
     const bool is_there = std::any_of(addresses.begin(), addresses.end(), is_its);
     has_address = has_address || is_there;
     if (is_there && key.port == name.port) {

@@ -72,6 +72,16 @@ void Fleet::set_alias_overrides(std::unordered_map<ClusterId, std::string> alias
   picture_is_old_ = true;
 }
 
+void Fleet::grant_claimed_alias(const Cluster& cluster) {
+  const auto is_it = [&](const auto& item) { return item.second == cluster.claimed_alias; };
+  if (cluster.claimed_alias.empty() || std::ranges::any_of(inputs_.alias_overrides, is_it)) {
+    return;
+  }
+  std::erase_if(aliases_, is_it);
+  aliases_[cluster.id] = cluster.claimed_alias;
+  picture_is_old_ = true;
+}
+
 std::shared_ptr<const Topology> Fleet::topology() {
   if (picture_is_old_) {
     follow_renamed_masters();
@@ -81,6 +91,7 @@ std::shared_ptr<const Topology> Fleet::topology() {
     topology_ = std::make_shared<const Topology>(Topology::build(inputs_));
     inputs_.observations.clear();
     inputs_.remember(*topology_);
+    inputs_.remember_detected_aliases(*topology_);
     picture_is_old_ = false;
   }
   return topology_;
@@ -96,6 +107,7 @@ void Fleet::restore(DiscoveryMemory memory) {
   domains_ = std::move(memory.domains);
   inputs_.alias_overrides = std::move(memory.alias_overrides);
   inputs_.masters = std::move(memory.masters);
+  inputs_.inherit_aliases();
   for (auto& remembered : memory.observations) {
     if (!remembered.key.is_valid() || policy_.ignore(remembered.key)) {
       continue;

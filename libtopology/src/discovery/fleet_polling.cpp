@@ -117,7 +117,16 @@ asio::awaitable<void> Fleet::probe(FleetEntryPtr entry) {
   entry->probing = true;
   const auto started = system_clock::now();
   const auto deadline = steady_clock::now() + policy_.probe_deadline;
+  entry->prober->set_known_server(entry->observation->instance);
   auto outcome = co_await entry->prober->probe(deadline);
+  if (!entry->stopped && outcome.instance) {
+    if (const auto checked = check_identity(*entry, **outcome.instance); !checked) {
+      outcome = {.instance = checked.error(), .latency = outcome.latency};
+    }
+  }
+  if (steady_clock::now() < entry->reconnect_until) {
+    entry->prober->close();
+  }
   if (!entry->stopped) {
     record_sample(*entry, outcome, started);
     co_await absorb(entry, std::move(outcome), started);
@@ -158,16 +167,17 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
     now->instance = instance;
     now->check.last_seen = now->check.last_checked;
     now->check.error.clear();
+    now->address = outcome.address;
     entry->failures = 0;
   } else {
     entry->error = outcome.instance.error();
     now->check.error = entry->error.message();
     ++entry->failures;
   }
+  now->not_receiving_since = not_receiving_since(*now);
   entry->observation = now;
   picture_is_old_ = true;
   if (instance) {
-    entry->address = outcome.address;
     if (before->instance && before->instance->server_uuid != instance->server_uuid) {
       check_names(names_.seen_before(steady_clock::now(), entry->key));
     }

@@ -94,6 +94,27 @@ asio::awaitable<ObservationResult> Fleet::refresh(InstanceKey key) {
   co_return seen;
 }
 
+asio::awaitable<std::shared_ptr<const Observation>> Fleet::inspect(std::shared_ptr<Fleet> self, InstanceKey key) {
+  const auto asked = system_clock::now();
+  if (const auto entry = self->find(self->resolved(key))) {
+    // The first probe may have been under way already.
+    for (int probes = 0; probes < 2 && !entry->stopped && entry->observation->check.last_attempted < asked; ++probes) {
+      [[maybe_unused]] const auto seen = co_await self->fresh_look(entry);
+    }
+    co_return entry->stopped ? nullptr : entry->observation;
+  }
+  if (self->stopped_ || !key.is_valid() || self->policy_.ignore(key) || self->policy_.ignore_master(key)) {
+    co_return nullptr;
+  }
+  auto seen = std::make_shared<Observation>();
+  seen->key = key;
+  const auto outcome = co_await self->look_at(std::move(key));
+  seen->instance = outcome.instance ? *outcome.instance : nullptr;
+  seen->check.last_check_valid = outcome.instance.has_value();
+  seen->check.error_number = outcome.error_number;
+  co_return seen;
+}
+
 void Fleet::discover_later(InstanceKey key) {
   asio::co_spawn(
       executor_,
@@ -133,6 +154,7 @@ std::size_t Fleet::forget_cluster(const ClusterId& id) {
     }
   }
   aliases_.erase(id);
+  inputs_.detected_aliases.erase(id);
   domains_.erase(id);
   return count;
 }

@@ -211,17 +211,26 @@ std::unique_ptr<PendingCall> start_look_up(asio::any_io_executor executor, const
       [host, result, on_answer = std::move(on_answer)] { on_answer(answer_of(host, *result)); });
 }
 
-asio::awaitable<Result<std::vector<std::string>>> resolve(std::string host, Deadline deadline) {
+asio::awaitable<Result<ResolvedHost>> resolve_host(std::string host, Deadline deadline) {
   net::HostPort where{host, 0};
   const auto found = co_await net::resolve(std::move(where), deadline);
   if (found.error) {
     co_return why_not_found(host, found.error);
   }
-  std::vector<std::string> addresses;
+  ResolvedHost resolved;
+  resolved.is_old = found.look_up_error.failed();
   for (const auto& endpoint : found.endpoints) {
-    addresses.push_back(endpoint.address().to_string());
+    resolved.addresses.push_back(endpoint.address().to_string());
   }
-  co_return addresses;
+  co_return resolved;
+}
+
+asio::awaitable<Result<std::vector<std::string>>> resolve(std::string host, Deadline deadline) {
+  auto resolved = co_await resolve_host(std::move(host), deadline);
+  if (!resolved) {
+    co_return resolved.error();
+  }
+  co_return std::move(resolved->addresses);
 }
 
 }  // namespace topology::mysql

@@ -42,6 +42,13 @@ class PendingCall {
 [[nodiscard]] std::unique_ptr<PendingCall> start_look_up(boost::asio::any_io_executor executor, const std::string& host,
                                                          std::function<void(Result<HostAnswer>)> on_answer);
 
+struct ResolvedHost {
+  std::vector<std::string> addresses;
+  bool is_old = false;  // the look-up failed, and these are from an earlier one
+};
+// As resolve(), below.
+[[nodiscard]] boost::asio::awaitable<Result<ResolvedHost>> resolve_host(std::string host, Deadline deadline);
+
 // The addresses of a host in the system's order of preference; an address is its own address, at once. While the name
 // servers fail, those that were found last: masters also die when they do. See net::Resolver.
 // Errors: name_resolution, timeout, canceled, naming the host.

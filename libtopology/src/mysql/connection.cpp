@@ -104,16 +104,17 @@ asio::awaitable<Result<void>> Session::Connection::connect(Deadline deadline) {
 }
 
 asio::awaitable<Result<void>> Session::Connection::connect_anyhow(WithTls tls, Deadline deadline) {
-  auto addresses = co_await resolve(options_.server.hostname, deadline);
-  if (!addresses) {
-    co_return Error{addresses.error().code, options_.server.to_string() + ": " + addresses.error().context};
+  auto host = co_await resolve_host(options_.server.hostname, deadline);
+  if (!host) {
+    co_return Error{host.error().code, options_.server.to_string() + ": " + host.error().context};
   }
+  uses_old_address_ = host->is_old;
   if (options_.tls.mode == TlsMode::verify_identity) {
     // The library checks the certificate against the text it connects to.
-    addresses->assign(1, options_.server.hostname);
+    host->addresses.assign(1, options_.server.hostname);
   }
   Result<void> connected = make_error(Errc::name_resolution, options_.server.to_string());
-  for (const auto& address : *addresses) {
+  for (const auto& address : host->addresses) {
     connected = co_await connect_to(address, tls, deadline);
     // A server that has answered, if only that it has too many connections, is not looked for elsewhere.
     if (connected || connected.error().code != Errc::connection_failed || proves_alive(connect_errno_)) {

@@ -40,6 +40,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   void set_liveness_interval(std::chrono::milliseconds interval) noexcept { liveness_interval_ = interval; }
 
   [[nodiscard]] bool is_alive() const noexcept { return client_ != nullptr; }
+  [[nodiscard]] bool uses_old_address() const noexcept { return uses_old_address_; }
   [[nodiscard]] const ClientConnection* client() const noexcept { return client_.get(); }
   [[nodiscard]] const ConnectOptions& options() const noexcept { return options_; }
 
@@ -82,6 +83,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   AnswerPace pace_;
   // The library's TLS handshake waits for the server: while connecting with TLS, its calls run on another thread.
   bool handshake_blocks_ = false;
+  bool uses_old_address_ = false;
   bool timer_armed_ = false;
   bool expired_ = false;
   std::uint64_t watch_number_ = 0;  // tells an outdated watch's handler from the current one's

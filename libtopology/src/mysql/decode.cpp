@@ -14,10 +14,12 @@
 namespace topology::mysql {
 namespace {
 
-// The text of a query of one row and one column; "" when there is none.
+// The text of a query of one row and one column; "" when there is none. It ends at a NUL byte, with which a BINARY
+// column is padded.
 std::string_view single_text(const PartResults& results, Part part) noexcept {
   const auto& rows = results.get(part);
-  return rows.empty() ? std::string_view() : rows.row(0).text(std::size_t{0});
+  const auto text = rows.empty() ? std::string_view() : rows.row(0).text(std::size_t{0});
+  return text.substr(0, text.find('\0'));
 }
 
 std::optional<double> to_double(std::string_view text) noexcept {

@@ -35,6 +35,9 @@ struct Decoded {
 [[nodiscard]] Instance decode_server(const Row& variables);
 // One channel per row of SHOW REPLICA STATUS or its ancestors; group replication's own channels are left out.
 [[nodiscard]] std::vector<ReplicationChannel> decode_channels(const ResultSet& rows);
+// Whether a source's host name in these rows has a NUL byte. Seen on MariaDB 10.11 during a promotion, as if the name
+// had been read while it was being cleared.
+[[nodiscard]] bool has_torn_source(const ResultSet& rows) noexcept;
 // The filters in a row of replica status, of binary log status or of system variables: see ReplicationChannel::filters.
 [[nodiscard]] std::string decode_filters(const Row& row);
 // variables: the row of system variables; status: rows of Variable_name and Value.

@@ -157,6 +157,15 @@ std::string decode_filters(const Row& row) {
   return text;
 }
 
+bool has_torn_source(const ResultSet& rows) noexcept {
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (either(rows.row(i), "Source_Host", "Master_Host").find('\0') != std::string_view::npos) {
+      return true;
+    }
+  }
+  return false;
+}
+
 std::vector<ReplicationChannel> decode_channels(const ResultSet& rows) {
   std::vector<ReplicationChannel> channels;
   const bool has_new_words = rows.find_column("Source_Host").has_value();

@@ -43,6 +43,7 @@ class HostBook::Rows : public std::enable_shared_from_this<Rows> {
   HostEntry& ask(const std::string& host, const LookUpTerms& terms);
   asio::awaitable<Result<HostAnswer>> look_up(std::string host, LookUpTerms terms);
   void expire();
+  void expire(const std::string& host);
 
  private:
   void begin();
@@ -132,6 +133,12 @@ void HostBook::Rows::expire() {
   }
 }
 
+void HostBook::Rows::expire(const std::string& host) {
+  if (const auto row = rows_.find(host); row != rows_.end()) {
+    row->second.expires = {};
+  }
+}
+
 HostBook::HostBook(asio::any_io_executor executor) : rows_(std::make_shared<Rows>(std::move(executor))) {}
 
 HostBook::~HostBook() = default;
@@ -153,6 +160,10 @@ asio::awaitable<Result<HostAnswer>> HostBook::look_up(std::string host, LookUpTe
 
 void HostBook::expire() {
   rows_->expire();
+}
+
+void HostBook::expire(const std::string& host) {
+  rows_->expire(host);
 }
 
 }  // namespace topology::mysql

@@ -15,6 +15,7 @@
 #include "mysql/replica_list.hpp"
 #include "mysql/server_error.hpp"
 #include "topology/mysql/session.hpp"
+#include "topology/server_identity.hpp"
 
 namespace topology::mysql {
 
@@ -86,9 +87,13 @@ class InstanceProber::State {
     outcome.round_trips = round_trips_;
     outcome.error_number = measured ? 0 : measured.error().number;
     outcome.latency = Clock::now() - started;
-    outcome.address = measured ? session_->address() : std::string();
+    if (outcome.instance) {
+      check_identity(outcome);
+    }
     co_return outcome;
   }
+
+  void set_known_server(std::shared_ptr<const Instance> instance) noexcept { known_ = std::move(instance); }
 
   void set_lost_handler(std::function<void()> handler) { lost_handler_ = std::move(handler); }
 
@@ -99,6 +104,19 @@ class InstanceProber::State {
   [[nodiscard]] bool is_connected() const noexcept { return session_ && session_->is_alive(); }
 
  private:
+  void check_identity(ProbeOutcome& outcome) {
+    const auto found = *outcome.instance;
+    if (!session_->uses_old_address() || (known_ && is_same_server(identity_of(*known_), identity_of(*found)))) {
+      known_ = found;
+      outcome.address = session_->address();
+      return;
+    }
+    const auto context = key_.to_string() + ": its old address " + session_->address() + " leads to " +
+                         (known_ ? "another" : "an unknown") + " server (" + to_string(identity_of(*found)) + ")";
+    outcome = {.instance = make_error(Errc::name_resolution, context), .latency = outcome.latency};
+    session_.reset();
+  }
+
   // Only between probes: one that is under way refers to the session and to the statements.
   void adopt_next_settings() {
     if (!next_settings_) {
@@ -131,6 +149,12 @@ class InstanceProber::State {
         co_return known.error();
       }
       results = co_await ask(deadline);
+    }
+    if (results && has_torn_source(results->get(Part::channels))) {
+      results = co_await ask(deadline);
+      if (results && has_torn_source(results->get(Part::channels))) {
+        co_return make_error(Errc::parse_error, key_.to_string() + ": the name of its source contains a NUL byte");
+      }
     }
     co_return results;
   }
@@ -385,6 +409,7 @@ class InstanceProber::State {
   std::function<void()> lost_handler_;
 
   std::unique_ptr<Session> session_;
+  std::shared_ptr<const Instance> known_;  // who must answer at an old address
   Instant connected_at_{};
   bool demands_tls_ = false;  // TlsMode::when_demanded, and this server did
   ServerVersion version_;
@@ -422,6 +447,9 @@ void InstanceProber::set_lost_handler(std::function<void()> handler) {
 }
 void InstanceProber::set_settings(std::shared_ptr<const ProbeSettings> settings) {
   state_->set_settings(std::move(settings));
+}
+void InstanceProber::set_known_server(std::shared_ptr<const Instance> instance) noexcept {
+  state_->set_known_server(std::move(instance));
 }
 void InstanceProber::close() noexcept {
   state_->close();

@@ -11,6 +11,7 @@
 #include <mutex>
 
 #include "mysql/client_library.hpp"
+#include "mysql/server_text.hpp"
 
 namespace topology::mysql {
 namespace {
@@ -49,7 +50,10 @@ const char* or_null(const std::string& text) noexcept {
   return text.empty() ? nullptr : text.c_str();
 }
 
-// Without rows nobody looks at the columns.
+// MYSQL_FIELD::charsetnr of columns that hold bytes rather than text.
+constexpr unsigned binary_character_set = 63;
+
+// Text columns become valid UTF-8; binary ones stay as they are. Without rows nobody looks at the columns.
 ResultSet copy(MYSQL_RES* source) {
   ResultSet result;
   const auto rows = static_cast<std::size_t>(mysql_num_rows(source));
@@ -69,7 +73,12 @@ ResultSet copy(MYSQL_RES* source) {
   while (const MYSQL_ROW row = mysql_fetch_row(source)) {
     const unsigned long* lengths = mysql_fetch_lengths(source);
     for (unsigned i = 0; i < columns; ++i) {
-      result.add_cell(row[i] == nullptr ? ResultSet::Cell() : ResultSet::Cell(std::string_view(row[i], lengths[i])));
+      const auto cell = row[i] == nullptr ? ResultSet::Cell() : ResultSet::Cell(std::string_view(row[i], lengths[i]));
+      if (cell && fields[i].charsetnr != binary_character_set && !is_valid_utf8(*cell)) {
+        result.add_cell(as_utf8(*cell));
+      } else {
+        result.add_cell(cell);
+      }
     }
   }
   return result;
@@ -158,7 +167,7 @@ class MariadbConnection final : public ClientConnection {
 
   bool has_more_results() const noexcept override { return mysql_more_results(handle()) != 0; }
   unsigned error_number() const noexcept override { return mysql_errno(handle()); }
-  std::string error_text() const override { return mysql_error(handle()); }
+  std::string error_text() const override { return as_utf8(mysql_error(handle())); }
 
   int socket() const noexcept override {
     return handle_.net.pvio == nullptr && operation_ == Operation::none ? -1 : mysql_get_socket(handle());

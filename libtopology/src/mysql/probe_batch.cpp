@@ -5,6 +5,8 @@
 #include <array>
 #include <utility>
 
+#include "mysql/server_text.hpp"
+
 namespace topology::mysql {
 
 namespace asio = boost::asio;
@@ -39,7 +41,7 @@ void BatchPlan::take(StatementResults answer, BatchOutcome& outcome) {
   ++outcome.round_trips;
   const auto succeeded = std::min(answer.results.size(), sent_);
   for (std::size_t i = 0; i < succeeded; ++i) {
-    outcome.results[items_[next_ + i].part] = std::move(answer.results[i]);
+    outcome.results[items_[next_ + i].part] = as_utf8(std::move(answer.results[i]));  // binary columns too
   }
   next_ += succeeded;
   if (succeeded == sent_) {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "mysql/server_text.hpp"
+
 namespace topology::mysql {
 namespace {
 
@@ -78,6 +80,28 @@ std::optional<std::size_t> ResultSet::find_column(std::string_view name, std::si
     }
   }
   return std::nullopt;
+}
+
+ResultSet as_utf8(ResultSet rows) {
+  const auto columns = rows.column_count();
+  const auto cells = rows.size() * columns;
+  const auto cell = [&](std::size_t index) { return rows.row(index / columns).get(index % columns); };
+  std::size_t valid = 0;
+  while (valid < cells && is_valid_utf8(cell(valid).value_or(""))) {
+    ++valid;
+  }
+  if (valid == cells) {
+    return rows;
+  }
+  ResultSet repaired;
+  for (std::size_t column = 0; column < columns; ++column) {
+    repaired.add_column(rows.column_name(column));
+  }
+  for (std::size_t index = 0; index < cells; ++index) {
+    const auto value = cell(index);
+    repaired.add_cell(value ? ResultSet::Cell(as_utf8(*value)) : std::nullopt);
+  }
+  return repaired;
 }
 
 ResultSet::Piece ResultSet::store(Cell cell) {

@@ -119,6 +119,10 @@ std::string Session::address() const {
   return is_known ? text.data() : "";
 }
 
+bool Session::uses_old_address() const noexcept {
+  return connection_->uses_old_address();
+}
+
 std::uint64_t Session::connection_id() const noexcept {
   return is_alive() ? connection_->client()->connection_id() : 0;
 }

@@ -1,4 +1,6 @@
 // One server is one instance, whatever it is called; with real MariaDB servers.
+#include <map>
+
 #include "detection/cut_proxy.hpp"
 #include "discovery_fixture.hpp"
 #include "sandbox/port_lease.hpp"
@@ -167,4 +169,59 @@ TEST_CASE("entries that an earlier run made of one server become one, with the c
   second.discovery.restore(memory);
   CHECK(second.wait([&] { return second.valid() == 2 && second.discovery.topology()->nodes().size() == 2; }));
   CHECK(second.discovery.topology()->clusters().size() == 1);
+}
+
+TEST_CASE("an instance whose address leads to another cluster's master is unreachable until it leads back") {
+  sandbox::Topology shop(of_mariadb(sandbox::star(1)));
+  sandbox::Topology blog(of_mariadb(sandbox::star(1)));
+  Loop loop;
+  test::CutProxy address(loop.context, shop.master().port());
+  REQUIRE(loop.discover(address.key()));
+  REQUIRE(loop.discover(key_of(blog.master())));
+  const auto seen = [&] { return loop.discovery.observation(address.key()); };
+  const auto before = seen();
+
+  address.lead_to(blog.master().port());
+  CHECK(loop.wait([&] { return seen()->check.error.find("leads to the server known as") != std::string::npos; }));
+  CHECK(keys_of(*loop.discovery.topology()) == std::set{address.key(), key_of(blog.master())});
+  CHECK(seen()->instance->server_uuid == before->instance->server_uuid);
+
+  address.lead_to(shop.master().port());
+  CHECK(loop.wait([&] { return loop.valid() == 2; }));
+  CHECK(seen()->instance->server_uuid == before->instance->server_uuid);
+}
+
+TEST_CASE("when two masters have swapped addresses for good, each cluster id follows its server") {
+  sandbox::Topology shop(of_mariadb(sandbox::star(1)));
+  sandbox::Topology blog(of_mariadb(sandbox::star(1)));
+  auto policy = quick();
+  policy.poll_interval = 5ms;  // the time that a name gets to settle is counted in polls
+  Loop loop(policy);
+  test::CutProxy first(loop.context, shop.master().port());
+  test::CutProxy second(loop.context, blog.master().port());
+  REQUIRE(loop.discover(first.key()));
+  REQUIRE(loop.discover(second.key()));
+  const auto servers_by_id = [&] {
+    std::map<ClusterId, std::string> servers;
+    const auto picture = loop.discovery.topology();
+    for (const auto& node : picture->nodes()) servers[picture->cluster_of(node).id] = node.instance()->server_uuid;
+    return servers;
+  };
+  const auto before = servers_by_id();
+  first.lead_to(blog.master().port());
+  second.lead_to(shop.master().port());
+  REQUIRE(loop.wait([&] { return loop.valid() == 0; }));
+  REQUIRE(loop.wait([&] { return loop.valid() == 2; }));
+  CHECK(servers_by_id() == before);
+}
+
+TEST_CASE("a rebuilt server takes over its instance at once") {
+  sandbox::Topology old(of_mariadb(sandbox::star(1)));
+  sandbox::Topology rebuilt(of_mariadb(sandbox::star(1)));
+  Loop loop;
+  test::CutProxy address(loop.context, old.master().port());
+  REQUIRE(loop.discover(address.key()));
+  address.lead_to(rebuilt.master().port());
+  CHECK(loop.wait(
+      [&] { return loop.discovery.observation(address.key())->instance->server_id == rebuilt.master().server_id(); }));
 }

@@ -5,6 +5,7 @@
 
 #include "catch.hpp"
 #include "mysql/decode.hpp"
+#include "mysql/server_text.hpp"
 
 using namespace std::chrono_literals;
 using topology::InstanceKey;
@@ -173,4 +174,28 @@ TEST_CASE("every row of a multi-source replica is a channel") {
   REQUIRE(channels.size() == 2);
   CHECK(channels[1].name == "south");
   CHECK(channels[1].source == InstanceKey{"s", 2});
+}
+
+TEST_CASE("a source's host name with a NUL byte is recognized") {
+  using namespace std::string_view_literals;
+  using topology::mysql::has_torn_source;
+  CHECK(has_torn_source(one_row({{"Master_Host", "\0b1"sv}})));
+  CHECK(has_torn_source(one_row({{"Source_Host", "d\0"sv}})));
+  CHECK_FALSE(has_torn_source(one_row({{"Master_Host", "db1"}})));
+  CHECK_FALSE(has_torn_source({}));
+}
+
+TEST_CASE("bytes that are not UTF-8 become escapes, and everything else stays") {
+  using topology::mysql::as_utf8;
+  for (const std::string_view valid : {"", "plain", "\xc3\xbc\xe2\x82\xac\xf0\x9f\x98\x80", "\xf4\x8f\xbf\xbf"}) {
+    CHECK(as_utf8(valid) == valid);
+  }
+  CHECK(as_utf8("caf\xe9 au lait") == R"(caf\xE9 au lait)");
+  CHECK(as_utf8("cut \xe6\x97") == R"(cut \xE6\x97)");
+  CHECK(as_utf8("\xc0\x80 \xe0\x9f\xbf") == R"(\xC0\x80 \xE0\x9F\xBF)");
+  CHECK(as_utf8("\xed\xa0\x80 \xf4\x90\x80\x80") == R"(\xED\xA0\x80 \xF4\x90\x80\x80)");
+  const auto rows = as_utf8(one_row({{"a", "1"}, {"b", std::nullopt}, {"c", "\xff"}}));
+  CHECK(rows.row(0).text("a") == "1");
+  CHECK_FALSE(rows.row(0).get("b"));
+  CHECK(rows.row(0).text("c") == R"(\xFF)");
 }
