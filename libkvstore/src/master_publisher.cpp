@@ -36,8 +36,8 @@ PublishWork plan_work(const std::string& prefix, const std::vector<ClusterMaster
   std::set<std::string> taken;
   for (const ClusterMaster& master : masters) {
     if (master.alias.empty()) continue;
-    PublishTarget target{master.alias, master_pairs(prefix, master), std::nullopt, master.epoch,
-                         epoch_key(prefix, master.alias)};
+    PublishTarget target{master.alias, master_pairs(prefix, master),    std::nullopt,
+                         master.epoch, epoch_key(prefix, master.alias), master.replaces};
     if (auto valid = check_master(prefix, master); !valid) {
       target.refused = valid.error();
     } else {

@@ -81,8 +81,13 @@ awaitable<StoreState> StorePublication::look() {
 StorePublication::Plan StorePublication::plan(const PublishTarget& target, std::span<const Entry> observed) const {
   Plan plan{changes(target.pairs, observed)};
   plan.has_other_values = !plan.transaction.empty();
-  if (target.epoch == 0) return plan;
   const std::string& main_key = target.pairs.front().key;
+  if (plan.has_other_values && target.replaces) {
+    const Entry* const entry = find_entry(observed, main_key);
+    const std::string value = entry != nullptr ? entry->value : "";
+    if (std::ranges::count(*target.replaces, value) == 0) plan.kept_value = value;
+  }
+  if (target.epoch == 0) return plan;
   const bool keeps_flags = store_->keeps_flags();
   const std::uint64_t stored = stored_epoch(main_key, target.epoch_key, keeps_flags, observed);
   const std::uint64_t latest = epochs_.latest(store_->name(), target.alias);
@@ -138,7 +143,7 @@ awaitable<bool> StorePublication::publish_together(std::span<const std::size_t> 
   for (const std::size_t index : indices) {
     Plan one = plan(work_.targets[index], observed_);
     std::ranges::move(one.transaction, std::back_inserter(all));
-    if (one.is_outdated) co_return false;
+    if (one.is_outdated || one.kept_value) co_return false;
     outcomes.push_back(one.has_other_values ? PublishOutcome::published : PublishOutcome::unchanged);
   }
   if (all.size() > store_->max_operations()) co_return false;
@@ -174,6 +179,10 @@ awaitable<ClusterReport> StorePublication::publish_one(std::size_t index) {
     const auto outcome =
         may_have_written || next.has_other_values ? PublishOutcome::published : PublishOutcome::unchanged;
     if (next.transaction.empty()) co_return ClusterReport{target.alias, outcome, std::nullopt};
+    if (next.kept_value) {
+      const Error kept = make_error(Errc::conflict, target.pairs.front().key + " was changed by another writer");
+      co_return ClusterReport{target.alias, PublishOutcome::failed, kept, next.kept_value};
+    }
     if (options_.may_write) {
       const bool may_write = co_await options_.may_write();
       if (!may_write) co_return ClusterReport{target.alias, PublishOutcome::forbidden, std::nullopt};

@@ -24,6 +24,7 @@ struct PublishTarget {
   std::optional<Error> refused;  // cannot be published anywhere
   std::uint64_t epoch = 0;
   std::string epoch_key;
+  std::optional<std::vector<std::string>> replaces;  // see ClusterMaster
 };
 
 struct PublishWork {
@@ -46,8 +47,9 @@ class StorePublication {
  private:
   struct Plan {
     Transaction transaction;
-    bool has_other_values = false;  // not only another epoch
-    bool is_outdated = false;       // a later decision was published
+    bool has_other_values = false;            // not only another epoch
+    bool is_outdated = false;                 // a later decision was published
+    std::optional<std::string> kept_value{};  // of the first key, if it may not be replaced
   };
 
   // Everything about one cluster, or about all.

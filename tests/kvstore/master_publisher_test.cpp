@@ -323,3 +323,17 @@ TEST_CASE("calls about different stores do not supersede each other") {
   };
   CHECK(loop.run(publisher.publish_to({first}, {master_of("c1", "db1")})).count(PublishOutcome::published) == 1);
 }
+
+TEST_CASE_METHOD(Fixture, "a value that may not be replaced stays, and is reported") {
+  auto guarded = master_of("c1", "db1");
+  guarded.replaces = std::vector<std::string>{"", "db0:3306"};
+  REQUIRE(publish({guarded}).count(PublishOutcome::published) == 1);
+  write("mysql/master/c1", "db9:3306");
+  const auto report = publish({guarded, master_of("c2", "db2")}).stores.at(0);
+  CHECK(report.clusters[0].outcome == PublishOutcome::failed);
+  CHECK(report.clusters[0].kept_value == "db9:3306");
+  CHECK(report.clusters[1].outcome == PublishOutcome::published);
+  CHECK(value("mysql/master/c1") == "db9:3306");
+  write("mysql/master/c1", "db0:3306");
+  CHECK(publish({guarded}).count(PublishOutcome::published) == 1);
+}
