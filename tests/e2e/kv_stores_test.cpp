@@ -11,6 +11,7 @@
 #include "sandbox/http.hpp"
 #include "sandbox/topology.hpp"
 #include "show_result.hpp"
+#include "text.hpp"
 #include "three_stores.hpp"
 #include "wait_until.hpp"
 
@@ -81,7 +82,7 @@ TEST_CASE_METHOD(World, "every store names the master, also after an edit or a d
     CAPTURE(store->name());
     kvstore_test::Client by_hand(loop, *store);
     REQUIRE(comes_to_name(*store, topology.master()));
-    REQUIRE(by_hand.put({shop, "nowhere:1"}));
+    REQUIRE(by_hand.put({shop, "nowhere"}));
     CHECK(comes_to_name(*store, topology.master()));
     REQUIRE(by_hand.remove({shop}));
     CHECK(comes_to_name(*store, topology.master()));
@@ -97,6 +98,24 @@ TEST_CASE_METHOD(World, "every store names the master, also after an edit or a d
   const auto before = versions();
   CHECK_FALSE(support::wait_until([&] { return versions() != before; }, 1500ms, 100ms));
   CHECK(server.stop() == 0);
+}
+
+TEST_CASE_METHOD(World, "a writable server that another tool has published stays until an operator decides") {
+  REQUIRE(comes_in_step());
+  for (const auto* statement : {"STOP SLAVE", "RESET SLAVE ALL", "SET GLOBAL read_only = 0"})
+    topology[1].execute(statement);
+  for (const auto& store : clients) {
+    CAPTURE(store->name());
+    kvstore_test::Client by_hand(loop, *store);
+    const auto warnings = [&] { return e2e::occurrences(server.log(), "cluster shop: another writer has published"); };
+    const auto before = warnings();
+    REQUIRE(by_hand.put({shop, topology[1].endpoint()}));
+    CHECK(support::wait_until([&] { return warnings() > before; }, 10s));
+    CHECK(by_hand.get(shop).value().value == topology[1].endpoint());
+  }
+  CHECK_THAT(server.client({"-c", "submit-masters-to-kv-stores"}).errors, Contains("another writer has published"));
+  CHECK(server.client({"-c", "submit-masters-to-kv-stores", "-alias", "shop"}).exit_status == 0);
+  CHECK(status().exit_status == 0);
 }
 
 TEST_CASE_METHOD(World, "stores that hang or are dead hold up neither the failover nor the third, and catch up") {

@@ -4,12 +4,14 @@ add_library(orchestrator_leader STATIC
   configured_stores.cpp
   leader_services.cpp
   observation_log.cpp
+  publication_history.cpp
   published_masters.cpp
   publishing.cpp
   recorded_fleet.cpp
   recorder.cpp
   recording.cpp
   renamed_instance.cpp
+  repair_check.cpp
   store_reconciler.cpp
   stored_observation.cpp)
 orchestrator_configure_target(orchestrator_leader)

@@ -34,15 +34,22 @@ HostAddresses addresses_for_others(const std::string& hostname, const std::vecto
 AddressCache::AddressCache(asio::any_io_executor executor, std::chrono::minutes lifetime)
     : book_(std::move(executor)), terms_{.lifetime = lifetime, .patience = longest_wait} {}
 
-asio::awaitable<std::vector<HostAddresses>> AddressCache::addresses_of(std::vector<std::string> hostnames) {
-  for (const auto& hostname : hostnames) {
-    book_.ask(hostname, terms_);
+asio::awaitable<std::vector<HostAddresses>> AddressCache::addresses_of(std::vector<PublishedMaster> masters) {
+  for (const auto& master : masters) {
+    if (std::exchange(probed_addresses_[master.key], master.address) != master.address) {
+      book_.expire(master.key.hostname);
+    }
+    book_.ask(master.key.hostname, terms_);
   }
   std::vector<HostAddresses> addresses;
-  for (auto& hostname : hostnames) {
-    const std::string name = hostname;
+  for (const auto& master : masters) {
+    auto hostname = master.key.hostname;
     const auto answer = co_await book_.look_up(std::move(hostname), terms_);
-    addresses.push_back(answer ? addresses_for_others(name, answer->addresses) : HostAddresses{});
+    auto found = answer ? answer->addresses : std::vector<std::string>();
+    if (!master.address.empty() && !topology::is_ip_address(master.key.hostname)) {
+      found.insert(found.begin(), master.address);
+    }
+    addresses.push_back(addresses_for_others(master.key.hostname, found));
   }
   co_return addresses;
 }

@@ -5,8 +5,10 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
+#include "leader/published_masters.hpp"
 #include "topology/mysql/host_book.hpp"
 
 namespace orchestrator {
@@ -30,13 +32,15 @@ class AddressCache {
  public:
   AddressCache(boost::asio::any_io_executor executor, std::chrono::minutes lifetime);
 
-  // The addresses of each name or address, in the same order. All names are looked up together; DNS is waited for at
-  // most a second in all, and not again for a name that it had this second for. What is not known by then is empty.
-  boost::asio::awaitable<std::vector<HostAddresses>> addresses_of(std::vector<std::string> hostnames);
+  // The addresses of each master, in the same order. The address that its probe reached comes before those in DNS, and
+  // when it changes the name is looked up again. All names are looked up together; DNS is waited for at most a second
+  // in all, and not again for a name that it had this second for. What is not known by then is empty.
+  boost::asio::awaitable<std::vector<HostAddresses>> addresses_of(std::vector<PublishedMaster> masters);
 
  private:
   topology::mysql::HostBook book_;
   topology::mysql::LookUpTerms terms_;
+  std::unordered_map<topology::InstanceKey, std::string> probed_addresses_;
 };
 
 }  // namespace orchestrator

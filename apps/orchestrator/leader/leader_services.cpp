@@ -79,14 +79,16 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_
   leader_services->discovery_ = std::make_unique<topology::Discovery>(executor, leader_services->policy(configuration),
                                                                       probe_settings(configuration), std::move(events));
   const auto still_leads = [&state = ports.state] { return state.still_leads(); };
-  auto publishing =
-      Publishing::make(executor,
-                       {.kv = configuration.kv,
-                        .address_lifetime = configuration.hostnames.resolve_expiry,
-                        .is_replaced = [self](const auto& master) { return self->recoveries_->is_replaced(master); },
-                        .epoch = [&state = ports.state] { return state.applied(); },
-                        .on_report = [&metrics = ports.metrics](const auto& report) { metrics.published(report); }},
-                       picture, still_leads);
+  auto publishing = Publishing::make(
+      executor,
+      {.kv = configuration.kv,
+       .address_lifetime = configuration.hostnames.resolve_expiry,
+       .is_replaced = [self](const auto& master) { return self->recoveries_->is_replaced(master); },
+       .epoch = [&state = ports.state] { return state.applied(); },
+       .on_report = [&metrics = ports.metrics](const auto& report) { metrics.published(report); },
+       .inspect = [self](topology::InstanceKey key) { return self->discovery_->inspect(std::move(key)); },
+       .grant_claimed_alias = [self](const auto& cluster) { self->discovery_->grant_claimed_alias(cluster); }},
+      picture, still_leads);
   if (!publishing) {
     return publishing.error();
   }
@@ -102,7 +104,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_
 RecoveryParts LeaderServices::recovery_parts(const LeaderPorts& ports) {
   const auto publish = [this](std::string alias,
                               topology::InstanceKey master) -> asio::awaitable<topology::Result<void>> {
-    PublishedMaster published{std::move(alias), std::move(master)};
+    const auto seen = discovery_->observation(master);
+    PublishedMaster published{std::move(alias), std::move(master), seen ? seen->address : ""};
     const auto report = co_await publishing_->submit(std::move(published));
     const auto trouble = trouble_of(report);
     if (!trouble.empty()) {

@@ -14,7 +14,7 @@ std::vector<PublishedMaster> masters_to_publish(const topology::Topology& topolo
     }
     const auto master = topology.writable_master(cluster);
     if (master && topology.node(*master).observation->check.last_check_valid) {
-      masters.push_back({cluster.alias, topology.node(*master).key()});
+      masters.push_back({cluster.alias, topology.node(*master).key(), topology.node(*master).observation->address});
     }
   }
   return masters;

@@ -12,6 +12,7 @@ namespace orchestrator {
 struct PublishedMaster {
   std::string alias;
   topology::InstanceKey key;
+  std::string address{};  // at which the latest probe reached it; "" when it is not known
 
   friend bool operator==(const PublishedMaster&, const PublishedMaster&) = default;
 };

@@ -14,6 +14,7 @@
 
 #include "leader/address_cache.hpp"
 #include "leader/configured_stores.hpp"
+#include "leader/gather.hpp"
 #include "leader/published_masters.hpp"
 #include "leader/store_reconciler.hpp"
 
@@ -28,6 +29,7 @@ constexpr std::chrono::seconds upkeep_interval{1};
 constexpr std::chrono::seconds datacenter_interval{60};
 constexpr std::chrono::seconds datacenter_deadline{2};
 constexpr std::chrono::milliseconds wait_for_late_stores{500};
+constexpr std::chrono::seconds repair_probe_timeout{3};
 
 kvstore::PublisherOptions publisher_options(const asio::any_io_executor& executor, const PublishingSettings& settings,
                                             Publishing::MayWrite may_write) {
@@ -45,31 +47,6 @@ kvstore::PublisherOptions publisher_options(const asio::any_io_executor& executo
   return options;
 }
 
-// Runs the calls in parallel and waits for all; after an answer that `is_enough`, for wait_for_late_stores at most. A
-// call that is late goes on, and has no answer here.
-template <class Answer>
-asio::awaitable<std::vector<std::optional<Answer>>> gather(std::vector<asio::awaitable<Answer>> calls,
-                                                           bool (*is_enough)(const Answer&) = nullptr) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  const auto executor = co_await asio::this_coro::executor;
-  const auto answers = std::make_shared<std::vector<std::optional<Answer>>>(calls.size());
-  const auto end = std::make_shared<asio::steady_timer>(executor, steady_clock::time_point::max());
-  for (std::size_t at = 0; at < calls.size(); ++at) {
-    asio::co_spawn(executor, std::move(calls[at]), [=](const std::exception_ptr& failure, Answer answer) {
-      if (failure) {
-        std::rethrow_exception(failure);
-      }
-      const bool ends_soon = is_enough != nullptr && is_enough(answer);
-      (*answers)[at] = std::move(answer);
-      end->expires_at(ends_soon ? std::min(end->expiry(), steady_clock::now() + wait_for_late_stores) : end->expiry());
-    });
-  }
-  while (std::count(answers->begin(), answers->end(), std::nullopt) > 0 && steady_clock::now() < end->expiry()) {
-    [[maybe_unused]] const auto [code] = co_await end->async_wait(token);
-  }
-  co_return *answers;
-}
-
 bool has_taken_all(const kvstore::StoreReport& report) {
   return std::ranges::none_of(report.clusters, [](const auto& cluster) { return cluster.error.has_value(); });
 }
@@ -80,6 +57,7 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
  public:
   using Masters = StoreReconciler::Masters;
   using TopologyPtr = std::shared_ptr<const topology::Topology>;
+  using ObservationPtr = std::shared_ptr<const topology::Observation>;
   using Only = std::optional<topology::ClusterIndex>;
 
   Impl(const asio::any_io_executor& executor, const PublishingSettings& settings, Picture picture, MayWrite may_write)
@@ -101,7 +79,11 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<void> keep_up(std::shared_ptr<Impl> self);
   static asio::awaitable<Masters> masters_in(std::shared_ptr<Impl> self, TopologyPtr picture, Only only);
   asio::awaitable<Masters> with_addresses(std::vector<PublishedMaster> published);
-  asio::awaitable<kvstore::PublishReport> publish(Masters masters, bool (*is_enough)(const kvstore::StoreReport&));
+  using Write = decltype(&StoreReconciler::publish);
+  asio::awaitable<kvstore::PublishReport> publish(Masters masters, Write write,
+                                                  GatherLimits<kvstore::StoreReport> limits);
+  static asio::awaitable<RepairVerdict> check(std::shared_ptr<Impl> self, StoreRepair repair);
+  asio::awaitable<ObservationPtr> probe(topology::InstanceKey key);
   asio::awaitable<void> look_for_datacenters();
   void use(const std::vector<ConfiguredStore>& stores);
   std::shared_ptr<StoreReconciler> make_reconciler(const ConfiguredStore& store);
@@ -145,6 +127,7 @@ std::shared_ptr<StoreReconciler> Publishing::Impl::make_reconciler(const Configu
   options.max_keys_per_write = store.max_keys_per_write;
   StoreReconciler::Ports ports;
   ports.wanted = [this] { return masters_in(shared_from_this(), picture_(), std::nullopt); };
+  ports.check = [this](StoreRepair repair) { return check(shared_from_this(), std::move(repair)); };
   ports.on_report = [weak = weak_from_this()](const kvstore::PublishReport& report) {
     if (const auto self = weak.lock()) {
       ++self->revision_;
@@ -239,14 +222,10 @@ void Publishing::Impl::warn_of_rivals(const topology::Topology& picture) {
 
 asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::with_addresses(std::vector<PublishedMaster> published) {
   const auto epoch = settings_.epoch();
-  std::vector<std::string> hostnames;
-  for (const auto& master : published) {
-    hostnames.push_back(master.key.hostname);
-  }
-  const auto addresses = co_await addresses_.addresses_of(std::move(hostnames));
+  const auto addresses = co_await addresses_.addresses_of(published);
   Masters masters;
   for (std::size_t at = 0; at < published.size(); ++at) {
-    const auto& [alias, key] = published[at];
+    const auto& [alias, key, address] = published[at];
     if (!addresses[at].loopback.empty() && loopback_hosts_.insert(key.hostname).second) {
       spdlog::warn("{} is {} on this machine, which is no address for others and is not published; see /etc/hosts",
                    key.hostname, addresses[at].loopback);
@@ -267,23 +246,58 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::masters_in(std::sha
   co_return masters;
 }
 
+// Null when there is no result in time.
+asio::awaitable<Publishing::Impl::ObservationPtr> Publishing::Impl::probe(topology::InstanceKey key) {
+  std::vector<asio::awaitable<ObservationPtr>> calls;
+  if (!stopped_) {
+    calls.push_back(settings_.inspect(std::move(key)));
+  }
+  const GatherLimits<ObservationPtr> limits{.deadline = steady_clock::now() + repair_probe_timeout};
+  const auto seen = co_await gather(std::move(calls), limits);
+  co_return seen.empty() ? nullptr : seen.front().value_or(nullptr);
+}
+
+// The master is probed last, so that the write follows at once.
+asio::awaitable<RepairVerdict> Publishing::Impl::check(std::shared_ptr<Impl> self, StoreRepair repair) {
+  if (!self->settings_.inspect) {
+    co_return RepairVerdict::write;
+  }
+  ObservationPtr rival;
+  if (auto key = possible_rival(repair); key && !self->stopped_ && !self->settings_.is_replaced(*key)) {
+    auto named = std::move(*key);
+    rival = co_await self->probe(std::move(named));
+  }
+  topology::InstanceKey key{repair.master.hostname, repair.master.port};
+  const auto master = co_await self->probe(std::move(key));
+  if (self->stopped_) {
+    co_return RepairVerdict::master_unconfirmed;
+  }
+  const auto picture = self->picture_();
+  const auto verdict = judge_repair(repair, {master.get(), rival.get()}, *picture);
+  if (const auto* cluster =
+          verdict == RepairVerdict::rival ? rightful_cluster(repair, rival->key, *picture) : nullptr) {
+    self->settings_.grant_claimed_alias(*cluster);
+  }
+  co_return verdict;
+}
+
 // ---- Requests ------------------------------------------------------------------------------------------------------
 
-asio::awaitable<kvstore::PublishReport> Publishing::Impl::publish(Masters masters,
-                                                                  bool (*is_enough)(const kvstore::StoreReport&)) {
+asio::awaitable<kvstore::PublishReport> Publishing::Impl::publish(Masters masters, Write write,
+                                                                  GatherLimits<kvstore::StoreReport> limits) {
   kvstore::PublishReport report;
   for (const auto& master : masters) {
     std::ranges::move(kvstore::master_pairs(options_.prefix, master), std::back_inserter(report.pairs));
   }
   std::vector<asio::awaitable<kvstore::StoreReport>> calls;
   for (const auto& reconciler : reconcilers_) {
-    calls.push_back(StoreReconciler::publish(reconciler, masters));
+    calls.push_back(write(reconciler, masters));
     auto& late = report.stores.emplace_back();
     late.store = reconciler->name();
     late.error =
         kvstore::make_error(kvstore::Errc::timeout, late.store + " is not waited for, and is written when it answers");
   }
-  auto answers = co_await gather(std::move(calls), is_enough);
+  auto answers = co_await gather(std::move(calls), limits);
   for (std::size_t at = 0; at < answers.size(); ++at) {
     if (answers[at]) {
       report.stores[at] = std::move(*answers[at]);
@@ -295,14 +309,18 @@ asio::awaitable<kvstore::PublishReport> Publishing::Impl::publish(Masters master
 asio::awaitable<kvstore::PublishReport> Publishing::Impl::submit(TopologyPtr picture, Only only) {
   const auto self = shared_from_this();
   auto masters = co_await masters_in(self, std::move(picture), only);
-  auto report = co_await publish(std::move(masters), nullptr);
+  const Write write = only ? StoreReconciler::force : StoreReconciler::publish;
+  const GatherLimits<kvstore::StoreReport> no_limits;
+  auto report = co_await publish(std::move(masters), write, no_limits);
   co_return report;
 }
 
 asio::awaitable<kvstore::PublishReport> Publishing::Impl::submit(PublishedMaster promoted) {
   std::vector<PublishedMaster> published{std::move(promoted)};
   auto masters = co_await with_addresses(std::move(published));
-  auto report = co_await publish(std::move(masters), has_taken_all);
+  const Write write = StoreReconciler::force;
+  const GatherLimits<kvstore::StoreReport> limits{.is_enough = has_taken_all, .grace_period = wait_for_late_stores};
+  auto report = co_await publish(std::move(masters), write, limits);
   co_return report;
 }
 
@@ -327,7 +345,8 @@ asio::awaitable<std::vector<api::StoreStatus>> Publishing::Impl::status(Topology
   for (const auto& reconciler : reconcilers_) {
     calls.push_back(StoreReconciler::status(reconciler, masters));
   }
-  auto answers = co_await gather(std::move(calls));
+  const GatherLimits<api::StoreStatus> no_limits;
+  auto answers = co_await gather(std::move(calls), no_limits);
   std::vector<api::StoreStatus> stores;
   for (auto& answer : answers) {
     stores.push_back(std::move(*answer));

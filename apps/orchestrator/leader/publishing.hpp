@@ -29,6 +29,10 @@ struct PublishingSettings {
   std::function<std::uint64_t()> epoch = [] { return std::uint64_t{1}; };
   // Told what each publication came to, also those of submit(). Must not throw.
   std::function<void(const kvstore::PublishReport&)> on_report = [](const auto&) {};
+  // Discovery::inspect(). Without it, what others wrote is replaced without a check.
+  std::function<boost::asio::awaitable<std::shared_ptr<const topology::Observation>>(topology::InstanceKey)> inspect{};
+  // Discovery::grant_claimed_alias().
+  std::function<void(const topology::Cluster&)> grant_claimed_alias = [](const auto&) {};
 };
 
 // Confined to one executor. Each store has a StoreReconciler of its own, so that one that fails or hangs delays no
@@ -57,7 +61,9 @@ class Publishing {
   void renew();
 
   // Publishes the masters of a picture now: all, or that of one cluster. The report names what each store answered.
-  // Ends within two seconds, and one more for each hundred clusters, even when a store does not answer.
+  // Ends within two seconds, and one more for each hundred clusters, even when a store does not answer. For all
+  // clusters, what others wrote is checked first, which takes some seconds more if a server does not answer; for one
+  // cluster it is replaced in any case.
   [[nodiscard]] boost::asio::awaitable<kvstore::PublishReport> submit(std::shared_ptr<const topology::Topology> picture,
                                                                       std::optional<topology::ClusterIndex> only);
   // Publishes a master that the picture does not show yet: one that has just been promoted. Once a store has it, the

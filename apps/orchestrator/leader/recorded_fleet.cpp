@@ -19,6 +19,7 @@ void add_instance(const state::InstanceRecord& record, topology::DiscoveryMemory
   if (auto stored = from_stored(record.record)) {
     observation.instance = std::move(stored->instance);
     observation.warnings = std::move(stored->warnings);
+    observation.not_receiving_since = stored->not_receiving_since;
   } else {
     spdlog::warn("what was recorded of {} cannot be read: {}", record.key.to_string(), stored.error().message());
   }
@@ -86,6 +87,7 @@ std::shared_ptr<const topology::Topology> recorded_topology(
   inputs.aliases = std::move(memory.aliases);
   inputs.domains = std::move(memory.domains);
   inputs.masters = std::move(memory.masters);
+  inputs.inherit_aliases();
   inputs.alias_of_name = std::move(alias_of_name);
   return std::make_shared<const topology::Topology>(topology::Topology::build(inputs));
 }

@@ -12,6 +12,8 @@
 
 #include "leader/recorded_fleet.hpp"
 #include "leader/stored_observation.hpp"
+#include "state/layout.hpp"
+#include "state/proposal.hpp"
 
 namespace orchestrator {
 
@@ -35,6 +37,17 @@ state::InstanceStatus instance_status(const topology::Observation& observation) 
           .replicating = channel != nullptr && channel->is_replicating()};
 }
 
+// The state takes all commands of a proposal or none, so one that it can never take is left out.
+void add_if_valid(std::vector<state::Command>& commands, state::Command command, const std::string& subject) {
+  const auto bytes = state::encode_commands({&command, 1}, state::state_version);
+  const auto decoded = bytes ? state::decode_commands(*bytes) : bytes.error();
+  if (decoded) {
+    commands.push_back(std::move(command));
+  } else {
+    spdlog::error("cannot record {}: {}; it is skipped until it changes", subject, decoded.error().context);
+  }
+}
+
 }  // namespace
 
 class Recorder::Impl {
@@ -43,10 +56,12 @@ class Recorder::Impl {
       : executor_(executor),
         state_(state),
         picture_(std::move(picture)),
-        timer_(executor, asio::steady_timer::time_point::max()) {}
+        timer_(executor, asio::steady_timer::time_point::max()),
+        position_timer_(executor) {}
 
   asio::awaitable<state::Result<topology::DiscoveryMemory>> load();
   static asio::awaitable<void> run(std::shared_ptr<Impl> self);
+  static asio::awaitable<void> record_positions(std::shared_ptr<Impl> self);
   void observed(const topology::Observation& observation);
   void forgotten(const InstanceKey& key);
   asio::awaitable<state::Result<void>> flush();
@@ -83,6 +98,7 @@ class Recorder::Impl {
   StateClient& state_;
   Picture picture_;
   asio::steady_timer timer_;
+  asio::steady_timer position_timer_;
   bool stopped_ = false;
   bool has_begun_history_ = false;
   std::set<InstanceKey> pending_;
@@ -109,6 +125,7 @@ asio::awaitable<state::Result<topology::DiscoveryMemory>> Recorder::Impl::load()
     row.observation.instance = observation.instance;
     row.observation.warnings = observation.warnings;
     row.observation.at = observation.check.last_seen;
+    row.observation.not_receiving_since = observation.not_receiving_since;
     row.cluster_id = memory->cluster_ids.at(observation.key);
   }
   for (const auto& cluster : *clusters) {
@@ -156,7 +173,7 @@ void Recorder::Impl::add_clusters(const topology::Topology& picture, Batch& batc
                                       cluster.domain};
     const auto known = clusters_.find(cluster.id);
     if (known == clusters_.end() || known->second != record) {
-      batch.commands.push_back(state::RecordCluster{record});
+      add_if_valid(batch.commands, state::RecordCluster{record}, "cluster " + cluster.name);
     }
     batch.clusters.emplace(cluster.id, record);
   }
@@ -179,14 +196,16 @@ void Recorder::Impl::add_instances(const topology::Topology& picture, Batch& bat
     records.push_back({node.key(), id, node.instance()->master_key(), node.instance()->server_uuid,
                        to_state_time(check.last_seen), to_stored(*node.observation)});
     statuses.emplace(node.key(), instance_status(*node.observation));
+    const auto& seen = *node.observation;
     batch.rows.emplace_back(
         node.key(),
-        Row{{node.observation->instance, node.observation->warnings, check.last_check_valid, check.last_seen}, id});
+        Row{{seen.instance, seen.warnings, check.last_check_valid, check.last_seen, seen.not_receiving_since}, id});
   }
   order_by_cluster(records, [this](const std::string& id) { return clusters_.contains(id); });
   for (auto& record : records) {
     const auto status = statuses.at(record.key);
-    batch.commands.emplace_back(state::RecordInstance{std::move(record), batch.at, status});
+    const auto subject = "instance " + record.key.to_string();
+    add_if_valid(batch.commands, state::RecordInstance{std::move(record), batch.at, status}, subject);
   }
 }
 
@@ -197,7 +216,7 @@ Recorder::Impl::Batch Recorder::Impl::gather() const {
   batch.forgotten = forgotten_;
   for (const auto& key : forgotten_) {
     if (!picture->find(key)) {
-      batch.commands.push_back(state::ForgetInstance{key, batch.at});
+      add_if_valid(batch.commands, state::ForgetInstance{key, batch.at}, "the removal of " + key.to_string());
     }
   }
   add_clusters(*picture, batch);
@@ -282,8 +301,25 @@ asio::awaitable<void> Recorder::Impl::run(std::shared_ptr<Impl> self) {
   }
 }
 
+asio::awaitable<void> Recorder::Impl::record_positions(std::shared_ptr<Impl> self) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  const auto recorded = [&rows = self->rows_](const InstanceKey& key) {
+    const auto row = rows.find(key);
+    return row == rows.end() ? nullptr : &row->second.observation;
+  };
+  while (!self->stopped_) {
+    for (auto& master : masters_to_record(*self->picture_(), recorded)) {
+      self->pending_.insert(std::move(master));
+      self->wake();
+    }
+    self->position_timer_.expires_after(position_interval);
+    [[maybe_unused]] const auto [code] = co_await self->position_timer_.async_wait(token);
+  }
+}
+
 void Recorder::Impl::stop() {
   stopped_ = true;
+  position_timer_.cancel();
   timer_.cancel();
 }
 
@@ -302,6 +338,7 @@ asio::awaitable<state::Result<topology::DiscoveryMemory>> Recorder::load() {
 
 void Recorder::start() {
   asio::co_spawn(impl_->executor(), Impl::run(impl_), asio::detached);
+  asio::co_spawn(impl_->executor(), Impl::record_positions(impl_), asio::detached);
 }
 
 void Recorder::observed(const topology::Observation& observation) {

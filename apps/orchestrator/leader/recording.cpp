@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
+
+#include "recovery/contenders.hpp"
 
 namespace orchestrator {
 namespace {
@@ -45,13 +48,52 @@ bool same_parts(const std::vector<topology::ProbeWarning>& left, const std::vect
   return std::ranges::equal(left, right, {}, &topology::ProbeWarning::part, &topology::ProbeWarning::part);
 }
 
+auto position_of(const Instance& instance) {
+  return std::tie(instance.executed_gtid_set, instance.gtid_binlog_state, instance.self_coordinates);
+}
+
+bool has_outdated_record(const topology::Topology& topology, const topology::Node& master,
+                         const RecordedObservation& recorded) {
+  const auto has_become_stale = [&](topology::NodeIndex index) {
+    const auto& replica = *topology.node(index).observation;
+    return was_not_receiving(replica, master.observation->check.last_seen) && !was_not_receiving(replica, recorded.at);
+  };
+  return position_of(*master.instance()) != position_of(*recorded.instance) ||
+         std::ranges::any_of(master.replicas, has_become_stale);
+}
+
 }  // namespace
+
+std::vector<topology::InstanceKey> masters_to_record(
+    const topology::Topology& topology,
+    const std::function<const RecordedObservation*(const topology::InstanceKey&)>& recorded) {
+  std::vector<std::pair<topology::SystemTime, topology::InstanceKey>> outdated;
+  for (const auto& cluster : topology.clusters()) {
+    for (const auto index : topology.masters(cluster)) {
+      const auto& master = topology.node(index);
+      const bool has_replicas = !master.replicas.empty() || !master.extra_replicas.empty();
+      const auto* record = has_replicas && master.instance() != nullptr ? recorded(master.key()) : nullptr;
+      if (record != nullptr && record->instance && has_outdated_record(topology, master, *record)) {
+        outdated.emplace_back(record->at, master.key());
+      }
+    }
+  }
+  std::ranges::sort(outdated);
+  outdated.resize(std::min(outdated.size(), most_positions_per_round));
+  std::vector<topology::InstanceKey> masters;
+  masters.reserve(outdated.size());
+  for (auto& [at, key] : outdated) {
+    masters.push_back(std::move(key));
+  }
+  return masters;
+}
 
 bool is_worth_recording(const topology::Observation& now, const RecordedObservation& recorded) {
   if (!now.instance) {
     return false;
   }
-  if (!recorded.instance || recorded.valid != now.check.last_check_valid) {
+  if (!recorded.instance || recorded.valid != now.check.last_check_valid ||
+      recorded.not_receiving_since != now.not_receiving_since) {
     return true;
   }
   if (now.check.last_check_valid && now.check.last_seen - recorded.at >= record_lifetime) {

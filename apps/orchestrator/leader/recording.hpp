@@ -2,13 +2,14 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "state/records.hpp"
-#include "topology/observation.hpp"
+#include "topology/topology.hpp"
 
 namespace orchestrator {
 
@@ -22,12 +23,24 @@ struct RecordedObservation {
   std::vector<topology::ProbeWarning> warnings;
   bool valid = false;
   topology::SystemTime at{};
+  topology::SystemTime not_receiving_since{};
 };
 
 // True when the observation differs in kind from what was recorded: identity, version, role, replication edges, thread
 // states, errors, settings, attributes, which parts of the probe failed, reachability. Positions, lag, GTID sets,
 // uptime and counters do not count (decision 1). An instance that was never measured is not worth recording. Pure.
 [[nodiscard]] bool is_worth_recording(const topology::Observation& now, const RecordedObservation& recorded);
+
+// Positions of masters are recorded in rounds, so that the rate of writes is bounded whatever the size of the fleet.
+inline constexpr std::chrono::seconds position_interval{2};
+inline constexpr std::size_t most_positions_per_round = 100;
+
+// The masters for one round, the oldest record first: those that have replicas and have written since they were
+// recorded, or have since been seen alive while a replica did not receive. `recorded` gives null for an instance
+// without a record. Pure.
+[[nodiscard]] std::vector<topology::InstanceKey> masters_to_record(
+    const topology::Topology& topology,
+    const std::function<const RecordedObservation*(const topology::InstanceKey&)>& recorded);
 
 // Puts those first that come into clusters which the state knows: when the last instance leaves a cluster, the state
 // forgets it, with the alias that a person gave it, though others may come in by the next command.

@@ -9,8 +9,9 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <tuple>
 #include <utility>
+
+#include "leader/gather.hpp"
 
 namespace orchestrator {
 
@@ -38,17 +39,23 @@ std::string first_error(const kvstore::StoreReport& report) {
   return {};
 }
 
+bool is_in_store(const kvstore::ClusterReport& cluster) {
+  return cluster.outcome == kvstore::PublishOutcome::published || cluster.outcome == kvstore::PublishOutcome::unchanged;
+}
+
 // An alias that cannot be a key does not become one by trying again.
 bool needs_retry(const kvstore::ClusterReport& cluster) {
   if (cluster.error) {
     return cluster.error->code != make_error_code(kvstore::Errc::invalid_argument);
   }
-  return cluster.outcome != kvstore::PublishOutcome::published && cluster.outcome != kvstore::PublishOutcome::unchanged;
+  return !cluster.kept_value && !is_in_store(cluster);
 }
 
-bool has_same_keys(const kvstore::ClusterMaster& one, const kvstore::ClusterMaster& other) {
-  return std::tie(one.alias, one.hostname, one.port, one.ipv4, one.ipv6) ==
-         std::tie(other.alias, other.hostname, other.port, other.ipv4, other.ipv6);
+std::string rival_text(const StoreRepair& repair) {
+  const topology::InstanceKey master{repair.master.hostname, repair.master.port};
+  return "another writer has published " + repair.stored + ", which may accept writes too; not replacing it with " +
+         master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores -alias " +
+         repair.master.alias + " is run";
 }
 
 }  // namespace
@@ -112,11 +119,12 @@ asio::awaitable<void> StoreReconciler::reconcile(std::shared_ptr<StoreReconciler
   while (!self->stopped_) {
     auto wanted = co_await self->ports_.wanted();
     const auto now = steady_clock::now();
-    if (!self->stopped_ && (now >= self->compare_at_ || !std::ranges::equal(wanted, published, has_same_keys))) {
+    if (!self->stopped_ && (now >= self->compare_at_ || !std::ranges::equal(wanted, published, has_same_pairs))) {
       self->compare_at_ = now + full_comparison_interval;
       published = wanted;
-      const auto report = co_await publish(self, std::move(wanted));
-      self->log_outcome(report);
+      auto written = co_await write(self, std::move(wanted));
+      self->log_outcome(written.report);
+      self->start_due_repairs(std::move(written.repairs));
     }
     if (!self->stopped_) {
       self->timer_.expires_at(std::min(self->compare_at_, now + reconcile_interval));
@@ -125,18 +133,151 @@ asio::awaitable<void> StoreReconciler::reconcile(std::shared_ptr<StoreReconciler
   }
 }
 
-asio::awaitable<kvstore::StoreReport> StoreReconciler::publish(std::shared_ptr<StoreReconciler> self, Masters masters) {
-  auto all = co_await self->publisher_.publish(std::move(masters));
-  self->ports_.on_report(all);
-  auto& report = all.stores.front();
+asio::awaitable<StoreReconciler::Written> StoreReconciler::write(std::shared_ptr<StoreReconciler> self,
+                                                                 Masters masters) {
+  auto& history = self->history_;
+  std::erase_if(masters, [](const auto& master) { return master.alias.empty(); });  // the report leaves them out
+  for (auto& master : masters) {
+    if (!master.replaces) {
+      history.guard(master);
+    }
+  }
+  auto all = co_await self->publisher_.publish(masters);
+  Written written{std::move(all.stores.front()), {}};
+  for (std::size_t at = 0; at < masters.size(); ++at) {
+    auto& cluster = written.report.clusters[at];
+    if (is_in_store(cluster)) {
+      history.confirm(masters[at]);
+    } else if (const auto& value = cluster.kept_value) {
+      written.repairs.push_back(
+          {masters[at], *value, history.has_published(cluster.alias, *value), history.has_published(cluster.alias)});
+      cluster.outcome = kvstore::PublishOutcome::superseded;
+      cluster.error.reset();
+    }
+  }
+  self->take_report(written.report);
+  co_return written;
+}
+
+void StoreReconciler::take_report(const kvstore::StoreReport& report) {
+  ports_.on_report({.stores = {report}});
   if (std::ranges::any_of(report.clusters, needs_retry)) {
-    self->compare_at_ = std::min(self->compare_at_, steady_clock::now() + reconcile_interval);
+    compare_by(steady_clock::now() + reconcile_interval);
   }
   if (auto error = first_error(report); !error.empty()) {
-    self->last_error_ = std::move(error);
-    self->last_error_at_ = std::chrono::system_clock::now();
+    last_error_ = std::move(error);
+    last_error_at_ = std::chrono::system_clock::now();
   }
-  co_return std::move(report);
+}
+
+asio::awaitable<kvstore::StoreReport> StoreReconciler::force(std::shared_ptr<StoreReconciler> self, Masters masters) {
+  for (const auto& master : masters) {
+    self->history_.force(master);
+  }
+  auto written = co_await write(self, std::move(masters));
+  co_return std::move(written.report);
+}
+
+asio::awaitable<kvstore::StoreReport> StoreReconciler::publish(std::shared_ptr<StoreReconciler> self, Masters masters) {
+  auto written = co_await write(self, std::move(masters));
+  if (!written.repairs.empty()) {
+    const auto repaired = co_await repair(self, std::move(written.repairs));
+    for (const auto& cluster : repaired.clusters) {
+      *std::ranges::find(written.report.clusters, cluster.alias, &kvstore::ClusterReport::alias) = cluster;
+    }
+  }
+  co_return std::move(written.report);
+}
+
+void StoreReconciler::start_due_repairs(Repairs repairs) {
+  const auto now = steady_clock::now();
+  Repairs due;
+  for (auto& each : repairs) {
+    const auto next = history_.next_repair(each.master.alias, each.stored);
+    if (next > now) {
+      compare_by(next);
+    } else if (repairing_.insert(each.master.alias).second) {
+      due.push_back(std::move(each));
+    } else {
+      compare_by(now + reconcile_interval);
+    }
+  }
+  if (due.empty()) {
+    return;
+  }
+  const auto on_end = [self = shared_from_this(), due](const std::exception_ptr&, const kvstore::StoreReport&) {
+    for (const auto& each : due) {
+      self->repairing_.erase(each.master.alias);
+    }
+  };
+  asio::co_spawn(timer_.get_executor(), repair(shared_from_this(), std::move(due)), on_end);
+}
+
+asio::awaitable<kvstore::StoreReport> StoreReconciler::repair(std::shared_ptr<StoreReconciler> self, Repairs repairs) {
+  kvstore::StoreReport report{.store = self->name()};
+  if (self->stopped_) {
+    co_return report;
+  }
+  std::vector<asio::awaitable<RepairVerdict>> checks;
+  for (const auto& each : repairs) {
+    checks.push_back(self->ports_.check(each));
+  }
+  const GatherLimits<RepairVerdict> no_limits;
+  const auto verdicts = co_await gather(std::move(checks), no_limits);
+  if (self->stopped_) {
+    co_return report;
+  }
+  // A recovery may have begun during the checks.
+  const auto wanted = co_await self->ports_.wanted();
+  Masters approved;
+  for (std::size_t at = 0; at < repairs.size(); ++at) {
+    auto& master = repairs[at].master;
+    const auto& stored = repairs[at].stored;
+    const auto is_it = [&master](const auto& each) { return has_same_pairs(each, master); };
+    if (verdicts[at] == RepairVerdict::master_unconfirmed || std::ranges::none_of(wanted, is_it)) {
+      self->compare_by(steady_clock::now() + reconcile_interval);
+    } else if (verdicts[at] == RepairVerdict::rival) {
+      self->history_.keep(master.alias, stored, steady_clock::now());
+      report.clusters.push_back(self->report_conflict(master.alias, rival_text(repairs[at])));
+    } else {
+      master.replaces = std::vector{stored};
+      approved.push_back(master);
+    }
+  }
+  const auto written = co_await write(self, std::move(approved));
+  for (const auto& cluster : written.report.clusters) {
+    self->log_repair(cluster);
+    report.clusters.push_back(cluster);
+  }
+  co_return report;
+}
+
+void StoreReconciler::log_repair(const kvstore::ClusterReport& cluster) {
+  if (cluster.error) {
+    warn_once(cluster.alias, "cannot repair its keys: " + cluster.error->message() + "; retrying");
+  } else if (cluster.kept_value) {
+    compare_soon();
+  } else if (cluster.outcome == kvstore::PublishOutcome::published) {
+    spdlog::info("{}: the master of {} is published", name(), cluster.alias);
+    if (history_.count_repair(cluster.alias, steady_clock::now())) {
+      report_conflict(cluster.alias, "another writer keeps changing its keys, so further repairs are delayed");
+    } else {
+      warnings_.erase(cluster.alias);
+    }
+  }
+}
+
+kvstore::ClusterReport StoreReconciler::report_conflict(const std::string& alias, const std::string& text) {
+  kvstore::ClusterReport cluster{.alias = alias, .error = kvstore::make_error(kvstore::Errc::conflict, text)};
+  take_report({.store = name(), .clusters = {cluster}});
+  warn_once(alias, text);
+  return cluster;
+}
+
+void StoreReconciler::warn_once(const std::string& alias, const std::string& text) {
+  if (std::exchange(warnings_[alias], text) != text) {
+    spdlog::warn("{}: cluster {}: {}", name(), alias, text);
+  }
 }
 
 void StoreReconciler::log_outcome(const kvstore::StoreReport& report) {

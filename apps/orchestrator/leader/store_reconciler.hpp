@@ -1,23 +1,31 @@
 // Keeps one key-value store equal to the masters, whatever the other stores do.
 #pragma once
 
+#include <algorithm>
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "api/store_status.hpp"
 #include "kvstore/master_publisher.hpp"
+#include "leader/publication_history.hpp"
+#include "leader/repair_check.hpp"
 
 namespace orchestrator {
 
 // The store is read when the masters change, when its watch fires, and every five minutes; every second while it fails
 // or cannot be watched. So a fleet at rest costs one waiting request. Each new error is logged once.
+//
+// What somebody else wrote is replaced only after Ports::check, which runs beside the loop and so delays no change of
+// another cluster's master.
 //
 // Confined to one executor. Its coroutines keep it alive.
 class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
@@ -26,6 +34,7 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
   struct Ports {
     std::function<boost::asio::awaitable<Masters>()> wanted;  // now; not called after stop()
     std::function<void(const kvstore::PublishReport&)> on_report;
+    std::function<boost::asio::awaitable<RepairVerdict>(StoreRepair)> check;  // ends within seconds
   };
 
   StoreReconciler(const boost::asio::any_io_executor& executor, std::shared_ptr<kvstore::KvStore> store,
@@ -38,13 +47,33 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
   // The same store over other connections, such as with new certificates.
   void reconnect(std::shared_ptr<kvstore::KvStore> store);
 
-  // Both end within the publisher's timeout.
+  // Repairs without backoff, after the same checks as the loop.
   [[nodiscard]] static boost::asio::awaitable<kvstore::StoreReport> publish(std::shared_ptr<StoreReconciler> self,
                                                                             Masters masters);
+  // Replaces whatever the store has, also later if it fails now. This and status() end within the publisher's timeout.
+  [[nodiscard]] static boost::asio::awaitable<kvstore::StoreReport> force(std::shared_ptr<StoreReconciler> self,
+                                                                          Masters masters);
   [[nodiscard]] static boost::asio::awaitable<api::StoreStatus> status(std::shared_ptr<StoreReconciler> self,
                                                                        Masters masters);
 
  private:
+  using Repairs = std::vector<StoreRepair>;
+  struct Written {
+    kvstore::StoreReport report;
+    Repairs repairs;  // that are needed; the report has these clusters as superseded
+  };
+
+  // Guards the masters that have no ClusterMaster::replaces yet.
+  static boost::asio::awaitable<Written> write(std::shared_ptr<StoreReconciler> self, Masters masters);
+  // Reports the clusters that were written or have an error.
+  static boost::asio::awaitable<kvstore::StoreReport> repair(std::shared_ptr<StoreReconciler> self, Repairs repairs);
+  void start_due_repairs(Repairs repairs);
+  void log_repair(const kvstore::ClusterReport& cluster);
+  // Counts and logs a conflict with another writer.
+  kvstore::ClusterReport report_conflict(const std::string& alias, const std::string& text);
+  void warn_once(const std::string& alias, const std::string& text);
+  void take_report(const kvstore::StoreReport& report);
+  void compare_by(std::chrono::steady_clock::time_point time) { compare_at_ = std::min(compare_at_, time); }
   static boost::asio::awaitable<void> reconcile(std::shared_ptr<StoreReconciler> self);
   boost::asio::awaitable<void> watch();
   void compare_soon();
@@ -57,6 +86,9 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
   boost::asio::steady_timer timer_;
   boost::asio::cancellation_signal end_of_watch_;
   std::chrono::steady_clock::time_point compare_at_{};  // even if the masters are the same
+  PublicationHistory history_;
+  std::set<std::string> repairing_;              // aliases
+  std::map<std::string, std::string> warnings_;  // the latest one about a repair, by alias
   std::string logged_error_;
   std::string last_error_;
   std::chrono::system_clock::time_point last_error_at_{};

@@ -181,6 +181,9 @@ std::string to_stored(const topology::Observation& observation) {
     record["instance"] = written(*observation.instance);
   }
   record["warnings"] = written(observation.warnings);
+  if (const auto since = observation.not_receiving_since; since != topology::SystemTime{}) {
+    record["not_receiving_since"] = written(std::chrono::floor<std::chrono::microseconds>(since.time_since_epoch()));
+  }
   return json::serialize(record);
 }
 
@@ -205,6 +208,12 @@ topology::Result<StoredObservation> from_stored(std::string_view text) {
   if (!good || !reader.read(*warnings, observation.warnings)) {
     return topology::make_error(topology::Errc::parse_error,
                                 "the value of '" + std::string(reader.wrong()) + "' has the wrong type or range");
+  }
+  const auto* stored_since = record->if_contains("not_receiving_since");
+  constexpr auto latest = std::chrono::floor<std::chrono::microseconds>(topology::SystemTime::duration::max()) / 2;
+  std::chrono::microseconds since{0};
+  if (stored_since != nullptr && reader.read(*stored_since, since) && since.count() > 0 && since < latest) {
+    observation.not_receiving_since = topology::SystemTime(since);
   }
   return observation;
 }

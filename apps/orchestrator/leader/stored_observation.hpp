@@ -15,6 +15,7 @@ namespace orchestrator {
 struct StoredObservation {
   std::shared_ptr<const topology::Instance> instance;  // null when it was never measured
   std::vector<topology::ProbeWarning> warnings;
+  topology::SystemTime not_receiving_since{};
 };
 
 // JSON of all measured fields, under names of its own: it is no part of the HTTP interface.

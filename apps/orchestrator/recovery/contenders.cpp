@@ -1,7 +1,15 @@
 // Vetoes are of people; all others are found out by the choice itself.
 #include "recovery/contenders.hpp"
 
+#include <chrono>
+
 namespace orchestrator {
+
+bool was_not_receiving(const topology::Observation& replica, topology::SystemTime master_seen) {
+  // A replica can notice its master's death just before the master's last probe is taken in.
+  constexpr std::chrono::seconds margin{1};
+  return replica.not_receiving_since != topology::SystemTime{} && replica.not_receiving_since + margin < master_seen;
+}
 
 topology::recovery::Contender contender_of(const topology::Node& node, const FleetView& view,
                                            const RecoverySettings& settings) {
@@ -16,6 +24,10 @@ topology::recovery::Contender contender_of(const topology::Node& node, const Fle
   }
   if (state::downtime_of(*view.annotations, node.key(), view.now) != nullptr) {
     contender.second_choice = "it is downtimed";
+  }
+  if (node.master &&
+      was_not_receiving(*node.observation, view.topology->node(*node.master).observation->check.last_seen)) {
+    contender.staleness = "it was unreachable or not receiving before the failure";
   }
   return contender;
 }

@@ -3,8 +3,12 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 
+#include "../../topology/fleet.hpp"
 #include "catch.hpp"
+#include "leader/publication_history.hpp"
+#include "leader/repair_check.hpp"
 
 using namespace orchestrator;
 using topology::Instance;
@@ -92,4 +96,77 @@ TEST_CASE("a cluster without the alias it claims is published by its name when t
   const auto picture = picture_of({{"a1", ""}, {"b1", ""}, {"b2", "b1", read_only}}, one_alias);
   CHECK(masters_to_publish(picture, *picture.find_cluster("a1:3306")) == Masters{{"a1:3306", {"a1", 3306}}});
   CHECK(masters_to_publish(picture, *picture.find_cluster("shop")) == Masters{{"shop", {"b1", 3306}}});
+}
+
+TEST_CASE("a stored value is replaced only by a master that is writable now, and never if it names a rival") {
+  topology_test::Fleet fleet;
+  fleet.add("db1").add("db2", "db1").add("blog");
+  (void)fleet.build();
+  StoreRepair repair{.master = {"shop", "db1", 3306}, .stored = "db2:3306", .has_published_alias = true};
+  auto expected = RepairVerdict::write;
+  SECTION("a read-only replica") {}
+  SECTION("a writable replica of the master") {
+    fleet["db2"].read_only = false;
+  }
+  SECTION("a promoted replica") {
+    fleet.add("db2");
+    expected = RepairVerdict::rival;
+  }
+  SECTION("a promoted replica that is dead") {
+    fleet.add("db2").check("db2").last_check_valid = false;
+  }
+  SECTION("a server without a free connection") {
+    fleet.check("db2").last_check_valid = false;
+    fleet.check("db2").error_number = 1040;
+    expected = RepairVerdict::rival;
+  }
+  SECTION("another cluster's master") {
+    repair.stored = "blog:3306";
+  }
+  SECTION("any writable server, when the alias was never published") {
+    repair.stored = "blog:3306";
+    repair.has_published_alias = false;
+    expected = RepairVerdict::rival;
+  }
+  SECTION("the master has become read-only") {
+    fleet["db1"].read_only = true;
+    expected = RepairVerdict::master_unconfirmed;
+  }
+  SECTION("the master does not answer") {
+    fleet.check("db1").last_check_valid = false;
+    expected = RepairVerdict::master_unconfirmed;
+  }
+  const auto picture = fleet.build();
+  const RepairProbes probes{topology_test::node(picture, "db1").observation.get(),
+                            topology_test::node(picture, possible_rival(repair).value().hostname).observation.get()};
+  CHECK(judge_repair(repair, probes, picture) == expected);
+}
+
+TEST_CASE("own changes are written at once, and repairs back off while they repeat") {
+  using namespace std::chrono_literals;
+  PublicationHistory history;
+  const auto replaces = [&](const std::string& host) {
+    kvstore::ClusterMaster master{"shop", host, 3306};
+    history.guard(master);
+    return master.replaces;
+  };
+  using Values = std::vector<std::string>;
+  CHECK(replaces("db1") == Values{""});
+  history.confirm({"shop", "db1", 3306});
+  CHECK(replaces("db1") == Values{});
+  CHECK(replaces("db2") == Values{"db1:3306"});
+  history.force({"shop", "db2", 3306});
+  CHECK_FALSE(replaces("db2").has_value());
+  history.confirm({"shop", "db2", 3306});
+  CHECK(replaces("db2") == Values{});
+
+  PublicationHistory::Instant now(1h);
+  std::vector<std::chrono::seconds::rep> delays;
+  for (int repair = 0; repair < 10; ++repair) {
+    history.count_repair("shop", now);
+    const auto next = std::max(now, history.next_repair("shop", "db9:3306"));
+    delays.push_back((next - std::exchange(now, next)) / 1s);
+  }
+  CHECK(delays == std::vector<std::chrono::seconds::rep>{0, 0, 1, 2, 4, 8, 16, 32, 60, 60});
+  CHECK_FALSE(history.count_repair("shop", now + 2min));
 }

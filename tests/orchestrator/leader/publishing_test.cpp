@@ -84,3 +84,15 @@ TEST_CASE("hundreds of masters are published within seconds though DNS is silent
     CHECK(value_of(*each, "mysql/master/master-299.example:3306/ipv4").empty());
   }
 }
+
+TEST_CASE("the address that the latest probe reached is published, whatever DNS said before") {
+  name_server();
+  test::EventLoop loop;
+  const auto publishing = make_publishing(loop);
+  for (const std::string address : {"192.0.2.11", "192.0.2.21"}) {
+    const orchestrator::PublishedMaster master{"shop", {"db1.example", 3306}, address};
+    const auto report = loop.run(publishing->submit(master));
+    CHECK(value_of(report, "mysql/master/shop/ipv4") == address);
+    CHECK(value_of(report, "mysql/master/shop/ipv6") == "fd00::11");
+  }
+}

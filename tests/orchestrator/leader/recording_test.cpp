@@ -2,10 +2,13 @@
 #include "leader/recording.hpp"
 
 #include <functional>
+#include <map>
 #include <utility>
 #include <vector>
 
+#include "../../topology/fleet.hpp"
 #include "catch.hpp"
+#include "recovery/contenders.hpp"
 
 using namespace orchestrator;
 using namespace std::chrono_literals;
@@ -121,4 +124,52 @@ TEST_CASE("a cluster that others take over is never without instances in between
   REQUIRE(records.size() == 3);
   CHECK(records[0].key.hostname == "db2");
   CHECK(records[1].key.hostname == "db1");
+}
+
+TEST_CASE("positions of busy masters are recorded at a bounded rate, each in turn, and none at rest") {
+  constexpr std::size_t clusters = 1000;
+  topology_test::Fleet fleet;
+  for (std::size_t number = 0; number < clusters; ++number) {
+    const auto master = "master" + std::to_string(number);
+    fleet.add(master).add("replica" + std::to_string(number), master);
+  }
+  fleet.add("alone");
+  std::map<topology::InstanceKey, RecordedObservation> records;
+  for (const auto& each : fleet.observations()) records[each->key] = {each->instance, {}, true, noon};
+  const auto record_of = [&](const topology::InstanceKey& key) { return &records.at(key); };
+  CHECK(masters_to_record(fleet.build(), record_of).empty());
+
+  for (const auto& [key, record] : records) fleet[key.hostname].executed_gtid_set = "0-1-7";
+  const auto busy = fleet.build();
+  std::set<topology::InstanceKey> recorded_masters;
+  for (std::size_t round = 0; round < clusters / most_positions_per_round; ++round) {
+    const auto masters = masters_to_record(busy, record_of);
+    CHECK(masters.size() == most_positions_per_round);
+    for (const auto& key : masters) {
+      records[key].at += 1s;  // and it has written again
+      recorded_masters.insert(key);
+    }
+  }
+  CHECK(recorded_masters.size() == clusters);
+  CHECK(std::ranges::all_of(recorded_masters, [](const auto& key) { return key.hostname.starts_with("master"); }));
+}
+
+TEST_CASE("a replica is stale only if its master was seen alive after it stopped receiving, and that is recorded") {
+  auto stopped = seen(replica());
+  stopped.not_receiving_since = noon;
+  CHECK(is_worth_recording(stopped, recorded(replica())));
+  Instance master;
+  master.key = {"db1", 3306};
+  const auto record = recorded(master);
+  for (const auto later : {-5s, 0s, 5s}) {
+    CAPTURE(later.count());
+    topology::TopologyInputs inputs;
+    inputs.observations = {std::make_shared<Observation>(seen(master, noon + later)),
+                           std::make_shared<Observation>(stopped)};
+    const FleetView view{std::make_shared<topology::Topology>(topology::Topology::build(inputs)),
+                         std::make_shared<state::Annotations>(), noon + 1h};
+    const auto contender = contender_of(topology_test::node(*view.topology, "db2"), view, {});
+    CHECK(contender.staleness.empty() == (later <= 0s));
+    CHECK(masters_to_record(*view.topology, [&](const auto&) { return &record; }).empty() == (later <= 0s));
+  }
 }

@@ -91,6 +91,7 @@ ReplicationChannel random_channel(Random& random) {
   channel.sql_delay = random.duration<std::chrono::seconds>();
   channel.auto_position = random.coin();
   channel.has_filters = random.coin();
+  channel.filters = random.text();
   channel.tls = random_tls(random);
   return channel;
 }
@@ -126,13 +127,15 @@ Instance random_instance(Random& random) {
   Instance instance;
   for (auto* text : {&instance.server_uuid, &instance.hostname, &instance.report_host, &instance.binlog_format,
                      &instance.binlog_row_image, &instance.gtid_mode, &instance.executed_gtid_set,
-                     &instance.purged_gtid_set, &instance.gtid_binlog_state}) {
+                     &instance.purged_gtid_set, &instance.gtid_binlog_state, &instance.data_directory}) {
     *text = random.text();
   }
   for (auto* flag : {&instance.read_only, &instance.super_read_only, &instance.log_bin, &instance.log_replica_updates,
                      &instance.replication_credentials_available, &instance.has_replication_credentials}) {
     *flag = random.coin();
   }
+  instance.replication_filters = random.maybe([&] { return random.text(); });
+  instance.binlog_filters = random.text();
   instance.key = random.key();
   instance.version = random_version(random);
   instance.server_id = random.number<std::uint32_t>();
@@ -162,11 +165,13 @@ TEST_CASE("an observation that was read back is the one that was stored") {
     for (auto count = random.number(0, 2); count > 0; --count) {
       observation.warnings.push_back({random.text(), random.text()});
     }
+    observation.not_receiving_since = SystemTime(std::chrono::seconds(random.number(0, 2) * 900'000'000LL));
     const auto stored = from_stored(to_stored(observation));
     REQUIRE(stored);
     REQUIRE(stored->instance);
     REQUIRE((*stored->instance == instance));
     REQUIRE((stored->warnings == observation.warnings));
+    REQUIRE((stored->not_receiving_since == observation.not_receiving_since));
   }
 }
 

@@ -1,0 +1,45 @@
+// Decides whether a value that somebody else wrote to a store may be replaced.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "kvstore/master_layout.hpp"
+#include "topology/topology.hpp"
+
+namespace orchestrator {
+
+// A store differs from the master that this leader knows.
+struct StoreRepair {
+  kvstore::ClusterMaster master;
+  std::string stored;                // the value of the cluster's first key; "" when it is missing
+  bool is_own_value = false;         // it names a master that this leader published earlier, or that was replaced
+  bool has_published_alias = false;  // the store has agreed with this leader before
+};
+
+enum class RepairVerdict {
+  write,
+  master_unconfirmed,  // the known master is not writable now, or does not answer
+  rival,               // the store names another server that accepts writes
+};
+
+// The server that must be probed besides the master; nothing when the stored value cannot be a rival.
+[[nodiscard]] std::optional<topology::InstanceKey> possible_rival(const StoreRepair& repair);
+
+// Results of probes that began after the store was read; null when there was none, or none in time.
+struct RepairProbes {
+  const topology::Observation* master = nullptr;
+  const topology::Observation* rival = nullptr;
+};
+
+// Pure.
+[[nodiscard]] RepairVerdict judge_repair(const StoreRepair& repair, const RepairProbes& probes,
+                                         const topology::Topology& topology);
+
+// The cluster of a rival that should get the alias: it claims it and has replicas, while the master that has the alias
+// has none and was never published. So it is after the state was lost and a deposed master was discovered first. Null
+// otherwise. Pure.
+[[nodiscard]] const topology::Cluster* rightful_cluster(const StoreRepair& repair, const topology::InstanceKey& rival,
+                                                        const topology::Topology& topology);
+
+}  // namespace orchestrator
