@@ -70,7 +70,17 @@ ReplicaSession::Done ReplicaSession::verify_following(const InstanceKey& source)
   const auto is_decided = [](const ReplicationChannel& now) {
     return !is_started(now.io_thread) || (now.io_thread == ThreadState::running && !now.read_coordinates.file.empty());
   };
+  const auto has_passed_fragment = [](const ReplicationChannel& now) {
+    return now.sql_thread != ThreadState::running || now.exec_coordinates == now.read_coordinates;
+  };
+  const auto& state = contender_.state;
+  const bool has_fragment = !state.gtid_owners.empty() && state.executed.contains(state.received);
   const bool decided = co_await await_channel(is_decided, options_.statement_timeout);
+  if (decided && has_fragment && will_receive()) {
+    // The applier stops when it cannot roll a half-received transaction back (tried with MyISAM on MySQL 8.4.2).
+    constexpr std::chrono::milliseconds rollback_limit{1000};
+    [[maybe_unused]] const bool passed = co_await await_channel(has_passed_fragment, rollback_limit);
+  }
   const auto* now = channel();
   const auto fault = [&](const std::string& what) {
     return make_error(Errc::query_failed, key().to_string() + ": " + what);
