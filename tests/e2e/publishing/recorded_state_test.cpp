@@ -89,6 +89,33 @@ TEST_CASE("a master's recent position survives a power cut, so a replica that la
   CHECK(topology[1].query("SELECT @@global.read_only + 0").scalar() == "1");
 }
 
+TEST_CASE("after a power cut a replica is promoted only if it was receiving before") {
+  sandbox::Topology topology(e2e::mariadb_star(2));
+  e2e::RunningServer server(recovering_with({}));
+  server.start();
+  REQUIRE(server.discover(topology[0], 2));
+  REQUIRE(server.client({"-c", "discover", "-i", topology[1].endpoint()}).exit_status == 0);  // returns when recorded
+  const bool was_receiving = GENERATE(true, false);
+  CAPTURE(was_receiving);
+  if (!was_receiving) {
+    topology[1].execute("STOP SLAVE IO_THREAD");
+    REQUIRE(instance_shows(server, topology[1], R"("ReplicationIOThreadState":0)"));
+    REQUIRE(comes_to_rest(server));
+  }
+  server.kill();
+  topology[0].kill();
+  topology[1].restart();
+  server.start();
+  if (was_receiving) {
+    const bool is_promoted = becomes_writable(topology[1]);
+    INFO(server.log());
+    CHECK(is_promoted);
+  } else {
+    CHECK(support::wait_until([&] { return e2e::contains(server.log(), "not receiving before the failure"); }, 20s));
+    CHECK(topology[1].query("SELECT @@global.read_only + 0").scalar() == "1");
+  }
+}
+
 TEST_CASE("a successor keeps the alias that was made of its predecessor's name, also after a restart") {
   sandbox::Topology topology(e2e::mariadb_star(2));
   e2e::RunningServer server(
