@@ -66,6 +66,39 @@ TransactionSet of_master(const TransactionSet& set, const LostMaster& lost) {
   return TransactionSet(std::move(part));
 }
 
+// Unlike of_master(), only GTIDs that name the master itself.
+TransactionSet written_by(const TransactionSet& set, const LostMaster& lost) {
+  if (lost.instance == nullptr || set.empty()) {
+    return {};
+  }
+  if (set.mysql() != nullptr) {
+    return of_master(set, lost);
+  }
+  MariadbGtidPosition part;
+  for (const auto& gtid : gtids_of(mariadb_position(set))) {
+    if (gtid.server_id == lost.instance->server_id) {
+      part.add(gtid);
+    }
+  }
+  return TransactionSet(std::move(part));
+}
+
+// ER_MASTER_FATAL_ERROR_READING_BINLOG, which the replica status of MySQL 8 shows as 13114.
+bool was_rejected_by(const ServerState& replica, const LostMaster& lost) {
+  return std::ranges::any_of(replica.channels, [&](const ReplicationChannel& channel) {
+    const bool is_from_master = replica.channels.size() == 1 || channel.source == lost.key;
+    return is_from_master && (channel.last_io_errno == 1236 || channel.last_io_errno == 13114);
+  });
+}
+
+Certificate downgraded(Certificate certificate, std::string reason) {
+  certificate.verdict = CertificateVerdict::bounded;
+  certificate.reason = std::move(reason);
+  certificate.provisional_until.reset();
+  certificate.down_since.reset();
+  return certificate;
+}
+
 DurabilityRule rule_of(const MasterLastSeen& ping) {
   return {.semi_sync = ping.semi_sync.master_enabled && ping.semi_sync.master_status,
           .wait_point = ping.semi_sync.wait_point,
@@ -95,6 +128,10 @@ class Examination {
 
   void run() {
     find_missing();
+    if (auto reason = why_gtids_are_ambiguous(); !reason.empty()) {
+      certificate_.reason = std::move(reason);
+      return;
+    }
     const auto& ended = evidence_.ended;
     if (ended && !ended->transactions.empty() && evidence_.successor_set.contains(ended->transactions)) {
       certificate_.verdict = CertificateVerdict::lossless;
@@ -125,6 +162,24 @@ class Examination {
   }
 
  private:
+  // A master that loses the end of its binary log assigns the same GTIDs again, so that equal sets prove nothing.
+  [[nodiscard]] std::string why_gtids_are_ambiguous() const {
+    const auto master = certificate_.master.to_string();
+    auto lost = evidence_.lost.pings.lost_commits;
+    if (lost.empty() && evidence_.ended && !evidence_.ended->transactions.empty()) {
+      lost = written_by(evidence_.successor_set, evidence_.lost).subtracted(evidence_.ended->transactions);
+    }
+    if (!lost.empty()) {
+      return master + " lost committed transactions (" + brief(lost) + ") and may have reused their GTIDs";
+    }
+    const auto* const successor = find_readable(evidence_.before, evidence_.successor);
+    if (successor != nullptr && was_rejected_by(successor->state, evidence_.lost)) {
+      return master + " could not continue its binary log from the position of " + certificate_.successor.to_string() +
+             " (error 1236), so their GTIDs may not mean the same transactions";
+    }
+    return "";
+  }
+
   // What is committed stays in every later set, so the newest one that survived answers for all before it.
   [[nodiscard]] std::optional<std::size_t> find_survivor() const {
     for (auto at = pings_.size(); at > 0; --at) {
@@ -200,26 +255,68 @@ Certificate certify(const CertificateEvidence& evidence) {
   return certificate;
 }
 
+Certificate confirm_down(Certificate certificate, SystemTime since) {
+  if (certificate.provisional_until && since < *certificate.provisional_until && !certificate.down_since) {
+    certificate.provisional_until.reset();
+    certificate.down_since = since;
+  }
+  return certificate;
+}
+
+Certificate doubt_down(Certificate certificate, SystemTime at) {
+  if (certificate.down_since && !certificate.provisional_until) {
+    certificate.provisional_until = at;
+  }
+  return certificate;
+}
+
 Certificate settle(Certificate certificate, const EndedMaster& master) {
-  if (!certificate.provisional_until) {
+  if (certificate.verdict != CertificateVerdict::lossless) {
     return certificate;
   }
-  const auto until = *std::exchange(certificate.provisional_until, std::nullopt);
-  const auto own = master.transactions.subtracted(certificate.successor_set);
+  const auto until = std::exchange(certificate.provisional_until, std::nullopt);
+  const bool was_down = std::exchange(certificate.down_since, std::nullopt).has_value();
+  const bool is_first_reading = until || was_down;
   const auto name = certificate.master.to_string();
+  const auto own = master.transactions.subtracted(certificate.successor_set);
+  if (master.restart == Restart::unobserved && !master.transactions.contains(certificate.successor_set)) {
+    return downgraded(std::move(certificate),
+                      name + " restarted without some of its transactions, and may have reused their GTIDs");
+  }
+  if (!is_first_reading && certificate.missing.contains(own)) {
+    return certificate;
+  }
   if (own.empty()) {
     certificate.reason += "; " + name + " has ended and has nothing more";
     return certificate;
   }
   certificate.missing = certificate.missing.united(own);
-  if (master.at < until) {
-    certificate.reason += "; " + name + " has ended and never acknowledged what only it has: " + brief(own);
-    return certificate;
+  if (master.restart == Restart::unobserved) {
+    return downgraded(std::move(certificate),
+                      name + " restarted and may have acknowledged transactions that only it has: " + brief(own));
   }
-  certificate.verdict = CertificateVerdict::bounded;
-  certificate.reason = name +
-                       " may have acknowledged what only it has, because it ended after its wait for replicas had " +
-                       "run out of time: " + brief(own);
+  // A server that seemed down and has not restarted was behind a firewall that rejects connections.
+  const bool ended_in_time = was_down ? master.restart == Restart::read_only : until && master.at < *until;
+  if (!ended_in_time) {
+    return downgraded(
+        std::move(certificate),
+        name + " was not fenced in time and may have acknowledged transactions that only it has: " + brief(own));
+  }
+  certificate.reason += "; " + name + " has ended and never acknowledged what only it has: " + brief(own);
+  return certificate;
+}
+
+Certificate certificate_at(Certificate certificate, SystemTime now) {
+  const auto name = certificate.master.to_string();
+  if (certificate.provisional_until && now >= *certificate.provisional_until) {
+    const auto* const cause = certificate.down_since
+                                  ? " no longer refuses connections and is not fenced, so it may have restarted"
+                                  : " was neither fenced nor found to be down before its semi-sync timeout ended";
+    return downgraded(std::move(certificate), name + cause + "; it may have acknowledged writes without a replica");
+  }
+  if (certificate.down_since) {
+    certificate.reason += "; " + name + " is down: its host refuses connections";
+  }
   return certificate;
 }
 

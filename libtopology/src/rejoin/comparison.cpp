@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::recovery {
@@ -34,7 +35,8 @@ const ReplicationChannel* channel_from(const ServerState& replica, const ServerS
   return found == replica.channels.end() ? nullptr : &*found;
 }
 
-std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master) {
+std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master,
+                                   OlderReplicas older_replicas) {
   const auto old_name = old_master.key.to_string();
   const auto new_name = new_master.key.to_string();
   const auto* reverse = channel_from(new_master, old_master);
@@ -44,6 +46,11 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
   const bool is_mariadb = old_master.version.is_mariadb();
   if (is_mariadb != new_master.version.is_mariadb()) {
     return refused(old_name + " and " + new_name + " are of different vendors");
+  }
+  if (older_replicas == OlderReplicas::refused && !can_read_version(old_master.version, new_master.version)) {
+    return refused(old_name + " runs " + name_of(old_master.version) +
+                   " and may be unable to apply the binary log of " + new_name + ", which runs " +
+                   name_of(new_master.version) + ": upgrade it, or set LowerReplicaVersionAllowed");
   }
   for (const auto* state : {&old_master, &new_master}) {
     if (is_mariadb ? state->binlog_state.empty() : state->executed.empty()) {

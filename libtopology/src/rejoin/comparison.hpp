@@ -12,7 +12,8 @@ namespace topology::recovery {
 [[nodiscard]] const ReplicationChannel* channel_from(const ServerState& replica, const ServerState& source) noexcept;
 
 // Why the old master must not follow the new one, or why it cannot be said what it has more.
-[[nodiscard]] std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master);
+[[nodiscard]] std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master,
+                                                 OlderReplicas older_replicas);
 
 // The transactions, and what an operator can do about them.
 [[nodiscard]] std::string describe_extra(const ServerState& old_master, const ServerState& new_master,

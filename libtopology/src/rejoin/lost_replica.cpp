@@ -6,6 +6,7 @@
 
 #include "recovery/transactions.hpp"
 #include "rejoin/comparison.hpp"
+#include "rejoin/replication_check.hpp"
 #include "topology/mysql/server_control.hpp"
 
 namespace topology::recovery {
@@ -28,7 +29,8 @@ ServerState with_relay_logs_applied(ServerState replica) {
 }
 
 // The replica's only channel, if it may be pointed at the master.
-Result<ReplicationChannel> movable_channel(const ServerState& replica, const ServerState& master) {
+Result<ReplicationChannel> movable_channel(const ServerState& replica, const ServerState& master,
+                                           const RejoinOptions& options) {
   const auto refusal = [&](const std::string& reason) {
     return make_error(Errc::unsupported, replica.key.to_string() + " " + reason);
   };
@@ -46,7 +48,7 @@ Result<ReplicationChannel> movable_channel(const ServerState& replica, const Ser
     return refusal("has no master to follow: " + master.key.to_string() + " is read-only");
   }
   const auto complete = with_relay_logs_applied(replica);
-  if (auto obstacle = find_obstacle(complete, master)) {
+  if (auto obstacle = find_obstacle(complete, master, options.older_replicas)) {
     return std::move(*obstacle);
   }
   const auto extra = find_extra_transactions(complete, master);
@@ -59,8 +61,8 @@ Result<ReplicationChannel> movable_channel(const ServerState& replica, const Ser
 // The master last: the replica may be getting its writes through another server.
 asio::awaitable<Result<ReplicationChannel>> read_movable_channel(mysql::ServerControl& replica,
                                                                  mysql::ServerControl& master,
-                                                                 std::chrono::milliseconds timeout) {
-  const auto deadline = steady_clock::now() + timeout;
+                                                                 const RejoinOptions& options) {
+  const auto deadline = steady_clock::now() + options.statement_timeout;
   const auto replica_state = co_await replica.read_state(deadline);
   if (!replica_state) {
     co_return replica_state.error();
@@ -69,12 +71,13 @@ asio::awaitable<Result<ReplicationChannel>> read_movable_channel(mysql::ServerCo
   if (!master_state) {
     co_return master_state.error();
   }
-  co_return movable_channel(*replica_state, *master_state);
+  co_return movable_channel(*replica_state, *master_state, options);
 }
 
 asio::awaitable<Result<void>> move_below(mysql::ServerControl& replica, mysql::ServerControl& master,
-                                         std::chrono::milliseconds timeout) {
-  const auto before = co_await read_movable_channel(replica, master, timeout);
+                                         const RejoinOptions& options) {
+  const auto timeout = options.statement_timeout;
+  const auto before = co_await read_movable_channel(replica, master, options);
   if (!before) {
     co_return before.error();
   }
@@ -83,13 +86,16 @@ asio::awaitable<Result<void>> move_below(mysql::ServerControl& replica, mysql::S
   if (!done) {
     co_return done;
   }
-  const auto frozen = co_await read_movable_channel(replica, master, timeout);
+  const auto frozen = co_await read_movable_channel(replica, master, options);
   deadline = steady_clock::now() + timeout;
   if (frozen) {
     mysql::SourceChange change;
     change.channel = frozen->name;
     change.source = master.key();
-    done = co_await replica.change_source(std::move(change), deadline);
+    done = co_await replica.change_source(change, deadline);
+    if (done) {
+      done = co_await wait_until_replicating(replica, change, options);
+    }
     co_return done;
   }
   if (is_started(before->io_thread)) {
@@ -114,7 +120,7 @@ asio::awaitable<Result<void>> repoint_lost_replica(LostReplica replica, RejoinOp
   if (!master) {
     co_return master.error();
   }
-  const auto moved = co_await move_below(**lost, **master, options.statement_timeout);
+  const auto moved = co_await move_below(**lost, **master, options);
   co_return moved;
 }
 

@@ -2,10 +2,7 @@
 #include "topology/recovery/rejoin.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -14,6 +11,7 @@
 #include "recovery/transactions.hpp"
 #include "rejoin/comparison.hpp"
 #include "rejoin/replication_account.hpp"
+#include "rejoin/replication_check.hpp"
 #include "topology/mysql/session.hpp"
 #include "topology/recovery/fence.hpp"
 
@@ -25,7 +23,6 @@ using std::chrono::steady_clock;
 namespace {
 
 constexpr std::size_t most_siblings = 3;  // that are asked, one after the other
-constexpr std::chrono::milliseconds receiver_poll_interval{50};
 
 class Rejoining {
  public:
@@ -53,7 +50,6 @@ class Rejoining {
   asio::awaitable<void> add_ciphersuites();
   asio::awaitable<Report> close();
   Done change();
-  Done wait_until_receiving();
   [[nodiscard]] Report refusal(ExtraTransactions extra) const;
 
   asio::any_io_executor executor_;
@@ -165,8 +161,10 @@ Rejoining::Done Rejoining::find_account() {
   change_.positioning = mysql::Positioning::former_primary;
   change_.channel = model == nullptr ? "" : model->name;
   const auto own = std::ranges::find(old_.channels, change_.channel, &ReplicationChannel::name);
-  if (own == old_.channels.end() && model != nullptr) {
-    change_.tls = model->tls;
+  // A channel without TLS may be left from an earlier attempt, or from the operator who supplied the account.
+  auto tls = model != nullptr ? std::optional(model->tls) : request_.tls;
+  if (own == old_.channels.end() || (tls && tls->allowed && !own->tls.allowed)) {
+    change_.tls = std::move(tls);
   }
   std::string trouble;
   const auto take = [&](Result<ReplicationAccount> found) {
@@ -261,34 +259,8 @@ Rejoining::Done Rejoining::change() {
   if (!changed) {
     co_return changed;
   }
-  const auto received = co_await wait_until_receiving();
+  const auto received = co_await wait_until_replicating(*old_control_, change_, options_);
   co_return received;
-}
-
-Rejoining::Done Rejoining::wait_until_receiving() {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  const auto end = in(options_.start_timeout);
-  asio::steady_timer pause(executor_);
-  for (;;) {
-    const auto deadline = in(options_.statement_timeout);
-    const auto state = co_await old_control_->read_state(deadline);
-    if (!state) {
-      co_return state.error();
-    }
-    const auto channel = std::ranges::find(state->channels, change_.channel, &ReplicationChannel::name);
-    if (channel != state->channels.end() && channel->is_replicating()) {
-      co_return Result<void>();
-    }
-    const auto reason = channel == state->channels.end() ? std::string()
-                        : channel->last_io_errno != 0    ? channel->last_io_error
-                                                         : channel->last_sql_error;
-    if (!reason.empty() || steady_clock::now() >= end) {
-      co_return make_error(Errc::query_failed, names("was pointed at") + " and does not replicate: " +
-                                                   (reason.empty() ? "no connection yet" : reason));
-    }
-    pause.expires_after(receiver_poll_interval);
-    [[maybe_unused]] const auto [code] = co_await pause.async_wait(token);
-  }
 }
 
 Rejoining::Report Rejoining::refusal(ExtraTransactions extra) const {
@@ -312,7 +284,7 @@ asio::awaitable<Rejoining::Report> Rejoining::run() {
   if (!seen) {
     co_return seen.error();
   }
-  if (auto obstacle = find_obstacle(old_, new_)) {
+  if (auto obstacle = find_obstacle(old_, new_, options_.older_replicas)) {
     co_return std::move(*obstacle);
   }
   RejoinReport report;

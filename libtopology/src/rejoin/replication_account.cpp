@@ -39,6 +39,14 @@ asio::awaitable<Result<ResultSet>> rows_of(mysql::ConnectOptions server, std::st
   co_return std::move(answer->results.front());
 }
 
+// The default of MySQL 5.7; the variable was removed in 8.3.
+asio::awaitable<bool> uses_file_repository(mysql::ConnectOptions server, mysql::Deadline deadline) {
+  std::string name = "master_info_repository";
+  std::string statement = "SELECT @@GLOBAL." + name;
+  const auto rows = co_await rows_of(std::move(server), std::move(statement), std::move(name), deadline);
+  co_return rows.has_value() && rows->row(0).text(std::size_t{0}) == "FILE";
+}
+
 }  // namespace
 
 asio::awaitable<Result<ReplicationAccount>> ask_for_account(mysql::ConnectOptions server, std::string query,
@@ -72,7 +80,14 @@ asio::awaitable<Result<ReplicationAccount>> read_stored_account(mysql::ConnectOp
   const auto place = replica.server.to_string();
   std::string statement = "SELECT Channel_name, User_name, User_password FROM mysql.slave_master_info";
   std::string name = "reading mysql.slave_master_info";
-  const auto rows = co_await rows_of(std::move(replica), std::move(statement), std::move(name), deadline);
+  const auto rows = co_await rows_of(replica, std::move(statement), std::move(name), deadline);
+  if (!rows && rows.error().number == 0) {
+    const auto is_file = co_await uses_file_repository(std::move(replica), deadline);
+    if (is_file) {
+      co_return make_error(Errc::unsupported,
+                           place + " keeps its account in a file that cannot be read (master_info_repository=FILE)");
+    }
+  }
   if (!rows) {
     co_return rows.error();
   }

@@ -273,3 +273,51 @@ TEST_CASE("A provisional certificate is settled when the old master has ended") 
   CHECK(too_late.survived_before == last_ping);
   CHECK(settle(too_late, {last_ping, mysql(own(200))}) == too_late);
 }
+
+TEST_CASE("A provisional certificate expires, unless the old master is proved to be down in time") {
+  const auto provisional = certify(evidence());
+  const auto until = last_ping + 10s;
+  CHECK(certificate_at(provisional, until - 1ms) == provisional);
+  CHECK(certificate_at(provisional, until).verdict == CertificateVerdict::bounded);
+  CHECK(certificate_at(provisional, until).survived_before == last_ping);
+  CHECK(confirm_down(provisional, until) == provisional);
+  const auto down = confirm_down(provisional, until - 1ms);
+  CHECK(certificate_at(down, until + 24h).verdict == CertificateVerdict::lossless);
+  const auto doubted = doubt_down(down, until + 1h);
+  CHECK(certificate_at(doubted, until + 1h).verdict == CertificateVerdict::bounded);
+  const auto settled = settle(doubted, {until + 2h, mysql(own(103)), topology::recovery::Restart::unobserved});
+  CHECK(certificate_at(doubt_down(settled, until + 3h), until + 3h).verdict == CertificateVerdict::lossless);
+}
+
+TEST_CASE("An old master's extra transactions are unacknowledged only with proof of when they were written") {
+  using topology::recovery::Restart;
+  const auto provisional = certify(evidence());
+  const auto soon = last_ping + 1s;
+  const auto down = confirm_down(provisional, soon);
+  const auto verdict = [&](const Certificate& certificate, int transactions, Restart restart) {
+    return to_string(settle(certificate, {soon, mysql(own(transactions)), restart}).verdict);
+  };
+  CHECK(verdict(provisional, 105, Restart::unobserved) == "BOUNDED");
+  CHECK(verdict(down, 105, Restart::unobserved) == "BOUNDED");
+  CHECK(verdict(down, 105, Restart::read_only) == "LOSSLESS");
+  CHECK(verdict(down, 105, Restart::none) == "BOUNDED");        // a firewall had refused the connections
+  CHECK(verdict(down, 101, Restart::unobserved) == "BOUNDED");  // it may have used GTIDs again
+  CHECK(verdict(down, 101, Restart::read_only) == "LOSSLESS");
+  const auto settled = settle(down, {soon, mysql(own(105)), Restart::read_only});
+  CHECK(settle(settled, {soon + 1h, mysql(own(105)), Restart::unobserved}) == settled);
+  CHECK(verdict(settled, 106, Restart::unobserved) == "BOUNDED");
+}
+
+TEST_CASE("Nothing is certified of a master that may have reused GTIDs") {
+  auto changed = evidence();
+  SECTION("its set shrank between two pings") {
+    changed.lost.pings.lost_commits = mysql(uuid(1) + ":90-95");
+  }
+  SECTION("the successor has more of its transactions than it has itself") {
+    changed.ended = EndedMaster{last_ping, mysql(own(101))};
+  }
+  SECTION("it rejected the successor's position") {
+    changed.before.front().state.channels.at(0).last_io_errno = 13114;
+  }
+  CHECK(certify(changed).verdict == CertificateVerdict::unknown);
+}

@@ -189,6 +189,22 @@ TEST_CASE("a master without an account for replication gets its siblings', or th
   CHECK(support::wait_until([&] { return rows_of(cluster.old_master()) == rows_of(cluster.new_master()); }, 20s));
 }
 
+#ifdef TEST_WITH_MYSQL  // which has a certificate by default
+TEST_CASE("without a sibling an old master gets the TLS settings that its successor had") {
+  Cluster cluster;
+  cluster.replace_master();
+  topology::recovery::RejoinRequest request{key_of(cluster.old_master()), key_of(cluster.new_master())};
+  request.tls.emplace().allowed = true;
+  auto options = by_recovery_account();
+  options.credentials_query = credentials_query();
+  Controlled old_master(cluster.old_master());
+  const auto report = old_master.run(topology::recovery::rejoin(std::move(request), std::move(options)));
+  INFO(report);
+  REQUIRE(report);
+  CHECK(old_master.state().channels.at(0).tls.allowed);
+}
+#endif
+
 TEST_CASE("a lost replica follows the new master, unless its relay logs have what that one lacks") {
   Cluster cluster;
   Controlled successor(cluster.new_master());
@@ -206,6 +222,13 @@ TEST_CASE("a lost replica follows the new master, unless its relay logs have wha
     cluster.old_master().kill();
     REQUIRE(repoint());
     CHECK(support::wait_until([&] { return rows_of(cluster.sibling()) == rows_of(cluster.new_master()); }, 20s));
+  }
+  SECTION("the new master rejects its account") {
+    cluster.old_master().kill();
+    cluster.new_master().execute("ALTER USER '" + sandbox::replication_account().name + "' IDENTIFIED BY 'another'");
+    const auto moved = repoint();
+    REQUIRE_FALSE(moved);
+    CHECK_THAT(moved.error().message(), Catch::Contains("does not replicate"));
   }
   SECTION("it has received a write that it has not applied") {
     auto blocker = cluster.sibling().connect(sandbox::root_account());

@@ -48,8 +48,8 @@ struct Certificate {
   std::string reason{};  // for people; never empty
   // What was committed before is there, also where the verdict is no other than that.
   std::optional<SystemTime> survived_before{};
-  // Of lossless: nobody knows yet whether the old master has really ended. If it lives, it waits for acknowledgements
-  // that do not come, and from this moment on it may go on without them. settle() decides.
+  // Of lossless: it is not known yet whether the old master has stopped. If it runs, its commits wait for
+  // acknowledgements until this time, and may succeed without them afterwards. See certificate_at().
   std::optional<SystemTime> provisional_until{};
   InstanceKey master{};
   InstanceKey successor{};
@@ -58,14 +58,24 @@ struct Certificate {
   TransactionSet missing{};
   DurabilityRule rule{};
   std::vector<CertifiedReplica> replicas{};  // in the order of the evidence
+  // Of lossless: the old master has refused connections since this time, and has not been read yet.
+  std::optional<SystemTime> down_since{};
 
   friend bool operator==(const Certificate&, const Certificate&) = default;
+};
+
+// Whether an old master has restarted since its last ping.
+enum class Restart {
+  none,
+  read_only,   // it was seen to be down from EndedMaster::at until it came back read-only
+  unobserved,  // it may have accepted writes after the restart, without waiting for replicas
 };
 
 // The old master, once it cannot acknowledge anything any more.
 struct EndedMaster {
   SystemTime at{};              // since when: it was fenced, or its process ended and it came back read-only
   TransactionSet transactions;  // that it has; on MariaDB its @@gtid_binlog_state
+  Restart restart = Restart::none;
 };
 
 // Every contender must have its instance.
@@ -87,7 +97,19 @@ struct CertificateEvidence {
 // whole commit group, though no replica has it (tried on 10.11).
 [[nodiscard]] Certificate certify(const CertificateEvidence& evidence);
 
-// The final form of a provisional certificate; others stay as they are.
+// The functions below revise a lossless certificate as more becomes known of the old master, and return any other
+// unchanged. All are pure.
+
+// The old master's host has refused every connection since the promotion, the first at that time. That proves that the
+// process has ended; a timeout or an unreachable host proves nothing.
+[[nodiscard]] Certificate confirm_down(Certificate certificate, SystemTime since);
+// It no longer refuses connections and is not fenced, so it may be running: undoes confirm_down().
+[[nodiscard]] Certificate doubt_down(Certificate certificate, SystemTime at);
+// It is read-only and its transactions have been read. Call it again whenever it had to be fenced again.
 [[nodiscard]] Certificate settle(Certificate certificate, const EndedMaster& master);
+
+// What may be shown at that time: a provisional certificate is bounded once it has expired. Keep the original for the
+// functions above, since the old master may still prove that nothing was lost.
+[[nodiscard]] Certificate certificate_at(Certificate certificate, SystemTime now);
 
 }  // namespace topology::recovery

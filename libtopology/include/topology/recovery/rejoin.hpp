@@ -6,6 +6,7 @@
 #include <concepts>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -46,10 +47,15 @@ struct RejoinRequest {
   // MySQL, the account that they have stored.
   std::vector<InstanceKey> siblings{};
   RejoinMode mode = RejoinMode::carry_out;
+  // The TLS settings that the new master had as a replica; used when no sibling answers.
+  std::optional<ReplicationTls> tls = std::nullopt;
 };
 
+// Whether a server may replicate from a source of a later release series, whose binary log it may be unable to apply.
+enum class OlderReplicas { refused, allowed };
+
 struct RejoinOptions {
-  // How to reach a server. Must not block or throw.
+  // How to reach a server; set ConnectOptions::expected_identity where it is known. Must not block or throw.
   std::function<mysql::ConnectOptions(const InstanceKey&)> connect_options{};
   // Asked of the new master: one row of user, password and optionally the files of CA, certificate and key; "" for
   // none.
@@ -57,6 +63,7 @@ struct RejoinOptions {
   std::chrono::milliseconds connect_timeout{1000};
   std::chrono::milliseconds statement_timeout{5000};
   std::chrono::milliseconds start_timeout{10'000};  // until the old master receives from the new one
+  OlderReplicas older_replicas = OlderReplicas::refused;
 };
 
 // What braces become in a call: see topology/views.hpp. Siblings need a name.
@@ -104,9 +111,9 @@ boost::asio::awaitable<Result<RejoinReport>> rejoin(RejoinRequest request, Rejoi
 // (mysql.slave_master_info).
 //
 // Errors: a server that cannot be reached or asked; no account for replication (the text names the remedies); servers
-// that cannot be compared, or of which the new one follows the old one; replication that was set up and does not run.
-// Returns within the sum of its timeouts. Runs on the caller's executor, which must run one handler at a time; the
-// caller must not be cancelled meanwhile.
+// that cannot be compared, or of which the new one follows the old one or is of a later release series; replication
+// that was set up and does not run. Returns within the sum of its timeouts. Runs on the caller's executor, which must
+// run one handler at a time; the caller must not be cancelled meanwhile.
 template <std::convertible_to<RejoinRequest> Request = RejoinRequestView,
           std::convertible_to<RejoinOptions> Options = RejoinOptionsView>
 [[nodiscard]] boost::asio::awaitable<Result<RejoinReport>> rejoin(Request request, Options options) {
