@@ -149,6 +149,7 @@ TEST_CASE("the server's error is its message, and its details as JSON", "[client
   };
   CHECK(shown("no host 'db2 ' or '', but 'db3'") == "no host 'db2 ' or '', but db3");
   CHECK(shown("host ' db2\\n' isn't known") == "host ' db2 ' isnt known");
+  CHECK(shown("try MASTER_HOST = 'db2', MASTER_USER = 'u'") == "try MASTER_HOST = 'db2', MASTER_USER = 'u'");
   const auto detailed = answered("discover", R"({"Code":"ERROR","Message":"m","Details":{"Hostname":"db2","Port":1}})");
   REQUIRE(detailed.has_error());
   CHECK(detailed.error().output == "{\"Hostname\":\"db2\",\"Port\":1}\n");
@@ -242,4 +243,12 @@ TEST_CASE("the leader of the group is named, or it is a failure", "[client]") {
   CHECK(printed("raft-leader-hostname", envelope(R"({"Hostname":"node1","IsRaftLeader":false})")) ==
         "error: Cannot determine raft state: it does not lead");
   CHECK(printed("raft-elect-leader", envelope(R"("node2")")) == "node2\n");
+}
+
+TEST_CASE("a recovery that succeeded with errors is a warning", "[client]") {
+  const auto warning = [](const std::string& message) {
+    return warning_in(find_command("recover").value(), {200, "OK", R"({"Code":"OK","Message":")" + message + "\"}"});
+  };
+  CHECK(warning("Master failed over").empty());
+  CHECK(warning("Master failed over, with errors: one") == "Master failed over, with errors: one");
 }

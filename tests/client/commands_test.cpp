@@ -162,6 +162,10 @@ TEST_CASE("a command that has no dry run is not carried out in its place", "[cli
         "error: Command 'forget' has no --dry-run; nothing was done");
   CHECK(path_of("api", {.path = "recover/db1/3306", .dry_run = true}) ==
         "error: Command 'api' has no --dry-run; nothing was done");
+  CHECK(path_of("force-master-failover", {.alias = "main", .dry_run = true, .force = true}) ==
+        "force-master-failover/main?dry-run=true&force=true");
+  CHECK(path_of("discover", {.instance = "db1", .force = true}) ==
+        "error: Command 'discover' has no --force; nothing was done");
   CHECK(path_of("discover", {.instance = "db1", .accept_data_loss = true}) ==
         "error: Command 'discover' has no --accept-data-loss; nothing was done");
   CHECK(path_of("explain", {.instance = "db1", .dry_run = true}) == "explain/db1");

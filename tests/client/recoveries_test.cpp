@@ -39,3 +39,14 @@ TEST_CASE("a recovery is a line with its outcome, what was lost, and where its s
         "  its steps: -c api -P audit-recovery-steps/ab12\n");
   CHECK(recovery_lines(nullptr).empty());
 }
+
+TEST_CASE("failed parts, a provisional verdict and a reopened master are shown as such", "[client]") {
+  const std::string ended = R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)";
+  CHECK_THAT(recovery_lines(recovery(ended + R"("AllErrors":["one","two"])")),
+             Catch::Contains("db2:3306 has taken its place, with errors: one; two\n"));
+  CHECK_THAT(recovery_lines(recovery(
+                 ended + R"("Certificate":{"Verdict":"LOSSLESS","Reason":"r","ProvisionalUntil":"19:05:22Z"})")),
+             Catch::Contains("  LOSSLESS (provisional until 19:05:22Z): r\n"));
+  CHECK_THAT(recovery_lines(recovery(ended + R"("SuccessorKey":{"Hostname":"db1","Port":3306})")),
+             Catch::Contains("of db1:3306: it takes writes again\n"));
+}

@@ -85,6 +85,20 @@ TEST_CASE("a page acknowledges a recovery") {
   CHECK(fixture.operators.state().audit({}).value().front().cluster_id == "c");
 }
 
+TEST_CASE("the options of a recovery are booleans in the body") {
+  ApiFixture fixture;
+  const std::string path = "clusters/db1.example.com:3306/take-over";
+  const std::string candidate = R"({"designatedHost":"db2.example.com","designatedPort":"3306",)";
+  CHECK(send(fixture, path, {.body = candidate + R"("force":"yes"})"}).status == 400);
+  CHECK(fixture.recoveries.orders.empty());
+  static_cast<void>(send(fixture, path, {.body = candidate + R"("force":true,"dryRun":true})"}));
+  const auto& order = fixture.recoveries.orders.at(0);
+  CHECK(order.candidate == topology::InstanceKey{"db2.example.com", 3306});
+  CHECK(order.force);
+  CHECK(order.dry_run);
+  CHECK_FALSE(order.accept_data_loss);
+}
+
 TEST_CASE("what another site's page could send does nothing") {
   ApiFixture fixture;
   CHECK(send(fixture, begin, {.body = words, .site = "cross-site"}).status == 403);

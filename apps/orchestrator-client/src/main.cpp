@@ -79,7 +79,7 @@ int main(int count, char* arguments[]) try {
   const auto options = parse_options(words, read_variables());
   if (!options) return report(options.error());
   for (const std::size_t secret : options->secret_arguments) overwrite(arguments[secret + 1]);
-  const auto output = run(*options);
+  const auto output = run(*options, complain);
   if (!output) return report(output.error());
   return print(*output) ? EXIT_SUCCESS : EXIT_FAILURE;
 } catch (const std::exception& problem) {

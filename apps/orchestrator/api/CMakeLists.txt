@@ -6,6 +6,7 @@ target_include_directories(orchestrator_json_writer PUBLIC "${CMAKE_CURRENT_SOUR
 # The legacy JSON forms, without any I/O.
 add_library(orchestrator_json STATIC
   analysis_json.cpp
+  certificate_json.cpp
   discovery_metrics.cpp
   instance_document.cpp
   instance_json.cpp
@@ -16,7 +17,8 @@ add_library(orchestrator_json STATIC
   timestamps.cpp)
 orchestrator_configure_target(orchestrator_json)
 target_include_directories(orchestrator_json PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
-target_link_libraries(orchestrator_json PUBLIC orchestrator_json_writer orchestrator_state topology::core PRIVATE fmt::fmt)
+target_link_libraries(orchestrator_json PUBLIC orchestrator_json_writer orchestrator_state topology::core topology::recovery
+  PRIVATE Boost::json fmt::fmt)
 
 # The routes.
 add_library(orchestrator_api STATIC

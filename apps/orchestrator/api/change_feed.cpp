@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/certificate_json.hpp"
 #include "api/json_writer.hpp"
 #include "api/objects.hpp"
 
@@ -39,7 +40,8 @@ std::string text_of(const Recoveries::Findings& findings) {
 
 std::string text_of(const state::Recovery& recovery) {
   return recovery.uid + " " + std::to_string(recovery.ended_at.time_since_epoch().count()) + " " +
-         (recovery.acknowledgement.given ? "acknowledged " : "") + recovery.certificate + "\n";
+         (recovery.acknowledgement.given ? "acknowledged " : "") +
+         certificate_json_at(recovery.certificate, std::chrono::system_clock::now()) + "\n";
 }
 
 std::string text_of(const std::vector<state::RecoveryStep>& live_steps, topology::SystemTime now) {

@@ -16,6 +16,8 @@ std::string_view to_string(Severity severity) noexcept {
       return "weakens";
     case Severity::unknown:
       return "unknown";
+    case Severity::note:
+      return "note";
   }
   return "";
 }
@@ -56,6 +58,18 @@ std::string_view to_string(Kind kind) noexcept {
       return "semi-sync-wait-point";
     case Kind::unreachable:
       return "unreachable";
+    case Kind::cannot_follow:
+      return "cannot-follow";
+    case Kind::outside_source:
+      return "outside-source";
+    case Kind::sync_binlog:
+      return "sync-binlog";
+    case Kind::optional_grants:
+      return "optional-grants";
+    case Kind::state_on_master:
+      return "state-on-master";
+    case Kind::old_master:
+      return "old-master";
   }
   return "";
 }

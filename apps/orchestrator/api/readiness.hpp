@@ -16,9 +16,10 @@ namespace orchestrator::api {
 // One thing that is in the way of a failover, or that spoils it.
 struct ReadinessPoint {
   enum class Severity {
-    prevents,  // the master would not be replaced
+    prevents,  // the master would not be replaced, or for lack of GTIDs no replica could follow the successor
     weakens,   // it would be, with less than could be had
     unknown,   // what could not be found out; says nothing against the cluster
+    note,      // an optional improvement
   };
   // At most one of each kind for an instance.
   enum class Kind {
@@ -39,6 +40,12 @@ struct ReadinessPoint {
     semi_sync_wait_no_replica,
     semi_sync_wait_point,
     unreachable,
+    cannot_follow,    // the replica could not replicate from the successor
+    outside_source,   // the master replicates from a server outside the cluster
+    sync_binlog,      // not 1
+    optional_grants,  // privileges that would improve a failover
+    state_on_master,  // the orchestrator's own state is stored on the master
+    old_master,       // the master has already been replaced
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
@@ -49,7 +56,7 @@ struct ReadinessPoint {
   friend bool operator==(const ReadinessPoint&, const ReadinessPoint&) = default;
 };
 
-// "prevents", "weakens", "unknown".
+// "prevents", "weakens", "unknown", "note".
 [[nodiscard]] std::string_view to_string(ReadinessPoint::Severity severity) noexcept;
 // "global-switch", "filter" …
 [[nodiscard]] std::string_view to_string(ReadinessPoint::Kind kind) noexcept;

@@ -35,6 +35,8 @@ std::string_view to_string(Blocker::Kind kind) noexcept {
       return "not-actionable";
     case Blocker::Kind::too_many_recoveries:
       return "too-many-recoveries";
+    case Blocker::Kind::state_unavailable:
+      return "state-unavailable";
   }
   return "";
 }

@@ -35,6 +35,7 @@ struct RecoveryRequest {
   bool dry_run = false;                              // change nothing, say what would be done
   bool accept_data_loss = false;                     // see topology::recovery::ChoicePolicy::accept_any_loss
   std::string requested_by{};                        // for the audit
+  bool force = false;                                // see topology::recovery::ChoicePolicy::force
 };
 
 // Something that keeps failures from being recovered automatically.
@@ -48,6 +49,7 @@ struct Blocker {
     missing_grants,       // the orchestrator's account cannot do what a recovery needs
     not_actionable,       // the analysis starts no recovery
     too_many_recoveries,  // MaxAutomaticRecoveries
+    state_unavailable,    // the orchestrator's own state cannot be read
   };
   Kind kind = Kind::not_actionable;
   std::string reason{};  // for people: "recoveries are disabled for all clusters"
@@ -83,6 +85,7 @@ struct RecoveryOutcome {
   std::vector<RecoveryStepReport> steps{};           // in the order of their beginnings
   std::vector<topology::recovery::InstanceVerdict> verdicts{};  // of everybody who could have become the successor
   std::vector<Blocker> blockers{};                              // what would have kept it from happening automatically
+  std::vector<std::string> errors{};                            // of one that succeeded: the parts that failed
 };
 
 // The state of a cluster for an operator who is called at night.

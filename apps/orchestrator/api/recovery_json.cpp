@@ -2,6 +2,7 @@
 #include "api/recovery_json.hpp"
 
 #include "api/analysis_json.hpp"
+#include "api/certificate_json.hpp"
 #include "api/instance_document.hpp"
 #include "api/json_writer.hpp"
 #include "api/objects.hpp"
@@ -78,7 +79,7 @@ void write_recovery(JsonWriter& out, const state::Recovery& recovery, const Reco
   out.key("RelatedRecoveryId").number(recovery.related_recovery_id);
   out.key("Type").text(recovery.type).key("RecoveryType").text(recovery.recovery_type);
   if (recovery.certificate.starts_with('{')) {
-    out.key("Certificate").raw(recovery.certificate);
+    out.key("Certificate").raw(certificate_json_at(recovery.certificate, view.now));
   }
   out.end_object();
 }

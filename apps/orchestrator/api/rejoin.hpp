@@ -13,6 +13,7 @@ namespace orchestrator::api {
 struct RejoinOrder {
   topology::InstanceKey instance{};
   bool dry_run = false;  // change nothing, say what would be done
+  bool force = false;    // accept a server with another identity, such as a rebuilt one, or of an earlier version
 };
 
 struct RejoinOutcome {

@@ -83,14 +83,16 @@ Result<RecoveryRequest> request_of(const Call& call, const RequestContext& conte
   const auto& query = context.request.query;
   const auto dry_run = is_set(query, "dry-run");
   const auto accept_data_loss = is_set(query, "accept-data-loss");
+  const auto force = is_set(query, "force");
   const auto without_hooks = is_set(query, "skipProcesses");
-  for (const auto* flag : {&dry_run, &accept_data_loss, &without_hooks}) {
+  for (const auto* flag : {&dry_run, &accept_data_loss, &force, &without_hooks}) {
     if (!*flag) {
       return flag->error();
     }
   }
   request.dry_run = *dry_run;
   request.accept_data_loss = *accept_data_loss;
+  request.force = *force;
   if (*without_hooks && command == RecoveryCommand::recover) {
     request.command = RecoveryCommand::recover_lite;
   }
@@ -109,6 +111,15 @@ std::string with_reason(const std::string& message, const std::string& reason) {
   return reason.empty() ? message : message + ": " + reason;
 }
 
+// The client shows a message with these words as a warning.
+std::string with_errors(std::string message, const RecoveryOutcome& outcome) {
+  const char* separator = ", with errors: ";
+  for (const auto& error : outcome.errors) {
+    message += std::exchange(separator, "; ") + error;
+  }
+  return message;
+}
+
 // The legacy answer of recover: the promoted instance, or the failed one.
 Response recovered(const Call& call, const InstanceKey& failed, const RecoveryOutcome& outcome) {
   switch (outcome.end) {
@@ -120,7 +131,8 @@ Response recovered(const Call& call, const InstanceKey& failed, const RecoveryOu
     case RecoveryOutcome::End::recovered:
       break;
   }
-  return call.envelope.ok("Recovery executed on " + failed.to_string(), key_json(outcome.successor.value_or(failed)));
+  return call.envelope.ok(with_errors("Recovery executed on " + failed.to_string(), outcome),
+                          key_json(outcome.successor.value_or(failed)));
 }
 
 // What is known when the state has no record of the recovery.
@@ -147,7 +159,7 @@ asio::awaitable<Response> failed_over(const ApiServices& services, InstanceKey f
   const Call call(services);
   const auto details = recovery_json(record, {call.view.now, call.settings->recovery_block});
   if (outcome.end == RecoveryOutcome::End::recovered) {
-    co_return call.envelope.ok("Master failed over", details);
+    co_return call.envelope.ok(with_errors("Master failed over", outcome), details);
   }
   co_return call.envelope.error(with_reason("Master not failed over", outcome.message), details);
 }
@@ -157,9 +169,15 @@ std::string account_of(const RecoveryRequest& order, const RecoveryOutcome& outc
   if (order.accept_data_loss) {
     text += ", accepting data loss";
   }
-  return outcome.end == RecoveryOutcome::End::recovered
-             ? text + ": " + outcome.successor.value_or(order.failed).to_string() + " has taken its place"
-             : with_reason(text + ": not replaced", outcome.message);
+  if (order.force) {
+    text += ", overriding vetoes";
+  }
+  if (outcome.end != RecoveryOutcome::End::recovered) {
+    return with_reason(text + ": not replaced", outcome.message);
+  }
+  const auto successor = outcome.successor.value_or(order.failed);
+  const auto* const result = successor == order.failed ? " takes writes again" : " has taken its place";
+  return with_errors(text + ": " + successor.to_string() + result, outcome);
 }
 
 asio::awaitable<Response> recover(const ApiServices& services, RequestContext context, RecoveryCommand command) {

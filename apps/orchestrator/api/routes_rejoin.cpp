@@ -22,14 +22,17 @@ Result<RejoinOrder> order_of(const Call& call, const RequestContext& context) {
   }
   const auto dry_run = is_set(context.request.query, "dry-run");
   const auto accept_data_loss = is_set(context.request.query, "accept-data-loss");
-  if (!dry_run || !accept_data_loss) {
-    return dry_run ? accept_data_loss.error() : dry_run.error();
+  const auto force = is_set(context.request.query, "force");
+  for (const auto* flag : {&dry_run, &accept_data_loss, &force}) {
+    if (!*flag) {
+      return flag->error();
+    }
   }
   if (*accept_data_loss) {
     return topology::make_error(topology::Errc::invalid_argument,
                                 "a server cannot rejoin with transactions that its master lacks; nothing was done");
   }
-  return RejoinOrder{.instance = *key, .dry_run = *dry_run};
+  return RejoinOrder{.instance = *key, .dry_run = *dry_run, .force = *force};
 }
 
 asio::awaitable<Response> rejoin(const ApiServices& services, RequestContext context) {

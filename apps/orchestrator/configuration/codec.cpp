@@ -207,6 +207,17 @@ void Codec<std::int64_t>::print(const std::int64_t& value, std::string& out) {
   out += std::to_string(value);
 }
 
+std::string Codec<std::optional<std::int64_t>>::read(const json::value& value, const Limits& allowed,
+                                                     std::optional<std::int64_t>& target) {
+  std::int64_t number = 0;
+  auto problem = read_integer(value, allowed, number);
+  if (problem.empty()) target = number;
+  return problem;
+}
+void Codec<std::optional<std::int64_t>>::print(const std::optional<std::int64_t>& value, std::string& out) {
+  out += value ? std::to_string(*value) : "null";
+}
+
 std::string Codec<double>::read(const json::value& value, const Limits& allowed, double& target) {
   const double number = value.is_number() ? value.to_number<double>() : -1;
   if (number < static_cast<double>(allowed.min) || number > static_cast<double>(allowed.max)) {

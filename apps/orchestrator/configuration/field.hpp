@@ -26,6 +26,7 @@ ORCHESTRATOR_CODEC(bool, "boolean", 0, 0);
 ORCHESTRATOR_CODEC(int, "integer", 0, std::numeric_limits<int>::max());
 ORCHESTRATOR_CODEC(std::uint16_t, "port", 1, 65535);
 ORCHESTRATOR_CODEC(std::int64_t, "integer", 0, std::int64_t{1} << 53);
+ORCHESTRATOR_CODEC(std::optional<std::int64_t>, "integer", 0, std::int64_t{1} << 53);
 ORCHESTRATOR_CODEC(double, "number", 0, 1000000);
 ORCHESTRATOR_CODEC(std::string, "string", 0, 0);
 ORCHESTRATOR_CODEC(Secret, "secret", 0, 0);

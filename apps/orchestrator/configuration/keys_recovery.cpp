@@ -142,8 +142,8 @@ constexpr Key recovery_keys[] = {
                                              "new master, if it has no transactions of its own."),
     recovery<&R::max_automatic_recoveries>(
         "MaxAutomaticRecoveries",
-        "How many automatic recoveries may start within MaxAutomaticRecoveriesSeconds; the others wait, since so many "
-        "failures at once rather are one of the network. 0 is no limit."),
+        "How many automatic recoveries may start within MaxAutomaticRecoveriesSeconds; the others wait. 0 is no limit. "
+        "When it is not set, the limit is 20 and counts only failures that rest on the timeouts of one node."),
     recovery<&R::max_automatic_recoveries_period>("MaxAutomaticRecoveriesSeconds",
                                                   "The time that MaxAutomaticRecoveries is about.")
         .range(1, 86'400),
@@ -164,8 +164,9 @@ constexpr Key hook_keys[] = {
     hook<&H::timeout>("HookTimeoutSeconds",
                       "How long each command of the lists below may take, unless the list has a key of its own for "
                       "that; 0 is no limit."),
-    hook<&H::on_failure_detection>("OnFailureDetectionProcesses",
-                                   "Run when a failure was detected; a failing one ends the recovery."),
+    hook<&H::on_failure_detection>(
+        "OnFailureDetectionProcesses",
+        "Run when a failure was detected; a failing one ends the recovery only with FailureDetectionHooksCanVeto."),
     hook<&H::pre_graceful_takeover>("PreGracefulTakeoverProcesses",
                                     "Run before a graceful takeover; a failing one ends it."),
     hook<&H::pre_failover>("PreFailoverProcesses", "Run before a recovery; a failing one ends it."),

@@ -117,8 +117,7 @@ constexpr Key discovery_keys[] = {
         "Set super_read_only together with read_only."}
         .without_effect(),
     Key{"LowerReplicaVersionAllowed", discovery<&DiscoverySettings::lower_replica_version_allowed>,
-        "Allow a replica of an older version than its master."}
-        .without_effect(),
+        "Let an old master or a lost replica rejoin below a master of a later release series."},
 };
 
 template <auto M>

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -48,7 +49,7 @@ struct RecoverySettings {
   std::chrono::seconds reasonable_locked_semi_sync_master{0};
   bool expect_failure_analysis_consensus = true;
   bool auto_rejoin_deposed_master = false;
-  std::int64_t max_automatic_recoveries = 20;  // within the next one; 0: no limit
+  std::optional<std::int64_t> max_automatic_recoveries;  // within the next one; see RecoveryPace::limit()
   std::chrono::seconds max_automatic_recoveries_period{60};
 
   // How long a master has to be gone before it is replaced, beyond what it takes to be sure of that.

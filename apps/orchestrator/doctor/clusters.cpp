@@ -36,6 +36,9 @@ std::string key_of(const json::value& key) {
 }
 
 Grade grade_of(const json::value& point) {
+  if (text_of(point, "Severity") == "note") {
+    return Grade::good;
+  }
   const bool is_fault = text_of(point, "Severity") == "prevents" && member(point, "IsIntended") != true;
   return is_fault ? Grade::bad : Grade::doubtful;
 }

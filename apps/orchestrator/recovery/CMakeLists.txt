@@ -2,7 +2,6 @@
 add_library(orchestrator_recovery STATIC
   active_recoveries.cpp
   aftermath.cpp
-  certificate_json.cpp
   certificate_settlement.cpp
   contenders.cpp
   deposed_master.cpp
@@ -23,9 +22,11 @@ add_library(orchestrator_recovery STATIC
   readiness_service.cpp
   recovery_history.cpp
   recovery_hooks.cpp
+  recovery_order.cpp
   recovery_pace.cpp
   recovery_run.cpp
   recovery_service.cpp
+  refusal_check.cpp
   rejoin_options.cpp
   replaced_masters.cpp
   replicated_journal.cpp
@@ -36,4 +37,4 @@ orchestrator_configure_target(orchestrator_recovery)
 target_link_libraries(orchestrator_recovery
   PUBLIC orchestrator_api orchestrator_group orchestrator_hooks orchestrator_metrics orchestrator_settings orchestrator_state
     topology::discovery topology::recovery
-  PRIVATE orchestrator_logging Boost::json fmt::fmt spdlog::spdlog)
+  PRIVATE orchestrator_logging orchestrator::net Boost::json fmt::fmt spdlog::spdlog)

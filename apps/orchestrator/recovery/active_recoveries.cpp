@@ -58,7 +58,9 @@ ActiveRecoveries::ActiveRecoveries(asio::any_io_executor executor, const Configu
       parts_(std::move(parts)),
       on_ended_(std::move(on_ended)),
       hooks_(executor_, hook_options(parts_.metrics)),
-      deposed_masters_(executor_, configuration, {parts_.state, parts_.discovery}) {
+      deposed_masters_(
+          executor_, configuration,
+          {parts_.state, parts_.discovery, [this](const topology::ClusterId& cluster) { return is_busy(cluster); }}) {
   reconfigure();
 }
 
@@ -84,6 +86,10 @@ void ActiveRecoveries::spawn(Task task) {
 // ---- The past ------------------------------------------------------------------------------------------------------
 
 asio::awaitable<void> ActiveRecoveries::learn_history() {
+  const bool knows_deposed = co_await deposed_masters_.load();
+  if (!knows_deposed) {
+    co_return;
+  }
   const auto history = co_await load_recovery_history(parts_.state);
   if (!history) {
     spdlog::warn("nothing is recovered yet: earlier recoveries cannot be read: {}", history.error().message());
@@ -109,11 +115,10 @@ void ActiveRecoveries::resume(const UnfinishedRecovery& unfinished) {
   log_warning({.cluster = recovery.cluster_alias, .recovery_uid = recovery.uid},
               "recovery of cluster {}: this node goes on with what {} had begun", recovery.cluster_alias,
               recovery.node_hostname);
-  RecoveryOrder order;
-  order.unfinished = std::make_shared<const UnfinishedRecovery>(unfinished);
+  RecoveryRun resumed{.order = unfinished.order, .unfinished = std::make_shared<const UnfinishedRecovery>(unfinished)};
   auto finding = failure_of(recovery, *parts_.discovery.topology());
   busy_.insert(finding.cluster.id);
-  spawn(run(shared_from_this(), nullptr, std::move(finding), std::move(order)));
+  spawn(run(shared_from_this(), nullptr, std::move(finding), std::move(resumed)));
 }
 
 asio::awaitable<void> ActiveRecoveries::finish_hooks_of(std::shared_ptr<ActiveRecoveries> self,
@@ -142,20 +147,63 @@ bool ActiveRecoveries::may_be_deposed(const InstanceKey& instance) const {
   return replaced_.contains(instance) || deposed_masters_.may_contain(instance);
 }
 
+std::string ActiveRecoveries::reason_not_to_replace(const InstanceKey& master) const {
+  const auto successor = deposed_masters_.successor_of(master);
+  const auto topology = parts_.discovery.topology();
+  const auto old_index = topology->find(master);
+  const auto new_index = successor ? topology->find(*successor) : std::nullopt;
+  // In one cluster with its successor it has been given a place again.
+  if (!old_index || !new_index || topology->node(*old_index).cluster == topology->node(*new_index).cluster) {
+    return {};
+  }
+  return master.to_string() + " was already replaced by " + successor->to_string() +
+         "; promoting one of its replicas would make a second master";
+}
+
 bool ActiveRecoveries::is_resting(const Finding& finding) const {
   return pace_.is_resting(paced(finding), steady_clock::now());
 }
 
-std::string ActiveRecoveries::reason_to_wait() const {
-  return pace_.reason_to_wait(steady_clock::now());
+asio::awaitable<void> ActiveRecoveries::end_backoffs() {
+  const auto backoffs = backoffs_;
+  for (const auto& backoff : backoffs) {
+    const auto& cluster = backoff.first;
+    const bool is_over = !pace_.is_resting(cluster, steady_clock::now());
+    bool is_lifted = false;
+    if (!is_over && backoff.second.empty()) {
+      const auto blockers = co_await past_blockers(parts_.state, cluster, configuration_.recovery.recovery_block);
+      is_lifted = blockers.empty();
+    } else if (!is_over) {
+      const auto question = [uid = backoff.second](state::State& state) { return state.recoveries({.uid = uid}); };
+      const auto found = co_await parts_.state.ask(question);
+      is_lifted = found && !found->empty() && found->front().acknowledgement.given;
+    }
+    if (is_lifted) {
+      pace_.reset(cluster);
+    }
+    if (is_over || is_lifted) {
+      backoffs_.erase(cluster);
+    }
+  }
+}
+
+RecoveryPace::Evidence ActiveRecoveries::evidence_for(const Finding& finding) const {
+  const auto& judgements = parts_.monitor.judgements();
+  const auto found = judgements.find(finding.key);
+  const bool is_proven = found != judgements.end() && found->second.is_proven;
+  return is_proven ? RecoveryPace::Evidence::proof : RecoveryPace::Evidence::timeouts;
+}
+
+std::string ActiveRecoveries::reason_to_wait(const Finding& finding) const {
+  return pace_.reason_to_wait(steady_clock::now(), evidence_for(finding));
 }
 
 void ActiveRecoveries::begin(Finding finding) {
   busy_.insert(finding.cluster.id);
   if (kind_of(finding) != RecoveredKind::read_only_master) {
-    pace_.begun(steady_clock::now());
+    pace_.begun(steady_clock::now(), evidence_for(finding));
   }
-  RecoveryOrder automatic;
+  RecoveryRun automatic;
   spawn(run(shared_from_this(), nullptr, std::move(finding), std::move(automatic)));
 }
 
@@ -166,7 +214,8 @@ asio::awaitable<topology::Result<RecoveryReport>> ActiveRecoveries::recover(Find
                                    "a recovery of cluster " + finding.cluster.alias + " is under way");
   }
   const auto waiter = std::make_shared<Waiter>(executor_);
-  spawn(run(shared_from_this(), waiter, std::move(finding), std::move(order)));
+  RecoveryRun ordered{.order = std::move(order)};
+  spawn(run(shared_from_this(), waiter, std::move(finding), std::move(ordered)));
   while (!waiter->report) {
     [[maybe_unused]] const auto [code] = co_await waiter->ended.async_wait(token);
   }
@@ -174,7 +223,7 @@ asio::awaitable<topology::Result<RecoveryReport>> ActiveRecoveries::recover(Find
 }
 
 asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> self, std::shared_ptr<Waiter> waiter,
-                                            Finding finding, RecoveryOrder order) {
+                                            Finding finding, RecoveryRun recovery) {
   const auto held = self->parts_.hold();
   self->parts_.metrics.recovery_begun(finding);
   if (kind_of(finding) != RecoveredKind::read_only_master) {
@@ -182,11 +231,12 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
     self->replaced_.add(finding.key, {.at = SystemTime::max()});
   }
   bool is_noted = false;
-  order.on_claim_ended = [self, finding, &is_noted](const RecoveryReport& report) {
+  recovery.on_deposed = [self](const std::vector<DeposedMaster>& servers) { self->deposed_masters_.add(servers); };
+  recovery.on_claim_ended = [self, finding, &is_noted](const RecoveryReport& report) {
     is_noted = true;
     self->ended(finding, report);
   };
-  auto report = co_await run_recovery(self->tools(), finding, std::move(order));
+  auto report = co_await run_recovery(self->tools(), finding, std::move(recovery));
   if (!is_noted) {
     self->ended(finding, report);
   }
@@ -196,10 +246,23 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
   }
 }
 
+void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& report) {
+  const auto cluster = paced(finding);
+  const bool stood_down = report.end == RecoveryEnd::master_is_alive;
+  if (stood_down && !parts_.monitor.is_dead(finding.key)) {
+    pace_.reset(cluster);
+  } else if (stood_down || report.end == RecoveryEnd::outdated) {
+    pace_.outdated(cluster, steady_clock::now());
+  } else {
+    pace_.failed(cluster, steady_clock::now());
+    if (kind_of(finding) != RecoveredKind::read_only_master) {  // those acknowledge themselves
+      backoffs_[cluster] = report.epoch == 0 ? std::string() : report.uid;
+    }
+  }
+}
+
 void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& report) {
   parts_.metrics.recovery_ended(finding, report);
-  const auto cluster = paced(finding);
-  const auto now = steady_clock::now();
   if (report.successful() && kind_of(finding) != RecoveredKind::intermediate_master) {
     promoted_[*report.successor] = std::chrono::system_clock::now();
   }
@@ -211,19 +274,19 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
     replaced_.remove(finding.key);
   }
   if (report.successful()) {
-    latest_success_ = now;
-    pace_.succeeded(cluster);
+    latest_success_ = steady_clock::now();
+    pace_.reset(paced(finding));
     if (kind_of(finding) != RecoveredKind::read_only_master) {
       parts_.monitor.forget(finding.key);
     }
   } else if (report.end == RecoveryEnd::unfinished) {
     knows_history_ = false;  // whoever leads now goes on, and that may be this node again
-  } else if (report.end == RecoveryEnd::outdated) {
-    pace_.outdated(cluster, now);
   } else {
-    pace_.failed(cluster, now);
+    back_off(finding, report);
   }
-  deposed_masters_.add(finding, report);
+  if (report.successful() && kind_of(finding) == RecoveredKind::intermediate_master) {
+    deposed_masters_.remove(*report.successor);
+  }
   clean_up_after(executor_, parts_, configuration_, finding, report);
   busy_.erase(finding.cluster.id);
   on_ended_();

@@ -39,10 +39,15 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   void look_at_roles(const topology::Topology& topology);
   // Another one has taken its place, or it is not known yet whether one has.
   [[nodiscard]] bool may_be_deposed(const topology::InstanceKey& instance) const;
+  // Why it must not be replaced automatically: it is an old master, and the promotion of one of its replicas would
+  // make a second master. "" for any other server.
+  [[nodiscard]] std::string reason_not_to_replace(const topology::InstanceKey& master) const;
   // An automatic recovery of the same kind in the same cluster has failed a short time ago.
   [[nodiscard]] bool is_resting(const topology::Finding& finding) const;
-  // Why no automatic recovery may begin at all now; "" when one may.
-  [[nodiscard]] std::string reason_to_wait() const;
+  // Ends the backoff of clusters whose last attempt has been acknowledged, or is no longer blocked by another recovery.
+  [[nodiscard]] boost::asio::awaitable<void> end_backoffs();
+  // Why MaxAutomaticRecoveries keeps it from beginning now; "" when it does not.
+  [[nodiscard]] std::string reason_to_wait(const topology::Finding& finding) const;
 
   // In the background, by itself. The cluster must not be busy.
   void begin(topology::Finding finding);
@@ -63,12 +68,14 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   struct Waiter;
   using Task = boost::asio::awaitable<void>;
   static Task run(std::shared_ptr<ActiveRecoveries> self, std::shared_ptr<Waiter> waiter, topology::Finding finding,
-                  RecoveryOrder order);
+                  RecoveryRun recovery);
   static Task finish_hooks_of(std::shared_ptr<ActiveRecoveries> self,
                               std::shared_ptr<const UnfinishedRecovery> unfinished);
   void spawn(Task task);
   void resume(const UnfinishedRecovery& unfinished);
   void ended(const topology::Finding& finding, const topology::recovery::RecoveryReport& report);
+  void back_off(const topology::Finding& finding, const topology::recovery::RecoveryReport& report);
+  [[nodiscard]] RecoveryPace::Evidence evidence_for(const topology::Finding& finding) const;
 
   boost::asio::any_io_executor executor_;
   const Configuration& configuration_;
@@ -79,6 +86,8 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   DeposedMasters deposed_masters_;
   RecoveryPace pace_;
   std::set<std::string> busy_;  // clusters, by id
+  // Clusters that back off, by id: the uid of the attempt that failed, or "" when another recovery blocked it.
+  std::map<std::string, std::string> backoffs_;
   ReplacedMasters replaced_;
   std::map<topology::InstanceKey, topology::SystemTime> promoted_;  // and when that ended
   std::chrono::steady_clock::time_point latest_success_{};

@@ -1,55 +1,146 @@
-// The certificate is text to the state, so that it is read, settled and written whole.
+// The certificate is text to the state, so that it is read, revised and written whole.
 #include "recovery/certificate_settlement.hpp"
 
-#include <spdlog/spdlog.h>
-
-#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <chrono>
 #include <utility>
-#include <vector>
 
+#include "api/certificate_json.hpp"
 #include "logging/log.hpp"
-#include "recovery/certificate_json.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace orchestrator {
 
+namespace asio = boost::asio;
+using std::chrono::system_clock;
 using topology::SystemTime;
 using topology::recovery::EndedMaster;
+using topology::recovery::Restart;
 
-EndedMaster end_of(const ClosedMaster& master, SystemTime recovery_began) {
-  auto ended = topology::recovery::ended_master(master.state, master.closed_at);
-  const auto started = master.closed_at - master.state.uptime;
-  if (started > recovery_began) {
-    ended.at = std::min<SystemTime>(started, master.refused_at.value_or(started));
+namespace {
+
+// Too short for a server to start, take writes, and be stopped or made read-only again.
+constexpr std::chrono::seconds longest_unobserved_time{5};
+
+}  // namespace
+
+EndedMaster end_of(const FencedMaster& master, SystemTime last_ping) {
+  auto ended = topology::recovery::ended_master(master.state, master.read_at);
+  // The server rounds both clock readings down, so that its uptime may be a second too long.
+  const auto latest_start = master.read_at - master.state.uptime + std::chrono::seconds(1);
+  if (latest_start <= last_ping) {
+    return ended;
+  }
+  const bool was_down = master.refusals && master.read_at - master.refusals->last <= longest_unobserved_time;
+  if (was_down && !master.was_writable) {
+    ended.restart = Restart::read_only;
+    ended.at = master.refusals->first;
+  } else {
+    ended.restart = Restart::unobserved;
   }
   return ended;
 }
 
-boost::asio::awaitable<state::Result<void>> settle_certificate(StateClient& state, std::string uid,
-                                                               ClosedMaster master) {
-  state::RecoveryQuery query;
-  query.uid = std::move(uid);
-  const auto question = [query](state::State& copy) { return copy.recoveries(query); };
-  const auto recoveries = co_await state.ask(question);
-  if (!recoveries) {
-    co_return recoveries.error();
+CertificateSettlement::CertificateSettlement(const asio::any_io_executor& executor, StateClient& state, std::string uid,
+                                             Watched watched)
+    : state_(state), uid_(std::move(uid)), watched_(watched), timer_(executor) {}
+
+void CertificateSettlement::refused() {
+  const auto now = system_clock::now();
+  if (!counts_refusals_ || watched_ == Watched::later) {
+    return;
   }
-  if (recoveries->empty() || recoveries->front().certificate.empty()) {
-    co_return state::Result<void>();
+  if (!refusals_) {
+    refusals_ = Refusals{now, now};
+    add([now](Certificate certificate) { return confirm_down(std::move(certificate), now); });
+  } else if (now - refusals_->last <= longest_unobserved_time) {
+    refusals_->last = now;
   }
-  auto recovery = recoveries->front();
-  auto certificate = read_certificate(recovery.certificate);
-  if (!certificate || !certificate->provisional_until || certificate->master != master.state.key) {
-    co_return state::Result<void>();
+}
+
+void CertificateSettlement::may_be_running() {
+  if (std::exchange(counts_refusals_, false)) {
+    add([now = system_clock::now()](Certificate certificate) { return doubt_down(std::move(certificate), now); });
   }
-  const auto settled = topology::recovery::settle(std::move(*certificate), end_of(master, recovery.started_at));
-  recovery.certificate = certificate_json(settled);
-  log_info({.cluster = recovery.cluster_alias, .recovery_uid = recovery.uid}, "recovery of cluster {}: {}",
-           recovery.cluster_alias, certificate_text(settled));
+}
+
+void CertificateSettlement::fenced(FencedMaster master) {
+  counts_refusals_ = false;
+  master.refusals = std::exchange(refusals_, std::nullopt);
+  add([master = std::move(master)](Certificate certificate) {
+    const auto ended = end_of(master, certificate.survived_before.value_or(SystemTime()));
+    return settle(std::move(certificate), ended);
+  });
+}
+
+void CertificateSettlement::stop() {
+  is_over_ = true;
+  counts_refusals_ = false;
+  timer_.cancel();
+}
+
+void CertificateSettlement::add(Revision revision) {
+  if (is_over_) {
+    return;
+  }
+  pending_.push_back(std::move(revision));
+  if (!std::exchange(is_writing_, true)) {
+    asio::co_spawn(timer_.get_executor(), write_all(shared_from_this()), asio::detached);
+  }
+}
+
+asio::awaitable<void> CertificateSettlement::write_all(std::shared_ptr<CertificateSettlement> self) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  constexpr std::chrono::milliseconds retry_interval{250};
+  while (!self->is_over_ && !self->pending_.empty()) {
+    auto revisions = self->pending_;
+    const auto count = std::ssize(revisions);
+    const bool written = co_await self->write(std::move(revisions));
+    if (written) {
+      self->pending_.erase(self->pending_.begin(), self->pending_.begin() + count);
+    } else if (!self->is_over_) {
+      self->timer_.expires_after(retry_interval);
+      [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+    }
+  }
+  self->is_writing_ = false;
+}
+
+asio::awaitable<bool> CertificateSettlement::write(std::vector<Revision> revisions) {
+  const auto question = [uid = uid_](state::State& copy) { return copy.recoveries({.uid = uid}); };
+  const auto recoveries = co_await state_.ask(question);
+  if (!recoveries || (!recoveries->empty() && recoveries->front().is_running())) {
+    co_return false;
+  }
+  auto recovery = recoveries->empty() ? state::Recovery() : recoveries->front();
+  const auto stored = read_certificate(recovery.certificate);
+  if (!stored || stored->verdict != topology::recovery::CertificateVerdict::lossless) {
+    stop();
+    co_return true;
+  }
+  auto revised = *stored;
+  for (const auto& revision : revisions) {
+    revised = revision(std::move(revised));
+  }
+  if (revised == *stored) {
+    co_return true;
+  }
+  recovery.certificate = certificate_json(revised);
   std::vector<state::Command> commands;
-  commands.emplace_back(state::UpdateRecovery{std::move(recovery)});
-  const auto answers = co_await state.apply(std::move(commands), group::Repetition::harmless, group::Proposer::leader);
-  co_return answers ? state::Result<void>() : state::Result<void>(answers.error());
+  commands.emplace_back(state::UpdateRecovery{recovery});
+  const auto answers = co_await state_.apply(std::move(commands), group::Repetition::harmless, group::Proposer::leader);
+  const LogFields about{.cluster = recovery.cluster_alias, .recovery_uid = recovery.uid};
+  if (answers) {
+    log_info(about, "recovery of cluster {}: {}", recovery.cluster_alias,
+             certificate_text(certificate_at(std::move(revised), system_clock::now())));
+  } else {
+    log_warning(about, "recovery of cluster {}: cannot update the certificate: {}; retrying", recovery.cluster_alias,
+                answers.error().message());
+  }
+  co_return answers.has_value();
 }
 
 }  // namespace orchestrator

@@ -1,9 +1,14 @@
-// Gives a recovery's certificate its final form, once the old master cannot tell a client of anything any more.
+// Revises the certificate of a recovery as more becomes known of the old master.
 #pragma once
 
+#include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "group/state_client.hpp"
 #include "topology/recovery/certificate.hpp"
@@ -11,19 +16,65 @@
 
 namespace orchestrator {
 
-// An old master that is closed now.
-struct ClosedMaster {
-  topology::ServerState state{};  // read when it was closed
-  topology::SystemTime closed_at{};
-  std::optional<topology::SystemTime> refused_at{};  // when it first refused a connection after the recovery
+// An unbroken series of refused connections that began at the promotion.
+struct Refusals {
+  topology::SystemTime first{};
+  topology::SystemTime last{};
 };
 
-// A process that was started after the recovery began ended an earlier one, at the latest when connections were
-// refused. Pure.
-[[nodiscard]] topology::recovery::EndedMaster end_of(const ClosedMaster& master, topology::SystemTime recovery_began);
+// An old master that is read-only now.
+struct FencedMaster {
+  topology::ServerState state{};
+  topology::SystemTime read_at{};
+  bool was_writable = false;  // when it was reached
+  std::optional<Refusals> refusals{};
+};
 
-// Changes nothing unless the certificate is provisional, and about this server. Errors: those of the state.
-[[nodiscard]] boost::asio::awaitable<state::Result<void>> settle_certificate(StateClient& state, std::string uid,
-                                                                             ClosedMaster master);
+// Whether it has restarted since its last ping, and what it can have acknowledged then. Pure.
+[[nodiscard]] topology::recovery::EndedMaster end_of(const FencedMaster& master, topology::SystemTime last_ping);
+
+// Writes in the background, so that no fence waits for the state, and not before the recovery has stored its
+// certificate. Confined to its executor; the state outlives it.
+class CertificateSettlement : public std::enable_shared_from_this<CertificateSettlement> {
+ public:
+  // Refusals prove nothing about a time in which nobody watched.
+  enum class Watched { since_promotion, later };
+
+  CertificateSettlement(const boost::asio::any_io_executor& executor, StateClient& state, std::string uid,
+                        Watched watched);
+
+  // Whether it still matters why a connection fails.
+  [[nodiscard]] bool counts_refusals() const noexcept { return counts_refusals_; }
+  void refused();
+  // It is unreachable, or answers and is not fenced.
+  void may_be_running();
+  // Another server has its address, so that refusals say nothing about it any more.
+  void lost_address() { counts_refusals_ = false; }
+  void fenced(FencedMaster master);
+
+  [[nodiscard]] bool is_writing() const noexcept { return is_writing_; }
+  // The recovery has ended.
+  void wake() { timer_.cancel(); }
+  void stop();
+
+ private:
+  using Certificate = topology::recovery::Certificate;
+  using Revision = std::function<Certificate(Certificate)>;
+
+  void add(Revision revision);
+  static boost::asio::awaitable<void> write_all(std::shared_ptr<CertificateSettlement> self);
+  // False when it must be tried again.
+  boost::asio::awaitable<bool> write(std::vector<Revision> revisions);
+
+  StateClient& state_;
+  std::string uid_;
+  Watched watched_;
+  boost::asio::steady_timer timer_;
+  std::vector<Revision> pending_;
+  std::optional<Refusals> refusals_;
+  bool counts_refusals_ = true;
+  bool is_writing_ = false;
+  bool is_over_ = false;
+};
 
 }  // namespace orchestrator

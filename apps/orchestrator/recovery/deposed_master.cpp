@@ -7,27 +7,148 @@
 #include <set>
 #include <utility>
 
+#include "recovery/recovery_history.hpp"
+
 namespace orchestrator {
 
 using topology::InstanceKey;
 
-std::vector<DeposedMaster> deposed_masters(const std::vector<state::Recovery>& recoveries) {
-  std::vector<DeposedMaster> masters;
-  std::set<InstanceKey> decided;
-  std::map<std::string, const state::Recovery*> latest;  // by cluster
-  for (const auto& recovery : recoveries) {
-    if (!recovery.successful) {
+namespace {
+
+constexpr std::string_view may_be_writable_phase = "may-be-writable";
+
+topology::recovery::JournaledReplica journaled(const topology::recovery::InterruptedRecovery& journal,
+                                               const InstanceKey& key) {
+  const auto found = std::ranges::find(journal.replicas, key, &topology::recovery::JournaledReplica::key);
+  return found == journal.replicas.end() ? topology::recovery::JournaledReplica() : *found;
+}
+
+std::vector<InstanceKey> writable_candidates(const std::vector<state::RecoveryStep>& steps) {
+  std::vector<InstanceKey> candidates;
+  for (const auto& step : steps) {
+    if (step.phase != may_be_writable_phase) {
       continue;
     }
-    if (recovery.type == "MasterRecovery") {
-      const auto& last = *latest.emplace(recovery.cluster_id, &recovery).first->second;
-      if (decided.insert(recovery.key).second) {
-        masters.push_back({recovery.key, recovery.uid, recovery.cluster_id, last.successor, last.participants});
+    if (auto key = topology::parse_instance_key(step.record)) {
+      candidates.push_back(std::move(*key));
+    }
+  }
+  return candidates;
+}
+
+auto losing_recovery(const std::vector<state::Recovery>& recoveries, const InstanceKey& replica) {
+  return std::ranges::find_if(recoveries, [&](const state::Recovery& recovery) {
+    return std::ranges::count(recovery.lost_replicas, replica) > 0;
+  });
+}
+
+// Calls read(recoveries, steps_of), and fails if anything could not be read.
+template <class T, class Read>
+state::Result<T> from_latest_recoveries(state::State& state, const Read& read) {
+  state::RecoveryQuery latest;
+  latest.page.size = most_recoveries;
+  const auto recoveries = state.recoveries(latest);
+  if (!recoveries) {
+    return recoveries.error();
+  }
+  std::optional<state::Error> error;
+  const StepsOf steps_of = [&](const std::string& uid) {
+    auto steps = state.steps(uid);
+    if (!steps) {
+      error = steps.error();
+    }
+    return steps ? std::move(*steps) : std::vector<state::RecoveryStep>();
+  };
+  T result = read(*recoveries, steps_of);
+  if (error) {
+    return *error;
+  }
+  return result;
+}
+
+}  // namespace
+
+KnownIdentities DeposedMaster::identities() const {
+  KnownIdentities known;
+  if (identity) {
+    known.emplace(key, *identity);
+  }
+  if (successor_identity) {
+    known.emplace(successor, *successor_identity);
+  }
+  return known;
+}
+
+void DeposedMaster::follow(const DeposedMaster& latest) {
+  successor = latest.successor;
+  followers = latest.followers;
+  successor_identity = latest.successor_identity;
+  successor_tls = latest.successor_tls;
+  is_replaced = latest.is_replaced;
+}
+
+std::vector<DeposedMaster> deposed_by(const state::Recovery& recovery, const std::vector<InstanceKey>& may_be_writable,
+                                      const topology::recovery::InterruptedRecovery& journal) {
+  DeposedMaster master{recovery.key, recovery.uid, recovery.cluster_id, recovery.key, recovery.participants};
+  master.identity = master.successor_identity = journal.master_identity;
+  master.is_replaced = recovery.successful;
+  std::vector<DeposedMaster> servers;
+  if (recovery.successful) {
+    auto successor = journaled(journal, recovery.successor);
+    master.successor = recovery.successor;
+    master.successor_identity = std::move(successor.identity);
+    master.successor_tls = std::move(successor.tls);
+    servers.push_back(master);
+  }
+  master.was_master = false;
+  for (const auto& candidate : may_be_writable) {
+    if (candidate != master.successor) {
+      master.key = candidate;
+      master.identity = journaled(journal, candidate).identity;
+      servers.push_back(master);
+    }
+  }
+  return servers;
+}
+
+std::vector<DeposedMaster> deposed_masters(const std::vector<state::Recovery>& recoveries, const StepsOf& steps_of) {
+  std::vector<DeposedMaster> masters;
+  std::set<InstanceKey> decided;
+  std::map<std::string, DeposedMaster> latest;  // by cluster
+  for (const auto& recovery : recoveries) {
+    const bool is_of_master = recovery.type == "MasterRecovery";
+    const auto steps = is_of_master && steps_of ? steps_of(recovery.uid) : std::vector<state::RecoveryStep>();
+    auto servers = is_of_master ? deposed_by(recovery, writable_candidates(steps), read_journal(journal_of(steps)))
+                                : std::vector<DeposedMaster>();
+    for (auto& server : servers) {
+      if (server.is_replaced) {
+        latest.emplace(recovery.cluster_id, server);
+      }
+      if (const auto found = latest.find(recovery.cluster_id); found != latest.end()) {
+        server.follow(found->second);
+      }
+      server.is_settled = is_settled(steps, server);
+      if (decided.insert(server.key).second) {
+        masters.push_back(std::move(server));
       }
     }
-    decided.insert(recovery.successor);
+    if (recovery.successful) {
+      decided.insert(recovery.successor);
+    }
   }
   return masters;
+}
+
+state::Result<std::vector<DeposedMaster>> read_deposed_masters(state::State& state) {
+  return from_latest_recoveries<std::vector<DeposedMaster>>(state, deposed_masters);
+}
+
+state::RecoveryStep may_be_writable_remark(const state::Recovery& recovery, const InstanceKey& candidate) {
+  return {.recovery_uid = recovery.uid,
+          .at = recovery.ended_at,
+          .phase = std::string(may_be_writable_phase),
+          .message = candidate.to_string() + " was lost during its promotion; it is fenced when it answers",
+          .record = candidate.to_string()};
 }
 
 std::string_view to_string(Settlement settlement) noexcept {
@@ -63,6 +184,7 @@ topology::recovery::RejoinRequest rejoin_request(const topology::Topology& topol
   request.old_master = master.key;
   request.new_master = master.successor;
   request.siblings = master.followers;
+  request.tls = master.successor_tls;
   const auto successor = topology.find(master.successor);
   if (!successor) {
     return request;
@@ -86,17 +208,33 @@ topology::recovery::RejoinRequest rejoin_request(const topology::Topology& topol
 }
 
 std::optional<DeposedMaster> deposed_source(std::vector<state::Recovery> recoveries, const InstanceKey& replica,
-                                            const InstanceKey& source) {
-  const auto lost_in = std::ranges::find_if(recoveries, [&](const state::Recovery& recovery) {
-    return std::ranges::count(recovery.lost_replicas, replica) > 0;
-  });
+                                            const InstanceKey& source, const StepsOf& steps_of) {
+  const auto lost_in = losing_recovery(recoveries, replica);
   if (lost_in == recoveries.end()) {
     return std::nullopt;
   }
-  recoveries.erase(std::next(lost_in), recoveries.end());
-  const auto masters = deposed_masters(recoveries);
+  recoveries.erase(std::next(lost_in), recoveries.cend());
+  const auto masters = deposed_masters(recoveries, steps_of);
   const auto found = std::ranges::find(masters, source, &DeposedMaster::key);
   return found == masters.end() ? std::nullopt : std::optional(*found);
+}
+
+state::Result<std::optional<DeposedSource>> read_deposed_source(state::State& state, const InstanceKey& replica,
+                                                                const InstanceKey& source) {
+  using Found = std::optional<DeposedSource>;
+  const auto read = [&](const std::vector<state::Recovery>& recoveries, const StepsOf& steps_of) -> Found {
+    const auto master = deposed_source(recoveries, replica, source, steps_of);
+    if (!master) {
+      return std::nullopt;
+    }
+    auto identities = master->identities();
+    const auto journal = read_journal(journal_of(steps_of(losing_recovery(recoveries, replica)->uid)));
+    if (auto identity = journaled(journal, replica).identity) {
+      identities.emplace(replica, std::move(*identity));
+    }
+    return DeposedSource{*master, std::move(identities)};
+  };
+  return from_latest_recoveries<Found>(state, read);
 }
 
 }  // namespace orchestrator

@@ -1,4 +1,4 @@
-// A refused connection costs nothing, so one is tried four times a second; the rest of the time one session is held.
+// Polls until the server answers, then holds one session.
 #include "recovery/deposed_master_watch.hpp"
 
 #include <spdlog/spdlog.h>
@@ -12,7 +12,8 @@
 #include <vector>
 
 #include "logging/log.hpp"
-#include "recovery/certificate_settlement.hpp"
+#include "recovery/refusal_check.hpp"
+#include "recovery/rejoin_options.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace orchestrator {
@@ -28,8 +29,6 @@ using topology::mysql::ServerControl;
 
 namespace {
 
-constexpr milliseconds after_refusal{250};
-constexpr milliseconds after_silence{500};  // besides the time that the attempt took
 constexpr milliseconds after_rejection{1000};
 constexpr milliseconds after_failed_fence{100};
 constexpr milliseconds look_interval{1000};
@@ -45,8 +44,17 @@ bool is_rejection(const topology::Error& error) {
 
 }  // namespace
 
-DeposedMasterWatch::DeposedMasterWatch(std::shared_ptr<FencingContext> context, DeposedMaster master)
-    : context_(std::move(context)), master_(std::move(master)), timer_(context_->executor) {}
+DeposedMasterWatch::DeposedMasterWatch(std::shared_ptr<FencingContext> context, DeposedMaster master,
+                                       CertificateSettlement::Watched watched)
+    : context_(std::move(context)),
+      master_(std::move(master)),
+      timer_(context_->executor),
+      certificate_(
+          std::make_shared<CertificateSettlement>(context_->executor, context_->state, master_.recovery_uid, watched)) {
+  if (!master_.was_master) {
+    certificate_->stop();
+  }
+}
 
 void DeposedMasterWatch::start() {
   running_ = true;
@@ -54,19 +62,34 @@ void DeposedMasterWatch::start() {
 }
 
 void DeposedMasterWatch::follow(const DeposedMaster& latest) {
-  master_.successor = latest.successor;
-  master_.followers = latest.followers;
+  master_.follow(latest);
+  certificate_->wake();
 }
 
 void DeposedMasterWatch::retire() {
   over_ = true;
   timer_.cancel();
+  certificate_->stop();
+}
+
+bool DeposedMasterWatch::is_finished() const {
+  return over_ && !running_ && !certificate_->is_writing() &&
+         (context_->stopped || !context_->is_recovering(master_.cluster_id));
 }
 
 // Discovery comes last: once the watches are stopped it may be gone.
-bool DeposedMasterWatch::may_act() const {
-  return !over_ && !context_->stopped && !context_->paused && context_->state.leads() &&
+bool DeposedMasterWatch::may_watch() const {
+  return !over_ && !context_->stopped && context_->state.leads() &&
          context_->discovery.observation(master_.key) != nullptr;
+}
+
+// While its cluster has no new master, a recovery may be promoting this very candidate again.
+bool DeposedMasterWatch::may_change() const {
+  return may_watch() && !context_->paused && (master_.is_replaced || !context_->is_recovering(master_.cluster_id));
+}
+
+topology::recovery::RejoinOptions DeposedMasterWatch::options() const {
+  return expecting(context_->options, master_.identities());
 }
 
 asio::awaitable<void> DeposedMasterWatch::pause(milliseconds time) {
@@ -76,7 +99,7 @@ asio::awaitable<void> DeposedMasterWatch::pause(milliseconds time) {
 }
 
 asio::awaitable<void> DeposedMasterWatch::run(std::shared_ptr<DeposedMasterWatch> self) {
-  while (self->may_act()) {
+  while (self->may_watch()) {
     const auto control = co_await self->connect();
     if (!control) {
       continue;
@@ -84,48 +107,83 @@ asio::awaitable<void> DeposedMasterWatch::run(std::shared_ptr<DeposedMasterWatch
     const bool closed = co_await self->close(*control);
     if (closed) {
       co_await self->hold(*control);
-    } else if (self->may_act()) {
-      co_await self->pause(after_failed_fence);
+    } else if (self->may_watch()) {
+      self->certificate_->may_be_running();
+      const auto time = self->may_change() ? after_failed_fence : self->attempt_interval_;
+      co_await self->pause(time);
     }
   }
   self->running_ = false;
 }
 
 asio::awaitable<DeposedMasterWatch::Control> DeposedMasterWatch::connect() {
-  auto options = context_->options.connect_options(master_.key);
-  const auto deadline = steady_clock::now() + context_->options.connect_timeout;
-  auto connected = co_await ServerControl::connect(context_->executor, std::move(options), deadline);
+  auto connect_options = options().connect_options(master_.key);
+  const auto begun = steady_clock::now();
+  const auto deadline = begun + context_->options.connect_timeout;
+  auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);
   if (connected) {
+    has_lost_address_ = false;
     co_return std::move(*connected);
   }
   const auto& error = connected.error();
-  if (error.code == topology::Errc::connection_failed && !refused_at_) {
-    refused_at_ = std::chrono::system_clock::now();
-  }
-  auto time = error.code == topology::Errc::timeout ? after_silence : after_refusal;
-  if (is_rejection(error)) {
+  const bool is_other_server = error.code == topology::Errc::wrong_server;
+  bool is_refused = false;
+  if (is_other_server) {
+    auto message = error.message();
+    co_await handle_other_server(std::move(message));
+  } else if (is_rejection(error)) {
     report_error(error.message());
-    time = after_rejection;
+  } else if (error.code == topology::Errc::connection_failed && certificate_->counts_refusals()) {
+    is_refused = co_await refuses_connections(master_.key, deadline);
   }
-  co_await pause(time);
+  if (is_refused) {
+    certificate_->refused();
+  } else {
+    certificate_->may_be_running();
+  }
+  const auto interval =
+      is_other_server || is_rejection(error) ? std::max(after_rejection, attempt_interval_) : attempt_interval_;
+  const auto time = std::chrono::ceil<milliseconds>(begun + interval - steady_clock::now());
+  if (may_watch()) {
+    co_await pause(time);
+  }
   co_return nullptr;
+}
+
+// The old master may still come back under its name, unless a rebuilt server has taken that name in the cluster.
+asio::awaitable<void> DeposedMasterWatch::handle_other_server(std::string error) {
+  const auto name = master_.key.to_string();
+  certificate_->lost_address();
+  if (!std::exchange(has_lost_address_, true)) {
+    log_warning({.instance = name}, "not fencing {}: {}; waiting for the old master", name, error);
+  }
+  const auto observation = may_watch() ? context_->discovery.observation(master_.key) : nullptr;
+  const bool is_measured = observation && observation->instance && observation->check.last_check_valid;
+  if (is_measured && follows_its_cluster(observation->instance->channels)) {
+    auto reason = name + " was rebuilt and replicates from its cluster again";
+    co_await settle(Settlement::rejoined, std::move(reason));
+  }
 }
 
 asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
   const auto deadline = steady_clock::now() + look_timeout;
   const auto state = co_await control.read_state(deadline);
-  if (!state) {
+  if (!state || !may_watch()) {
     co_return false;
   }
   const auto name = master_.key.to_string();
   if (topology::recovery::refuses_writes(*state)) {
-    log_info({.instance = name}, "{}, whose place another server has taken, answers and is read-only", name);
-    co_await settle_loss(*state);
+    log_info({.instance = name}, "old master {} answers and is read-only", name);
+    settle_certificate({.state = *state, .read_at = std::chrono::system_clock::now()});
     co_return true;
+  }
+  certificate_->may_be_running();
+  if (!may_change()) {
+    co_return false;
   }
   const bool leads = co_await context_->state.still_leads();
   const bool restored = co_await is_master_again(*state);
-  if (!leads || !may_act()) {
+  if (!leads || !may_change()) {
     co_return false;
   }
   if (restored) {
@@ -134,8 +192,8 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
     co_await settle(Settlement::released, std::move(reason));
     co_return false;
   }
-  auto options = context_->options.connect_options(master_.key);
-  const auto fenced = co_await topology::recovery::fence(control, std::move(options));
+  auto connect_options = options().connect_options(master_.key);
+  const auto fenced = co_await topology::recovery::fence(control, std::move(connect_options));
   if (!fenced) {
     report_error(fenced.error().message());
     co_return false;
@@ -143,25 +201,18 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
   if (!fenced->trouble.empty()) {
     log_warning({.instance = name}, "not all clients of {} have lost their sessions: {}", name, fenced->trouble);
   }
-  log_warning({.instance = name},
-              "{}, whose place another server has taken, answers and is read-only now; {} client sessions were ended",
-              name, fenced->ended_sessions);
+  log_warning({.instance = name}, "old master {} answers and is read-only now; {} client sessions were ended", name,
+              fenced->ended_sessions);
   last_error_.clear();
-  co_await settle_loss(fenced->state);
+  settle_certificate(
+      {.state = fenced->state, .read_at = std::chrono::system_clock::now(), .was_writable = !state->read_only});
   co_return true;
 }
 
-asio::awaitable<void> DeposedMasterWatch::settle_loss(ServerState state) {
-  if (loss_is_settled_ || !may_act()) {
-    co_return;
-  }
-  ClosedMaster closed{std::move(state), std::chrono::system_clock::now(), refused_at_};
-  auto uid = master_.recovery_uid;
-  const auto settled = co_await settle_certificate(context_->state, std::move(uid), std::move(closed));
-  loss_is_settled_ = settled.has_value();
-  if (!settled) {
-    log_warning({.instance = master_.key.to_string()}, "what was lost with {} cannot be recorded: {}",
-                master_.key.to_string(), settled.error().message());
+// Once it replicates from its cluster, its transactions no longer tell what it had.
+void DeposedMasterWatch::settle_certificate(FencedMaster master) {
+  if (may_watch() && !follows_its_cluster(master.state.channels)) {
+    certificate_->fenced(std::move(master));
   }
 }
 
@@ -171,8 +222,8 @@ asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& sta
   witnesses.resize(std::min(witnesses.size(), most_witnesses));
   const auto deadline = steady_clock::now() + witness_timeout;
   for (const auto& witness : witnesses) {
-    auto options = context_->options.connect_options(witness);
-    const auto connected = co_await ServerControl::connect(context_->executor, std::move(options), deadline);
+    auto connect_options = options().connect_options(witness);
+    const auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);
     if (!connected) {
       continue;
     }
@@ -192,12 +243,15 @@ asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& sta
 asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
   auto deadline = steady_clock::now() + look_timeout;
   auto state = co_await control.read_state(deadline);
-  while (state && may_act()) {
+  while (state && may_watch()) {
     const auto name = master_.key.to_string();
-    if (follows_its_cluster(*state)) {
+    if (follows_its_cluster(state->channels)) {
       auto reason = name + " replicates from its cluster again";
       co_await settle(Settlement::rejoined, std::move(reason));
       co_return;
+    }
+    if (!state->read_only && !master_.is_replaced && context_->is_recovering(master_.cluster_id)) {
+      co_return;  // the recovery may have promoted it
     }
     if (!state->read_only) {
       auto reason =
@@ -213,7 +267,7 @@ asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
 }
 
 // Replicas may know their source by another name than we do, but not by another server id.
-bool DeposedMasterWatch::follows_its_cluster(const ServerState& state) const {
+bool DeposedMasterWatch::follows_its_cluster(const std::vector<ReplicationChannel>& channels) const {
   const auto topology = context_->discovery.topology();
   const auto successor = topology->find(master_.successor);
   const auto is_member = [&](const ReplicationChannel& channel) {
@@ -229,19 +283,20 @@ bool DeposedMasterWatch::follows_its_cluster(const ServerState& state) const {
       return node.key() != master_.key && (node.key() == source || same_id);
     });
   };
-  return std::any_of(state.channels.begin(), state.channels.end(), [&](const ReplicationChannel& channel) {
+  return std::ranges::any_of(channels, [&](const ReplicationChannel& channel) {
     return channel.io_thread == ThreadState::running && is_member(channel);
   });
 }
 
 asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
-  if (!context_->rejoins || steady_clock::now() < next_rejoin_) {
+  const bool is_wanted = context_->rejoins && master_.is_replaced && may_change();
+  if (!is_wanted || context_->is_recovering(master_.cluster_id) || steady_clock::now() < next_rejoin_) {
     co_return;
   }
   next_rejoin_ = steady_clock::now() + rejoin_interval;
   auto request = rejoin_request(*context_->discovery.topology(), master_);
-  auto options = context_->options;
-  const auto report = co_await topology::recovery::rejoin(std::move(request), std::move(options));
+  auto checked = options();
+  const auto report = co_await topology::recovery::rejoin(std::move(request), std::move(checked));
   const auto message = report ? report->message : report.error().message();
   if (report && report->end == topology::recovery::RejoinEnd::rejoined) {
     log_info({.instance = master_.key.to_string()}, "{}", message);
@@ -276,8 +331,7 @@ asio::awaitable<void> DeposedMasterWatch::settle(Settlement settlement, std::str
 void DeposedMasterWatch::report_error(const std::string& message) {
   if (message != last_error_) {
     log_error({.instance = master_.key.to_string()},
-              "{}, whose place another server has taken, answers and cannot be made read-only: {}",
-              master_.key.to_string(), message);
+              "cannot fence old master {}: {}; it may still accept writes; retrying", master_.key.to_string(), message);
     last_error_ = message;
   }
 }

@@ -5,11 +5,13 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
+#include <functional>
 #include <memory>
-#include <optional>
 #include <string>
+#include <vector>
 
 #include "group/state_client.hpp"
+#include "recovery/certificate_settlement.hpp"
 #include "recovery/deposed_master.hpp"
 #include "topology/discovery.hpp"
 #include "topology/mysql/server_control.hpp"
@@ -21,6 +23,7 @@ struct FencingContext {
   boost::asio::any_io_executor executor;
   StateClient& state;
   topology::Discovery& discovery;
+  std::function<bool(const topology::ClusterId&)> is_recovering;
   topology::recovery::RejoinOptions options{};
   bool rejoins = false;  // AutoRejoinDeposedMaster
   bool paused = false;   // recoveries are disabled for all clusters
@@ -30,52 +33,61 @@ struct FencingContext {
 // Confined to the context's executor, which must run one handler at a time.
 class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatch> {
  public:
-  DeposedMasterWatch(std::shared_ptr<FencingContext> context, DeposedMaster master);
+  DeposedMasterWatch(std::shared_ptr<FencingContext> context, DeposedMaster master,
+                     CertificateSettlement::Watched watched);
 
   // Tries to connect until the server is there, closes it, and looks at it once a second from then on. Ends when the
   // matter is settled, and whenever this node may not act; then it can be started anew.
   void start();
   // Whether start() would do anything.
-  [[nodiscard]] bool is_due() const { return !running_ && may_act(); }
+  [[nodiscard]] bool is_due() const { return !running_ && may_watch(); }
   [[nodiscard]] bool is_running() const noexcept { return running_; }
   [[nodiscard]] bool is_over() const noexcept { return over_; }
+  // It is over, and neither its recovery nor its certificate needs it any more.
+  [[nodiscard]] bool is_finished() const;
   [[nodiscard]] const DeposedMaster& master() const noexcept { return master_; }
-  // The cluster has got another master.
+  // Another server answered at its address last time.
+  [[nodiscard]] bool has_lost_address() const noexcept { return has_lost_address_; }
+  // The cluster has got another master, or the recovery has ended.
   void follow(const DeposedMaster& latest);
+  // Between the beginnings of two attempts to connect.
+  void set_attempt_interval(std::chrono::milliseconds interval) noexcept { attempt_interval_ = interval; }
   // Ends for good, without a remark.
   void retire();
-  void wake() { timer_.cancel(); }
 
  private:
   using Control = std::unique_ptr<topology::mysql::ServerControl>;
 
   static boost::asio::awaitable<void> run(std::shared_ptr<DeposedMasterWatch> self);
-  [[nodiscard]] bool may_act() const;
+  [[nodiscard]] bool may_watch() const;
+  [[nodiscard]] bool may_change() const;
+  [[nodiscard]] topology::recovery::RejoinOptions options() const;
   boost::asio::awaitable<void> pause(std::chrono::milliseconds time);
   boost::asio::awaitable<Control> connect();
+  boost::asio::awaitable<void> handle_other_server(std::string error);
   // Whether it refuses writes now.
   boost::asio::awaitable<bool> close(topology::mysql::ServerControl& control);
   // Until the session ends, or there is nothing more to do.
   boost::asio::awaitable<void> hold(topology::mysql::ServerControl& control);
   // Somebody may have given it its old place back while nobody watched.
   boost::asio::awaitable<bool> is_master_again(const topology::ServerState& state);
-  [[nodiscard]] bool follows_its_cluster(const topology::ServerState& state) const;
+  [[nodiscard]] bool follows_its_cluster(const std::vector<topology::ReplicationChannel>& channels) const;
   boost::asio::awaitable<void> try_to_rejoin();
   boost::asio::awaitable<void> settle(Settlement settlement, std::string message);
-  // What clients may have lost is known for certain now.
-  boost::asio::awaitable<void> settle_loss(topology::ServerState state);
+  void settle_certificate(FencedMaster master);
   void report_error(const std::string& message);
 
   std::shared_ptr<FencingContext> context_;
   DeposedMaster master_;
   boost::asio::steady_timer timer_;
-  std::optional<topology::SystemTime> refused_at_;  // when it first refused a connection
-  std::string last_error_;                          // that the log has
-  std::string last_rejoin_error_;                   // likewise
+  std::shared_ptr<CertificateSettlement> certificate_;
+  std::chrono::milliseconds attempt_interval_{250};
+  std::string last_error_;         // that the log has
+  std::string last_rejoin_error_;  // likewise
   std::chrono::steady_clock::time_point next_rejoin_{};
   bool running_ = false;
   bool over_ = false;
-  bool loss_is_settled_ = false;
+  bool has_lost_address_ = false;
 };
 
 }  // namespace orchestrator

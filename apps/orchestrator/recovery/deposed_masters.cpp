@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "recovery/deposed_master_watch.hpp"
-#include "recovery/recovered_kind.hpp"
 #include "recovery/rejoin_options.hpp"
 
 namespace orchestrator {
@@ -25,26 +24,11 @@ using topology::InstanceKey;
 namespace {
 
 constexpr std::chrono::seconds supervision_interval{1};
-constexpr std::ptrdiff_t most_at_a_time = 16;
 
-state::Result<std::vector<DeposedMaster>> read_deposed_masters(state::State& state) {
-  state::RecoveryQuery latest;
-  latest.page.size = most_recoveries;
-  const auto recoveries = state.recoveries(latest);
-  if (!recoveries) {
-    return recoveries.error();
-  }
-  std::vector<DeposedMaster> open;
-  for (auto& master : deposed_masters(*recoveries)) {
-    const auto steps = state.steps(master.recovery_uid);
-    if (!steps) {
-      return steps.error();
-    }
-    if (!is_settled(*steps, master)) {
-      open.push_back(std::move(master));
-    }
-  }
-  return open;
+// A thousand dead masters then cost fewer than a thousand attempts a second.
+std::chrono::milliseconds attempt_interval(std::size_t rank) {
+  constexpr std::chrono::milliseconds shortest{250};
+  return std::max(shortest, std::chrono::milliseconds(4 * rank));
 }
 
 }  // namespace
@@ -52,7 +36,8 @@ state::Result<std::vector<DeposedMaster>> read_deposed_masters(state::State& sta
 class DeposedMasters::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(const asio::any_io_executor& executor, const Configuration& configuration, Parts parts)
-      : context_(std::make_shared<FencingContext>(FencingContext{executor, parts.state, parts.discovery})),
+      : context_(std::make_shared<FencingContext>(
+            FencingContext{executor, parts.state, parts.discovery, std::move(parts.is_recovering)})),
         timer_(executor) {
     reconfigure(configuration);
   }
@@ -60,15 +45,16 @@ class DeposedMasters::Impl : public std::enable_shared_from_this<Impl> {
   void start() { asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached); }
   void stop();
   void reconfigure(const Configuration& configuration);
-  void add(DeposedMaster latest, bool was_master);
-  [[nodiscard]] bool contains(const InstanceKey& key) const;
-  [[nodiscard]] bool may_contain(const InstanceKey& key) const { return !loaded_ || contains(key); }
+  asio::awaitable<bool> load();
+  void add(const DeposedMaster& server);
+  void remove(const InstanceKey& key);
+  [[nodiscard]] DeposedMasterWatch* find(const InstanceKey& key) const;
+  [[nodiscard]] bool is_loaded() const noexcept { return loaded_; }
 
  private:
   using Watch = std::shared_ptr<DeposedMasterWatch>;
 
   static asio::awaitable<void> run(std::shared_ptr<Impl> self);
-  asio::awaitable<void> load();
   asio::awaitable<void> look_at_switch();
   void start_watches();
 
@@ -82,28 +68,30 @@ asio::awaitable<void> DeposedMasters::Impl::run(std::shared_ptr<Impl> self) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   while (!self->context_->stopped) {
     co_await self->look_at_switch();
-    if (!self->loaded_) {
-      co_await self->load();
-    }
     self->start_watches();
     self->timer_.expires_after(supervision_interval);
     [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
   }
 }
 
-asio::awaitable<void> DeposedMasters::Impl::load() {
-  const auto open = co_await context_->state.ask(read_deposed_masters);
-  if (!open) {
-    spdlog::warn("it cannot be read which old masters must be kept read-only; trying again: {}",
-                 open.error().message());
-    co_return;
+asio::awaitable<bool> DeposedMasters::Impl::load() {
+  if (loaded_) {
+    co_return true;
+  }
+  co_await look_at_switch();
+  const auto masters = co_await context_->state.ask(read_deposed_masters);
+  if (!masters) {
+    spdlog::warn("cannot read which old masters must be fenced: {}; retrying", masters.error().message());
+    co_return false;
   }
   loaded_ = true;
-  for (const auto& master : *open) {
-    if (!contains(master.key)) {
-      watches_.push_back(std::make_shared<DeposedMasterWatch>(context_, master));
+  for (const auto& master : *masters) {
+    if (!master.is_settled && find(master.key) == nullptr) {
+      watches_.push_back(std::make_shared<DeposedMasterWatch>(context_, master, CertificateSettlement::Watched::later));
     }
   }
+  start_watches();
+  co_return true;
 }
 
 // When it cannot be read it stays as it was.
@@ -119,35 +107,47 @@ asio::awaitable<void> DeposedMasters::Impl::look_at_switch() {
 }
 
 void DeposedMasters::Impl::start_watches() {
-  std::erase_if(watches_, [](const Watch& watch) { return watch->is_over() && !watch->is_running(); });
-  auto running =
-      std::count_if(watches_.begin(), watches_.end(), [](const Watch& watch) { return watch->is_running(); });
+  std::erase_if(watches_, [](const Watch& watch) { return watch->is_finished(); });
+  std::size_t rank = 0;
   for (const auto& watch : watches_) {
-    if (running < most_at_a_time && watch->is_due()) {
+    watch->set_attempt_interval(attempt_interval(rank));
+    if (watch->is_due()) {
       watch->start();
-      ++running;
     }
+    rank += watch->is_running() ? 1 : 0;
   }
 }
 
-void DeposedMasters::Impl::add(DeposedMaster latest, bool was_master) {
-  for (const auto& watch : watches_) {
-    const auto& other = watch->master();
-    if (other.key == latest.successor || other.key == latest.key) {
-      watch->retire();
-    } else if (was_master && other.cluster_id == latest.cluster_id) {
-      watch->follow(latest);
+void DeposedMasters::Impl::add(const DeposedMaster& server) {
+  if (server.is_replaced) {
+    remove(server.successor);
+    for (const auto& watch : watches_) {
+      if (watch->master().cluster_id == server.cluster_id) {
+        watch->follow(server);
+      }
     }
   }
-  if (was_master) {
-    watches_.insert(watches_.begin(), std::make_shared<DeposedMasterWatch>(context_, std::move(latest)));
+  const bool is_known = std::ranges::any_of(watches_, [&](const Watch& watch) {
+    return watch->master().key == server.key && watch->master().recovery_uid == server.recovery_uid;
+  });
+  if (!is_known) {
+    remove(server.key);
+    const auto watched = CertificateSettlement::Watched::since_promotion;
+    watches_.insert(watches_.begin(), std::make_shared<DeposedMasterWatch>(context_, server, watched));
     start_watches();
   }
 }
 
-bool DeposedMasters::Impl::contains(const InstanceKey& key) const {
-  return std::any_of(watches_.begin(), watches_.end(),
-                     [&](const Watch& watch) { return !watch->is_over() && watch->master().key == key; });
+void DeposedMasters::Impl::remove(const InstanceKey& key) {
+  if (auto* const watch = find(key)) {
+    watch->retire();
+  }
+}
+
+DeposedMasterWatch* DeposedMasters::Impl::find(const InstanceKey& key) const {
+  const auto found = std::ranges::find_if(
+      watches_, [&](const Watch& watch) { return !watch->is_over() && watch->master().key == key; });
+  return found == watches_.end() ? nullptr : found->get();
 }
 
 void DeposedMasters::Impl::reconfigure(const Configuration& configuration) {
@@ -159,12 +159,12 @@ void DeposedMasters::Impl::stop() {
   context_->stopped = true;
   timer_.cancel();
   for (const auto& watch : watches_) {
-    watch->wake();
+    watch->retire();
   }
 }
 
 DeposedMasters::DeposedMasters(const asio::any_io_executor& executor, const Configuration& configuration, Parts parts)
-    : impl_(std::make_shared<Impl>(executor, configuration, parts)) {}
+    : impl_(std::make_shared<Impl>(executor, configuration, std::move(parts))) {}
 
 DeposedMasters::~DeposedMasters() {
   impl_->stop();
@@ -182,21 +182,29 @@ void DeposedMasters::reconfigure(const Configuration& configuration) {
   impl_->reconfigure(configuration);
 }
 
-void DeposedMasters::add(const topology::Finding& finding, const topology::recovery::RecoveryReport& report) {
-  if (report.successful() && kind_of(finding) != RecoveredKind::read_only_master) {
-    const bool was_master = kind_of(finding) == RecoveredKind::master;
-    DeposedMaster latest{report.failed, report.uid, finding.cluster.id, *report.successor, report.followers};
-    for (const auto& key : report.may_be_writable) {
-      auto other = latest;
-      other.key = key;
-      impl_->add(std::move(other), true);
-    }
-    impl_->add(std::move(latest), was_master);
+asio::awaitable<bool> DeposedMasters::load() {
+  return impl_->load();
+}
+
+void DeposedMasters::add(const std::vector<DeposedMaster>& servers) {
+  for (const auto& server : servers) {
+    impl_->add(server);
   }
 }
 
+void DeposedMasters::remove(const InstanceKey& instance) {
+  impl_->remove(instance);
+}
+
+std::optional<InstanceKey> DeposedMasters::successor_of(const InstanceKey& instance) const {
+  const auto* const watch = impl_->find(instance);
+  const bool is_deposed = watch != nullptr && watch->master().is_replaced && !watch->has_lost_address();
+  return is_deposed ? std::optional(watch->master().successor) : std::nullopt;
+}
+
 bool DeposedMasters::may_contain(const InstanceKey& instance) const {
-  return impl_->may_contain(instance);
+  const auto* const watch = impl_->find(instance);
+  return !impl_->is_loaded() || (watch != nullptr && !watch->has_lost_address());
 }
 
 }  // namespace orchestrator

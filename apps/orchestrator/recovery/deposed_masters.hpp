@@ -2,13 +2,16 @@
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <functional>
 #include <memory>
+#include <optional>
+#include <vector>
 
 #include "configuration/configuration.hpp"
 #include "group/state_client.hpp"
-#include "topology/analysis.hpp"
+#include "recovery/deposed_master.hpp"
 #include "topology/discovery.hpp"
-#include "topology/recovery/report.hpp"
 
 namespace orchestrator {
 
@@ -18,15 +21,17 @@ namespace orchestrator {
 // from its cluster again; the history of the recovery says so. With AutoRejoinDeposedMaster it is made a replica as
 // soon as it is closed, if it has no transactions of its own.
 //
-// Nothing is done while recoveries are disabled for all clusters, nor to servers that discovery has forgotten. At most
-// sixteen servers are looked after at a time, those that were replaced last.
+// Nothing is changed while recoveries are disabled for all clusters, on servers that discovery has forgotten, or on
+// another server at an old master's address. All servers are watched; beyond the sixty that were replaced last,
+// attempts to connect are spaced further apart.
 //
 // Confined to one executor, which must run one handler at a time.
 class DeposedMasters {
  public:
   struct Parts {
-    StateClient& state;              // outlives all that was begun here
-    topology::Discovery& discovery;  // outlives stop()
+    StateClient& state;                                             // outlives all that was begun here
+    topology::Discovery& discovery;                                 // outlives stop()
+    std::function<bool(const topology::ClusterId&)> is_recovering;  // not called after stop()
   };
 
   DeposedMasters(const boost::asio::any_io_executor& executor, const Configuration& configuration, Parts parts);
@@ -34,12 +39,17 @@ class DeposedMasters {
   DeposedMasters(const DeposedMasters&) = delete;
   DeposedMasters& operator=(const DeposedMasters&) = delete;
 
-  // Learns from the state whom to look after.
+  // Learns from the state whom to look after, once. False when that cannot be read.
+  [[nodiscard]] boost::asio::awaitable<bool> load();
   void start();
   void stop();
   void reconfigure(const Configuration& configuration);
-  // A recovery has ended; any may be handed in. After a successful one of a master the old one is looked after at once.
-  void add(const topology::Finding& finding, const topology::recovery::RecoveryReport& report);
+  // What deposed_by() says of a recovery, at its promotion and again at its end. They are looked after at once.
+  void add(const std::vector<DeposedMaster>& servers);
+  // A recovery has given it a place in its cluster.
+  void remove(const topology::InstanceKey& instance);
+  // Who has taken its place; nothing unless it is kept from writing.
+  [[nodiscard]] std::optional<topology::InstanceKey> successor_of(const topology::InstanceKey& instance) const;
   // True also until it is known who was replaced.
   [[nodiscard]] bool may_contain(const topology::InstanceKey& instance) const;
 

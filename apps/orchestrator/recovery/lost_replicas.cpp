@@ -76,34 +76,32 @@ asio::awaitable<void> LostReplicas::run(std::shared_ptr<LostReplicas> self,
 }
 
 asio::awaitable<LostReplicas::Outcome> LostReplicas::repoint(InstanceKey replica, Attempt& attempt) {
-  state::RecoveryQuery latest;
-  latest.page.size = most_recoveries;
-  auto recoveries = co_await parts_.operators.recoveries(std::move(latest));
-  if (!recoveries) {
-    co_return Outcome::postponed;
+  const auto question = [replica, source = attempt.source](state::State& state) {
+    return read_deposed_source(state, replica, source);
+  };
+  const auto found = co_await parts_.state.ask(question);
+  if (!found || !*found) {
+    co_return found ? Outcome::settled : Outcome::postponed;
   }
-  const auto old_master = deposed_source(std::move(*recoveries), replica, attempt.source);
-  if (!old_master) {
-    co_return Outcome::settled;
-  }
+  const auto& [old_master, identities] = **found;
   const auto disabled = co_await parts_.operators.recoveries_disabled();
   const bool leads = co_await parts_.state.still_leads();
-  if (!disabled || *disabled || !leads || is_busy_(old_master->cluster_id)) {
+  if (!disabled || *disabled || !leads || is_busy_(old_master.cluster_id)) {
     co_return Outcome::postponed;
   }
   const topology::recovery::LostReplica lost{replica,
-                                             rejoin_request(*parts_.discovery.topology(), *old_master).new_master};
-  auto options = rejoin_options(configuration_);
+                                             rejoin_request(*parts_.discovery.topology(), old_master).new_master};
+  auto options = expecting(rejoin_options(configuration_), identities);
   const auto moved = co_await topology::recovery::repoint_lost_replica(lost, std::move(options));
   const auto name = replica.to_string();
   if (moved) {
-    log_info({.instance = name}, "{}, which a recovery had lost, follows {} now", name, lost.new_master.to_string());
+    log_info({.instance = name}, "lost replica {} replicates from {} now", name, lost.new_master.to_string());
     parts_.discovery.discover_later(replica);
     co_return Outcome::settled;
   }
   const auto error = moved.error().message();
   if (std::exchange(attempt.last_error, error) != error) {
-    log_warning({.instance = name}, "{}, which a recovery had lost, cannot follow {}: {}", name,
+    log_warning({.instance = name}, "cannot move lost replica {} to {}: {}; retrying", name,
                 lost.new_master.to_string(), error);
   }
   co_return is_retryable(moved.error()) ? Outcome::postponed : Outcome::refused;

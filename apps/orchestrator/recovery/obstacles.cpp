@@ -28,6 +28,10 @@ std::vector<Blocker> obstacles_to(const topology::Finding& finding, GlobalRecove
     blockers.push_back({Blocker::Kind::global_switch, "recoveries are disabled for all clusters",
                         "orchestrator-client -c enable-global-recoveries"});
   }
+  if (recoveries == GlobalRecoveries::unknown) {
+    blockers.push_back({Blocker::Kind::state_unavailable,
+                        "the orchestrator's state database cannot be read, so no recovery can be recorded", ""});
+  }
   if (!can_recover(finding)) {
     blockers.push_back(
         {Blocker::Kind::not_actionable, fmt::format("{} starts no recovery", to_string(finding.code)), ""});

@@ -15,7 +15,7 @@ namespace orchestrator {
 // Whether a recovery of this failure changes servers here: also that of a master which is only read-only.
 [[nodiscard]] bool can_recover(const topology::Finding& finding) noexcept;
 
-enum class GlobalRecoveries { enabled, disabled };
+enum class GlobalRecoveries { enabled, disabled, unknown };  // unknown: the state cannot be read
 
 // Empty when nothing but a recovery under way, or a recent one, can keep it from starting. Pure.
 [[nodiscard]] std::vector<api::Blocker> obstacles_to(const topology::Finding& finding, GlobalRecoveries recoveries);

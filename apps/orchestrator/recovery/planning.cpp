@@ -1,6 +1,8 @@
 // Observations stand in for what a recovery would read.
 #include "recovery/planning.hpp"
 
+#include <cstdint>
+#include <limits>
 #include <utility>
 #include <vector>
 
@@ -21,9 +23,34 @@ void add_observed_states(const topology::Topology& topology, std::vector<Contend
     contender.state = observed_state(*contender.instance);
     const auto index = topology.find(contender.instance->key);
     if (index && !topology.node(*index).observation->check.last_check_valid) {
-      contender.trouble = topology.node(*index).observation->check.error;
+      contender.trouble = why_silent(topology.node(*index).observation->check);
     }
   }
+}
+
+// Servers are probed one after the other while clients write, so that replicas seem to differ that a failure would find
+// level.
+void assume_level_receivers(topology::recovery::MasterFailure& failure) {
+  const auto is_receiving = [](const Contender& replica) {
+    const auto& channels = replica.state.channels;
+    return replica.trouble.empty() && channels.size() == 1 &&
+           channels.front().io_thread == topology::ThreadState::running;
+  };
+  topology::TransactionSet retrieved;
+  for (const auto& replica : failure.replicas) {
+    if (is_receiving(replica)) {
+      const auto set = topology::TransactionSet::parse(replica.state.version.flavour,
+                                                       replica.state.channels.front().retrieved_gtid_set);
+      retrieved = set ? retrieved.united(*set) : retrieved;
+    }
+  }
+  for (auto& replica : failure.replicas) {
+    replica.staleness.clear();  // the detector will know the master's last seconds
+    if (is_receiving(replica)) {
+      replica.state.received = replica.state.received.united(retrieved);
+    }
+  }
+  failure.policy.acceptable_loss = std::numeric_limits<std::uint64_t>::max();
 }
 
 Choice new_sources(const topology::recovery::IntermediateMasterFailure& failure) {
@@ -44,6 +71,10 @@ Choice new_sources(const topology::recovery::IntermediateMasterFailure& failure)
 
 }  // namespace
 
+std::string why_silent(const topology::CheckStatus& check) {
+  return check.error.empty() ? "it has not been reached yet" : "it does not answer: " + check.error;
+}
+
 topology::recovery::MasterFailure ordered_master_failure(const FleetView& view, const FailureDetails& details,
                                                          const Configuration& configuration,
                                                          const RecoveryOrder& order) {
@@ -53,6 +84,20 @@ topology::recovery::MasterFailure ordered_master_failure(const FleetView& view, 
   failure.policy.other_co_master = std::move(other_co_master);
   failure.policy.requested = order.candidate;
   failure.policy.accept_any_loss = order.accept_data_loss;
+  failure.policy.force = order.force;
+  return failure;
+}
+
+topology::recovery::MasterFailure observed_master_failure(const FleetView& view, const FailureDetails& details,
+                                                          const Configuration& configuration,
+                                                          const RecoveryOrder& order) {
+  auto failure = ordered_master_failure(view, details, configuration, order);
+  add_observed_states(*view.topology, failure.replicas);
+  failure.policy.fail_if_applier_behind = false;  // a recovery first gives the appliers time
+  const auto master = view.topology->find(details.finding.key);
+  if (master && view.topology->node(*master).observation->check.last_check_valid) {
+    assume_level_receivers(failure);
+  }
   return failure;
 }
 
@@ -69,8 +114,7 @@ Choice planned_choice(const FleetView& view, const FailureDetails& details, cons
     itself.successor = details.finding.key;
     return itself;
   }
-  auto failure = ordered_master_failure(view, details, configuration, order);
-  add_observed_states(*view.topology, failure.replicas);
+  const auto failure = observed_master_failure(view, details, configuration, order);
   return choose_successor(failure.lost, failure.replicas, failure.policy);
 }
 

@@ -35,10 +35,17 @@ std::string rival_of(const Topology& topology, const InstanceKey& master) {
   return writable && *writable != *index ? topology.node(*writable).key().to_string() + " takes the writes" : "";
 }
 
-topology::recovery::ReadOnlyMaster read_only_master(const FleetView& view, const topology::Finding& finding) {
+topology::recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDetails& details) {
+  const auto& finding = details.finding;
   topology::recovery::ReadOnlyMaster master;
   master.key = finding.key;
   master.evidence = fmt::format("{}", fmt::join(finding.evidence, "; "));
+  // The latest reading is from after the restart, and may already lack what an earlier ping saw.
+  const auto lost = master_failure(view, details).lost;
+  master.last_seen = lost.last_seen.united(details.pings.lost_commits);
+  if (lost.instance) {
+    master.identity = identity_of(*lost.instance);
+  }
   if (const auto index = view.topology->find(finding.key)) {
     for (const auto replica : view.topology->node(*index).replicas) {
       master.replicas.push_back(view.topology->node(replica).key());

@@ -18,7 +18,6 @@ namespace orchestrator {
 [[nodiscard]] std::string rival_of(const topology::Topology& topology, const topology::InstanceKey& master);
 
 // What to open. The uid is left to the caller. Pure.
-[[nodiscard]] topology::recovery::ReadOnlyMaster read_only_master(const FleetView& view,
-                                                                  const topology::Finding& finding);
+[[nodiscard]] topology::recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDetails& details);
 
 }  // namespace orchestrator

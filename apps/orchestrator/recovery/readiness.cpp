@@ -3,12 +3,10 @@
 
 #include <algorithm>
 #include <iterator>
-#include <limits>
 #include <optional>
 #include <utility>
 
 #include "logging/shell_word.hpp"
-#include "recovery/fleet_evidence.hpp"
 #include "recovery/planning.hpp"
 #include "recovery/readiness_rules.hpp"
 
@@ -41,13 +39,10 @@ Kind point_kind_of(api::Blocker::Kind kind) {
     case Obstacle::running_recovery:
     case Obstacle::too_many_recoveries:
     case Obstacle::not_actionable:
+    case Obstacle::state_unavailable:
       break;  // not among these obstacles
   }
   return Kind::excluded;
-}
-
-std::string why_silent(const topology::CheckStatus& check) {
-  return check.error.empty() ? "it has not been reached yet" : "it does not answer: " + check.error;
 }
 
 class Assessment {
@@ -68,6 +63,7 @@ class Assessment {
       return std::move(result_);  // MySQL itself replaces the primary of a replication group
     }
     add_decisions();
+    add_dependencies();
     add_successor();
     for (const auto index : cluster_.members) {
       add_server(topology_.node(index));
@@ -114,6 +110,33 @@ class Assessment {
     }
   }
 
+  void add_dependencies() {
+    const auto* master = master_.instance();
+    if (master == nullptr) {
+      return;
+    }
+    if (facts_.state_server && is_same_server(*facts_.state_server, identity_of(*master))) {
+      add(facts_.configuration.raft.enabled ? Severity::weakens : Severity::prevents, Kind::state_on_master,
+          master_.key(), "this node keeps its state database on it, and cannot record a recovery while it is down",
+          "use BackendDB sqlite, or a MySQLOrchestratorHost outside this cluster");
+    }
+    std::string sources;
+    for (const auto& channel : master->channels) {
+      const auto source = topology_.find(channel.source);
+      const bool is_member = (source && topology_.node(*source).cluster == master_.cluster &&
+                              topology_.node(*source).instance() != nullptr) ||
+                             (master_.is_co_master && &channel == master->primary_channel());
+      if (channel.source.is_valid() && is_started(channel.io_thread) && !is_member) {
+        sources += (sources.empty() ? "" : ", ") + channel.source.to_string();
+      }
+    }
+    if (!sources.empty()) {
+      add(Severity::weakens, Kind::outside_source, master_.key(),
+          "it replicates from " + sources + ", outside this cluster; its successor would not",
+          "set that replication up on the successor, for example in PostMasterFailoverProcesses");
+    }
+  }
+
   [[nodiscard]] const topology::mysql::FailoverSettings* settings_of(const InstanceKey& key) const {
     const auto found = facts_.settings.find(key);
     return found == facts_.settings.end() || !found->second ? nullptr : &*found->second;
@@ -122,16 +145,8 @@ class Assessment {
   [[nodiscard]] Choice choose() const {
     const auto finding = death();
     const FailureDetails details{finding, facts_.configuration.recovery, std::nullopt};
-    auto failure = ordered_master_failure(facts_.view, details, facts_.configuration, RecoveryOrder());
-    // The servers were looked at one after the other while clients were writing.
-    failure.policy.acceptable_loss = std::numeric_limits<std::uint64_t>::max();
-    failure.policy.fail_if_applier_behind = false;
+    auto failure = observed_master_failure(facts_.view, details, facts_.configuration, RecoveryOrder());
     for (auto& contender : failure.replicas) {
-      contender.state = observed_state(*contender.instance);
-      const auto index = topology_.find(contender.instance->key);
-      if (index && !topology_.node(*index).observation->check.last_check_valid) {
-        contender.trouble = why_silent(topology_.node(*index).observation->check);
-      }
       const auto* settings = settings_of(contender.instance->key);
       if (contender.veto.empty() && settings != nullptr && !settings->may_promote) {
         contender.veto = "the orchestrator's account lacks privileges there";
@@ -141,7 +156,7 @@ class Assessment {
   }
 
   void add_successor() {
-    if (master_.replicas.empty()) {
+    if (master_.replicas.empty() && master_.extra_replicas.empty()) {
       add(Severity::prevents, Kind::no_replica, master_.key(), "it has no replica that could take its place");
       return;
     }
@@ -176,6 +191,14 @@ class Assessment {
     return choice_.successor ? Severity::weakens : Severity::prevents;
   }
 
+  [[nodiscard]] bool uses_gtids() const {
+    const auto by_gtid = [&](topology::NodeIndex index) {
+      const auto& replica = topology_.node(index);
+      return replica.instance() != nullptr && replicates_by_gtid(*replica.instance());
+    };
+    return master_.replicas.size() < 2 || std::ranges::any_of(master_.replicas, by_gtid);
+  }
+
   void add_server(const Node& node) {
     const bool is_downtimed = state::downtime_of(*facts_.view.annotations, node.key(), facts_.view.now) != nullptr;
     std::vector<Point> points;
@@ -185,7 +208,14 @@ class Assessment {
                                .master = *master_.instance(),
                                .settings = settings_of(node.key()),
                                .if_unfit = if_unfit(node),
-                               .failover_time = time_to_replace_silent_master + patience});
+                               .failover_time = time_to_replace_silent_master + patience,
+                               .cluster_uses_gtids = uses_gtids()});
+    }
+    const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &topology::recovery::InstanceVerdict::key);
+    if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
+        std::ranges::count(points, Kind::no_gtid, &Point::kind) == 0) {
+      add(Severity::weakens, Kind::cannot_follow, node.key(),
+          "it could not replicate from " + choice_.successor->to_string() + " and would be lost: " + lost->reason);
     }
     const bool is_explained = std::any_of(points.begin(), points.end(),
                                           [](const Point& point) { return point.severity == Severity::prevents; });

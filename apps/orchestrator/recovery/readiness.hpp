@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "api/readiness.hpp"
@@ -10,6 +11,7 @@
 #include "recovery/obstacles.hpp"
 #include "topology/analysis.hpp"
 #include "topology/mysql/failover_settings.hpp"
+#include "topology/server_identity.hpp"
 
 namespace orchestrator {
 
@@ -24,6 +26,7 @@ struct ReadinessFacts {
   // Successful ones that nobody has acknowledged, of any cluster, within RecoveryPeriodBlockSeconds.
   const std::vector<state::Recovery>& recent_recoveries;
   const SettingsByServer& settings;  // a server that is not in it was not asked, and is judged by the picture alone
+  std::optional<topology::ServerIdentity> state_server{};  // that holds this node's state, with BackendDB "mysql"
 };
 
 // A server by itself that is downtimed or does not answer, such as a master that was replaced: nothing that anybody

@@ -26,7 +26,7 @@ std::vector<std::string> ReadinessLog::lines_about(const std::vector<api::Cluste
   std::set<Known> now;
   for (const auto& cluster : clusters) {
     for (const auto& point : cluster.points) {
-      if (point.severity == Severity::unknown || is_intended(point.kind)) {
+      if (point.severity == Severity::unknown || point.severity == Severity::note || is_intended(point.kind)) {
         continue;
       }
       Known key{cluster.cluster.id, point.instance, point.kind};

@@ -40,7 +40,7 @@ std::optional<Point> binary_log(const JudgedServer& server) {
     const bool new_words = !instance.version.is_mariadb() && instance.version.has_replica_words();
     const auto* const name = new_words ? "log_replica_updates" : "log_slave_updates";
     return point(*server.if_unfit, Kind::binary_log,
-                 fmt::format("{} is off, so no other server could replicate from it", name),
+                 fmt::format("{} is off, so as the successor it could not pass on what other replicas lack", name),
                  fmt::format("add {}=ON to its option file and restart it", name));
   }
   return std::nullopt;
@@ -49,25 +49,27 @@ std::optional<Point> binary_log(const JudgedServer& server) {
 // Without GTIDs a replica cannot find its place in another master's log, and nobody knows what it has received.
 std::optional<Point> no_gtid(const JudgedServer& server) {
   const auto& instance = server.instance;
-  const auto* channel = instance.primary_channel();
-  if (server.is_master() || channel == nullptr) {
+  if (server.is_master() || instance.primary_channel() == nullptr || replicates_by_gtid(instance)) {
     return std::nullopt;
   }
   const bool is_mariadb = instance.version.is_mariadb();
-  if (is_mariadb ? channel->uses_mariadb_gtid() : instance.supports_mysql_gtid() && channel->auto_position) {
-    return std::nullopt;
-  }
   const auto* const remedy = is_mariadb ? "change it to MASTER_USE_GTID=slave_pos"
                              : instance.supports_mysql_gtid()
                                  ? "change it to SOURCE_AUTO_POSITION=1"
                                  : "set gtid_mode=ON on all servers of the cluster, then SOURCE_AUTO_POSITION=1 on it";
-  return point(Severity::weakens, Kind::no_gtid, "it does not replicate by GTID, so it could not follow a new master",
-               remedy);
+  return point(server.cluster_uses_gtids ? Severity::weakens : Severity::prevents, Kind::no_gtid,
+               "it does not replicate by GTID, so it could not follow a new master", remedy);
 }
 
 std::optional<Point> read_only(const JudgedServer& server) {
   if (server.settings == nullptr || server.settings->read_only_after_restart == true) {
     return std::nullopt;
+  }
+  if (server.settings->is_read_only_persisted) {
+    return point(Severity::weakens, Kind::read_only,
+                 "read_only=OFF is persisted and overrides its option file, so it takes writes after a restart, also "
+                 "when another server has become the master",
+                 "SET PERSIST_ONLY read_only = ON");
   }
   constexpr auto remedy = "add read_only=ON to its option file";
   if (server.settings->read_only_after_restart == false) {
@@ -76,8 +78,10 @@ std::optional<Point> read_only(const JudgedServer& server) {
                  "has become the master",
                  remedy);
   }
-  // A master that a statement has opened was read-only before, as a rule by its option file.
-  if (!server.instance.read_only) {
+  // A master that a statement has opened was read-only before, as a rule by its option file. MySQL 5.7 never tells
+  // where a value came from.
+  const auto& version = server.instance.version;
+  if (!server.instance.read_only || (!version.is_mariadb() && version.number.major < 8)) {
     return std::nullopt;
   }
   return point(Severity::unknown, Kind::read_only,
@@ -98,6 +102,32 @@ std::optional<Point> relay_log_recovery(const JudgedServer& server) {
       "relay_log_recovery is on: if it restarts while the master is dead, it discards what it has acknowledged "
       "and not applied",
       "do not restart it during a failure, or set relay_log_recovery=OFF and sync_relay_log=1");
+}
+
+std::optional<Point> sync_binlog(const JudgedServer& server) {
+  if (!server.is_master() || server.settings == nullptr || server.settings->sync_binlog.value_or(1) == 1) {
+    return std::nullopt;
+  }
+  return point(Severity::weakens, Kind::sync_binlog,
+               fmt::format("sync_binlog is {}: after a power failure it may lack commits that its replicas have, and "
+                           "use their GTIDs again",
+                           *server.settings->sync_binlog),
+               "SET GLOBAL sync_binlog = 1, and the same in the option file of every server");
+}
+
+std::optional<Point> optional_grants(const JudgedServer& server) {
+  if (server.settings == nullptr || server.settings->optional_grants.empty()) {
+    return std::nullopt;
+  }
+  std::vector<std::string> gains;
+  std::vector<std::string> statements;
+  for (const auto& grant : server.settings->optional_grants) {
+    gains.push_back(grant.gain);
+    statements.push_back(grant.statement);
+  }
+  return point(Severity::note, Kind::optional_grants,
+               fmt::format("optional privileges would improve a failover: {}", fmt::join(gains, "; ")),
+               fmt::format("{}", fmt::join(statements, "; ")));
 }
 
 // ---- The master's promise to its clients ---------------------------------------------------------------------------
@@ -160,10 +190,17 @@ std::optional<Point> semi_sync_wait_point(const JudgedServer& server) {
 
 }  // namespace
 
+bool replicates_by_gtid(const topology::Instance& replica) {
+  const auto* channel = replica.primary_channel();
+  return channel != nullptr && (replica.version.is_mariadb() ? channel->uses_mariadb_gtid()
+                                                             : replica.supports_mysql_gtid() && channel->auto_position);
+}
+
 std::vector<Point> judge_settings(const JudgedServer& server) {
   std::vector<Point> points;
-  for (const Rule rule : {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas,
-                          semi_sync_timeout, semi_sync_wait_no_replica, semi_sync_wait_point}) {
+  for (const Rule rule :
+       {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas, semi_sync_timeout,
+        semi_sync_wait_no_replica, semi_sync_wait_point, sync_binlog, optional_grants}) {
     if (auto found = rule(server)) {
       found->instance = server.instance.key;
       points.push_back(*std::move(found));

@@ -19,9 +19,13 @@ struct JudgedServer {
   // What it means when this one cannot be promoted: `prevents` when nobody can; nothing when nobody wants it to be.
   std::optional<api::ReadinessPoint::Severity> if_unfit{};
   std::chrono::milliseconds failover_time{0};  // until a master that is merely silent has been replaced
+  bool cluster_uses_gtids = true;              // some replica does, or there is only one and nobody has to follow it
 
   [[nodiscard]] bool is_master() const noexcept { return &instance == &master; }
 };
+
+// It can find its place in another master's binary log.
+[[nodiscard]] bool replicates_by_gtid(const topology::Instance& replica);
 
 // At most one for each rule. Pure.
 [[nodiscard]] std::vector<api::ReadinessPoint> judge_settings(const JudgedServer& server);

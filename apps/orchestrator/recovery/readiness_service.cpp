@@ -115,6 +115,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   asio::steady_timer turn_;  // waited on for the turn to ask
   bool is_asking_ = false;
   SettingsByServer settings_;
+  std::optional<topology::ServerIdentity> state_server_;
   std::set<InstanceKey> checked_;       // servers that the last check was about
   std::vector<InstanceKey> unchecked_;  // those that were new at the last look
   steady_clock::time_point next_check_ = steady_clock::time_point::max();
@@ -229,6 +230,7 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(
   }
   if (!servers.empty()) {
     const Turn turn(*this);
+    state_server_ = co_await read_state_server(configuration_.backend);
     auto found = co_await read_settings(executor_, configuration_, std::move(servers));
     for (auto& [server, answer] : found) {
       settings_.insert_or_assign(server, std::move(answer));
@@ -240,8 +242,8 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(
 api::FailoverReadiness::Clusters ReadinessService::Impl::judge(const Picture& picture,
                                                                const Decisions& decisions) const {
   const FleetView view{picture.topology, parts_.operators.annotations(), std::chrono::system_clock::now()};
-  const ReadinessFacts facts{view,     configuration_, policy_, decisions.recoveries, decisions.recent_recoveries,
-                             settings_};
+  const ReadinessFacts facts{view,      configuration_, policy_, decisions.recoveries, decisions.recent_recoveries,
+                             settings_, state_server_};
   api::FailoverReadiness::Clusters found;
   for (const auto* cluster : picture.clusters) {
     found.push_back(readiness_of(*cluster, facts));

@@ -54,7 +54,7 @@ std::optional<JournalEntry> entry_of(const state::RecoveryStep& step) {
 // Nothing when there is nothing left to do.
 std::optional<UnfinishedRecovery> unfinished(const state::Recovery& recovery,
                                              const std::vector<state::RecoveryStep>& steps) {
-  UnfinishedRecovery result{.recovery = recovery, .journal = journal_of(steps)};
+  UnfinishedRecovery result{.recovery = recovery, .journal = journal_of(steps), .order = read_order(steps)};
   bool hooks_are_left = false;
   for (const auto& step : steps) {
     if (step.name == "hooks" && step.phase == "ended") {

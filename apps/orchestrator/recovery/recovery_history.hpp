@@ -10,6 +10,7 @@
 
 #include "api/recoveries.hpp"
 #include "group/state_client.hpp"
+#include "recovery/recovery_order.hpp"
 #include "recovery/replaced_masters.hpp"
 #include "state/records.hpp"
 #include "topology/observation.hpp"
@@ -22,6 +23,7 @@ struct UnfinishedRecovery {
   state::Recovery recovery{};
   std::vector<topology::recovery::JournalEntry> journal{};
   std::set<std::string> ended_hooks{};  // names of hook lists
+  RecoveryOrder order{};
 
   // Only hooks are left to be run.
   [[nodiscard]] bool has_ended() const { return !recovery.is_running(); }

@@ -1,6 +1,8 @@
 // Which list runs when: docs/how-to/hooks.md.
 #include "recovery/recovery_hooks.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -66,12 +68,28 @@ asio::awaitable<topology::Result<bool>> RecoveryHooks::run_list(HookMoment momen
   co_return true;
 }
 
+asio::awaitable<topology::Result<bool>> RecoveryHooks::run_detection_hooks(const RecoveryReport& report) {
+  const bool can_veto = terms_.detection_can_veto && report.epoch != 0;  // without a claim there is nothing to veto
+  if (can_veto) {
+    // An earlier leader's run may have been a veto.
+    terms_.ended.erase(hook_list(terms_.settings, HookMoment::on_failure_detection).name);
+  } else if (!terms_.is_news()) {
+    co_return false;
+  }
+  auto ran = co_await run_list(HookMoment::on_failure_detection);
+  if (ran || was_cut_off_) {
+    co_return ran;
+  }
+  if (can_veto) {
+    co_return topology::make_error(topology::Errc::canceled, ran.error().context + "; --force overrides this veto");
+  }
+  spdlog::warn("{}; this prevents no recovery", ran.error().context);
+  co_return true;
+}
+
 asio::awaitable<topology::Result<bool>> RecoveryHooks::run(Step step, const RecoveryReport& report) {
   if (step == Step::detection_hooks) {
-    if (!terms_.is_news()) {
-      co_return false;
-    }
-    const auto detected = co_await run_list(HookMoment::on_failure_detection);
+    const auto detected = co_await run_detection_hooks(report);
     co_return detected;
   }
   if (step == Step::pre_hooks) {

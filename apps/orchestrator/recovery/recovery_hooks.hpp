@@ -18,6 +18,8 @@ struct HookTerms {
   RecoveredKind kind = RecoveredKind::master;
   // Whether the failure is news: OnFailureDetectionProcesses run once for each.
   std::function<bool()> is_news = [] { return true; };
+  // FailureDetectionHooksCanVeto: these run at every attempt, and one that fails ends it.
+  bool detection_can_veto = false;
   // What people call an instance; "" for none.
   std::function<std::string(const topology::InstanceKey&)> alias_of = [](const auto&) { return std::string(); };
   // Names of lists that have ended before another node went on with the recovery; they are not run again.
@@ -43,6 +45,7 @@ class RecoveryHooks final : public topology::recovery::Hooks {
   [[nodiscard]] bool was_cut_off() const noexcept { return was_cut_off_; }
 
  private:
+  boost::asio::awaitable<topology::Result<bool>> run_detection_hooks(const topology::recovery::RecoveryReport& report);
   // True when there were commands to run.
   boost::asio::awaitable<topology::Result<bool>> run_list(HookMoment moment);
 

@@ -8,20 +8,23 @@
 namespace orchestrator {
 namespace {
 
+constexpr std::int64_t default_limit = 20;
 constexpr std::chrono::seconds first_pause{10};
 constexpr std::chrono::seconds longest_pause{600};
 constexpr std::chrono::seconds next_picture{1};
 
 }  // namespace
 
-void RecoveryPace::limit(std::int64_t recoveries, std::chrono::seconds period) {
+void RecoveryPace::limit(std::optional<std::int64_t> recoveries, std::chrono::seconds period) {
   limit_ = recoveries;
   period_ = period;
 }
 
-void RecoveryPace::begun(Clock::time_point now) {
+void RecoveryPace::begun(Clock::time_point now, Evidence evidence) {
   std::erase_if(begun_, [&](Clock::time_point earlier) { return earlier + period_ <= now; });
-  begun_.push_back(now);
+  if (!is_exempt(evidence)) {
+    begun_.push_back(now);
+  }
 }
 
 void RecoveryPace::failed(const std::string& cluster, Clock::time_point now) {
@@ -40,9 +43,9 @@ bool RecoveryPace::is_resting(const std::string& cluster, Clock::time_point now)
   return retry != retries_.end() && now < retry->second.next;
 }
 
-std::string RecoveryPace::reason_to_wait(Clock::time_point now) const {
+std::string RecoveryPace::reason_to_wait(Clock::time_point now, Evidence evidence) const {
   const auto recent = std::ranges::count_if(begun_, [&](Clock::time_point begun) { return begun + period_ > now; });
-  if (limit_ == 0 || recent < limit_) {
+  if (is_exempt(evidence) || limit_ == 0 || recent < limit_.value_or(default_limit)) {
     return {};
   }
   return fmt::format("{} recoveries have begun within {} s, and no more may (MaxAutomaticRecoveries)", recent,

@@ -5,15 +5,14 @@
 #include <fmt/ranges.h>
 #include <spdlog/spdlog.h>
 
-#include <boost/asio/this_coro.hpp>
 #include <chrono>
 #include <random>
 #include <string_view>
 #include <utility>
 
 #include "api/analysis_json.hpp"
+#include "api/certificate_json.hpp"
 #include "logging/log.hpp"
-#include "recovery/certificate_json.hpp"
 #include "recovery/contenders.hpp"
 #include "recovery/planning.hpp"
 #include "recovery/read_only_masters.hpp"
@@ -103,7 +102,8 @@ HookSettings hooks_of(const RecoveryOrder& order, const RecoveryTools& tools) {
   return order.without_hooks ? HookSettings() : tools.configuration.hooks;
 }
 
-JournalTerms journal_terms(const Finding& finding, const RecoveryOrder& order, const RecoveryTools& tools) {
+JournalTerms journal_terms(const Finding& finding, const RecoveryRun& run, const RecoveryTools& tools) {
+  const auto& order = run.order;
   JournalTerms terms;
   terms.detection = detection_of(finding, tools.parts);
   terms.forced = !order.is_automatic();
@@ -117,11 +117,13 @@ JournalTerms journal_terms(const Finding& finding, const RecoveryOrder& order, c
     terms.blocks_nothing = true;
   }
   auto& recovery = terms.recovery;
-  if (order.unfinished) {
-    recovery = order.unfinished->recovery;
+  if (run.unfinished) {
+    terms.entries = run.unfinished->journal;
+    recovery = run.unfinished->recovery;
     recovery.node_hostname = tools.parts.hostname;
     return terms;
   }
+  terms.order = order;
   recovery.uid = new_uid();
   recovery.key = finding.key;
   recovery.cluster_id = finding.cluster.id;
@@ -201,22 +203,23 @@ class DetectorWitness final : public topology::recovery::Witness {
   InstanceKey failed_;
 };
 
-struct Connecting {
-  asio::any_io_executor executor;
-  const topology::recovery::RecoveryOptions& options;
-};
+bool may_live(const RecoveryRun& run) {
+  const auto journal =
+      run.unfinished ? read_journal(run.unfinished->journal) : topology::recovery::InterruptedRecovery();
+  return run.order.may_live || journal.has_closed_master || journal.request.may_live;
+}
 
-std::unique_ptr<topology::recovery::Witness> witness_for(const Finding& finding, const RecoveryOrder& order,
-                                                         const RecoveryTools& tools, const Connecting& connecting) {
-  const auto journal = order.unfinished ? order.unfinished->journal : std::vector<topology::recovery::JournalEntry>();
-  if (order.forced || read_journal(journal).has_closed_master) {
+std::unique_ptr<topology::recovery::Witness> witness_for(const Finding& finding, const RecoveryRun& run,
+                                                         const RecoveryTools& tools,
+                                                         const topology::recovery::RecoveryOptions& options) {
+  if (may_live(run)) {
     return std::make_unique<StatedWitness>("an operator says so");
   }
   if (finding.code == topology::AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead) {
     return std::make_unique<StatedWitness>("it answers, but none of its replicas can connect to it");
   }
-  if (order.unfinished) {
-    return std::make_unique<ConnectionWitness>(connecting.executor, connecting.options, finding.key);
+  if (run.unfinished) {
+    return std::make_unique<ResumedWitness>(tools.parts.monitor, options, finding.key);
   }
   return std::make_unique<DetectorWitness>(tools.parts.monitor.detector(), finding.key);
 }
@@ -265,10 +268,12 @@ void log_report(const Finding& finding, const RecoveryReport& report) {
   if (report.successful() && kind_of(finding) == RecoveredKind::read_only_master) {
     log_info(about, "recovery of cluster {}: {} takes writes again", finding.cluster.alias, finding.key.to_string());
   } else if (report.successful()) {
-    log_info(about, "recovery of cluster {}: {} has taken the place of {}", finding.cluster.alias,
-             report.successor->to_string(), finding.key.to_string());
+    log_info(about, "recovery of cluster {}: {} has taken the place of {}{}", finding.cluster.alias,
+             report.successor->to_string(), finding.key.to_string(),
+             report.errors.empty() ? "" : ", with errors: " + joined(report.errors));
     if (report.certificate) {
-      log_info(about, "recovery of cluster {}: {}", finding.cluster.alias, certificate_text(*report.certificate));
+      log_info(about, "recovery of cluster {}: {}", finding.cluster.alias,
+               certificate_text(certificate_at(*report.certificate, std::chrono::system_clock::now())));
     }
   } else {
     const auto* const outcome =
@@ -278,39 +283,61 @@ void log_report(const Finding& finding, const RecoveryReport& report) {
   }
 }
 
+void tell_deposed(const RecoveryRun& run, const ReplicatedJournal& journal, const RecoveryReport& report) {
+  auto recovery = journal.recovery();
+  if (recovery.type != type_name(RecoveredKind::master)) {
+    return;
+  }
+  recovery.successful = report.successful();
+  recovery.successor = report.successor.value_or(InstanceKey{});
+  recovery.participants = report.followers;
+  run.on_deposed(deposed_by(recovery, report.may_be_writable, read_journal(journal.entries())));
+}
+
+// All arguments but the finding outlive the result.
+HookTerms hook_terms(const Finding& finding, const RecoveryRun& run, const RecoveryTools& tools,
+                     ReplicatedJournal& journal) {
+  HookTerms terms{.settings = hooks_of(run.order, tools),
+                  .values = hook_values(finding, run.order, journal.recovery().uid, tools.parts.hostname),
+                  .kind = kind_of(finding),
+                  .is_news = [&journal, &run] { return journal.is_news() || run.unfinished; }};
+  terms.detection_can_veto = tools.configuration.recovery.detection_hooks_can_veto && !run.order.force;
+  terms.alias_of = [&tools](const auto& key) { return alias_of(tools.parts.discovery, key); };
+  terms.on_ended = [&journal](const HookReport& ran) { return journal.hooks_ended(ran); };
+  terms.on_claim_ended = [&journal, &run](const RecoveryReport& report) {
+    tell_deposed(run, journal, report);
+    run.on_claim_ended(report);
+  };
+  if (run.unfinished) {
+    terms.ended = run.unfinished->ended_hooks;
+  }
+  return terms;
+}
+
 }  // namespace
 
-asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding finding, RecoveryOrder order) {
+asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding finding, RecoveryRun run) {
+  const auto& order = run.order;
   const FleetView view{tools.parts.discovery.topology(), tools.parts.operators.annotations(),
                        std::chrono::system_clock::now()};
   const FailureDetails details{finding, tools.configuration.recovery,
                                tools.parts.monitor.detector().last_seen(finding.key),
                                tools.parts.monitor.detector().pings(finding.key)};
-  ReplicatedJournal journal(tools.parts.state, journal_terms(finding, order, tools));
+  ReplicatedJournal journal(tools.parts.state, journal_terms(finding, run, tools));
   StorePublication publication(tools.parts, finding.cluster.alias);
   const auto uid = journal.recovery().uid;
-  HookTerms hook_terms{.settings = hooks_of(order, tools),
-                       .values = hook_values(finding, order, uid, tools.parts.hostname),
-                       .kind = kind_of(finding),
-                       .is_news = [&journal, &order] { return journal.is_news() || order.unfinished; }};
-  hook_terms.alias_of = [&tools](const auto& key) { return alias_of(tools.parts.discovery, key); };
-  hook_terms.on_ended = [&journal](const HookReport& ran) { return journal.hooks_ended(ran); };
-  hook_terms.on_claim_ended = order.on_claim_ended;
-  if (order.unfinished) {
-    hook_terms.ended = order.unfinished->ended_hooks;
-  }
   const auto live = tools.live_steps.add(uid, journal.origin());
-  RecoveryHooks hooks(tools.hooks, *live, std::move(hook_terms));
+  RecoveryHooks hooks(tools.hooks, *live, hook_terms(finding, run, tools, journal));
   auto options = recovery_options(tools.configuration);
   options.renew = [&tools](topology::recovery::Contender& contender) { renew(contender, tools); };
-  const auto executor = co_await asio::this_coro::executor;
-  const auto witness = witness_for(finding, order, tools, {executor, options});
+  options.on_promoted = [&run, &journal](const RecoveryReport& report) { tell_deposed(run, journal, report); };
+  const auto witness = witness_for(finding, run, tools, options);
   topology::recovery::Ports ports{journal, publication, hooks, *witness, &live->progress()};
-  const auto entries = order.unfinished ? order.unfinished->journal : std::vector<topology::recovery::JournalEntry>();
+  const auto entries = journal.entries();
   auto replicas = journaled_replicas(entries, view, tools.configuration.recovery);
   RecoveryReport report;
   if (kind_of(finding) == RecoveredKind::read_only_master) {
-    auto master = read_only_master(view, finding);
+    auto master = read_only_master(view, details);
     master.uid = uid;
     master.journal = entries;
     report = co_await open_master(std::move(master), options, ports);
@@ -322,7 +349,7 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   } else {
     auto failure = ordered_master_failure(view, details, tools.configuration, order);
     failure.uid = uid;
-    failure.may_live = order.forced || read_journal(entries).has_closed_master;
+    failure.may_live = may_live(run);
     resume(failure, entries, std::move(replicas));
     report = co_await recover_master(std::move(failure), options, ports);
   }
@@ -339,17 +366,10 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
 
 asio::awaitable<void> finish_hooks(RecoveryTools tools, std::shared_ptr<const UnfinishedRecovery> unfinished) {
   const auto finding = failure_of(unfinished->recovery, *tools.parts.discovery.topology());
-  RecoveryOrder order;
-  order.unfinished = unfinished;
-  ReplicatedJournal journal(tools.parts.state, journal_terms(finding, order, tools));
-  HookTerms terms{.settings = tools.configuration.hooks,
-                  .values = hook_values(finding, order, unfinished->recovery.uid, tools.parts.hostname),
-                  .kind = kind_of(finding),
-                  .ended = unfinished->ended_hooks};
-  terms.alias_of = [&tools](const auto& key) { return alias_of(tools.parts.discovery, key); };
-  terms.on_ended = [&journal](const HookReport& ran) { return journal.hooks_ended(ran); };
+  const RecoveryRun run{.order = unfinished->order, .unfinished = unfinished};
+  ReplicatedJournal journal(tools.parts.state, journal_terms(finding, run, tools));
   const auto live = tools.live_steps.add(unfinished->recovery.uid, journal.origin());
-  RecoveryHooks hooks(tools.hooks, *live, std::move(terms));
+  RecoveryHooks hooks(tools.hooks, *live, hook_terms(finding, run, tools, journal));
   const auto report = report_of(unfinished->recovery);
   log_info({.cluster = finding.cluster.alias, .recovery_uid = unfinished->recovery.uid},
            "recovery of cluster {}: the hooks that another node had begun are finished", finding.cluster.alias);

@@ -13,6 +13,7 @@
 #include "group/state_client.hpp"
 #include "hooks/hook_runner.hpp"
 #include "metrics/metrics.hpp"
+#include "recovery/deposed_master.hpp"
 #include "recovery/failure_scope.hpp"
 #include "recovery/live_steps.hpp"
 #include "recovery/master_monitor.hpp"
@@ -38,18 +39,14 @@ struct RecoveryParts {
   std::function<std::shared_ptr<const void>()> hold = [] { return nullptr; };
 };
 
-// Who wants the recovery, and on what terms.
-struct RecoveryOrder {
-  std::string command{};  // "recover", "force-master-failover" …; "" for an automatic one
-  std::optional<topology::InstanceKey> candidate{};
-  bool forced = false;            // no recent recovery is in the way, and the master may be alive
-  bool without_hooks = false;     // recover-lite
-  bool accept_data_loss = false;  // see topology::recovery::ChoicePolicy::accept_any_loss
+// One run of a recovery: what was asked for, and who is told of its progress.
+struct RecoveryRun {
+  RecoveryOrder order{};
   std::shared_ptr<const UnfinishedRecovery> unfinished{};  // that another node began; null for a new one
+  // Servers that must be fenced: at the promotion, and again when the claim has ended.
+  std::function<void(const std::vector<DeposedMaster>&)> on_deposed = [](const auto&) {};
   // The claim has ended, and only hooks are left. Not called when the recovery is left unfinished.
-  std::function<void(const topology::recovery::RecoveryReport&)> on_claim_ended{};
-
-  [[nodiscard]] bool is_automatic() const noexcept { return command.empty(); }
+  std::function<void(const topology::recovery::RecoveryReport&)> on_claim_ended = [](const auto&) {};
 };
 
 struct RecoveryTools {
@@ -62,7 +59,7 @@ struct RecoveryTools {
 // Returns when the recovery has ended, its hooks included. The tools outlive it.
 [[nodiscard]] boost::asio::awaitable<topology::recovery::RecoveryReport> run_recovery(RecoveryTools tools,
                                                                                       topology::Finding finding,
-                                                                                      RecoveryOrder order);
+                                                                                      RecoveryRun run);
 
 // Runs the hooks that are left of a recovery which has ended.
 [[nodiscard]] boost::asio::awaitable<void> finish_hooks(RecoveryTools tools,

@@ -76,6 +76,8 @@ class RecoveryService::Impl : public std::enable_shared_from_this<Impl> {
   std::vector<Finding> findings(Healthy healthy = Healthy::left_out) const;
   std::vector<state::RecoveryStep> live_steps() const { return active_->live_steps().all(); }
   bool is_replaced(const InstanceKey& instance) const { return active_->replaced().contains(instance); }
+  [[nodiscard]] const ActiveRecoveries& active() const noexcept { return *active_; }
+  [[nodiscard]] StateClient& state() const noexcept { return parts_.state; }
   asio::awaitable<topology::Result<RecoveryReport>> recover(Finding finding, RecoveryOrder order);
   asio::awaitable<RecoveryPlan> plan(Finding finding, RecoveryOrder order);
 
@@ -160,6 +162,7 @@ asio::awaitable<void> RecoveryService::Impl::run(std::shared_ptr<Impl> self) {
     if (!self->active_->knows_history()) {
       co_await self->active_->learn_history();
     }
+    co_await self->active_->end_backoffs();
     self->look();
     self->timer_.expires_after(self->active_->has_just_recovered() ? analysis_interval_after_recovery
                                                                    : analysis_interval);
@@ -292,7 +295,8 @@ std::string RecoveryService::Impl::reason_to_stay_read_only(const Finding& findi
 
 std::vector<api::Blocker> RecoveryService::Impl::obstacles(const Finding& finding, GlobalRecoveries recoveries) const {
   auto blockers = obstacles_to(finding, recoveries);
-  auto reason = reason_to_stay_read_only(finding);
+  auto reason = kind_of(finding) == RecoveredKind::master ? active_->reason_not_to_replace(finding.key)
+                                                          : reason_to_stay_read_only(finding);
   if (!reason.empty()) {
     blockers.push_back({api::Blocker::Kind::not_actionable, std::move(reason), ""});
   }
@@ -306,7 +310,7 @@ bool RecoveryService::Impl::may_begin(const Finding& finding) {
   if (kind_of(finding) == RecoveredKind::read_only_master) {
     return true;
   }
-  const auto reason = active_->reason_to_wait();
+  const auto reason = active_->reason_to_wait(finding);
   if (!reason.empty() && waiting_.insert(finding.key).second) {
     log_warning({.cluster = finding.cluster.alias, .instance = finding.key.to_string()},
                 "recovery of cluster {} waits: {}", finding.cluster.alias, reason);
@@ -334,8 +338,10 @@ void RecoveryService::Impl::consider(const Finding& finding) {
 asio::awaitable<GlobalRecoveries> RecoveryService::Impl::global_recoveries() {
   const auto question = [](state::State& state) { return state.recoveries_disabled(); };
   const auto disabled = co_await parts_.state.ask(question);
-  // Unknown is not allowed.
-  co_return disabled && !*disabled ? GlobalRecoveries::enabled : GlobalRecoveries::disabled;
+  if (!disabled) {
+    co_return GlobalRecoveries::unknown;
+  }
+  co_return *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
 }
 
 asio::awaitable<void> RecoveryService::Impl::respond(std::shared_ptr<Impl> self, Finding finding) {
@@ -386,7 +392,8 @@ asio::awaitable<RecoveryPlan> RecoveryService::Impl::plan(Finding finding, Recov
   RecoveryPlan plan;
   plan.obstacles = obstacles(finding, recoveries);
   const auto now = view();
-  const FailureDetails details{finding, configuration_.recovery, parts_.monitor.detector().last_seen(finding.key)};
+  const FailureDetails details{finding, configuration_.recovery, parts_.monitor.detector().last_seen(finding.key),
+                               parts_.monitor.detector().pings(finding.key)};
   plan.choice = planned_choice(now, details, configuration_, order);
   plan.finding = std::move(finding);
   std::vector<InstanceKey> servers;
@@ -398,7 +405,7 @@ asio::awaitable<RecoveryPlan> RecoveryService::Impl::plan(Finding finding, Recov
   auto past = co_await past_blockers(parts_.state, std::move(cluster), configuration_.recovery.recovery_block);
   std::ranges::move(past, std::back_inserter(plan.obstacles));
   std::ranges::move(blockers_of(missing), std::back_inserter(plan.obstacles));
-  const auto waits = active_->reason_to_wait();
+  const auto waits = active_->reason_to_wait(plan.finding);
   if (!waits.empty()) {
     plan.obstacles.push_back({api::Blocker::Kind::too_many_recoveries, waits, ""});
   }
@@ -463,6 +470,15 @@ std::vector<state::RecoveryStep> RecoveryService::live_steps() const {
 
 bool RecoveryService::is_replaced(const InstanceKey& instance) const {
   return impl_->is_replaced(instance);
+}
+
+std::string RecoveryService::reason_not_to_replace(const InstanceKey& master) const {
+  return impl_->active().reason_not_to_replace(master);
+}
+
+asio::awaitable<state::Result<std::vector<DeposedMaster>>> RecoveryService::deposed_masters() {
+  auto masters = co_await impl_->state().ask(read_deposed_masters);
+  co_return masters;
 }
 
 asio::awaitable<topology::Result<RecoveryReport>> RecoveryService::recover(Finding finding, RecoveryOrder order) {

@@ -44,6 +44,11 @@ class RecoveryService {
   // Another server has taken its place, and it has not been seen as a replica, or read-only, since.
   [[nodiscard]] bool is_replaced(const topology::InstanceKey& instance) const;
 
+  // See ActiveRecoveries::reason_not_to_replace().
+  [[nodiscard]] std::string reason_not_to_replace(const topology::InstanceKey& master) const;
+  // See read_deposed_masters().
+  [[nodiscard]] boost::asio::awaitable<state::Result<std::vector<DeposedMaster>>> deposed_masters();
+
   // Errors: a recovery of the cluster runs. Returns when the recovery has ended.
   [[nodiscard]] boost::asio::awaitable<topology::Result<topology::recovery::RecoveryReport>> recover(
       topology::Finding finding, RecoveryOrder order);

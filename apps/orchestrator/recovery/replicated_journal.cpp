@@ -11,9 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "api/certificate_json.hpp"
 #include "api/plan_json.hpp"
 #include "logging/log_text.hpp"
-#include "recovery/certificate_json.hpp"
+#include "recovery/deposed_master.hpp"
 #include "recovery/step_remarks.hpp"
 
 namespace orchestrator {
@@ -93,6 +94,9 @@ asio::awaitable<void> ReplicatedJournal::record_remarks(std::vector<state::Comma
 asio::awaitable<topology::Result<std::uint64_t>> ReplicatedJournal::claim() {
   std::vector<state::Command> commands;
   commands.emplace_back(state::RegisterDetection{terms_.detection});
+  if (!terms_.order.is_automatic()) {
+    commands.emplace_back(state::RecordRecoveryStep{order_remark(terms_.recovery, terms_.order)});
+  }
   commands.emplace_back(state::ClaimRecovery{terms_.recovery, terms_.blocks_since, terms_.forced});
   const auto answers = co_await state_.apply(std::move(commands), group::Repetition::harmless, group::Proposer::leader);
   if (!answers) {
@@ -119,6 +123,7 @@ asio::awaitable<topology::Result<std::uint64_t>> ReplicatedJournal::claim() {
 }
 
 asio::awaitable<topology::Result<void>> ReplicatedJournal::record(JournalEntry entry) {
+  terms_.entries.push_back(entry);
   state::RecoveryStep step;
   step.recovery_uid = terms_.recovery.uid;
   step.epoch = terms_.recovery.epoch;
@@ -161,6 +166,9 @@ asio::awaitable<topology::Result<void>> ReplicatedJournal::finish(const Recovery
   std::vector<state::Command> commands;
   for (const auto& step : report.steps) {
     commands.emplace_back(state::RecordRecoveryStep{outcome_remark(recovery.uid, step, origin())});
+  }
+  for (const auto& candidate : report.may_be_writable) {
+    commands.emplace_back(state::RecordRecoveryStep{may_be_writable_remark(recovery, candidate)});
   }
   if (terms_.has_post_hooks && report.end != topology::recovery::RecoveryEnd::refused) {
     state::RecoveryStep step;

@@ -4,9 +4,11 @@
 #include <chrono>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "group/state_client.hpp"
 #include "hooks/hook_report.hpp"
+#include "recovery/recovery_order.hpp"
 #include "state/records.hpp"
 #include "topology/recovery/ports.hpp"
 
@@ -19,7 +21,9 @@ struct JournalTerms {
   // is acknowledged, or the new one is forced.
   state::Time blocks_since{};
   bool forced = false;
-  bool has_post_hooks = false;  // they are still to come when the claim ends
+  RecoveryOrder order{};  // of a new recovery; recorded with the claim unless it is automatic
+  std::vector<topology::recovery::JournalEntry> entries{};  // recorded so far
+  bool has_post_hooks = false;                              // they are still to come when the claim ends
   // It does not block the next recovery of the cluster: the master was not replaced.
   bool blocks_nothing = false;
   std::function<std::string(const topology::InstanceKey&)> alias_of = [](const auto&) { return std::string(); };
@@ -47,6 +51,8 @@ class ReplicatedJournal final : public topology::recovery::Journal {
   [[nodiscard]] bool is_news() const noexcept { return is_news_; }
   // After claim(): as the state has it.
   [[nodiscard]] const state::Recovery& recovery() const noexcept { return terms_.recovery; }
+  // Those of earlier leaders included.
+  [[nodiscard]] const std::vector<topology::recovery::JournalEntry>& entries() const noexcept { return terms_.entries; }
 
  private:
   [[nodiscard]] state::Command remark_of(std::string name, std::string phase, std::string message) const;

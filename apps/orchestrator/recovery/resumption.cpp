@@ -2,6 +2,7 @@
 #include "recovery/resumption.hpp"
 
 #include <algorithm>
+#include <boost/asio/this_coro.hpp>
 #include <utility>
 
 #include "recovery/contenders.hpp"
@@ -60,11 +61,50 @@ topology::recovery::RecoveryReport report_of(const state::Recovery& recovery) {
   return report;
 }
 
-asio::awaitable<topology::Judgement> ConnectionWitness::look(std::chrono::steady_clock::time_point deadline) {
+// The detector keeps connecting to a suspect, and drops its verdict at the first answer.
+std::optional<topology::Judgement> ResumedWitness::detector_verdict() const {
   using topology::FailureVerdict;
+  const auto known = monitor_.judgements().find(failed_);
+  if (known != monitor_.judgements().end() &&
+      (known->second.verdict == FailureVerdict::dead || known->second.verdict == FailureVerdict::only_for_us)) {
+    return known->second;
+  }
+  return std::nullopt;
+}
+
+asio::awaitable<topology::Judgement> ResumedWitness::look(std::chrono::steady_clock::time_point deadline) {
+  using Clock = std::chrono::steady_clock;
+  using topology::FailureVerdict;
+  using Word = topology::VoterView::Word;
+  constexpr std::chrono::milliseconds short_timeout{250};
+  auto limit = std::min(deadline, Clock::now() + short_timeout);
+  auto verdict = detector_verdict();
+  if (verdict && verdict->verdict != FailureVerdict::dead) {
+    co_return *verdict;
+  }
+  if (!verdict) {
+    const auto views = co_await monitor_.ask_voters(failed_, limit);
+    if (const auto view = std::ranges::find(views, Word::master_answers, &topology::VoterView::word);
+        view != views.end()) {
+      co_return topology::Judgement{FailureVerdict::only_for_us, view->voter + " still reaches it", {}};
+    }
+  }
+  // Where the detector's own attempts have failed, one more only closes the gap since its latest.
+  const bool is_lost = verdict || monitor_.detector().sees(failed_) == Word::master_lost;
+  limit = std::min(deadline, Clock::now() + (is_lost ? short_timeout : options_.connect_timeout));
+  auto judgement = co_await try_to_connect(limit);
+  if (judgement.verdict == FailureVerdict::dead && !is_lost && Clock::now() < deadline) {
+    limit = std::min(deadline, Clock::now() + options_.connect_timeout);
+    judgement = co_await try_to_connect(limit);
+  }
+  co_return judgement;
+}
+
+asio::awaitable<topology::Judgement> ResumedWitness::try_to_connect(std::chrono::steady_clock::time_point deadline) {
+  using topology::FailureVerdict;
+  const auto executor = co_await asio::this_coro::executor;
   auto connect = options_.connect_options(failed_);
-  const auto limit = std::min(deadline, std::chrono::steady_clock::now() + options_.connect_timeout);
-  const auto connected = co_await topology::mysql::ServerControl::connect(executor_, std::move(connect), limit);
+  const auto connected = co_await topology::mysql::ServerControl::connect(executor, std::move(connect), deadline);
   if (connected) {
     co_return topology::Judgement{FailureVerdict::alive, "it answers a new connection", {}};
   }

@@ -1,9 +1,11 @@
 // Turns what the state has of an unfinished recovery into what its next node needs to go on.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "recovery/failure_scope.hpp"
+#include "recovery/master_monitor.hpp"
 #include "recovery/recovery_history.hpp"
 #include "topology/analysis.hpp"
 #include "topology/recovery/ports.hpp"
@@ -22,19 +24,23 @@ namespace orchestrator {
 // As far as hooks are told of it. Pure.
 [[nodiscard]] topology::recovery::RecoveryReport report_of(const state::Recovery& recovery);
 
-// The failed server was judged before, and its replicas have been told to let go of it: only new connections can say
-// whether it is back.
-class ConnectionWitness final : public topology::recovery::Witness {
+// The failed server was judged by an earlier leader, and its replicas may have been frozen since, so that they cannot
+// confirm anything. This node's detector decides if it has a verdict; otherwise the other voters and new connections
+// do.
+class ResumedWitness final : public topology::recovery::Witness {
  public:
-  // The options outlive it.
-  ConnectionWitness(boost::asio::any_io_executor executor, const topology::recovery::RecoveryOptions& options,
-                    topology::InstanceKey failed)
-      : executor_(std::move(executor)), options_(options), failed_(std::move(failed)) {}
+  // Monitor and options outlive it.
+  ResumedWitness(MasterMonitor& monitor, const topology::recovery::RecoveryOptions& options,
+                 topology::InstanceKey failed)
+      : monitor_(monitor), options_(options), failed_(std::move(failed)) {}
 
   boost::asio::awaitable<topology::Judgement> look(std::chrono::steady_clock::time_point deadline) override;
 
  private:
-  boost::asio::any_io_executor executor_;
+  [[nodiscard]] std::optional<topology::Judgement> detector_verdict() const;
+  boost::asio::awaitable<topology::Judgement> try_to_connect(std::chrono::steady_clock::time_point deadline);
+
+  MasterMonitor& monitor_;
   const topology::recovery::RecoveryOptions& options_;
   topology::InstanceKey failed_;
 };

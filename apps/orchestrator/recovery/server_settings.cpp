@@ -5,14 +5,19 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
+#include <cstdlib>
 #include <exception>
+#include <map>
 #include <memory>
 #include <utility>
 
 #include "settings/recovery_policies.hpp"
+#include "state/mysql_settings.hpp"
 #include "topology/mysql/server_control.hpp"
+#include "topology/mysql/session.hpp"
 
 namespace orchestrator {
 
@@ -81,6 +86,33 @@ asio::awaitable<SettingsByServer> read_settings(asio::any_io_executor executor, 
     [[maybe_unused]] const auto [code] = co_await round->ended.async_wait(token);
   }
   co_return std::move(round->found);
+}
+
+asio::awaitable<std::optional<topology::ServerIdentity>> read_state_server(BackendSettings backend) {
+  if (backend.kind != BackendKind::mysql) {
+    co_return std::nullopt;
+  }
+  const auto executor = co_await asio::this_coro::executor;
+  const auto deadline = steady_clock::now() + std::chrono::seconds(2);
+  auto options = state::mysql_options(backend).connect;
+  const auto session = co_await topology::mysql::Session::connect(executor, std::move(options), deadline);
+  if (!session) {
+    co_return std::nullopt;
+  }
+  std::string statement =
+      "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('server_uuid', 'server_id', 'hostname', 'report_host', 'datadir')";
+  const auto rows = co_await (*session)->execute(std::move(statement), deadline);
+  co_await (*session)->close(deadline);
+  if (!rows) {
+    co_return std::nullopt;
+  }
+  std::map<std::string, std::string> values;
+  for (std::size_t index = 0; index < rows->size(); ++index) {
+    values.emplace(rows->row(index).text("Variable_name"), rows->row(index).text("Value"));
+  }
+  const auto server_id = static_cast<std::uint32_t>(std::strtoul(values["server_id"].c_str(), nullptr, 10));
+  co_return topology::ServerIdentity{values["server_uuid"], server_id, values["hostname"], values["report_host"],
+                                     values["datadir"]};
 }
 
 }  // namespace orchestrator

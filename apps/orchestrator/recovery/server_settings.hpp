@@ -17,4 +17,9 @@ namespace orchestrator {
                                                                      const Configuration& configuration,
                                                                      std::vector<topology::InstanceKey> servers);
 
+// The server that holds this node's state, under whatever name or proxy it is reached. Nothing with SQLite, or when it
+// cannot be asked.
+[[nodiscard]] boost::asio::awaitable<std::optional<topology::ServerIdentity>> read_state_server(
+    BackendSettings backend);
+
 }  // namespace orchestrator

@@ -35,7 +35,7 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       submission_([this] { return parts_.controller.leader_services(); }),
       recoveries_([this] { return parts_.controller.leader_services(); }),
       readiness_([this] { return parts_.controller.leader_services(); }),
-      rejoining_([this] { return parts_.controller.leader_services(); }, parts.operators, parts.configuration),
+      rejoining_([this] { return parts_.controller.leader_services(); }, parts.configuration),
       control_(parts.group, parts.configuration.raft.default_port),
       queue_(static_cast<std::size_t>(parts.configuration.discovery.queue_max_statistics_size)),
       tick_(executor),

@@ -48,9 +48,10 @@ RecoveryOrder order_of(const api::RecoveryRequest& request) {
   RecoveryOrder order;
   order.command = to_string(request.command);
   order.candidate = request.candidate;
-  order.forced = is_forced(request.command);
+  order.may_live = is_forced(request.command);
   order.without_hooks = request.command == RecoveryCommand::recover_lite;
   order.accept_data_loss = request.accept_data_loss;
+  order.force = request.force;
   return order;
 }
 
@@ -99,7 +100,10 @@ RecoveryOutcome planned(const RecoveryPlan& plan, bool forced) {
   add("promote", *choice.successor, "apply what was received, stop replication, allow writes");
   add("publish", *choice.successor, "name it as the master of " + plan.finding.cluster.alias);
   for (const auto& verdict : choice.verdicts) {
-    if (verdict.key != *choice.successor) {
+    const auto lost = std::ranges::find(choice.cannot_follow, verdict.key, &topology::recovery::InstanceVerdict::key);
+    if (lost != choice.cannot_follow.end()) {
+      add("repoint", verdict.key, "leave it as it is and report it as lost: " + lost->reason);
+    } else if (verdict.key != *choice.successor) {
       add("repoint", verdict.key, "replicate from " + choice.successor->to_string());
     }
   }
@@ -122,6 +126,7 @@ RecoveryOutcome outcome_of(const topology::recovery::RecoveryReport& report) {
   }
   if (report.successful()) {
     outcome.end = RecoveryOutcome::End::recovered;
+    outcome.errors = report.errors;
     outcome.message = report.successor == report.failed
                           ? report.failed.to_string() + " takes writes again"
                           : report.successor->to_string() + " has taken the place of " + report.failed.to_string();

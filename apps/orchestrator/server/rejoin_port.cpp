@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "recovery/deposed_master.hpp"
+#include "recovery/recovery_service.hpp"
 #include "recovery/rejoin_options.hpp"
 
 namespace orchestrator {
@@ -57,14 +58,13 @@ asio::awaitable<topology::Result<RejoinOutcome>> LeaderRejoining::rejoin(api::Re
   if (!services) {
     co_return not_leading();
   }
-  state::RecoveryQuery all;
-  const auto recoveries = co_await operators_.recoveries(std::move(all));
-  if (!recoveries) {
-    co_return recoveries.error();
+  const auto recorded = co_await services->recoveries().deposed_masters();
+  if (!recorded) {
+    co_return topology::Error{recorded.error().code, recorded.error().context};
   }
-  const auto masters = deposed_masters(*recoveries);
+  const auto& masters = *recorded;
   const auto found = std::ranges::find(masters, order.instance, &DeposedMaster::key);
-  if (found == masters.end()) {
+  if (found == masters.end() || !found->is_replaced) {
     co_return topology::make_error(
         topology::Errc::invalid_argument,
         "no recovery that is on record has replaced " + order.instance.to_string() + ", or it is a master again");
@@ -74,9 +74,18 @@ asio::awaitable<topology::Result<RejoinOutcome>> LeaderRejoining::rejoin(api::Re
   RejoinOutcome outcome;
   outcome.master = request.new_master;
   auto options = rejoin_options(configuration_);
+  if (order.force) {
+    options.older_replicas = topology::recovery::OlderReplicas::allowed;
+  } else {
+    options = expecting(std::move(options), found->identities());
+  }
   auto report = co_await rejoin_to_the_end(std::move(request), std::move(options));
   if (!report) {
-    co_return report.error();
+    auto error = report.error();
+    if (error.code == topology::Errc::wrong_server) {
+      error.context += "; if it was rebuilt, use --force";
+    }
+    co_return error;
   }
   outcome.extra_transactions = std::move(report->extra.ranges);
   outcome.message = std::move(report->message);

@@ -7,17 +7,16 @@
 
 namespace orchestrator {
 
-// The operators' store and the configuration, which may change, outlive it.
+// The configuration, which may change, outlives it.
 class LeaderRejoining final : public api::Rejoining {
  public:
-  LeaderRejoining(LeaderServicesNow leader_services, api::OperatorStore& operators, const Configuration& configuration)
-      : leader_services_(std::move(leader_services)), operators_(operators), configuration_(configuration) {}
+  LeaderRejoining(LeaderServicesNow leader_services, const Configuration& configuration)
+      : leader_services_(std::move(leader_services)), configuration_(configuration) {}
 
   boost::asio::awaitable<topology::Result<api::RejoinOutcome>> rejoin(api::RejoinOrder order) override;
 
  private:
   LeaderServicesNow leader_services_;
-  api::OperatorStore& operators_;
   const Configuration& configuration_;
 };
 

@@ -29,9 +29,11 @@ struct Adapter {
   std::string_view carried_out_by;
   std::vector<std::string> in_path{};
   std::vector<std::string> in_query{};
+  std::vector<std::string> flags{};  // optional booleans in the body of an action
 };
 
 const std::vector<Adapter>& adapters() {
+  static const std::vector<std::string> recovery_flags{"dryRun", "acceptDataLoss", "force"};
   static const std::vector<Adapter> all = {
       {"automation", "check-global-recoveries"},
       {"automation/disable", "disable-global-recoveries"},
@@ -40,8 +42,13 @@ const std::vector<Adapter>& adapters() {
       {"clusters", "clusters-info"},
       {"clusters/:clusterHint", "cluster-info/:clusterHint"},
       {"clusters/:clusterHint/explanation", "explain/:clusterHint"},
-      {"clusters/:clusterHint/fail-over", "force-master-failover/:clusterHint"},
+      {"clusters/:clusterHint/fail-over", "force-master-failover/:clusterHint", {}, {}, recovery_flags},
       {"clusters/:clusterHint/instances", "cluster/:clusterHint"},
+      {"clusters/:clusterHint/take-over",
+       "force-master-takeover/:clusterHint/:designatedHost/:designatedPort",
+       {"designatedHost", "designatedPort"},
+       {},
+       recovery_flags},
       {"clusters/:clusterName/set-alias", "set-cluster-alias/:clusterName", {}, {"alias"}},
       {"detections", "audit-failure-detection", {"id", "clusterAlias", "page"}},
       {"discover", "discover/:host/:port", {"host", "port"}},
@@ -56,8 +63,8 @@ const std::vector<Adapter>& adapters() {
       {"instances/:host/:port/end-downtime", "end-downtime/:host/:port"},
       {"instances/:host/:port/end-maintenance", "end-maintenance/:host/:port"},
       {"instances/:host/:port/forget", "forget/:host/:port"},
-      {"instances/:host/:port/recover", "recover/:host/:port"},
-      {"instances/:host/:port/rejoin", "rejoin/:host/:port"},
+      {"instances/:host/:port/recover", "recover/:host/:port", {}, {}, recovery_flags},
+      {"instances/:host/:port/rejoin", "rejoin/:host/:port", {}, {}, {"dryRun", "force"}},
       {"instances/:host/:port/set-promotion-rule", "register-candidate/:host/:port/:promotionRule", {"promotionRule"}},
       {"instances/:host/:port/tag", "tag/:host/:port", {}, {"tag"}},
       {"instances/:host/:port/untag", "untag/:host/:port/:tagName", {"tagName"}},
@@ -132,6 +139,15 @@ asio::awaitable<Response> carry_out(const Adapter& action, const http::Handler& 
   }
   for (std::size_t at = 0; at < in_query->size(); ++at) {
     context.request.query[action.in_query[at]] = (*in_query)[at];
+  }
+  const auto body = json::parse(context.request.body);
+  for (const auto& name : action.flags) {
+    if (const auto* const flag = body.as_object().if_contains(name)) {
+      if (!flag->is_bool()) {
+        co_return problem(400, name + " must be true or false");
+      }
+      context.request.query[name] = json::serialize(*flag);
+    }
   }
   auto response = co_await ask(handler, std::move(context));
   const auto answer = unwrap(std::move(response.body));

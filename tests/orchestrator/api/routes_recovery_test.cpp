@@ -112,6 +112,17 @@ TEST_CASE("a dry run answers with the plan, and a slip in its name is still a dr
   CHECK_FALSE(fixture.recoveries.orders.back().dry_run);
 }
 
+TEST_CASE("force is passed on, and the answer names the parts that failed") {
+  ApiFixture fixture;
+  let_db2_be_promoted(fixture);
+  fixture.recoveries.outcome.errors = {"one", "two"};
+  for (const std::string path : {"recover/db1/3306", "force-master-failover/shop"}) {
+    CHECK_THAT(fixture.get("/api/" + path + "?force=true").body, Contains(", with errors: one; two"));
+    CHECK(fixture.recoveries.orders.back().force);
+  }
+  CHECK_THAT(fixture.get("/api/audit").body, Contains("overriding vetoes"));
+}
+
 TEST_CASE("nothing is ordered when the order is not clear") {
   ApiFixture fixture;
   for (const auto* path :

@@ -1,5 +1,5 @@
 // What is written of a certificate, and read again by the next leader.
-#include "recovery/certificate_json.hpp"
+#include "api/certificate_json.hpp"
 
 #include "catch.hpp"
 

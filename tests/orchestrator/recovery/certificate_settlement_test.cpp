@@ -1,4 +1,4 @@
-// When an old master stopped telling clients of success.
+// When an old master stopped acknowledging transactions.
 #include "recovery/certificate_settlement.hpp"
 
 #include "catch.hpp"
@@ -6,18 +6,38 @@
 
 namespace orchestrator {
 
-TEST_CASE("An old master ended when it refused connections, was started anew, or was closed") {
+TEST_CASE("A restart is harmless only if the old master was seen down until it came back read-only") {
   using namespace std::chrono_literals;
+  using topology::recovery::Restart;
   const auto now = topology_test::now;
-  const auto recovery_began = now - 60s;
-  ClosedMaster master;
-  master.closed_at = now;
-  master.state.uptime = 10s;
-  CHECK(end_of(master, recovery_began).at == now - 10s);
-  master.refused_at = now - 59s;
-  CHECK(end_of(master, recovery_began).at == now - 59s);
-  master.state.uptime = 1h;  // the network had refused the connections, not the server
-  CHECK(end_of(master, recovery_began).at == now);
+  const auto last_ping = now - 60s;
+  FencedMaster master;
+  master.read_at = now;
+  master.state.uptime = 1s;
+  master.refusals = Refusals{now - 59s, now - 250ms};
+  CHECK(end_of(master, last_ping).restart == Restart::read_only);
+  CHECK(end_of(master, last_ping).at == now - 59s);
+
+  auto expected = Restart::unobserved;
+  SECTION("it came back writable") {
+    master.was_writable = true;
+  }
+  SECTION("it was only unreachable") {
+    master.refusals.reset();
+  }
+  SECTION("it was out of sight for a while") {
+    master.refusals->last = now - 30s;
+  }
+  SECTION("its uptime is too coarse to rule a restart out") {
+    master.refusals.reset();
+    master.state.uptime = 60s;
+  }
+  SECTION("a firewall had refused the connections") {
+    master.state.uptime = 1h;
+    expected = Restart::none;
+  }
+  CHECK(end_of(master, last_ping).restart == expected);
+  CHECK(end_of(master, last_ping).at == now);
 }
 
 }  // namespace orchestrator

@@ -3,6 +3,7 @@
 
 #include "catch.hpp"
 #include "fleet.hpp"
+#include "recovery/replicated_journal.hpp"
 
 namespace orchestrator {
 namespace {
@@ -129,6 +130,44 @@ TEST_CASE("A lost replica is taken only from a master that was replaced when it 
   CHECK_FALSE(deposed_source(history, key("db9"), key("db1")));
   CHECK_FALSE(deposed_source(history, key("db9"), key("db4")));
   CHECK_FALSE(deposed_source(history, key("db8"), key("db2")));
+}
+
+TEST_CASE("A candidate that may be writable is fenced after any recovery, until one promotes it") {
+  const auto first = failed(replaced("db1", "db2"));
+  const StepsOf steps_of = [&](const std::string& uid) {
+    return uid == first.uid ? std::vector{may_be_writable_remark(first, key("db2"))}
+                            : std::vector<state::RecoveryStep>();
+  };
+  const auto alone = deposed_masters({first}, steps_of);
+  REQUIRE(alone.size() == 1);
+  CHECK(alone[0].key == key("db2"));
+  CHECK_FALSE(alone[0].is_replaced);
+
+  const auto both = deposed_masters({replaced("db1", "db3"), first}, steps_of);
+  REQUIRE(both.size() == 2);
+  CHECK(both[1].key == key("db2"));
+  CHECK(both[1].successor == key("db3"));
+  CHECK(both[1].is_replaced);
+
+  auto second = replaced("db1", "db2");
+  second.uid = "second";
+  const auto promoted = deposed_masters({second, first}, steps_of);
+  REQUIRE(promoted.size() == 1);
+  CHECK(promoted[0].key == key("db1"));
+}
+
+TEST_CASE("Identities and the successor's TLS settings come from the journal") {
+  const topology::ServerIdentity old_identity{.server_id = 1, .hostname = "db1"};
+  topology::recovery::JournaledReplica successor{.key = key("db2"), .source = key("db1")};
+  successor.identity = topology::ServerIdentity{.server_id = 2, .hostname = "db2"};
+  successor.tls.emplace().allowed = true;
+  auto facts = topology::recovery::journal_facts(successor);
+  std::ranges::copy(topology::recovery::journal_facts(old_identity), std::back_inserter(facts));
+  const state::RecoveryStep evidence{.name = "save-evidence", .phase = "begins", .record = facts_json(facts)};
+  const auto master =
+      deposed_masters({replaced("db1", "db2")}, [&](const std::string&) { return std::vector{evidence}; }).at(0);
+  CHECK(master.identities() == KnownIdentities{{key("db1"), old_identity}, {key("db2"), *successor.identity}});
+  CHECK(rejoin_request(Fleet().build(), master).tls == successor.tls);
 }
 
 }  // namespace orchestrator

@@ -51,7 +51,11 @@ TEST_CASE("All replicas of a read-only master are asked whether they have been p
   topology::Finding finding;
   finding.key = key("db1");
   finding.evidence = {"it is read-only", "two replicas follow it"};
-  const auto master = read_only_master(view, finding);
+  const RecoverySettings settings;
+  FailureDetails details{finding, settings};
+  details.pings.lost_commits = topology::TransactionSet::parse(topology::Flavour::mariadb, "0-1-7").value();
+  const auto master = read_only_master(view, details);
+  CHECK(master.last_seen.contains(details.pings.lost_commits));
   CHECK(master.key == key("db1"));
   CHECK(master.replicas == std::vector{key("db2"), key("db3")});
   CHECK(master.evidence == "it is read-only; two replicas follow it");

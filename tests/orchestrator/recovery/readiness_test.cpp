@@ -69,7 +69,7 @@ struct World {
     const FleetView view{std::make_shared<const topology::Topology>(fleet.build()),
                          std::make_shared<const state::Annotations>(annotations), topology_test::now};
     const auto policy = analysis_policy(configuration);
-    const ReadinessFacts facts{view, configuration, policy, recoveries, recent_recoveries, settings};
+    const ReadinessFacts facts{view, configuration, policy, recoveries, recent_recoveries, settings, state_server};
     return readiness_of(view.topology->cluster_of(topology_test::node(*view.topology, "db1")), facts);
   }
 
@@ -79,6 +79,7 @@ struct World {
   GlobalRecoveries recoveries = GlobalRecoveries::enabled;
   std::vector<state::Recovery> recent_recoveries;
   SettingsByServer settings;
+  std::optional<topology::ServerIdentity> state_server;
 };
 
 // "ready db2", then "; severity kind host" for each point.
@@ -146,7 +147,7 @@ TEST_CASE("Somebody must be there who can take the master's place") {
          world.fleet["db2"].log_bin = false;
          world.fleet["db3"].log_replica_updates = false;
        },
-       "not ready; prevents no-candidate db1; prevents binary-log db2; prevents binary-log db3"},
+       "ready db3; weakens binary-log db2; weakens binary-log db3"},
       {"one must not be promoted, and writes no binary log",
        [&](World& world) {
          rule_out(world, "db2");
@@ -284,6 +285,45 @@ TEST_CASE("Only servers that answer are asked, and none that is alone") {
   const auto topology = world.fleet.build();
   CHECK(servers_to_ask(topology, topology_test::cluster(topology, "db1")) == std::vector{key("db1"), key("db2")});
   CHECK(servers_to_ask(topology, topology_test::cluster(topology, "db9")).empty());
+}
+
+TEST_CASE("What a failover depends on or leaves behind is named") {
+  check({
+      {"no replica could follow the successor",
+       [](World& world) {
+         for (const auto* name : {"db2", "db3"}) world.fleet[name].channels[0].auto_position = false;
+       },
+       "not ready db2; prevents no-gtid db2; prevents no-gtid db3"},
+      {"a replica that cannot pass anything on was probed later than its sibling",
+       [](World& world) {
+         world.fleet["db3"].log_bin = false;
+         world.fleet["db3"].channels[0].retrieved_gtid_set = std::string(masters_uuid) + ":1-20";
+       },
+       "ready db2; weakens binary-log db3"},
+      {"the state is on the master", [](World& world) { world.state_server = identity_of(world.fleet["db1"]); },
+       "not ready db2; prevents state-on-master db1"},
+      {"the state is on a replica", [](World& world) { world.state_server = identity_of(world.fleet["db3"]); },
+       "ready db2"},
+      {"the binary log is not synced", [](World& world) { world.said_by("db1").sync_binlog = 0; },
+       "ready db2; weakens sync-binlog db1"},
+      {"a privilege would help", [](World& world) { world.said_by("db2").optional_grants = {{"GRANT X", "speed"}}; },
+       "ready db2; note optional-grants db2"},
+      {"MySQL 5.7 cannot tell where read_only came from",
+       [](World& world) {
+         for (const auto* name : {"db1", "db2", "db3"}) {
+           world.fleet[name].version.number = {5, 7, 20};
+           world.said_by(name).read_only_after_restart = std::nullopt;
+         }
+       },
+       "ready db2"},
+  });
+}
+
+TEST_CASE("A persisted read_only is named, since the option file cannot override it") {
+  World world;
+  world.said_by("db1").read_only_after_restart = false;
+  world.said_by("db1").is_read_only_persisted = true;
+  CHECK(world.readiness().points.at(0).remedy == "SET PERSIST_ONLY read_only = ON");
 }
 
 }  // namespace orchestrator

@@ -38,4 +38,16 @@ TEST_CASE("Texts that are no UTF-8 do not keep a step out of the journal") {
   CHECK(facts_json({{"error", "Acc\xe8s refus\xe9"}}) == R"({"error":"Acc\\xe8s refus\\xe9"})");
 }
 
+TEST_CASE("The next leader reads what an operator asked for") {
+  const RecoveryOrder takeover{.command = "force-master-takeover",
+                               .candidate = topology::InstanceKey{"db2", 3306},
+                               .may_live = true,
+                               .force = true};
+  const RecoveryOrder lite{.command = "recover-lite", .without_hooks = true, .accept_data_loss = true};
+  for (const auto& order : {takeover, lite}) {
+    CHECK(read_order({step("freeze", "begins"), order_remark({}, order)}) == order);
+  }
+  CHECK(read_order({step("freeze", "begins")}).is_automatic());
+}
+
 }  // namespace orchestrator

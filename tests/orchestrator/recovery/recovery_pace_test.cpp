@@ -24,7 +24,7 @@ TEST_CASE("A cluster rests after each failed recovery, twice as long as before, 
   for (int attempt = 0; attempt < 20; ++attempt) pace.failed("shop", start);
   CHECK(pace.is_resting("shop", start + 599s));
   CHECK_FALSE(pace.is_resting("shop", start + 600s));
-  pace.succeeded("shop");
+  pace.reset("shop");
   CHECK_FALSE(pace.is_resting("shop", start));
 }
 
@@ -46,6 +46,21 @@ TEST_CASE("Only so many recoveries begin within the period, and the others wait 
   CHECK(pace.reason_to_wait(start + 60s).empty());
   pace.limit(0, 60s);
   CHECK(pace.reason_to_wait(start + 11s).empty());
+}
+
+TEST_CASE("Proven failures neither count nor wait, unless a limit is set") {
+  using Evidence = RecoveryPace::Evidence;
+  RecoveryPace pace;
+  pace.limit(std::nullopt, 60s);
+  for (int count = 0; count < 50; ++count) pace.begun(start, Evidence::proof);
+  for (int count = 0; count < 19; ++count) pace.begun(start, Evidence::timeouts);
+  CHECK(pace.reason_to_wait(start, Evidence::timeouts).empty());
+  pace.begun(start, Evidence::timeouts);
+  CHECK_FALSE(pace.reason_to_wait(start, Evidence::timeouts).empty());
+  CHECK(pace.reason_to_wait(start, Evidence::proof).empty());
+  pace.limit(21, 60s);
+  pace.begun(start, Evidence::proof);
+  CHECK_FALSE(pace.reason_to_wait(start, Evidence::proof).empty());
 }
 
 }  // namespace orchestrator

@@ -204,17 +204,19 @@ bool is_blank(char character) {
   return character == ' ' || (character >= '\t' && character <= '\r');
 }
 
-// Whether a quoted value begins at the quote whose blanks, or emptiness, only the quotes show; else its length is 0.
-std::size_t length_of_blank_value(std::string_view message, std::size_t quote) {
+// The length of the quoted value that begins here, if it needs its quotes, else 0: a value that is empty or has blanks
+// at an end, or a literal in a statement (NAME = 'value').
+std::size_t length_of_kept_value(std::string_view message, std::size_t quote) {
   const bool is_apostrophe = quote > 0 && std::isalnum(static_cast<unsigned char>(message[quote - 1])) != 0;
   const auto end = message.find('\'', quote + 1);
   if (is_apostrophe || end == std::string_view::npos) return 0;
   const auto value = message.substr(quote + 1, end - quote - 1);
-  return value.empty() || is_blank(value.front()) || is_blank(value.back()) ? value.size() + 2 : 0;
+  const bool is_literal = message.substr(0, quote).ends_with(" = ");
+  return is_literal || value.empty() || is_blank(value.front()) || is_blank(value.back()) ? value.size() + 2 : 0;
 }
 
 // The message as shells have always seen it: blanks and line ends squeezed, and no single quotes but those around a
-// value that could not be seen without them.
+// value that needs them.
 std::string one_line(std::string_view message) {
   std::string line;
   bool pending_blank = false;
@@ -223,7 +225,7 @@ std::string one_line(std::string_view message) {
       pending_blank = !line.empty();
       continue;
     }
-    const auto quoted = message[at] == '\'' ? length_of_blank_value(message, at) : 0;
+    const auto quoted = message[at] == '\'' ? length_of_kept_value(message, at) : 0;
     if (message[at] == '\'' && quoted == 0) continue;
     if (pending_blank) line += ' ';
     pending_blank = false;
@@ -279,6 +281,18 @@ Result<std::string> raw(const HttpAnswer& answer, const json::value& value) {
 }
 
 }  // namespace
+
+std::string warning_in(const Command& command, const HttpAnswer& answer) {
+  if (command.effect != Effect::recovers) return {};
+  json::parse_options parsing;
+  parsing.max_depth = deepest_json;
+  parsing.allow_invalid_utf8 = true;
+  boost::system::error_code error;
+  const json::value value = json::parse(answer.body, error, {}, parsing);
+  const json::value* message = value.is_object() ? value.get_object().if_contains("Message") : nullptr;
+  const std::string text = message != nullptr && message->is_string() ? text_of(*message) : std::string();
+  return text.find(", with errors: ") == std::string::npos ? std::string() : one_line(text);
+}
 
 Result<std::string> render(const Command& command, const Options& options, const HttpAnswer& answer) {
   const bool is_success = answer.status >= 200 && answer.status < 300;

@@ -23,4 +23,7 @@ struct HttpAnswer {
 // Null where a list is expected is an empty list. Lines keep the server's order.
 Result<std::string> render(const Command& command, const Options& options, const HttpAnswer& answer);
 
+// The server's message if a recovery succeeded and parts of it failed; "" otherwise.
+std::string warning_in(const Command& command, const HttpAnswer& answer);
+
 }  // namespace orchestrator::client

@@ -163,6 +163,7 @@ std::string recovery_query(const Options& options) {
   std::string query;
   if (options.dry_run) query += "?dry-run=true";
   if (options.accept_data_loss) query += (query.empty() ? "?" : "&") + std::string("accept-data-loss=true");
+  if (options.force) query += (query.empty() ? "?" : "&") + std::string("force=true");
   return query;
 }
 
@@ -251,8 +252,9 @@ Result<std::string> expand(std::string_view placeholder, const Options& options)
 
 // A command that would ignore --dry-run would do in earnest what was to be tried.
 std::optional<Failure> check_recovery_options(const Command& command, const Options& options) {
-  if (command.effect != Effect::changes || !(options.dry_run || options.accept_data_loss)) return std::nullopt;
-  const std::string option = options.dry_run ? "--dry-run" : "--accept-data-loss";
+  const bool is_given = options.dry_run || options.accept_data_loss || options.force;
+  if (command.effect != Effect::changes || !is_given) return std::nullopt;
+  const std::string option = options.dry_run ? "--dry-run" : options.force ? "--force" : "--accept-data-loss";
   return Failure{"Command '" + std::string(command.name) + "' has no " + option + "; nothing was done"};
 }
 

@@ -66,7 +66,7 @@ struct Command {
   // /alias/ALIAS when -a is given; {search} = -pattern, else -i; {path} = -P; {instances} = all instances of -i;
   // {owner}, {reason}, {duration}, {rule}, {tag}, {pool}, {/pool} and {hostname} are the options of that name;
   // {?cluster,pool} = those that are given, as a query; {destination} and {/destination} = host/port of -d; {?recovery}
-  // = --dry-run and --accept-data-loss, as a query.
+  // = --dry-run, --accept-data-loss and --force, as a query.
   std::string_view endpoint;
   Output output;
   std::string_view field;  // for the outputs that name a field

@@ -113,6 +113,7 @@ constexpr std::array rows{
   Row{{'H', "hostname", "HOST", "", "A host name, or a part of one for raft-elect-leader"}, keep_name<&Options::hostname>},
   Row{{'\0', "dry-run", "", "", "Of recover, recover-lite and force-master-...: change nothing, print what would be done"}, turn_on<&Options::dry_run>},
   Row{{'\0', "accept-data-loss", "", "", "Of the same: promote a replica even if transactions of the failed server are lost by it"}, turn_on<&Options::accept_data_loss>},
+  Row{{'\0', "force", "", "", "Of the same and of rejoin: override vetoes that lose no transaction, a failed fence included"}, turn_on<&Options::force>},
   Row{{'D', "default-port", "PORT", "", "The port of a server given without one; 3306"}, keep_port},
   Row{{'U', "api", "URLS", "ORCHESTRATOR_API", "Where the API is: one URL, or several separated by blanks or commas, of which the leader is used; http://localhost:3000"}, keep<&Options::api>},
   Row{{'b', "auth", "USER:PASSWORD", "ORCHESTRATOR_AUTH_USER, ORCHESTRATOR_AUTH_PASSWORD", "Basic authentication; the variables keep the password out of the command line"}, keep_user_and_password, Secrecy::secret},

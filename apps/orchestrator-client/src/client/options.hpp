@@ -40,6 +40,7 @@ struct Options {
   CertificateCheck certificate_check = CertificateCheck::required;
   bool dry_run = false;                                // of a recovery: say what it would do
   bool accept_data_loss = false;                       // of a recovery
+  bool force = false;                                  // of a recovery
   std::chrono::milliseconds timeout{30000};            // for the whole command
   std::chrono::milliseconds recovery_timeout{600000};  // the same of a command that recovers, which waits for its hooks
   std::string completion = {};                         // the shell whose completion script is wanted

@@ -47,7 +47,7 @@ bool is_not_reached(const HttpOutcome& outcome) {
 
 }  // namespace
 
-Result<std::string> run(const Options& options) {
+Result<std::string> run(const Options& options, const std::function<void(const std::string&)>& warn) {
   if (!options.completion.empty()) return completion_script(options.completion);
   if (options.manual) return manual_page(ORCHESTRATOR_VERSION);
   if (options.version) return std::string(ORCHESTRATOR_VERSION) + "\n";
@@ -85,6 +85,7 @@ Result<std::string> run(const Options& options) {
     if (const auto* failure = std::get_if<HttpFailure>(&outcome)) return explain(*command, *leader, *failure);
     const auto& answer = std::get<HttpAnswer>(outcome);
     auto result = render(*command, options, answer);
+    if (const auto warning = warning_in(*command, answer); result && warn && !warning.empty()) warn(warning);
     if (result || result.error().speaker == Speaker::server) return result;
     return answer.status == 404 ? no_such_path(*leader, *path) : cannot_access(*leader, result.error().message);
   }

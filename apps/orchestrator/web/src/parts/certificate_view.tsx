@@ -29,7 +29,7 @@ function Replicas({ certificate }: { certificate: Certificate }) {
 export function CertificateView({ certificate }: { certificate: Certificate }) {
   const { Verdict: verdict, Rule: rule } = certificate;
   const { level, text } = verdicts[verdict] ?? unknown;
-  const survived = certificate.SurvivedBefore
+  const survived = verdict !== 'LOSSLESS' && certificate.SurvivedBefore
     ? `Everything that was committed before ${dayAndClock(certificate.SurvivedBefore)} survived; what was committed later may be lost.`
     : '';
   return (

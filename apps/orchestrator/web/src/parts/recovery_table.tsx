@@ -7,7 +7,8 @@ import { Table } from './table.tsx';
 
 export function resultOf(recovery: Recovery): { level: Level; text: string } {
   if (recovery.RecoveryEndTimestamp === '') return { level: 'notice', text: 'running' };
-  return recovery.IsSuccessful ? { level: 'ok', text: 'recovered' } : { level: 'critical', text: 'failed' };
+  if (!recovery.IsSuccessful) return { level: 'critical', text: 'failed' };
+  return recovery.AllErrors?.length ? { level: 'warning', text: 'recovered with errors' } : { level: 'ok', text: 'recovered' };
 }
 
 export const recoveryAddress = (recovery: Recovery): string => `audit-recovery/uid/${encodeURIComponent(recovery.UID)}`;

@@ -1,11 +1,12 @@
 // The keys are written like those of the legacy interface, which has no certificates.
-#include "recovery/certificate_json.hpp"
+#include "api/certificate_json.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 #include <chrono>
 #include <cstdio>
 #include <optional>
+#include <utility>
 
 #include "api/instance_document.hpp"
 #include "api/json_writer.hpp"
@@ -173,6 +174,9 @@ std::string certificate_json(const Certificate& certificate) {
   out.begin_object().key("Verdict").text(to_string(certificate.verdict)).key("Reason").text(certificate.reason);
   write_time(out, "SurvivedBefore", certificate.survived_before);
   write_time(out, "ProvisionalUntil", certificate.provisional_until);
+  if (certificate.down_since) {
+    write_time(out, "DownSince", certificate.down_since);
+  }
   out.key("MasterKey");
   api::write_key(out, certificate.master);
   out.key("SuccessorKey");
@@ -200,6 +204,7 @@ topology::Result<Certificate> read_certificate(std::string_view text) {
   certificate.reason = fields.text("Reason");
   certificate.survived_before = time_of(fields.text("SurvivedBefore"));
   certificate.provisional_until = time_of(fields.text("ProvisionalUntil"));
+  certificate.down_since = time_of(fields.text("DownSince"));
   certificate.master = fields.key("MasterKey");
   certificate.successor = fields.key("SuccessorKey");
   certificate.successor_set = std::move(*successor_set);
@@ -207,6 +212,16 @@ topology::Result<Certificate> read_certificate(std::string_view text) {
   certificate.rule = read_rule(Fields(fields.value("Rule")));
   certificate.replicas = std::move(*replicas);
   return certificate;
+}
+
+std::string certificate_json_at(const std::string& stored, SystemTime now) {
+  const bool depends_on_time =
+      stored.find(R"("ProvisionalUntil":")") != std::string::npos || stored.find(R"("DownSince")") != std::string::npos;
+  if (!depends_on_time) {
+    return stored;
+  }
+  auto certificate = read_certificate(stored);
+  return certificate ? certificate_json(certificate_at(std::move(*certificate), now)) : stored;
 }
 
 }  // namespace orchestrator

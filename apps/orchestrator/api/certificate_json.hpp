@@ -16,4 +16,7 @@ namespace orchestrator {
 // What certificate_json() wrote, also with keys that a later version has added. Errors: Errc::parse_error.
 [[nodiscard]] topology::Result<topology::recovery::Certificate> read_certificate(std::string_view json);
 
+// The stored text as it must be shown at that time: see certificate_at(). Text that cannot be read is left as it is.
+[[nodiscard]] std::string certificate_json_at(const std::string& stored, topology::SystemTime now);
+
 }  // namespace orchestrator

@@ -1,0 +1,3 @@
+# Old masters, certificates, and when a recovery may begin.
+orchestrator_add_test(e2e_fencing_test LABELS e2e SOURCES attempts_test.cpp certificate_test.cpp old_master_test.cpp
+  DEPENDS failover_harness TIMEOUT 180)
