@@ -8,6 +8,7 @@
 #include "group_of_servers.hpp"
 #include "sandbox/accounts.hpp"
 #include "sandbox/topology.hpp"
+#include "text.hpp"
 #include "wait_until.hpp"
 
 namespace {
@@ -22,8 +23,10 @@ sandbox::Layout layout_of(sandbox::Flavour flavour, const Versions& versions) {
   layout.semi_sync = sandbox::SemiSync::on;
   // A killed server has all that it committed only if it flushes each commit.
   layout.settings = {"innodb-flush-log-at-trx-commit=1", "sync-binlog=1"};
+  // Each server has both roles, so the first transaction that a replica applies waits this long.
+  const bool is_mysql = flavour == sandbox::Flavour::mysql;
+  layout.settings.emplace_back(is_mysql ? "rpl-semi-sync-source-timeout=500" : "rpl-semi-sync-master-timeout=500");
   for (std::size_t i = 0; i < versions.size(); ++i) {
-    const bool is_mysql = flavour == sandbox::Flavour::mysql;
     layout.nodes[i].programs =
         sandbox::found_or_skip(is_mysql ? sandbox::find_mysql(versions[i]) : sandbox::find_mariadb(versions[i]));
   }
