@@ -94,6 +94,7 @@ class RecoveryService::Impl : public std::enable_shared_from_this<Impl> {
   void look_at_findings(const topology::Topology& topology);
   void consider(const Finding& finding);
   [[nodiscard]] bool is_confirmed(const Finding& finding);
+  [[nodiscard]] bool is_being_judged(const Finding& finding);
   [[nodiscard]] bool may_begin(const Finding& finding);
   [[nodiscard]] FleetView view() const;
   [[nodiscard]] asio::awaitable<GlobalRecoveries> global_recoveries();
@@ -281,6 +282,16 @@ bool RecoveryService::Impl::is_confirmed(const Finding& finding) {
   return now - since >= limit;
 }
 
+// A probe may fail just before the detector's verdict. The hooks would then run twice for one crash.
+bool RecoveryService::Impl::is_being_judged(const Finding& finding) {
+  constexpr std::chrono::seconds longest_wait{1};
+  if (finding.code != topology::AnalysisCode::unreachable_master || parts_.monitor.judgements().contains(finding.key)) {
+    return false;
+  }
+  const auto now = steady_clock::now();
+  return now - lasting_.try_emplace({finding.key, finding.code}, now).first->second < longest_wait;
+}
+
 // Nobody may write to two servers, not even on an operator's word.
 std::string RecoveryService::Impl::reason_to_stay_read_only(const Finding& finding) const {
   if (kind_of(finding) != RecoveredKind::read_only_master) {
@@ -321,7 +332,7 @@ bool RecoveryService::Impl::may_begin(const Finding& finding) {
 void RecoveryService::Impl::consider(const Finding& finding) {
   const bool is_handled = finding.recovery == topology::RecoveryKind::none || active_->is_busy(finding.cluster.id) ||
                           active_->replaced().contains(finding.key) || considered_.contains(finding.key);
-  if (is_handled) {
+  if (is_handled || is_being_judged(finding)) {
     return;
   }
   const auto known = announced_.find(finding.key);
