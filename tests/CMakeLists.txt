@@ -41,6 +41,9 @@ function(orchestrator_add_test name)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 60)
   endif()
+  if(ORCHESTRATOR_SANITIZE)
+    math(EXPR arg_TIMEOUT "${arg_TIMEOUT} * 5")  # property tests take many times as long there
+  endif()
   orchestrator_get_test_command(${name} command)
   add_test(NAME ${name} COMMAND ${command} COMMAND_EXPAND_LISTS)
   # A test program exits with 77 when it has skipped a case and none has failed (support/skip.hpp).
