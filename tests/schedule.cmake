@@ -5,7 +5,7 @@
 set(orchestrator_waiting_tests
   "sandbox_(mariadb|consul|program)_test"
   "(topology_gtid|mysql_session|mysql_tls|mysql_probe|control|control_settings|state_contract)_mariadb_test"
-  "(rejoin|master_recovery|read_only_master|resumed_recovery)_mariadb_test"
+  "(rejoin|master_recovery|read_only_master|resumed_recovery)_mariadb_test" "e2e_publishing_test"
   "discovery_test" "master_event_test" "doctor_(backend_)?test" "example_.*_test"
   "e2e_(server_client|attributes|identity|tls_reload|backend_tls|consul|failover_by_hand|operators|readiness)_test"
   "e2e_(ed25519|mariadb_versions|mixed_versions|access_token|awkward_values|existing_setups)_test.*")

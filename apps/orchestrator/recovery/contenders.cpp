@@ -25,8 +25,10 @@ topology::recovery::Contender contender_of(const topology::Node& node, const Fle
   if (state::downtime_of(*view.annotations, node.key(), view.now) != nullptr) {
     contender.second_choice = "it is downtimed";
   }
-  if (node.master &&
-      was_not_receiving(*node.observation, view.topology->node(*node.master).observation->check.last_seen)) {
+  const auto* master = node.master ? view.topology->node(*node.master).observation.get() : nullptr;
+  // Only a probe by this leader leaves an address. It has then seen the master's last position, to compare with.
+  const bool is_comparable = master != nullptr && !master->address.empty() && node.observation->check.last_check_valid;
+  if (master != nullptr && !is_comparable && was_not_receiving(*node.observation, master->check.last_seen)) {
     contender.staleness = "it was unreachable or not receiving before the failure";
   }
   return contender;
