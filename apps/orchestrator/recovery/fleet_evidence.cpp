@@ -69,8 +69,13 @@ bool is_looked_at(const topology::Topology& topology) noexcept {
 
 bool is_looked_at(const topology::Topology& topology, const topology::ClusterId& cluster,
                   const std::unordered_map<topology::InstanceKey, topology::Judgement>& judgements) {
+  const auto is_judged = [&](const topology::InstanceKey& key) {
+    return std::ranges::any_of(judgements, [&](const auto& judged) {
+      return judged.first == key || std::ranges::count(judged.second.silent_replicas, key) > 0;
+    });
+  };
   return std::ranges::all_of(topology.nodes(), [&](const topology::Node& node) {
-    return topology.cluster_of(node).id != cluster || is_looked_at(node) || judgements.contains(node.key());
+    return topology.cluster_of(node).id != cluster || is_looked_at(node) || is_judged(node.key());
   });
 }
 

@@ -19,7 +19,7 @@ namespace orchestrator {
 [[nodiscard]] topology::AnalysisEvidence evidence_of(const FleetView& view);
 // False while an instance has not been looked at since this node began to lead: the picture then shows the past.
 [[nodiscard]] bool is_looked_at(const topology::Topology& topology) noexcept;
-// The same for one cluster. Of a server that the detector has judged, its own look is not waited for.
+// The same for one cluster. The probe of a server that the detector has judged, or found silent, is not waited for.
 [[nodiscard]] bool is_looked_at(const topology::Topology& topology, const topology::ClusterId& cluster,
                                 const std::unordered_map<topology::InstanceKey, topology::Judgement>& judgements);
 // What a plan can know of a replica without asking it.

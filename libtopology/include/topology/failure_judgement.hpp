@@ -90,6 +90,7 @@ struct Judgement {
   // Of dead: proved by refused connections, or confirmed by the replicas and a majority of at least three voters. The
   // verdict does not rest on the timeouts of one node.
   bool is_proven = false;
+  std::vector<InstanceKey> silent_replicas{};  // of dead: those that did not answer either
 };
 
 // One line of the table that judge_failure() decides by, for documentation.

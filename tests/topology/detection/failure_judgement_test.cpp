@@ -71,6 +71,9 @@ TEST_CASE("A master is dead when it refuses and every reachable replica has lost
       {"a refusal before an answer does not count", killed(),
        [](auto& e) { e.attempts = {{Contact::refused}, {Contact::answered}, {Contact::refused}}; }, wait},
   });
+  auto with_silent = killed();
+  with_silent.replicas.push_back({{"frozen", 3306}, Word::silent});
+  CHECK(judge_failure(with_silent).silent_replicas == std::vector<InstanceKey>{{"frozen", 3306}});
   CHECK(judge_failure(killed()).reason ==
         "its connection ended, 2 new connections refused, and 2 of 2 reachable replicas lost it");
 }
