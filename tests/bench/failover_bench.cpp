@@ -1,6 +1,5 @@
 // Prints how long clients are without a master after its loss, as a distribution over many runs, and beside it what the
-// servers' own statements take. Default settings of the orchestrator, the servers' own replication timers. Usage:
-// failover_bench [--runs N] [--mariadb] [--mysql] [--freeze | --drop] [--with-leader | --server PROGRAM]
+// servers' own statements take. Default settings of the orchestrator, the servers' own replication timers.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -19,7 +18,9 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr const char* usage =
-    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--freeze | --drop] [--with-leader | --server PROGRAM]";
+    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync] [--writers N] [--log]\n"
+    "         [--freeze | --drop | --large-transaction | --freeze-in-turn | --masters N] [--with-leader | --server "
+    "PROGRAM]";
 
 struct Options {
   int runs = 30;
@@ -41,6 +42,19 @@ Options parse(int argc, char* argv[]) {
       options.plan.loss = Loss::frozen;
     } else if (word == "--drop") {
       options.plan.loss = Loss::dropped;
+    } else if (word == "--large-transaction") {
+      options.plan.loss = Loss::killed_while_sending;
+    } else if (word == "--freeze-in-turn") {
+      options.plan.loss = Loss::frozen_in_turn;
+      options.plan.nodes = Nodes::three_without_leader;
+    } else if (word == "--log") {
+      options.plan.prints_log = true;
+    } else if (word == "--semi-sync") {
+      options.plan.semi_sync = sandbox::SemiSync::on;
+    } else if (word == "--writers" && at + 1 < argc) {
+      options.plan.writers = std::stoul(argv[++at]);
+    } else if (word == "--masters" && at + 1 < argc) {
+      options.plan.clusters = std::max<std::size_t>(1, std::stoul(argv[++at]));
     } else if (word == "--with-leader") {
       options.plan.nodes = Nodes::three_without_leader;
     } else if (word == "--server" && at + 1 < argc) {
@@ -49,7 +63,11 @@ Options parse(int argc, char* argv[]) {
       throw std::invalid_argument(usage);
     }
   }
-  if (options.plan.nodes != Nodes::one && !options.plan.server.empty()) throw std::invalid_argument(usage);
+  const auto& plan = options.plan;
+  const bool needs_one_node = !plan.server.empty() || plan.loss == Loss::killed_while_sending;
+  if ((needs_one_node && plan.nodes != Nodes::one) || (plan.clusters > 1 && plan.loss != Loss::killed)) {
+    throw std::invalid_argument(usage);
+  }
   if (options.flavours.empty()) {
     options.flavours = {sandbox::Flavour::mariadb, sandbox::Flavour::mysql};
   }
@@ -91,8 +109,12 @@ std::string loss_text(const RunPlan& plan) {
   std::string text;
   switch (plan.loss) {
     case Loss::killed:
-      text = "SIGKILL of the master";
+      text = plan.clusters == 1 ? "SIGKILL of the master" : "SIGKILL of " + std::to_string(plan.clusters) + " masters";
       break;
+    case Loss::killed_while_sending:
+      return "SIGKILL of the master in the middle of a transaction of 20 MB";
+    case Loss::frozen_in_turn:
+      return "SIGSTOP of the master, followed by a replica after 1.2 s and the group's leader after 2 s,";
     case Loss::frozen:
       text = "SIGSTOP of the master";
       break;
@@ -113,10 +135,12 @@ void print_figures(e2e::Network& network, const RunPlan& plan, int runs) {
     writable.push_back(times.writable);
     followed.push_back(times.followed);
   }
-  std::printf("%s, %d runs, from %s until\n", plan.flavour == sandbox::Flavour::mysql ? "MySQL" : "MariaDB", runs,
-              loss_text(plan).c_str());
+  std::printf(
+      "%s%s, %zu writers, %d runs, from %s until\n", plan.flavour == sandbox::Flavour::mysql ? "MySQL" : "MariaDB",
+      plan.semi_sync == sandbox::SemiSync::on ? " with semi-sync" : "", plan.writers, runs, loss_text(plan).c_str());
   print_distribution("Consul names another master", published);
   print_distribution("a client has written to it", writable);
+  if (plan.clusters > 1) return;
   print_distribution("the other replica has that write", followed);
   print_statement_times(plan.flavour);
 }

@@ -3,13 +3,19 @@
 
 #include <chrono>
 #include <csignal>
+#include <cstdint>
+#include <cstdio>
 #include <deque>
 #include <optional>
 #include <stdexcept>
+#include <stop_token>
+#include <thread>
+#include <vector>
 
 #include "failover/database_cluster.hpp"
 #include "failover/installation.hpp"
 #include "failover/published_masters.hpp"
+#include "failover/recorded_recoveries.hpp"
 #include "group_of_servers.hpp"
 #include "sandbox/accounts.hpp"
 #include "wait_until.hpp"
@@ -21,13 +27,37 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t first_database_host = 3;
 
+constexpr std::size_t large_transaction_megabytes = 20;
+
+// Pauses between rows, or the figure would be that of the replicas' backlog. Ends when its server does.
+void write_until_stopped(const std::stop_token& stop, sandbox::SqlConnection client, std::uint64_t row) {
+  try {
+    while (!support::wait_until([&] { return stop.stop_requested(); }, 20ms, 20ms)) {
+      client.execute("INSERT INTO app.written VALUES (" + std::to_string(row++) + ")");
+    }
+  } catch (const sandbox::SqlError&) {
+    return;
+  }
+}
+
+e2e::ClusterPlan cluster_plan(const RunPlan& plan, std::size_t number) {
+  const std::size_t replicas = plan.loss == Loss::frozen_in_turn ? 3 : 2;
+  const std::size_t servers = plan.clusters > 1 ? 2 : replicas + 1;
+  return {.alias = "shop" + std::to_string(number),
+          .flavour = plan.flavour,
+          .servers = servers,
+          .first_host = first_database_host + number * servers,
+          .semi_sync = plan.semi_sync};
+}
+
 class Run {
  public:
   Run(e2e::Network& network, const RunPlan& plan)
       : network_(network),
         plan_(plan),
         consul_(sandbox::found_or_skip(sandbox::find_consul()), {.host = network.outside_address()}) {
-    clusters_.emplace_back(network, e2e::ClusterPlan{.flavour = plan.flavour, .first_host = first_database_host});
+    for (std::size_t number = 0; number < plan.clusters; ++number)
+      clusters_.emplace_back(network, cluster_plan(plan, number));
     const auto settings = recovery_settings(consul_, clusters_);
     switch (plan.nodes) {
       case Nodes::one:
@@ -41,10 +71,16 @@ class Run {
         leader_ = group_->leader();
         break;
     }
-    const bool ready = leader().discover(servers()[0], servers().size()) &&
-                       support::wait_until([&] { return published() == servers()[0].endpoint(); }, 60s) &&
-                       support::wait_until([&] { return every_node_sees_master(); }, 60s);
-    if (!ready) throw std::runtime_error("the servers were not discovered and published:\n" + leader().log());
+    for (auto& cluster : clusters_) {
+      static_cast<void>(leader().get("discover/" + cluster[0].host() + "/" + std::to_string(cluster[0].port())));
+    }
+    for (auto& cluster : clusters_) {
+      const bool ready = leader().discover(cluster[0], clusters_.size() * cluster.size()) &&
+                         support::wait_until([&] { return published(cluster) == cluster[0].endpoint(); }, 60s) &&
+                         support::wait_until([&] { return every_node_sees(cluster[0]); }, 60s);
+      if (!ready) throw std::runtime_error("the servers were not discovered and published:\n" + leader().log());
+    }
+    start_writers();
   }
 
   Run(const Run&) = delete;
@@ -52,61 +88,97 @@ class Run {
   // The next run has the same hosts.
   ~Run() {
     if (cut_) network_.mend(*cut_);
+    for (auto& cluster : clusters_) cluster[0].kill();  // lets the writers go
   }
 
   FailoverTimes measure() {
-    const auto old_master = servers()[0].endpoint();
     if (group_) leader_ = group_->leader();  // it may have changed since the start
-    const auto lost = Clock::now();
-    if (group_) (*group_)[leader_].signal(SIGKILL);
-    lose_master();
+    const auto lost = lose_masters();
+    const std::jthread later([&](const std::stop_token& stop) { freeze_others(stop, lost); });
+    // When the condition has held for every cluster.
     const auto until = [&](auto condition) {
-      if (!support::wait_until(condition, 90s, 1ms)) throw std::runtime_error("no failover within 90 s:\n" + logs());
+      for (auto& cluster : clusters_) {
+        if (!support::wait_until([&] { return condition(cluster); }, 90s, 1ms)) {
+          throw std::runtime_error("no failover within 90 s:\n" + logs());
+        }
+      }
       return std::chrono::duration<double, std::milli>(Clock::now() - lost).count();
     };
     FailoverTimes times;
-    std::string master;
-    times.published = until([&] {
-      master = published();
-      return !master.empty() && master != old_master;
+    times.published = until([&](auto& cluster) { return successor(cluster) != 0; });
+    times.writable = until([&](auto& cluster) {
+      auto client = cluster[successor(cluster)].connect(sandbox::application_account());
+      return writes(client);
     });
-    const auto number = servers().find(master).value();
-    auto& successor = servers()[number];
-    auto& sibling = servers()[3 - number];
-    auto client = successor.connect(sandbox::application_account());
-    times.writable = until([&] { return writes(client); });
-    times.followed =
-        until([&] { return sandbox::replication_runs(sibling) && sandbox::caught_up(sibling, successor); });
+    times.followed = until([&](auto& cluster) {
+      if (cluster.size() < 3) return true;
+      const auto number = successor(cluster);
+      auto& sibling = cluster[number == 1 ? 2 : 1];
+      return sandbox::replication_runs(sibling) && sandbox::caught_up(sibling, cluster[number]);
+    });
+    if (plan_.prints_log) std::fputs(e2e::telling_lines(logs()).c_str(), stdout);
     return times;
   }
 
  private:
-  [[nodiscard]] e2e::DatabaseCluster& servers() { return clusters_.front(); }
   [[nodiscard]] e2e::RunningServer& leader() { return group_ ? (*group_)[leader_] : *single_; }
-  [[nodiscard]] std::string published() { return e2e::published_master(consul_, servers().alias()); }
+  [[nodiscard]] std::string published(const e2e::DatabaseCluster& cluster) {
+    return e2e::published_master(consul_, cluster.alias());
+  }
+  // 0 until there is one.
+  [[nodiscard]] std::size_t successor(const e2e::DatabaseCluster& cluster) {
+    return cluster.find(published(cluster)).value_or(0);
+  }
 
   // As it is a second after a master has become known; other programs have no such route.
-  [[nodiscard]] bool every_node_sees_master() {
-    const auto path = "master-view/" + servers()[0].host() + "/" + std::to_string(servers()[0].port());
-    for (std::size_t number = 0; group_ && number < group_->size(); ++number) {
+  [[nodiscard]] bool every_node_sees(const sandbox::Server& master) {
+    const auto path = "master-view/" + master.host() + "/" + std::to_string(master.port());
+    if (!group_) return !plan_.server.empty() || single_->get(path).body == "answers\n";
+    for (std::size_t number = 0; number < group_->size(); ++number) {
       if ((*group_)[number].get(path).body != "answers\n") return false;
     }
     return true;
   }
 
-  void lose_master() {
-    switch (plan_.loss) {
-      case Loss::killed:
-        servers()[0].kill();
-        break;
-      case Loss::frozen:
-        servers()[0].freeze();
-        break;
-      case Loss::dropped:
-        cut_ = network_.isolation_of(first_database_host);
-        network_.cut(*cut_);
-        break;
+  // Returns when each master has taken twenty rows for each of them.
+  void start_writers() {
+    constexpr std::uint64_t rows_of_a_writer = 1'000'000'000;
+    for (auto& cluster : clusters_) {
+      for (std::size_t number = 1; number <= plan_.writers; ++number) {
+        writers_.emplace_back(write_until_stopped, cluster[0].connect(sandbox::application_account()),
+                              number * rows_of_a_writer);
+      }
     }
+    for (auto& cluster : clusters_) {
+      const auto rows = [&] { return std::stoull(cluster[0].query("SELECT COUNT(*) FROM app.written").scalar()); };
+      if (!support::wait_until([&] { return rows() >= 20 * plan_.writers; }, 60s)) {
+        throw std::runtime_error("the writers do not get on");
+      }
+    }
+  }
+
+  Clock::time_point lose_masters() {
+    auto& first = clusters_.front();
+    if (plan_.loss == Loss::killed_while_sending) return first.kill_while_sending(0, large_transaction_megabytes);
+    const auto moment = Clock::now();
+    if (group_ && plan_.loss != Loss::frozen_in_turn) leader().signal(SIGKILL);
+    if (plan_.loss == Loss::dropped) {
+      cut_ = network_.isolation_of(first_database_host);
+      network_.cut(*cut_);
+    } else {
+      for (auto& cluster : clusters_) ::kill(cluster[0].pid(), plan_.loss == Loss::killed ? SIGKILL : SIGSTOP);
+    }
+    return moment;
+  }
+
+  void freeze_others(const std::stop_token& stop, Clock::time_point lost) {
+    const auto reaches = [&](Clock::duration time) {
+      return support::wait_until([&] { return stop.stop_requested() || Clock::now() >= lost + time; }, 10s, 1ms) &&
+             !stop.stop_requested();
+    };
+    if (plan_.loss != Loss::frozen_in_turn) return;
+    if (reaches(1200ms)) clusters_.front()[3].freeze();
+    if (reaches(2s)) leader().signal(SIGSTOP);
   }
 
   static bool writes(sandbox::SqlConnection& client) {
@@ -133,6 +205,7 @@ class Run {
   std::optional<e2e::RunningServer> single_;
   std::optional<e2e::GroupOfServers> group_;
   std::size_t leader_ = 0;
+  std::vector<std::jthread> writers_;
 };
 
 }  // namespace

@@ -8,6 +8,8 @@
 #include <filesystem>
 #include <fstream>
 #include <stdexcept>
+#include <system_error>
+#include <thread>
 
 #include "sandbox/accounts.hpp"
 #include "sandbox/data_template.hpp"
@@ -27,10 +29,12 @@ std::string semi_sync_master(sandbox::Flavour flavour) {
   return flavour == sandbox::Flavour::mysql ? "rpl_semi_sync_source" : "rpl_semi_sync_master";
 }
 
-// Lines for the configuration file of a master, or of a replica.
-std::vector<std::string> settings_of_role(const ClusterPlan& plan, bool is_master) {
-  const std::string value = is_master ? "ON" : "OFF";
-  std::vector<std::string> settings{is_master ? "read-only=OFF" : "read-only=ON"};
+using Role = DatabaseCluster::Role;
+
+// Lines for the configuration file.
+std::vector<std::string> settings_of_role(const ClusterPlan& plan, Role role) {
+  const std::string value = role == Role::master ? "ON" : "OFF";
+  std::vector<std::string> settings{role == Role::replica ? "read-only=ON" : "read-only=OFF"};
   // A replica that waits for replicas of its own, which it has not, does not get on.
   if (plan.semi_sync == sandbox::SemiSync::on) settings.push_back(semi_sync_master(plan.flavour) + "_enabled=" + value);
   return settings;
@@ -44,7 +48,7 @@ std::vector<std::string> settings_of(const ClusterPlan& plan, bool is_master) {
     settings.emplace_back(is_mysql ? "rpl_semi_sync_replica_enabled=ON" : "rpl_semi_sync_slave_enabled=ON");
     settings.push_back(semi_sync_master(plan.flavour) + "_wait_point=AFTER_SYNC");
   }
-  const auto role = settings_of_role(plan, is_master);
+  const auto role = settings_of_role(plan, is_master ? Role::master : Role::replica);
   settings.insert(settings.end(), role.begin(), role.end());
   return settings;
 }
@@ -71,6 +75,26 @@ std::vector<std::string> replication_statements(const sandbox::Server& master,
   if (is_mysql) return {change + "SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1", "START REPLICA"};
   // Since 11.4 a replica insists on TLS unless it is told not to.
   return {change + "MASTER_SSL=0, MASTER_SSL_VERIFY_SERVER_CERT=0, MASTER_USE_GTID=slave_pos", "START SLAVE"};
+}
+
+// Files come and go meanwhile.
+std::uintmax_t relay_log_size(const sandbox::Server& server) {
+  std::uintmax_t total = 0;
+  std::error_code error;
+  for (const auto& file : std::filesystem::directory_iterator(server.directory() / "data", error)) {
+    if (!file.path().filename().string().starts_with("relay.")) continue;
+    const auto size = file.file_size(error);
+    total += error ? 0 : size;
+  }
+  return total;
+}
+
+// Sixteen rows for each megabyte.
+std::string large_insert(std::size_t megabytes) {
+  std::string statement = "INSERT INTO app.large (filler) VALUES ";
+  for (std::size_t row = 0; row < 16 * megabytes; ++row)
+    statement += row == 0 ? "(REPEAT('x', 65535))" : ", (REPEAT('x', 65535))";
+  return statement;
 }
 
 sandbox::DatabasePrograms programs_of(sandbox::Flavour flavour) {
@@ -149,19 +173,55 @@ void DatabaseCluster::replicate(std::size_t number, std::size_t master) {
 }
 
 // Of two lines for the same thing the last one counts.
-void DatabaseCluster::write_role(std::size_t number, bool is_master) const {
+void DatabaseCluster::set_role_at_start(std::size_t number, Role role) const {
   std::ofstream file(servers_.at(number).directory() / "my.cnf", std::ios::app);
-  for (const auto& setting : settings_of_role(plan_, is_master)) file << setting << "\n";
+  for (const auto& setting : settings_of_role(plan_, role)) file << setting << "\n";
   if (!file.flush()) throw std::runtime_error("cannot write the settings of " + servers_.at(number).name());
 }
 
 void DatabaseCluster::keep_roles(std::size_t master) {
   for (std::size_t number = 0; number < size(); ++number) {
-    write_role(number, number == master);
+    set_role_at_start(number, number == master ? Role::master : Role::replica);
     if (plan_.semi_sync == sandbox::SemiSync::off) continue;
     auto server = servers_.at(number).connect(sandbox::root_account());
     server.execute("SET GLOBAL " + semi_sync_master(plan_.flavour) + "_enabled = " + (number == master ? "1" : "0"));
   }
+}
+
+bool DatabaseCluster::waits_for_replicas(std::size_t number) const {
+  auto server = servers_.at(number).connect(sandbox::root_account());
+  const auto status = server.query("SHOW GLOBAL STATUS LIKE '" + semi_sync_master(plan_.flavour) + "_status'");
+  return !status.empty() && status.text("Value") == "ON";
+}
+
+void DatabaseCluster::enable_semi_sync(std::size_t master) const {
+  servers_.at(master)
+      .connect(sandbox::root_account())
+      .execute("SET GLOBAL " + semi_sync_master(plan_.flavour) + "_enabled = 1");
+}
+
+std::chrono::steady_clock::time_point DatabaseCluster::kill_while_sending(std::size_t master, std::size_t megabytes) {
+  auto client = servers_.at(master).connect(sandbox::application_account());
+  client.execute("CREATE TABLE IF NOT EXISTS app.large (id INT AUTO_INCREMENT PRIMARY KEY, filler BLOB)");
+  const auto received = [this] {
+    std::vector<std::uintmax_t> sizes;
+    for (const auto& server : servers_) sizes.push_back(relay_log_size(server));
+    return sizes;
+  };
+  const auto before = received();
+  const std::jthread writer([&] {
+    try {
+      client.execute(large_insert(megabytes));
+    } catch (const sandbox::SqlError&) {
+      return;  // its server is killed
+    }
+  });
+  const auto is_short_of_quarter = [&](auto now, auto earlier) { return now < earlier + megabytes * 1024 * 1024 / 4; };
+  static_cast<void>(
+      support::wait_until([&] { return !std::ranges::equal(received(), before, is_short_of_quarter); }, 20s, 1ms));
+  const auto moment = std::chrono::steady_clock::now();
+  servers_.at(master).kill();
+  return moment;
 }
 
 void DatabaseCluster::rebuild(std::size_t number, std::size_t master) {
@@ -170,7 +230,7 @@ void DatabaseCluster::rebuild(std::size_t number, std::size_t master) {
   const auto data = server.directory() / "data";
   std::filesystem::remove_all(data);
   sandbox::copy_directory(sandbox::data_template(programs_), data);
-  write_role(number, false);
+  set_role_at_start(number, Role::replica);
   // With its old number it would take its own transactions for known and leave them out.
   std::ofstream(server.directory() / "my.cnf", std::ios::app) << "server-id=" << next_server_id_++ << "\n";
   start(number);

@@ -52,12 +52,20 @@ class DatabaseCluster {
   // on if that is wanted, and each server keeps its role when it starts again. So every master that dies comes back
   // writable.
   void keep_roles(std::size_t master);
+  // What its option file makes of it at its next start.
+  enum class Role { replica, master, master_without_semi_sync };
+  void set_role_at_start(std::size_t number, Role role) const;
+  // Whether it waits for semi-sync acknowledgements right now.
+  [[nodiscard]] bool waits_for_replicas(std::size_t number) const;
+  void enable_semi_sync(std::size_t master) const;
+  // Begins a transaction of that size on the master, and kills it when a replica has received a quarter of it, or after
+  // 20 s. Returns the moment.
+  std::chrono::steady_clock::time_point kill_while_sending(std::size_t master, std::size_t megabytes);
 
  private:
   void launch(std::size_t number);
   void wait_until_ready(std::size_t number);
   void replicate(std::size_t number, std::size_t master);
-  void write_role(std::size_t number, bool is_master) const;
 
   const Network& network_;
   ClusterPlan plan_;
