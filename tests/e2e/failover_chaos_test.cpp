@@ -1,5 +1,5 @@
-// Servers of two clusters and of the group that looks after them are killed, frozen and cut off at random, while
-// clients write to whom Consul names.
+// Servers of two clusters and of the group that looks after them are disturbed at random, while clients write to
+// every server that lets them.
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -10,6 +10,7 @@
 #include "failover/chaos_run.hpp"
 #include "failover/installation.hpp"
 #include "failover/recorded_recoveries.hpp"
+#include "sandbox/accounts.hpp"
 
 namespace {
 
@@ -27,7 +28,12 @@ std::vector<e2e::ClusterPlan> two_clusters(sandbox::Flavour flavour) {
 }
 
 // A cluster may fail again at once, and old masters may come back.
-const e2e::Settings always_ready{{"RecoveryPeriodBlockSeconds", "0"}, {"AutoRejoinDeposedMaster", "true"}};
+e2e::Settings always_ready() {
+  const auto account = sandbox::replication_account();
+  return {{"RecoveryPeriodBlockSeconds", "0"},
+          {"AutoRejoinDeposedMaster", "true"},
+          {"ReplicationCredentialsQuery", "\"SELECT '" + account.name + "', '" + account.password + "'\""}};
+}
 
 std::string what_the_nodes_say(e2e::GroupOfServers& group) {
   std::string text;
@@ -40,16 +46,16 @@ std::string what_the_nodes_say(e2e::GroupOfServers& group) {
 }  // namespace
 
 // Environment: CHAOS_SEED, CHAOS_SECONDS, CHAOS_DATABASE (mariadb or mysql).
-TEST_CASE("whatever is killed, frozen or cut off, clients soon write again, and no failover was wrong") {
+TEST_CASE("whatever is disturbed, clients soon write again to one master, and every verdict is true") {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);  // whoever waits for a long run sees where it is
-  const auto seed = std::stoull(from_environment("CHAOS_SEED", "1"));
-  const std::chrono::seconds length(std::stol(from_environment("CHAOS_SECONDS", "120")));
+  const auto seed = std::stoull(from_environment("CHAOS_SEED", "23"));  // begins with the hardest case
+  const std::chrono::seconds length(std::stol(from_environment("CHAOS_SECONDS", "45")));
   const bool is_mysql = from_environment("CHAOS_DATABASE", "mariadb") == "mysql";
   const auto plans = two_clusters(is_mysql ? sandbox::Flavour::mysql : sandbox::Flavour::mariadb);
   e2e::Network network(e2e::Installation::hosts_for(plans));
   std::printf("seed %llu, %lld s, %s%s\n", seed, static_cast<long long>(length.count()), is_mysql ? "MySQL" : "MariaDB",
               network.can_cut() ? "" : ("; no network is cut: " + network.obstacle()).c_str());
-  e2e::Installation installation(network, plans, always_ready);
+  e2e::Installation installation(network, plans, always_ready());
   e2e::ChaosRun run(installation, seed);
   const auto end = Clock::now() + length;
   bool goes_on = true;

@@ -20,6 +20,13 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::size_t rows_that_show_progress = 5;
+constexpr std::size_t rows_of_a_quiet_second = 20;
+constexpr std::chrono::seconds time_to_rebuild{120};  // a rebuilt server replays the whole run
+constexpr std::size_t rounds_between_plain_kills = 4;
+
+bool has_no_defects(const ClusterState& state) {
+  return state.defects.empty();
+}
 
 // Nothing when it cannot be asked.
 std::optional<std::set<std::uint64_t>> rows_if_reached(const sandbox::Server* server) {
@@ -33,8 +40,32 @@ std::optional<std::set<std::uint64_t>> rows_if_reached(const sandbox::Server* se
 }  // namespace
 
 ChaosRun::ChaosRun(Installation& installation, std::uint64_t seed)
-    : installation_(installation), publications_(installation.consul), nemesis_(installation, seed) {
-  for (const auto& cluster : installation.clusters) clients_.emplace_back(installation.consul, cluster.alias());
+    : installation_(installation),
+      publications_(installation.consul),
+      recoveries_(installation.group),
+      nemesis_(installation, seed) {
+  for (auto& cluster : installation.clusters) start_clients(cluster);
+}
+
+// One follows Consul, one keeps its connection and alters a table now and then, and one on each server's host writes
+// whenever that server lets it, on whichever side of a partition it is.
+void ChaosRun::start_clients(DatabaseCluster& cluster) {
+  using Lookup = ClientOptions::Lookup;
+  constexpr std::uint64_t rows_of_a_client = 1'000'000'000;
+  cluster[0].execute("CREATE TABLE app.altered (number INT PRIMARY KEY)");
+  auto& clients = clients_.emplace_back();
+  const auto add = [&](ClientOptions options) {
+    options.pause_between_rows = clients.empty() ? 50ms : 100ms;
+    options.first_row = clients.size() * rows_of_a_client + 1;
+    clients.emplace_back(installation_.consul, cluster.alias(), std::move(options));
+  };
+  add({});
+  add({.lookup = Lookup::after_errors, .occasional_statement = "ALTER TABLE app.altered FORCE"});
+  for (std::size_t number = 0; number < cluster.size(); ++number) {
+    add({.lookup = Lookup::never,
+         .server = cluster[number].endpoint(),
+         .site = {installation_.network.hosts(), cluster.host(number)}});
+  }
 }
 
 void ChaosRun::report(const std::string& fault) {
@@ -45,7 +76,7 @@ void ChaosRun::report(const std::string& fault) {
 
 void ChaosRun::check_clients() {
   for (std::size_t number = 0; number < clients_.size(); ++number) {
-    const auto& client = clients_[number];
+    const auto& client = clients_[number].front();
     if (client.makes_progress(rows_that_show_progress, limits_.until_written)) continue;
     report(installation_.clusters[number].alias() + ": round " + std::to_string(rounds_) +
            ": no client has written for " + std::to_string(limits_.until_written.count()) +
@@ -53,61 +84,102 @@ void ChaosRun::check_clients() {
   }
 }
 
+// Whoever was left alone replicates from the published master, or the group says that it does not.
+void ChaosRun::check_followers() {
+  for (const auto& state : wait_until_all(has_no_defects, limits_.until_followed)) {
+    for (const auto& defect : state.defects) {
+      report(defect + ", in round " + std::to_string(rounds_) + ", though it was neither disturbed nor listed as lost");
+    }
+  }
+}
+
+// With nothing else amiss, a semi-sync cluster loses nothing, and the certificate has to say so.
+void ChaosRun::check_plain_kill(DatabaseCluster& cluster) {
+  const auto where = cluster.alias() + ": round " + std::to_string(rounds_) + ": ";
+  const auto master = cluster.find(published_master(installation_.consul, cluster.alias())).value();
+  if (!support::wait_until([&] { return cluster.waits_for_replicas(master); }, limits_.until_followed, 200ms)) {
+    report(where + "its master no longer uses semi-sync");
+    return;
+  }
+  // Enough for several pings, which a certificate rests on.
+  static_cast<void>(clients_.front().front().makes_progress(rows_of_a_quiet_second, limits_.until_written));
+  auto& leader = installation_.group[installation_.group.leader()];
+  const auto earlier = recorded_recoveries(leader).size();
+  nemesis_.kill_master(cluster);
+  Recovery latest;
+  const auto is_lossless = [&] {
+    const auto recoveries = recorded_recoveries(installation_.group[installation_.group.leader()]);
+    if (recoveries.size() > earlier) latest = recoveries.back();
+    return latest.verdict == "LOSSLESS";
+  };
+  if (!support::wait_until(is_lossless, limits_.until_written, 200ms)) {
+    report(where + "a plain kill under semi-sync is not certified LOSSLESS: " + latest.certificate);
+  }
+}
+
 // ---- Whole again ---------------------------------------------------------------------------------------------------
 
 std::vector<ClusterState> ChaosRun::look() {
-  std::vector<LostServer> lost;
-  try {
-    lost = lost_servers(installation_.group[installation_.group.leader()]);
-  } catch (const std::runtime_error& error) {  // a leader may change between the two questions
-    return {{.defects = {std::string("the group does not answer: ") + error.what()}}};
+  std::optional<std::vector<LostServer>> lost;
+  std::string trouble = "no node leads";
+  for (std::size_t number = 0; !lost && number < installation_.group.size(); ++number) {
+    try {
+      if (is_leader(installation_.group[number])) lost = lost_servers(installation_.group[number]);
+    } catch (const std::runtime_error& error) {  // a leader may change between the two questions
+      trouble = error.what();
+    }
   }
+  if (!lost) return {{.defects = {"the group does not answer: " + trouble}}};
   std::vector<ClusterState> states;
   for (auto& cluster : installation_.clusters) {
-    states.push_back(look_at(cluster, published_master(installation_.consul, cluster.alias()), lost));
+    states.push_back(look_at(cluster, published_master(installation_.consul, cluster.alias()), *lost, nemesis_.hurt()));
   }
   return states;
 }
 
-std::vector<ClusterState> ChaosRun::wait_until_all(const std::function<bool(const ClusterState&)>& is_well) {
+std::vector<ClusterState> ChaosRun::wait_until_all(const std::function<bool(const ClusterState&)>& is_well,
+                                                   std::chrono::seconds limit) {
   std::vector<ClusterState> states;
   const auto all_are = [&] {
     states = look();
     return std::all_of(states.begin(), states.end(), is_well);
   };
-  static_cast<void>(support::wait_until(all_are, limits_.until_whole, 200ms));
+  static_cast<void>(support::wait_until(all_are, limit, 200ms));
   return states;
 }
 
+// The group itself brings back every server that has nothing which the master lacks.
 bool ChaosRun::check_whole() {
-  const auto states = wait_until_all([](const ClusterState& state) { return state.defects.empty(); });
-  for (const auto& state : states) {
-    for (const auto& defect : state.defects) {
-      report(defect + ", " + std::to_string(limits_.until_whole.count()) + " s after round " + std::to_string(rounds_) +
-             " had ended");
-    }
-  }
+  const auto is_whole = [](const ClusterState& state) { return state.defects.empty() && state.lost == state.diverged; };
+  const auto states = wait_until_all(is_whole, limits_.until_whole);
+  const auto when =
+      ", " + std::to_string(limits_.until_whole.count()) + " s after round " + std::to_string(rounds_) + " had ended";
   for (std::size_t number = 0; number < states.size(); ++number) {
-    if (!rebuild(installation_.clusters[number], states[number])) return false;
+    auto& cluster = installation_.clusters[number];
+    for (const auto& defect : states[number].defects) report(defect + when);
+    for (const auto server : states[number].lost) {
+      if (std::ranges::count(states[number].diverged, server) > 0) continue;
+      report(cluster.alias() + ": " + cluster[server].endpoint() + " has not diverged and is still lost" + when);
+    }
+    if (!rebuild(cluster, states[number])) return false;
   }
   return check_rebuilt();
 }
 
-// What an operator does: servers that are lost, or that are wrong beyond that, are made anew from the master.
+// What an operator does with a server that has diverged. Any other one here has been reported as a fault.
 bool ChaosRun::rebuild(DatabaseCluster& cluster, const ClusterState& state) {
   std::set<std::size_t> servers(state.wrong.begin(), state.wrong.end());
   servers.insert(state.lost.begin(), state.lost.end());
   const bool has_master = state.wrong.empty() ? state.defects.empty() : !servers.contains(state.master);
   if (!has_master) return false;
   for (const auto server : servers) cluster.rebuild(server, state.master);
-  cluster.keep_roles(state.master);
   rebuilt_ += servers.size();
   return true;
 }
 
 bool ChaosRun::check_rebuilt() {
   const auto is_complete = [](const ClusterState& state) { return state.defects.empty() && state.lost.empty(); };
-  const auto states = wait_until_all(is_complete);
+  const auto states = wait_until_all(is_complete, time_to_rebuild);
   for (std::size_t number = 0; number < states.size(); ++number) {
     for (const auto& defect : states[number].defects) report(defect + ", though it was rebuilt");
     for (const auto server : states[number].lost) {
@@ -128,7 +200,10 @@ ClusterHistory ChaosRun::history_of(std::size_t cluster, const std::vector<Recov
   std::copy_if(recoveries.begin(), recoveries.end(), std::back_inserter(history.recoveries),
                [&](const Recovery& recovery) { return servers.find(recovery.failed).has_value(); });
   // In this order: a client may go on writing.
-  history.acknowledged = clients_[cluster].acknowledged();
+  for (const auto& client : clients_[cluster]) {
+    std::ranges::move(client.acknowledged(), std::back_inserter(history.acknowledged));
+  }
+  history.shown = recoveries_.shown();
   auto rows = rows_if_reached(installation_.published(servers));
   if (rows) {
     history.present = std::move(*rows);
@@ -140,31 +215,53 @@ ClusterHistory ChaosRun::history_of(std::size_t cluster, const std::vector<Recov
 }
 
 void ChaosRun::judge() {
-  const auto now = std::chrono::system_clock::now();
-  const auto recoveries = recorded_recoveries(installation_.group[installation_.group.leader()]);
-  for (const auto& recovery : recoveries) {
-    if (recovery.is_running) report("recovery " + recovery.uid + " of " + recovery.failed + " has not ended");
+  std::vector<std::string> faults;
+  const auto is_clean = [&] {
+    faults = publications_.faults();
+    const auto now = std::chrono::system_clock::now();
+    const auto recoveries = recorded_recoveries(installation_.group[installation_.group.leader()]);
+    for (const auto& recovery : recoveries) {
+      if (recovery.is_running)
+        faults.push_back("recovery " + recovery.uid + " of " + recovery.failed + " has not ended");
+    }
+    histories_.clear();
+    for (std::size_t cluster = 0; cluster < clients_.size(); ++cluster) {
+      histories_.push_back(history_of(cluster, recoveries));
+      std::ranges::move(faults_of(histories_.back(), now), std::back_inserter(faults));
+    }
+    return std::ranges::all_of(faults, [this](const std::string& fault) { return reported_.contains(fault); });
+  };
+  // The certificate of a master that has just been fenced may not be settled yet.
+  static_cast<void>(support::wait_until(is_clean, FailoverLimits{}.reaction, 500ms));
+  for (const auto& fault : faults) report(fault);
+}
+
+void ChaosRun::note_longest_pause() {
+  for (const auto& clients : clients_) {
+    const auto pause = clients.front().longest_pause();
+    if (pause <= longest_pause_) continue;
+    longest_pause_ = pause;
+    round_of_longest_pause_ = rounds_;
   }
-  histories_.clear();
-  for (std::size_t cluster = 0; cluster < clients_.size(); ++cluster) {
-    histories_.push_back(history_of(cluster, recoveries));
-    for (const auto& fault : faults_of(histories_.back(), now)) report(fault);
-  }
-  for (const auto& fault : publications_.faults()) report(fault);
 }
 
 bool ChaosRun::round() {
   ++rounds_;
   std::printf("round %zu\n", rounds_);
   try {
-    if (!nemesis_.rage()) {
+    auto& first = installation_.clusters.front();
+    if (rounds_ % rounds_between_plain_kills == 1 && first.plan().semi_sync == sandbox::SemiSync::on) {
+      check_plain_kill(first);
+    } else if (!nemesis_.rage()) {
       report("a node of the group has ended by itself");
       return false;
     }
     check_clients();
+    check_followers();
     nemesis_.heal();
     const bool goes_on = check_whole();
     judge();
+    note_longest_pause();
     return goes_on;
   } catch (const std::exception& error) {  // such as a server that does not start again
     report("round " + std::to_string(rounds_) + ": " + error.what());
@@ -187,8 +284,11 @@ void ChaosRun::check_rows() {
 }
 
 void ChaosRun::finish() {
-  for (auto& client : clients_) client.stop();
   try {
+    nemesis_.heal();
+    for (auto& clients : clients_) {
+      for (auto& client : clients) client.stop();
+    }
     check_rows();
     judge();
   } catch (const std::exception& error) {
@@ -206,12 +306,11 @@ std::string ChaosRun::summary() const {
     rows += history.acknowledged.size();
     for (const auto& [verdict, count] : missing_rows(history)) missing[history.alias + ", " + verdict] += count;
   }
-  std::chrono::milliseconds pause{0};
-  for (const auto& client : clients_) pause = std::max(pause, client.longest_pause());
   std::string text = std::to_string(rounds_) + " rounds, " + std::to_string(nemesis_.disturbances().size()) +
                      " disturbances, " + std::to_string(recoveries) + " recoveries, " + std::to_string(rebuilt_) +
                      " servers rebuilt, " + std::to_string(rows) + " rows acknowledged, longest pause of a client " +
-                     std::to_string(pause.count()) + " ms, missing rows:";
+                     std::to_string(longest_pause_.count()) + " ms in round " +
+                     std::to_string(round_of_longest_pause_) + ", missing rows:";
   for (const auto& [why, count] : missing) text += " " + std::to_string(count) + " (" + why + ")";
   return text + (missing.empty() ? " none" : "");
 }

@@ -14,23 +14,27 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// Enough rows to notice a loss, few enough to leave the processors to the servers.
-constexpr std::chrono::milliseconds pause_between_rows{25};
 constexpr std::chrono::seconds statement_limit{2};
+constexpr std::chrono::seconds long_statement_limit{15};  // outlasts the default timeout of semi-sync
+constexpr std::chrono::milliseconds pause_after_refusal{200};
+constexpr std::uint64_t rows_between_statements = 20;
+constexpr unsigned option_prevents_statement = 1290;  // read_only
 
-sandbox::SqlConnection connect_to(const std::string& endpoint) {
+using Lookup = ClientOptions::Lookup;
+
+sandbox::SqlConnection connect_to(const std::string& endpoint, std::chrono::seconds limit) {
   const auto colon = endpoint.rfind(':');
   if (colon == std::string::npos) throw sandbox::SqlError(0, "Consul names no master: '" + endpoint + "'");
   return sandbox::SqlConnection({.host = endpoint.substr(0, colon),
                                  .port = static_cast<std::uint16_t>(std::stoi(endpoint.substr(colon + 1))),
                                  .account = sandbox::application_account(),
-                                 .timeout = statement_limit});
+                                 .timeout = limit});
 }
 
 }  // namespace
 
-Client::Client(const sandbox::ConsulAgent& consul, std::string alias)
-    : consul_(consul), alias_(std::move(alias)), thread_([this] { work(); }) {}
+Client::Client(const sandbox::ConsulAgent& consul, std::string alias, ClientOptions options)
+    : consul_(consul), alias_(std::move(alias)), options_(std::move(options)), thread_([this] { work(); }) {}
 
 Client::~Client() {
   stop();
@@ -42,28 +46,38 @@ void Client::stop() {
 }
 
 void Client::work() {
-  for (std::uint64_t number = 1; !stopping_; ++number) {
+  std::optional<sandbox::Hosts::Visit> visit;
+  if (options_.site.hosts != nullptr) visit.emplace(*options_.site.hosts, options_.site.number);
+  const bool stays = options_.lookup == Lookup::never;
+  for (std::uint64_t number = options_.first_row; !stopping_; ++number) {
+    auto pause = options_.pause_between_rows;
     try {
       write(number);
     } catch (const sandbox::SqlError& error) {
-      connection_.reset();
+      if (!stays || error.number() != option_prevents_statement) connection_.reset();
+      if (stays) pause = pause_after_refusal;
       const std::lock_guard lock(mutex_);
       trouble_ = connected_to_ + ": " + error.what();
     }
-    static_cast<void>(support::wait_until([this] { return stopping_.load(); }, pause_between_rows));
+    static_cast<void>(support::wait_until([this] { return stopping_.load(); }, pause, pause));
   }
 }
 
 void Client::write(std::uint64_t number) {
-  const auto master = published_master(consul_, alias_);
-  if (!connection_ || master != connected_to_) {
-    connection_.reset();
+  const bool stays = options_.lookup == Lookup::never;
+  if (!connection_ || options_.lookup == Lookup::before_each_row) {
+    const auto master = stays ? options_.server : published_master(consul_, alias_);
+    if (master != connected_to_) connection_.reset();
     connected_to_ = master;
-    connection_.emplace(connect_to(master));
   }
+  if (!connection_) connection_.emplace(connect_to(connected_to_, stays ? long_statement_limit : statement_limit));
+  if (!options_.occasional_statement.empty() && number % rows_between_statements == 0) {
+    connection_->execute(options_.occasional_statement);
+  }
+  const auto sent = std::chrono::system_clock::now();
   connection_->execute("INSERT INTO app.written VALUES (" + std::to_string(number) + ")");
   const std::lock_guard lock(mutex_);
-  acknowledged_.push_back({number, std::chrono::system_clock::now(), master});
+  acknowledged_.push_back({number, std::chrono::system_clock::now(), connected_to_, sent});
   ++count_;
 }
 

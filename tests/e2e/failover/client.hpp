@@ -13,16 +13,31 @@
 
 #include "failover/history.hpp"
 #include "sandbox/consul.hpp"
+#include "sandbox/hosts.hpp"
 #include "sandbox/sql.hpp"
 
 namespace e2e {
 
-// Writes numbered rows into app.written as an application does: it looks the master up before each of them, keeps its
-// connection while the answer is the same, and never repeats a row. Works on a thread of its own until stop(). The
-// agent outlives it.
+struct ClientOptions {
+  enum class Lookup {
+    before_each_row,
+    after_errors,  // it keeps its connection for as long as that works
+    never,         // it writes to `server` whenever that lets it, and waits long for an answer
+  };
+  Lookup lookup = Lookup::before_each_row;
+  std::uint64_t first_row = 1;  // clients of one cluster need different ranges
+  // Enough rows to notice a loss, few enough to leave the processors to the servers.
+  std::chrono::milliseconds pause_between_rows{25};
+  std::string server{};
+  sandbox::Site site{};
+  std::string occasional_statement{};  // executed now and then between two rows
+};
+
+// Writes numbered rows into app.written as an application does: it keeps its connection while the master is the same,
+// and never repeats a row. Works on a thread of its own until stop(). The agent and the hosts outlive it.
 class Client {
  public:
-  Client(const sandbox::ConsulAgent& consul, std::string alias);
+  Client(const sandbox::ConsulAgent& consul, std::string alias, ClientOptions options = {});
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
   ~Client();
@@ -43,6 +58,7 @@ class Client {
 
   const sandbox::ConsulAgent& consul_;
   std::string alias_;
+  ClientOptions options_;
   std::atomic<bool> stopping_ = false;
   std::atomic<std::size_t> count_ = 0;
   mutable std::mutex mutex_;

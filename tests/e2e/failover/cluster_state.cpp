@@ -2,7 +2,9 @@
 #include "failover/cluster_state.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <sstream>
 
 #include "sandbox/accounts.hpp"
 
@@ -50,6 +52,28 @@ bool is_read_only(sandbox::SqlConnection& connection) {
   return connection.query("SELECT @@global.read_only").scalar() != "0";
 }
 
+// MariaDB: the last sequence number of each domain and server id.
+std::map<std::string, std::uint64_t> binlog_state_of(const sandbox::Server& server) {
+  std::map<std::string, std::uint64_t> state;
+  std::istringstream text(connect_to(server).query("SELECT @@gtid_binlog_state").scalar());
+  for (std::string gtid; std::getline(text, gtid, ',');) {
+    const auto dash = gtid.rfind('-');
+    state[gtid.substr(0, dash)] = std::stoull(gtid.substr(dash + 1));
+  }
+  return state;
+}
+
+bool has_diverged(const sandbox::Server& server, const sandbox::Server& master) {
+  if (server.flavour() == sandbox::Flavour::mysql) {
+    auto connection = connect_to(server);
+    const auto own = position_of(connection, server.flavour());
+    return connect_to(master).query("SELECT GTID_SUBSET('" + own + "', @@global.gtid_executed)").scalar() == "0";
+  }
+  const auto own = binlog_state_of(server);
+  auto masters = binlog_state_of(master);
+  return std::any_of(own.begin(), own.end(), [&](const auto& last) { return last.second > masters[last.first]; });
+}
+
 std::string defect_of_master(const sandbox::Server& server, std::string& position) {
   auto connection = connect_to(server);
   if (is_read_only(connection)) return "is published and read-only";
@@ -73,7 +97,8 @@ std::string defect_of_other(const sandbox::Server& server, const sandbox::Server
 
 }  // namespace
 
-ClusterState look_at(DatabaseCluster& cluster, const std::string& published, const std::vector<LostServer>& lost) {
+ClusterState look_at(DatabaseCluster& cluster, const std::string& published, const std::vector<LostServer>& lost,
+                     const std::set<std::string>& excused) {
   ClusterState state;
   const auto master = cluster.find(published);
   if (!master) {
@@ -88,11 +113,12 @@ ClusterState look_at(DatabaseCluster& cluster, const std::string& published, con
     const bool is_lost = std::any_of(lost.begin(), lost.end(),
                                      [&](const LostServer& each) { return each.endpoint == server.endpoint(); });
     if (is_lost) state.lost.push_back(number);
+    if (is_lost && has_diverged(server, cluster[*master])) state.diverged.push_back(number);
     return defect_of_other(server, cluster[*master], position, is_lost);
   };
   std::vector<std::size_t> order{*master};
   for (std::size_t number = 0; number < cluster.size(); ++number) {
-    if (number != *master) order.push_back(number);
+    if (number != *master && !excused.contains(cluster[number].endpoint())) order.push_back(number);
   }
   for (const auto number : order) {
     if (!cluster[number].running()) continue;

@@ -16,14 +16,15 @@ struct ClusterState {
   // What keeps it from being whole, a sentence for each server. None: the published master is writable, no other one
   // is, and each of the others replicates all of it or is listed as lost.
   std::vector<std::string> defects{};
-  std::size_t master = 0;            // the number of the published one
-  std::vector<std::size_t> lost{};   // numbers of those that are listed
-  std::vector<std::size_t> wrong{};  // of those that a defect is about
+  std::size_t master = 0;               // the number of the published one
+  std::vector<std::size_t> lost{};      // numbers of those that are listed
+  std::vector<std::size_t> wrong{};     // of those that a defect is about
+  std::vector<std::size_t> diverged{};  // of the lost ones that have transactions which the master lacks
 };
 
-// Asks every server that runs; one that does not answer within 2 s is a defect.
+// Asks the master and every other server that runs and is not excused; one that does not answer within 2 s is a defect.
 [[nodiscard]] ClusterState look_at(DatabaseCluster& cluster, const std::string& published,
-                                   const std::vector<LostServer>& lost);
+                                   const std::vector<LostServer>& lost, const std::set<std::string>& excused = {});
 
 // The rows that clients have written to it.
 [[nodiscard]] std::set<std::uint64_t> rows_of(const sandbox::Server& server);

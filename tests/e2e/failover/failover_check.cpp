@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <ctime>
+#include <optional>
+#include <utility>
 
 namespace e2e {
 namespace {
@@ -27,37 +29,51 @@ std::string clock_text(Time time) {
   return text;
 }
 
-bool is_down(Harm harm) {
-  switch (harm) {
-    case Harm::killed:
-    case Harm::frozen:
-    case Harm::cut_off:
-      return true;
-    case Harm::unseen:
-      return false;
-  }
-  return false;
+bool is_crash(Harm harm) {
+  return harm == Harm::killed || harm == Harm::killed_while_sending || harm == Harm::restarted;
 }
 
-// Whether a server was down at any moment between these two.
-bool was_down(const ClusterHistory& history, const std::string& server, Time from, Time until) {
+bool is_down(Harm harm) {
+  return is_crash(harm) || harm == Harm::frozen || harm == Harm::cut_off || harm == Harm::unreachable;
+}
+
+bool overlaps(const Disturbance& disturbance, Time from, Time until) {
+  return disturbance.from <= until && disturbance.until.value_or(until) >= from;
+}
+
+// Whether at any moment between these two there was a reason to replace the server.
+bool was_down(const ClusterHistory& history, const std::string& server, std::pair<Time, Time> between,
+              const FailoverLimits& limits) {
   return std::any_of(history.disturbances.begin(), history.disturbances.end(), [&](const Disturbance& each) {
-    return each.server == server && is_down(each.harm) && each.from <= until && (!each.until || *each.until >= from);
+    const bool lasted = each.until.value_or(between.second) - each.from >= limits.shortest_silence;
+    const bool is_reason = is_crash(each.harm) || each.harm == Harm::forced_failover || (is_down(each.harm) && lasted);
+    return each.server == server && is_reason && overlaps(each, between.first, between.second);
   });
+}
+
+// A silent store shows a failover only when it is back.
+Time earliest_cause(const ClusterHistory& history, Time published, const FailoverLimits& limits) {
+  auto earliest = published;
+  for (const auto& each : history.disturbances) {
+    if (each.part == Part::store && overlaps(each, published - limits.aftermath, published)) {
+      earliest = std::min(earliest, each.from);
+    }
+  }
+  return earliest - limits.aftermath;
 }
 
 void check_reasons(const ClusterHistory& history, const FailoverLimits& limits, Faults& faults) {
   for (std::size_t at = 1; at < history.publications.size(); ++at) {
     const auto& left = history.publications[at - 1].master;
     const auto& [when, master] = history.publications[at];
-    if (!was_down(history, left, when - limits.aftermath, when)) {
+    if (!was_down(history, left, {earliest_cause(history, when, limits), when}, limits)) {
       faults.push_back(history.alias + ": at " + clock_text(when) + " Consul went from " + left + " to " + master +
                        ", though " + left + " was well");
     }
   }
   for (const auto& recovery : history.recoveries) {
-    const auto latest = recovery.started + resolution;
-    if (recovery.successful && !was_down(history, recovery.failed, recovery.started - limits.aftermath, latest)) {
+    const std::pair around(recovery.started - limits.aftermath, recovery.started + resolution);
+    if (recovery.successful && !was_down(history, recovery.failed, around, limits)) {
       faults.push_back(history.alias + ": recovery " + recovery.uid + " of " + clock_text(recovery.started) +
                        " replaced " + recovery.failed + ", which was well");
     }
@@ -97,19 +113,80 @@ const Recovery* recovery_that_lost(const ClusterHistory& history, const Acknowle
   return replaced_by;
 }
 
-void check_rows(const ClusterHistory& history, Faults& faults) {
+// How the certificate denies the loss of the row; empty when it does not.
+std::string denial_of(const Recovery& recovery, const Acknowledgement& row) {
+  if (recovery.verdict == "LOSSLESS") return "is certified LOSSLESS: " + recovery.certificate;
+  if (recovery.survived_before && row.at < *recovery.survived_before) {
+    return "says that what was committed before " + clock_text(*recovery.survived_before) +
+           " survived: " + recovery.certificate;
+  }
+  return {};
+}
+
+// Now, or at any time when the recovery could know better.
+std::string denial_shown(const ClusterHistory& history, const Recovery& recovery, const Acknowledgement& row,
+                         const FailoverLimits& limits) {
+  auto denial = denial_of(recovery, row);
+  for (const auto& shown : history.shown) {
+    const bool could_know = row.at < recovery.started || row.at + limits.reaction < shown.until;
+    if (denial.empty() && shown.recovery.uid == recovery.uid && could_know) {
+      denial = denial_of(shown.recovery, row);
+      if (!denial.empty()) denial.insert(0, "was corrected too late; it ");
+    }
+  }
+  return denial;
+}
+
+// From when on the group could have fenced the server at that moment; nothing when it was out of reach then.
+std::optional<Time> in_reach_since(const ClusterHistory& history, const std::string& server, Time moment,
+                                   const FailoverLimits& limits) {
+  Time since{};
+  for (const auto& each : history.disturbances) {
+    if (each.from > moment) continue;
+    if (each.part == Part::node) since = std::max(since, each.from + limits.reaction);
+    const bool hides = is_down(each.harm) || each.harm == Harm::unseen || each.harm == Harm::slow_logins;
+    if (each.server != server || !hides) continue;
+    if (!each.until || *each.until > moment) return std::nullopt;
+    since = std::max(since, *each.until);
+  }
+  return since;
+}
+
+// Judged by when the old master's statement was sent: its answer may have been held up on the way.
+void check_single_writer(const ClusterHistory& history, const FailoverLimits& limits, Faults& faults) {
+  std::map<const Recovery*, Time> first_writes;  // of each successor
+  for (const auto& recovery : history.recoveries) {
+    for (const auto& row : history.acknowledged) {
+      if (row.server != recovery.successor || row.server == recovery.failed || row.at < recovery.started) continue;
+      const auto known = first_writes.try_emplace(&recovery, row.at).first;
+      known->second = std::min(known->second, row.at);
+    }
+  }
+  std::map<const Recovery*, Time> late;  // the first such row of each old master
+  for (const auto& row : history.acknowledged) {
+    const auto first_write = first_writes.find(recovery_that_lost(history, row));
+    if (first_write == first_writes.end() || row.sent <= first_write->second) continue;
+    const auto since = in_reach_since(history, row.server, row.sent, limits);
+    if (since && row.sent > std::max(*since, first_write->second) + limits.fence_delay) {
+      late.try_emplace(first_write->first, row.sent);
+    }
+  }
+  for (const auto& [recovery, at] : late) {
+    faults.push_back(history.alias + ": two masters: " + recovery->failed + " was in reach and still acknowledged at " +
+                     clock_text(at) + ", and its successor " + recovery->successor + " has since " +
+                     clock_text(first_writes.at(recovery)));
+  }
+}
+
+void check_rows(const ClusterHistory& history, const FailoverLimits& limits, Faults& faults) {
   std::map<std::string, std::vector<const Acknowledgement*>> broken;
   for (const auto& row : history.acknowledged) {
     if (history.present.contains(row.number)) continue;
     const auto* recovery = recovery_that_lost(history, row);
     if (recovery == nullptr) {
       broken["and no recovery replaced that server"].push_back(&row);
-    } else if (recovery->verdict == "LOSSLESS") {
-      broken["and recovery " + recovery->uid + " is certified LOSSLESS: " + recovery->certificate].push_back(&row);
-    } else if (recovery->survived_before && row.at < *recovery->survived_before) {
-      broken["and recovery " + recovery->uid + " says that what was committed before " +
-             clock_text(*recovery->survived_before) + " survived: " + recovery->certificate]
-          .push_back(&row);
+    } else if (const auto denial = denial_shown(history, *recovery, row, limits); !denial.empty()) {
+      broken["and recovery " + recovery->uid + " " + denial].push_back(&row);
     }
   }
   for (const auto& [why, rows] : broken) {
@@ -126,7 +203,8 @@ std::vector<std::string> faults_of(const ClusterHistory& history, Time now, cons
   Faults faults;
   check_reasons(history, limits, faults);
   check_publications(history, now, limits, faults);
-  check_rows(history, faults);
+  check_single_writer(history, limits, faults);
+  check_rows(history, limits, faults);
   return faults;
 }
 

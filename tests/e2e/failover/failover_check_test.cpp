@@ -49,6 +49,12 @@ TEST_CASE("a master that was well may not be replaced") {
     history.recoveries.clear();
     CHECK(finds(history, "though a was well"));
   }
+  SECTION("it was only slow, or silent for a moment") {
+    history.disturbances = {{"a", Harm::slow_logins, start + 9s, start + 30s},
+                            {"a", Harm::frozen, start + 9s, start + 9500ms}};
+    history.recoveries.clear();
+    CHECK(finds(history, "though a was well"));
+  }
   SECTION("it had long been back") {
     history.disturbances = {{"a", Harm::frozen, start + 1s, start + 2s}};
     history.recoveries.clear();
@@ -70,6 +76,31 @@ TEST_CASE("Consul may not name a master that is down for long") {
   history.publications.pop_back();
   history.disturbances.front().until.reset();
   CHECK(finds(history, "Consul named a for 50000 ms while it was down"));
+}
+
+TEST_CASE("a replaced master may acknowledge only until it can be fenced") {
+  auto history = failover();
+  history.disturbances.front().harm = Harm::cut_off;
+  const auto writes_at = [&](e2e::Time sent) { history.acknowledged.push_back({4, sent + 1ms, "a", sent}); };
+  writes_at(start + 20s);
+  writes_at(start + 31s);
+  CHECK(faults_of(history, start + 60s).empty());
+  writes_at(start + 33s);
+  CHECK(finds(history, "two masters: a was in reach and still acknowledged at 13:47:13.000"));
+  history.disturbances.push_back({"leader", Harm::killed, start + 29s, std::nullopt, e2e::Part::node});
+  CHECK(faults_of(history, start + 60s).empty());
+}
+
+TEST_CASE("a verdict has to be true while it is shown") {
+  auto history = failover();
+  history.disturbances.front().harm = Harm::cut_off;
+  history.acknowledged.push_back({4, start + 20s, "a", start + 20s});
+  history.shown = {{history.recoveries.front(), start + 21s}};
+  history.shown.front().recovery.verdict = "LOSSLESS";
+  history.recoveries.front().verdict = "BOUNDED";
+  CHECK(faults_of(history, start + 60s).empty());
+  history.shown.front().until = start + 29s;
+  CHECK(finds(history, "recovery r1 was corrected too late; it is certified LOSSLESS"));
 }
 
 TEST_CASE("acknowledged rows are missing") {

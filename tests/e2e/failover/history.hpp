@@ -16,15 +16,26 @@ using Time = std::chrono::system_clock::time_point;
 enum class Harm {
   killed,
   frozen,
-  cut_off,  // nobody reaches its host
-  unseen,   // the nodes of the group do not reach it, its replicas and clients do
+  cut_off,               // nobody reaches its host
+  unseen,                // the nodes of the group do not reach it, its replicas and clients do
+  unreachable,           // cut off, and the network says so
+  killed_while_sending,  // in the middle of a large transaction
+  restarted,             // killed and started again at once, writable and without semi-sync
+  slow_logins,
+  locked,  // by FLUSH TABLES WITH READ LOCK
+  applier_stopped,
+  receiver_stopped,
+  forced_failover,
 };
+
+enum class Part { database, node, store };
 
 struct Disturbance {
   std::string server{};  // "10.77.0.5:15001"
   Harm harm = Harm::killed;
   Time from{};
   std::optional<Time> until{};  // unset: it lasts
+  Part part = Part::database;
 };
 
 // From then on Consul named this master.
@@ -38,6 +49,7 @@ struct Acknowledgement {
   std::uint64_t number = 0;
   Time at{};
   std::string server{};
+  Time sent{};  // when the client began the statement
 };
 
 // As audit-recovery shows it.
@@ -53,6 +65,12 @@ struct Recovery {
   std::string certificate{};              // all of it, as JSON
 };
 
+// A recovery as the leader showed it for a while, until its certificate changed.
+struct ShownRecovery {
+  Recovery recovery{};
+  Time until{};
+};
+
 struct ClusterHistory {
   std::string alias{};
   std::vector<Disturbance> disturbances{};
@@ -60,6 +78,7 @@ struct ClusterHistory {
   std::vector<Recovery> recoveries{};       // likewise
   std::vector<Acknowledgement> acknowledged{};
   std::set<std::uint64_t> present{};  // rows that the master has in the end
+  std::vector<ShownRecovery> shown{};
 };
 
 }  // namespace e2e

@@ -1,30 +1,34 @@
-// Kills, freezes and cuts off servers at random.
+// Each disturbance comes with the function that ends it, which undoes that disturbance and nothing else.
 #include "failover/nemesis.hpp"
 
 #include <algorithm>
-#include <array>
 #include <csignal>
 #include <cstdio>
+#include <initializer_list>
+#include <memory>
 #include <utility>
 
 #include "failover/published_masters.hpp"
+#include "failover/recorded_recoveries.hpp"
+#include "failover/slow_logins.hpp"
+#include "sandbox/accounts.hpp"
 #include "wait_until.hpp"
 
 namespace e2e {
 
 using namespace std::chrono_literals;
 
-struct Nemesis::Attack {
-  Whom whom;
-  Harm harm;
-  std::size_t weight;
-};
-
 namespace {
 
 constexpr std::size_t most_strikes = 4;
 constexpr std::size_t hurt_in_a_cluster = 2;
 constexpr std::size_t longest_pause_ms = 2000;
+constexpr std::size_t large_transaction_megabytes = 8;
+constexpr std::chrono::milliseconds login_delay{1200};    // below MySQLConnectTimeoutSeconds
+constexpr std::chrono::milliseconds failover_time{2500};  // of a frozen master
+constexpr std::chrono::milliseconds time_to_show_fence{3500};
+// Long enough for a master that is cut off to stop waiting for its replicas, and for its certificate to say so.
+constexpr std::chrono::milliseconds long_partition{17'000};
 
 const char* to_text(Harm harm) {
   switch (harm) {
@@ -36,8 +40,64 @@ const char* to_text(Harm harm) {
       return "is cut off from everybody";
     case Harm::unseen:
       return "is cut off from the group, and from nobody else";
+    case Harm::unreachable:
+      return "is cut off, and the network answers that it is unreachable";
+    case Harm::killed_while_sending:
+      return "is killed while it sends a large transaction";
+    case Harm::restarted:
+      return "is killed and restarted at once";
+    case Harm::slow_logins:
+      return "has slow logins, and ends the group's sessions";
+    case Harm::locked:
+      return "is locked for a backup";
+    case Harm::applier_stopped:
+      return "has its SQL thread stopped";
+    case Harm::receiver_stopped:
+      return "has its IO thread stopped";
+    case Harm::forced_failover:
+      return "is replaced by force-master-failover";
   }
   return "";
+}
+
+bool needs_hosts(Harm harm) {
+  return harm == Harm::cut_off || harm == Harm::unseen || harm == Harm::unreachable;
+}
+
+// The session may be gone, and the replica may be a master by now.
+void try_to(const sandbox::Server& server, const std::string& statement) {
+  try {
+    server.connect(sandbox::root_account()).execute(statement);
+  } catch (const sandbox::SqlError& error) {
+    std::printf("          %s: %s\n", server.endpoint().c_str(), error.what());
+  }
+}
+
+std::function<void()> stop_thread(const sandbox::Server& server, const std::string& thread) {
+  const auto which = (server.flavour() == sandbox::Flavour::mysql ? " REPLICA " : " SLAVE ") + thread;
+  try_to(server, "STOP" + which);
+  return [&server, which] { try_to(server, "START" + which); };
+}
+
+std::function<void()> lock_for_backup(const sandbox::Server& server) {
+  auto backup = std::make_shared<sandbox::SqlConnection>(server.connect(sandbox::root_account()));
+  backup->execute("FLUSH TABLES WITH READ LOCK");
+  return [backup]() mutable { backup.reset(); };
+}
+
+std::function<void()> slow_down_logins(const sandbox::Server& server) {
+  auto root = server.connect(sandbox::root_account());
+  auto slow = std::make_shared<SlowLogins>(server.pid(), login_delay);
+  const auto sessions = root.query("SELECT ID FROM information_schema.PROCESSLIST WHERE USER = '" +
+                                   sandbox::recovery_account().name + "'");
+  for (const auto& session : sessions.rows) {
+    try {
+      root.execute("KILL " + session.at(0).value_or("0"));
+    } catch (const sandbox::SqlError&) {
+      continue;  // it has ended by itself
+    }
+  }
+  return [slow]() mutable { slow.reset(); };
 }
 
 }  // namespace
@@ -45,10 +105,10 @@ const char* to_text(Harm harm) {
 Nemesis::Nemesis(Installation& installation, std::uint64_t seed)
     : installation_(installation), random_(seed), begun_(std::chrono::system_clock::now()) {}
 
-void Nemesis::note(const std::string& server, const std::string& what, Harm harm) {
+void Nemesis::note(const std::string& server, const std::string& what, Harm harm, Part part) {
   const auto now = std::chrono::system_clock::now();
   std::printf("%6.1f s  %s %s\n", std::chrono::duration<double>(now - begun_).count(), what.c_str(), to_text(harm));
-  disturbances_.push_back({server, harm, now, std::nullopt});
+  disturbances_.push_back({server, harm, now, std::nullopt, part});
   hurt_.insert(server);
 }
 
@@ -59,42 +119,94 @@ std::function<void()> Nemesis::cut(const Network::Cut& cut) {
   return [this, cut] { installation_.network.mend(cut); };
 }
 
+// It comes back in the role that it had, so a master comes back writable, unless its option file has been corrected.
+std::function<void()> Nemesis::crash(DatabaseCluster& cluster, std::size_t number, Harm harm) {
+  using Role = DatabaseCluster::Role;
+  const bool is_writable =
+      cluster[number].connect(sandbox::root_account()).query("SELECT @@read_only + 0").scalar() == "0";
+  const auto role = harm == Harm::restarted ? Role::master_without_semi_sync : Role::master;
+  cluster.set_role_at_start(number, is_writable ? role : Role::replica);
+  if (harm == Harm::killed_while_sending) {
+    cluster.kill_while_sending(number, large_transaction_megabytes);
+  } else {
+    cluster[number].kill();
+  }
+  if (harm != Harm::restarted) {
+    return [this, &cluster, number, is_corrected = below(2) == 0] {
+      const bool is_replaced = installation_.published(cluster) != &cluster[number];
+      if (is_corrected && is_replaced) cluster.set_role_at_start(number, Role::replica);
+      cluster.start(number);
+    };
+  }
+  cluster.start(number);
+  disturbances_.back().until = std::chrono::system_clock::now();
+  return [this, &cluster, number] {
+    const bool is_still_master = installation_.published(cluster) == &cluster[number];
+    if (is_still_master && cluster.plan().semi_sync == sandbox::SemiSync::on) cluster.enable_semi_sync(number);
+  };
+}
+
 std::function<void()> Nemesis::harm_database(DatabaseCluster& cluster, std::size_t number, Harm harm) {
+  auto& network = installation_.network;
+  auto& server = cluster[number];
   const auto host = cluster.host(number);
   switch (harm) {
     case Harm::killed:
-      cluster[number].kill();
-      return [&cluster, number] { cluster.start(number); };
+    case Harm::killed_while_sending:
+    case Harm::restarted:
+      return crash(cluster, number, harm);
     case Harm::frozen:
-      cluster[number].freeze();
-      return [&cluster, number] { cluster[number].thaw(); };
+      server.freeze();
+      return [&server] { server.thaw(); };
     case Harm::cut_off:
-      return cut(installation_.network.isolation_of(host));
+      return cut(network.isolation_of(host));
     case Harm::unseen:
       return cut({.side = {host}, .other_side = {0, 1, 2}});
+    case Harm::unreachable:
+      network.reject_routes(host);
+      return [&network, host, mend = cut(network.isolation_of(host))] {
+        mend();
+        network.restore_routes(host);
+      };
+    case Harm::slow_logins:
+      return slow_down_logins(server);
+    case Harm::locked:
+      return lock_for_backup(server);
+    case Harm::applier_stopped:
+      return stop_thread(server, "SQL_THREAD");
+    case Harm::receiver_stopped:
+      return stop_thread(server, "IO_THREAD");
+    case Harm::forced_failover:
+      // It may be refused, for example while there is no leader.
+      static_cast<void>(installation_.group.client({"-c", "force-master-failover", "-alias", cluster.alias()}));
+      return [] {};
   }
   return {};
 }
 
 std::function<void()> Nemesis::harm_node(std::size_t number, Harm harm) {
   auto& node = installation_.group[number];
-  switch (harm) {
-    case Harm::killed:
-      node.kill();
-      return [&node] { node.start(); };
-    case Harm::frozen:
-      node.signal(SIGSTOP);
-      return [&node] { node.signal(SIGCONT); };
-    case Harm::cut_off:
-    case Harm::unseen:
-      return cut(installation_.network.isolation_of(number));
+  if (harm == Harm::killed) {
+    node.kill();
+    return [&node] { node.start(); };
   }
-  return {};
+  if (harm == Harm::frozen) {
+    node.signal(SIGSTOP);
+    return [&node] { node.signal(SIGCONT); };
+  }
+  return cut(installation_.network.isolation_of(number));
 }
 
 // ---- Whom it hits --------------------------------------------------------------------------------------------------
 
-bool Nemesis::strike_database(const Attack& attack) {
+void Nemesis::strike_server(DatabaseCluster& cluster, std::size_t number, const Attack& attack) {
+  const auto endpoint = cluster[number].endpoint();
+  const std::string role = attack.whom == Whom::replica ? "replica " : "master ";
+  note(endpoint, cluster.alias() + ": " + role + endpoint, attack.harm, Part::database);
+  lasting_.push_back({disturbances_.size() - 1, harm_database(cluster, number, attack.harm)});
+}
+
+void Nemesis::strike_database(const Attack& attack) {
   auto& cluster = installation_.clusters[below(installation_.clusters.size())];
   std::vector<std::size_t> unhurt;
   for (std::size_t number = 0; number < cluster.size(); ++number) {
@@ -102,60 +214,84 @@ bool Nemesis::strike_database(const Attack& attack) {
   }
   const auto master = cluster.find(published_master(installation_.consul, cluster.alias()));
   const auto choice = below(cluster.size());
-  if (cluster.size() - unhurt.size() >= hurt_in_a_cluster || !master) return false;
-  std::size_t victim = *master;
+  const bool is_long = below(4) == 0 && (attack.harm == Harm::cut_off || attack.harm == Harm::unreachable);
+  if (cluster.size() - unhurt.size() >= hurt_in_a_cluster || !master) return;
+  // While a failover may be under way, any replica may be the next master, which a backup's lock would stall.
+  const bool is_master_hurt = std::erase(unhurt, *master) == 0;
+  if (is_master_hurt && (attack.whom != Whom::replica || attack.harm == Harm::locked)) return;
   if (attack.whom == Whom::replica) {
-    std::erase(unhurt, *master);
-    victim = unhurt[choice % unhurt.size()];
+    strike_server(cluster, unhurt[choice % unhurt.size()], attack);
+  } else if (attack.whom == Whom::master_under_stress && unhurt.size() + 1 == cluster.size()) {
+    strike_under_stress(cluster, *master, unhurt[choice % unhurt.size()]);
+  } else {
+    strike_server(cluster, *master, attack);
+    if (is_long) pause(long_partition);
   }
-  const auto endpoint = cluster[victim].endpoint();
-  if (hurt_.contains(endpoint)) return false;
-  const std::string role = attack.whom == Whom::master ? "master " : "replica ";
-  note(endpoint, cluster.alias() + ": " + role + endpoint, attack.harm);
-  lasting_.push_back({disturbances_.size() - 1, harm_database(cluster, victim, attack.harm)});
-  return true;
+}
+
+// A paused master wakes up while a silent store and a backup still hold up its recovery.
+void Nemesis::strike_under_stress(DatabaseCluster& cluster, std::size_t master, std::size_t replica) {
+  note("Consul", "Consul", Harm::frozen, Part::store);
+  installation_.consul.freeze();
+  lasting_.push_back({disturbances_.size() - 1, [this] { installation_.consul.thaw(); }});
+  strike_server(cluster, replica, {Whom::replica, Harm::locked});
+  strike_server(cluster, master, {Whom::master, Harm::frozen});
+  pause(failover_time);
+  end(lasting_.size() - 1);
+  pause(time_to_show_fence);
+  end(lasting_.size() - 1);
+  end(lasting_.size() - 1);
 }
 
 std::size_t Nemesis::leader_or(std::size_t otherwise) {
   auto& group = installation_.group;
   for (std::size_t number = 0; number < group.size(); ++number) {
-    if (group[number].get("leader-check").status == 200) return number;
+    if (is_leader(group[number])) return number;
   }
   return otherwise;
 }
 
-bool Nemesis::strike_node(const Attack& attack) {
+void Nemesis::strike_node(const Attack& attack) {
   auto& group = installation_.group;
   const auto choice = below(group.size());
   const bool wants_leader = below(3) > 0;
   for (std::size_t number = 0; number < group.size(); ++number) {
-    if (hurt_.contains(group[number].url())) return false;
+    if (hurt_.contains(group[number].url())) return;
   }
   const auto victim = wants_leader ? leader_or(choice) : choice;
-  note(group[victim].url(), "node" + std::to_string(victim) + " of the group", attack.harm);
+  note(group[victim].url(), "node" + std::to_string(victim) + " of the group", attack.harm, Part::node);
   lasting_.push_back({disturbances_.size() - 1, harm_node(victim, attack.harm)});
-  return true;
+}
+
+// From a deck, so that a short run sees many kinds.
+Nemesis::Attack Nemesis::draw() {
+  using enum Harm;
+  if (deck_.empty()) {
+    const auto add = [this](Whom whom, std::initializer_list<Harm> harms) {
+      for (const auto harm : harms) {
+        if (!needs_hosts(harm) || installation_.network.can_cut()) deck_.push_back({whom, harm});
+      }
+    };
+    add(Whom::master, {killed, killed, frozen, frozen, cut_off, unseen, unreachable, killed_while_sending, restarted,
+                       slow_logins, forced_failover});
+    add(Whom::master_under_stress, {frozen});
+    add(Whom::replica, {killed, frozen, cut_off, locked, applier_stopped, receiver_stopped});
+    add(Whom::node, {killed, killed, frozen, cut_off});
+  }
+  std::swap(deck_[below(deck_.size())], deck_.back());
+  const auto attack = deck_.back();
+  deck_.pop_back();
+  return attack;
 }
 
 // One that does not fit now, such as a second node, is left out; the next choice does not depend on that.
 void Nemesis::strike() {
-  // Cuts come last, so that they can be left out where there are none.
-  constexpr std::array attacks = {
-      Attack{Whom::master, Harm::killed, 4},  Attack{Whom::master, Harm::frozen, 2},
-      Attack{Whom::replica, Harm::killed, 1}, Attack{Whom::replica, Harm::frozen, 1},
-      Attack{Whom::node, Harm::killed, 3},    Attack{Whom::node, Harm::frozen, 2},
-      Attack{Whom::master, Harm::cut_off, 2}, Attack{Whom::master, Harm::unseen, 2},
-      Attack{Whom::node, Harm::cut_off, 1},   Attack{Whom::replica, Harm::cut_off, 1},
-  };
-  std::size_t total = 0;
-  for (const auto& attack : attacks) {
-    const bool is_cut = attack.harm == Harm::cut_off || attack.harm == Harm::unseen;
-    total += is_cut && !installation_.network.can_cut() ? 0 : attack.weight;
+  const auto attack = draw();
+  if (attack.whom == Whom::node) {
+    strike_node(attack);
+  } else {
+    strike_database(attack);
   }
-  auto left = below(total);
-  const auto* chosen = attacks.data();
-  while (left >= chosen->weight) left -= (chosen++)->weight;
-  static_cast<void>(chosen->whom == Whom::node ? strike_node(*chosen) : strike_database(*chosen));
 }
 
 // ---- Rounds --------------------------------------------------------------------------------------------------------
@@ -165,6 +301,7 @@ void Nemesis::end(std::size_t lasting) {
   lasting_.erase(lasting_.begin() + static_cast<std::ptrdiff_t>(lasting));
   ended.end();
   auto& record = disturbances_[ended.record];
+  if (record.until) return;
   record.until = std::chrono::system_clock::now();
   std::printf("%6.1f s  %s is back\n", std::chrono::duration<double>(*record.until - begun_).count(),
               record.server.c_str());
@@ -179,12 +316,21 @@ bool Nemesis::all_run() {
   return true;
 }
 
+void Nemesis::pause(std::chrono::milliseconds time) {
+  static_cast<void>(support::wait_until([this] { return !all_run(); }, time));
+}
+
+void Nemesis::kill_master(DatabaseCluster& cluster) {
+  const auto master = cluster.find(published_master(installation_.consul, cluster.alias()));
+  strike_server(cluster, master.value(), {Whom::master, Harm::killed});
+}
+
 bool Nemesis::rage() {
   const auto strikes = 1 + below(most_strikes);
   for (std::size_t count = 0; count < strikes; ++count) {
     strike();
-    const std::chrono::milliseconds pause(below(longest_pause_ms));
-    if (support::wait_until([this] { return !all_run(); }, pause)) return false;
+    pause(std::chrono::milliseconds(below(longest_pause_ms)));
+    if (!all_run()) return false;
     const auto comes_back = below(3 * most_strikes);
     if (comes_back < lasting_.size()) end(comes_back);
   }

@@ -1,4 +1,4 @@
-// Kills, freezes and cuts off servers at random, and keeps a record of it.
+// Disturbs servers, nodes and the store at random, and keeps a record of it.
 #pragma once
 
 #include <chrono>
@@ -23,26 +23,38 @@ class Nemesis {
 
   // A few disturbances, one after the other; some end, others last. False when a node of the group ended by itself.
   [[nodiscard]] bool rage();
+  // Kills the published master and does nothing else.
+  void kill_master(DatabaseCluster& cluster);
   // Ends all of them, and returns when every process serves again.
   void heal();
 
   [[nodiscard]] const std::vector<Disturbance>& disturbances() const { return disturbances_; }
+  // Servers that were disturbed since the latest heal().
+  [[nodiscard]] const std::set<std::string>& hurt() const { return hurt_; }
 
  private:
-  enum class Whom { master, replica, node };
-  struct Attack;
+  enum class Whom { master, master_under_stress, replica, node };
+  struct Attack {
+    Whom whom;
+    Harm harm;
+  };
   struct Lasting {
     std::size_t record = 0;  // in disturbances_
     std::function<void()> end;
   };
 
+  [[nodiscard]] Attack draw();
   void strike();
-  [[nodiscard]] bool strike_database(const Attack& attack);
-  [[nodiscard]] bool strike_node(const Attack& attack);
+  void strike_database(const Attack& attack);
+  void strike_under_stress(DatabaseCluster& cluster, std::size_t master, std::size_t replica);
+  void strike_node(const Attack& attack);
+  void strike_server(DatabaseCluster& cluster, std::size_t number, const Attack& attack);
+  void pause(std::chrono::milliseconds time);
+  [[nodiscard]] std::function<void()> crash(DatabaseCluster& cluster, std::size_t number, Harm harm);
   [[nodiscard]] std::function<void()> harm_database(DatabaseCluster& cluster, std::size_t number, Harm harm);
   [[nodiscard]] std::function<void()> harm_node(std::size_t number, Harm harm);
   [[nodiscard]] std::function<void()> cut(const Network::Cut& cut);
-  void note(const std::string& server, const std::string& what, Harm harm);
+  void note(const std::string& server, const std::string& what, Harm harm, Part part);
   void end(std::size_t lasting);
   [[nodiscard]] std::size_t leader_or(std::size_t otherwise);
   [[nodiscard]] bool all_run();
@@ -53,6 +65,7 @@ class Nemesis {
   Time begun_;
   std::vector<Disturbance> disturbances_;
   std::vector<Lasting> lasting_;
+  std::vector<Attack> deck_;    // still to come before any is repeated
   std::set<std::string> hurt_;  // servers that had their share since the latest heal()
 };
 

@@ -1,7 +1,16 @@
 // The hosts of a whole installation, and the cuts between them.
 #include "failover/network.hpp"
 
+#include <arpa/inet.h>
+#include <net/route.h>
+#include <netinet/in.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 #include <system_error>
 
 #include "sandbox/private_network.hpp"
@@ -72,6 +81,31 @@ void Network::mend(const Cut& which) {
       hosts_->deliver(one, other);
       hosts_->deliver(other, one);
     }
+  }
+}
+
+void Network::reject_routes(std::size_t host) {
+  change_routes(host, SIOCADDRT);
+}
+
+void Network::restore_routes(std::size_t host) {
+  change_routes(host, SIOCDELRT);
+}
+
+// Of two routes to the same address, the one that was added last counts.
+void Network::change_routes(std::size_t host, unsigned long request) {
+  sockaddr_in target{};
+  target.sin_family = AF_INET;
+  ::inet_pton(AF_INET, address(host).c_str(), &target.sin_addr);
+  rtentry route{};
+  std::memcpy(&route.rt_dst, &target, sizeof target);
+  route.rt_flags = RTF_UP | RTF_HOST | RTF_REJECT;
+  for (const auto other : isolation_of(host).other_side) {
+    const sandbox::Hosts::Visit visit(hosts_.value(), other);
+    const int handle = ::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    const int error = ::ioctl(handle, request, &route) == 0 ? 0 : errno;
+    ::close(handle);
+    if (error != 0) throw std::system_error(error, std::generic_category(), "changing a route");
   }
 }
 

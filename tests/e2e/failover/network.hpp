@@ -40,7 +40,12 @@ class Network {
   // Other cuts stay as they are.
   void mend(const Cut& which);
 
+  // Every other host gets "no route to host" for its address, until restore_routes().
+  void reject_routes(std::size_t host);
+  void restore_routes(std::size_t host);
+
  private:
+  void change_routes(std::size_t host, unsigned long request);
   [[nodiscard]] bool is_lost(std::size_t from, std::size_t to) const;
 
   std::size_t programs_;

@@ -12,6 +12,9 @@
 #include <sstream>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
+
+#include "wait_until.hpp"
 
 namespace e2e {
 namespace {
@@ -82,6 +85,42 @@ std::vector<Recovery> recorded_recoveries(const RunningServer& node) {
   }
   std::reverse(recoveries.begin(), recoveries.end());
   return recoveries;
+}
+
+bool is_leader(const RunningServer& node) {
+  const sandbox::HttpRequest request{
+      .host = node.host(), .port = node.port(), .target = "/api/leader-check", .timeout = std::chrono::seconds(1)};
+  return sandbox::http_request(request).status == 200;
+}
+
+RecoveryWatch::RecoveryWatch(GroupOfServers& group) {
+  for (std::size_t number = 0; number < group.size(); ++number) {
+    threads_.emplace_back([this, &node = group[number]](const std::stop_token& stop) { follow(node, stop); });
+  }
+}
+
+void RecoveryWatch::follow(const RunningServer& node, const std::stop_token& stop) {
+  while (!support::wait_until([&] { return stop.stop_requested(); }, std::chrono::milliseconds(250))) {
+    const auto asked = std::chrono::system_clock::now();
+    try {
+      for (const auto& entry : is_leader(node) ? list_from(node, "audit-recovery") : json::array()) {
+        auto recovery = recovery_of(entry);
+        if (recovery.verdict.empty()) continue;
+        const std::lock_guard lock(mutex_);
+        auto& shown = shown_[recovery.uid + recovery.certificate];
+        shown = {std::move(recovery), std::max(shown.until, asked)};
+      }
+    } catch (const std::runtime_error&) {
+      continue;  // it no longer leads
+    }
+  }
+}
+
+std::vector<ShownRecovery> RecoveryWatch::shown() const {
+  std::vector<ShownRecovery> all;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [key, shown] : shown_) all.push_back(shown);
+  return all;
 }
 
 std::string recorded_steps(const RunningServer& node, const std::string& uid) {

@@ -1,0 +1,39 @@
+// Makes logins to a real server slow while its open connections are as fast as ever.
+#pragma once
+
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+#include <chrono>
+#include <stop_token>
+#include <thread>
+
+#include "wait_until.hpp"
+
+namespace e2e {
+
+// Both vendors accept connections on their main thread. That thread alone is stopped, as a debugger does it, and runs
+// only for a moment after each delay. Does nothing where a process may not trace its children. The server must neither
+// be killed nor waited for meanwhile.
+class SlowLogins {
+ public:
+  SlowLogins(pid_t server, std::chrono::milliseconds delay)
+      : thread_([=](const std::stop_token& stop) { hold_up(server, delay, stop); }) {}
+
+ private:
+  static void hold_up(pid_t server, std::chrono::milliseconds delay, const std::stop_token& stop) {
+    const auto is_over = [&] { return stop.stop_requested(); };
+    while (!is_over() && ::ptrace(PTRACE_SEIZE, server, nullptr, nullptr) == 0) {
+      ::ptrace(PTRACE_INTERRUPT, server, nullptr, nullptr);
+      siginfo_t stopped{};
+      ::waitid(P_PID, static_cast<id_t>(server), &stopped, WSTOPPED);
+      static_cast<void>(support::wait_until(is_over, delay));
+      ::ptrace(PTRACE_DETACH, server, nullptr, nullptr);
+      static_cast<void>(support::wait_until(is_over, std::chrono::milliseconds(50)));
+    }
+  }
+
+  std::jthread thread_;
+};
+
+}  // namespace e2e
