@@ -232,6 +232,9 @@ void resume(Failure& failure, const std::vector<topology::recovery::JournalEntry
     failure.journal = journal;
     failure.replicas = std::move(replicas);
   }
+  for (auto& replica : failure.replicas) {
+    replica.is_silent = std::ranges::count(failure.lost.pings.silent_replicas, replica.instance->key) > 0;
+  }
 }
 
 // Hooks may have registered another candidate, or begun a maintenance.
