@@ -47,7 +47,7 @@ std::string what_the_nodes_say(e2e::GroupOfServers& group) {
 
 // Environment: CHAOS_SEED, CHAOS_SECONDS, CHAOS_DATABASE (mariadb or mysql).
 TEST_CASE("whatever is disturbed, clients soon write again to one master, and every verdict is true") {
-  std::setvbuf(stdout, nullptr, _IOLBF, 0);  // whoever waits for a long run sees where it is
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);                             // whoever waits for a long run sees where it is
   const auto seed = std::stoull(from_environment("CHAOS_SEED", "23"));  // begins with the hardest case
   const std::chrono::seconds length(std::stol(from_environment("CHAOS_SECONDS", "45")));
   const bool is_mysql = from_environment("CHAOS_DATABASE", "mariadb") == "mysql";
