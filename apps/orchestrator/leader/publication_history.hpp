@@ -14,7 +14,7 @@ namespace orchestrator {
 // Whether both give the same pairs.
 [[nodiscard]] bool has_same_pairs(const kvstore::ClusterMaster& one, const kvstore::ClusterMaster& other);
 
-// Tells this leader's own changes, which are written at once, from repairs of what somebody else wrote, which are
+// Tells this leader's own changes, which are written at once, from repairs of what another writer set, which are
 // checked first and back off when they repeat. Pure; clusters are known by alias.
 class PublicationHistory {
  public:

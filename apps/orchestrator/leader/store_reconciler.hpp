@@ -24,7 +24,7 @@ namespace orchestrator {
 // The store is read when the masters change, when its watch fires, and every five minutes; every second while it fails
 // or cannot be watched. So a fleet at rest costs one waiting request. Each new error is logged once.
 //
-// What somebody else wrote is replaced only after Ports::check, which runs beside the loop and so delays no change of
+// What another writer set is replaced only after Ports::check, which runs beside the loop and so delays no change of
 // another cluster's master.
 //
 // Confined to one executor. Its coroutines keep it alive.

@@ -37,7 +37,7 @@ struct FencedMaster {
 // certificate. Confined to its executor; the state outlives it.
 class CertificateSettlement : public std::enable_shared_from_this<CertificateSettlement> {
  public:
-  // Refusals prove nothing about a time in which nobody watched.
+  // Refusals prove nothing about an unobserved period.
   enum class Watched { since_promotion, later };
 
   CertificateSettlement(const boost::asio::any_io_executor& executor, StateClient& state, std::string uid,

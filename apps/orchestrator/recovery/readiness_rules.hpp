@@ -19,7 +19,7 @@ struct JudgedServer {
   // What it means when this one cannot be promoted: `prevents` when nobody can; nothing when nobody wants it to be.
   std::optional<api::ReadinessPoint::Severity> if_unfit{};
   std::chrono::milliseconds failover_time{0};  // until a master that is merely silent has been replaced
-  bool cluster_uses_gtids = true;              // some replica does, or there is only one and nobody has to follow it
+  bool cluster_uses_gtids = true;              // true if any replica does, or if there is only one replica
 
   [[nodiscard]] bool is_master() const noexcept { return &instance == &master; }
 };
