@@ -1,4 +1,4 @@
-// Decides whether a value that another writer set to a store may be replaced.
+// Decides whether a value that another writer set in a store may be replaced.
 #pragma once
 
 #include <optional>
