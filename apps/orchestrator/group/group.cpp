@@ -402,6 +402,7 @@ GroupStatus Group::Impl::status() const {
   GroupStatus status;
   status.name = options_.name;
   status.address = options_.address;
+  status.configured = options_.configured;
   status.role = node.core.role;
   status.term = node.core.term.value();
   status.committed = node.core.commit.value();

@@ -33,6 +33,12 @@ struct OtherServer {
   std::string trouble;  // why this is not known for certain; "" when it is
 };
 
+// The addresses that the configuration names, each "host:port".
+struct ConfiguredAddresses {
+  std::vector<std::string> nodes;  // RaftNodes
+  std::vector<std::string> join;   // RaftJoin
+};
+
 struct GroupOptions {
   std::string name;                // of this node, kept for life; unique in the group
   std::string listen;              // "host:port" for the other nodes; empty: there are no others, and nothing listens
@@ -43,6 +49,9 @@ struct GroupOptions {
   std::optional<consensus::TcpTls> tls;
   consensus::CoreOptions core;
   std::uint64_t low_space_bytes = 16U << 20U;  // with less free where the folder is, nothing more is committed
+  ConfiguredAddresses configured;              // where a member looks for moved members and for other groups
+  // The leader removes a voter that has been silent for so long once its replacement votes. Zero: never.
+  milliseconds remove_silent_after{0};
 
   // For a node without others whose state is in a database that other servers may take over.
   std::uint64_t state_term = 0;  // see StateOwnership; 0: nobody else can have it
@@ -59,8 +68,19 @@ struct GroupMember {
   // Heard of within the last one or two election timeouts; only the leader knows of others.
   bool heard = false;
   std::optional<std::uint64_t> lag{};  // committed entries that it lacks; only the leader knows
+  // Time since its last message, at most since this node became the leader. Only the leader knows.
+  std::optional<milliseconds> silent_for{};
 
   friend bool operator==(const GroupMember&, const GroupMember&) = default;
+};
+
+// A node at a configured address that belongs to another group.
+struct ForeignNode {
+  std::string address;
+  std::string name;
+  std::string group_id;  // "" if its group has none yet
+
+  friend bool operator==(const ForeignNode&, const ForeignNode&) = default;
 };
 
 struct GroupStatus {
@@ -78,6 +98,10 @@ struct GroupStatus {
   // what it answers is the group's word, not what it knew before it was away.
   bool is_part_of_quorum = false;
   std::string trouble;  // why it is not, for people
+  // The same on all members, for the life of the group. "" until a node of a release that has group ids has led it.
+  std::string group_id;
+  ConfiguredAddresses configured;
+  std::vector<ForeignNode> foreign_nodes;  // as of the last check, about once a second
 };
 
 struct GroupEvents {
@@ -87,6 +111,12 @@ struct GroupEvents {
   std::function<void(std::string_view name)> on_other_leader = [](std::string_view) {};
   // A line for the log.
   std::function<void(const std::string&)> on_news = [](const std::string&) {};
+  // A line for the log about something that an operator must fix.
+  std::function<void(const std::string&)> on_warning = [](const std::string&) {};
+  // The group has gone on without this node, which no longer acts. It must be stopped, and join through the address
+  // without its log. Must not block.
+  std::function<void(const std::string& reason, const std::string& address)> on_superseded = [](const std::string&,
+                                                                                                const std::string&) {};
   // The node has stopped by itself because a store or the state failed; nothing can be committed any more.
   std::function<void(const Error&)> on_failed = [](const Error&) {};
 };
@@ -140,6 +170,8 @@ class Group {
   // Removes the member with that name or address, from any node.
   [[nodiscard]] boost::asio::awaitable<Result<void>> remove(std::string member, milliseconds patience);
   [[nodiscard]] boost::asio::awaitable<Result<void>> take_snapshot();
+  // The bytes of a backup file (group/backup_file.hpp) with all that was committed before the call. From any node.
+  [[nodiscard]] boost::asio::awaitable<Result<std::string>> backup(milliseconds patience);
 
  private:
   class Impl;

@@ -218,6 +218,9 @@ bool Server::make_group() {
     return false;
   }
   access_.complete(*options, configuration_);
+  if (configuration_.raft.enabled) {
+    options->configured = {.nodes = configuration_.raft.nodes, .join = configuration_.raft.join};
+  }
   const auto executor = context_.get_executor();
   group_ = std::make_unique<group::Group>(executor, std::move(*options), *timed_state_machine_, group_events());
   state_client_.emplace(*group_, *queries_);
