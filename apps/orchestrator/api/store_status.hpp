@@ -24,4 +24,14 @@ struct StoreStatus {
   std::vector<StoredMaster> clusters{};
 };
 
+// The result of the leader's latest calls to a store.
+struct StoreHealth {
+  std::string store{};
+  bool is_reachable = true;  // it can be read, and has not said that it refuses writes
+  bool is_in_sync = true;    // reachable, and every key names its cluster's live master
+  std::string error{};       // why it is not in sync
+  std::string last_error{};  // also when later calls succeeded
+  std::chrono::system_clock::time_point last_error_at{};
+};
+
 }  // namespace orchestrator::api

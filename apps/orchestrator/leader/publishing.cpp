@@ -73,6 +73,11 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   asio::awaitable<kvstore::PublishReport> submit(TopologyPtr picture, Only only);
   asio::awaitable<kvstore::PublishReport> submit(PublishedMaster promoted);
   asio::awaitable<std::vector<api::StoreStatus>> status(TopologyPtr picture, Only only);
+  [[nodiscard]] std::vector<api::StoreHealth> health() const {
+    std::vector<api::StoreHealth> stores;
+    std::ranges::transform(reconcilers_, std::back_inserter(stores), &StoreReconciler::health);
+    return stores;
+  }
   [[nodiscard]] std::uint64_t revision() const noexcept { return revision_; }
 
  private:
@@ -420,6 +425,10 @@ asio::awaitable<kvstore::PublishReport> Publishing::submit(PublishedMaster maste
 asio::awaitable<std::vector<api::StoreStatus>> Publishing::status(std::shared_ptr<const topology::Topology> picture,
                                                                   std::optional<topology::ClusterIndex> only) {
   return impl_->status(std::move(picture), only);
+}
+
+std::vector<api::StoreHealth> Publishing::health() const {
+  return impl_->health();
 }
 
 std::uint64_t Publishing::revision() const noexcept {

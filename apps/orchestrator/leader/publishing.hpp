@@ -72,6 +72,8 @@ class Publishing {
   // Reads what every store says of all clusters, or of one.
   [[nodiscard]] boost::asio::awaitable<std::vector<api::StoreStatus>> status(
       std::shared_ptr<const topology::Topology> picture, std::optional<topology::ClusterIndex> only);
+  // One entry for each store. Makes no call to a store.
+  [[nodiscard]] std::vector<api::StoreHealth> health() const;
   // Grows whenever status() may have changed.
   [[nodiscard]] std::uint64_t revision() const noexcept;
 

@@ -92,6 +92,14 @@ void StoreReconciler::reconnect(std::shared_ptr<kvstore::KvStore> store) {
   }
 }
 
+api::StoreHealth StoreReconciler::health() const {
+  auto error = read_error_;
+  if (error.empty() && !unsynced_.empty()) {
+    error = "cluster " + unsynced_.begin()->first + ": " + unsynced_.begin()->second;
+  }
+  return {name(), read_error_.empty(), error.empty(), error, last_error_, last_error_at_};
+}
+
 void StoreReconciler::compare_soon() {
   compare_at_ = {};
   timer_.cancel();
@@ -122,6 +130,9 @@ asio::awaitable<void> StoreReconciler::reconcile(std::shared_ptr<StoreReconciler
     if (!self->stopped_ && (now >= self->compare_at_ || !std::ranges::equal(wanted, published, has_same_pairs))) {
       self->compare_at_ = now + full_comparison_interval;
       published = wanted;
+      std::erase_if(self->unsynced_, [&](const auto& each) {
+        return std::ranges::find(wanted, each.first, &kvstore::ClusterMaster::alias) == wanted.end();
+      });
       auto written = co_await write(self, std::move(wanted));
       self->log_outcome(written.report);
       self->start_due_repairs(std::move(written.repairs));
@@ -161,6 +172,18 @@ asio::awaitable<StoreReconciler::Written> StoreReconciler::write(std::shared_ptr
 
 void StoreReconciler::take_report(const kvstore::StoreReport& report) {
   ports_.on_report({.stores = {report}});
+  if (!report.clusters.empty()) {
+    read_error_ = report.error ? report.error->message() : "";
+  }
+  for (const auto& cluster : report.clusters) {
+    if (is_in_store(cluster)) {
+      unsynced_.erase(cluster.alias);
+    } else if (cluster.error) {
+      unsynced_[cluster.alias] = cluster.error->message();
+    } else if (cluster.kept_value) {
+      unsynced_.try_emplace(cluster.alias, "the store has another value");
+    }
+  }
   if (std::ranges::any_of(report.clusters, needs_retry)) {
     compare_by(steady_clock::now() + reconcile_interval);
   }

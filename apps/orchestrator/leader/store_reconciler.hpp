@@ -44,6 +44,7 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
   void start();
   void stop();
   [[nodiscard]] std::string name() const { return std::string(store_->name()); }
+  [[nodiscard]] api::StoreHealth health() const;
   // The same store over other connections, such as with new certificates.
   void reconnect(std::shared_ptr<kvstore::KvStore> store);
 
@@ -89,6 +90,8 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
   PublicationHistory history_;
   std::set<std::string> repairing_;              // aliases
   std::map<std::string, std::string> warnings_;  // the latest one about a repair, by alias
+  std::map<std::string, std::string> unsynced_;  // the reason, by alias
+  std::string read_error_;                       // of the latest read
   std::string logged_error_;
   std::string last_error_;
   std::chrono::system_clock::time_point last_error_at_{};
