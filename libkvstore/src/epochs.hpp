@@ -36,21 +36,25 @@ void set_epoch(Transaction& transaction, const NewEpoch& wanted, std::span<const
 // The epochs of one publisher's own writes, by store and cluster. Thread-safe.
 class EpochRecord {
  public:
-  // 0 for a cluster that it has not written: what others are about to write there could still go through.
-  [[nodiscard]] std::uint64_t latest(std::string_view store, const std::string& alias) const {
+  struct Latest {
+    std::uint64_t decided = 0;  // ClusterMaster::epoch
+    std::uint64_t written = 0;  // higher than that if the store was ahead
+  };
+  // Zeros for a cluster that it has not written: what others are about to write there could still go through.
+  [[nodiscard]] Latest latest(std::string_view store, const std::string& alias) const {
     const std::scoped_lock lock(mutex_);
     const auto found = latest_.find({std::string(store), alias});
-    return found == latest_.end() ? 0 : found->second;
+    return found == latest_.end() ? Latest{} : found->second;
   }
-  void record(std::string_view store, const std::string& alias, std::uint64_t epoch) {
+  void record(std::string_view store, const std::string& alias, Latest epochs) {
     const std::scoped_lock lock(mutex_);
     auto& latest = latest_[{std::string(store), alias}];
-    latest = std::max(latest, epoch);
+    latest = {std::max(latest.decided, epochs.decided), std::max(latest.written, epochs.written)};
   }
 
  private:
   mutable std::mutex mutex_;
-  std::map<std::pair<std::string, std::string>, std::uint64_t> latest_;
+  std::map<std::pair<std::string, std::string>, Latest> latest_;
 };
 
 }  // namespace kvstore

@@ -39,4 +39,9 @@ boost::asio::awaitable<Result<Revision>> StoreOperations::watch(std::string fold
   }
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): overriding coroutines keep the key
+boost::asio::awaitable<Result<void>> StoreOperations::check_writable(std::string /*key*/, Deadline /*deadline*/) {
+  co_return Result<void>();
+}
+
 }  // namespace kvstore

@@ -19,9 +19,13 @@ std::string master_key_prefix(std::string_view configured) {
   return std::string(without_trailing_slashes(configured)) + "/";
 }
 
+std::string master_key(std::string_view prefix, std::string_view alias) {
+  return (without_trailing_slashes(prefix).empty() ? "" : master_key_prefix(prefix)) + std::string(alias);
+}
+
 std::vector<KeyValue> master_pairs(std::string_view prefix, const ClusterMaster& master) {
   if (master.alias.empty()) return {};
-  const std::string key = master_key_prefix(prefix) + master.alias;
+  const std::string key = master_key(prefix, master.alias);
   return {
       {key, host_and_port(master)}, {key + "/hostname", master.hostname}, {key + "/port", std::to_string(master.port)},
       {key + "/ipv4", master.ipv4}, {key + "/ipv6", master.ipv6},
@@ -29,7 +33,7 @@ std::vector<KeyValue> master_pairs(std::string_view prefix, const ClusterMaster&
 }
 
 std::string epoch_key(std::string_view prefix, std::string_view alias) {
-  return "orchestrator/epoch/" + master_key_prefix(prefix) + std::string(alias);
+  return "orchestrator/epoch/" + master_key(prefix, alias);
 }
 
 Result<void> check_master(std::string_view prefix, const ClusterMaster& master) {

@@ -30,7 +30,7 @@ void refuse_shared_keys(PublishTarget& target, std::set<std::string>& taken) {
 
 PublishWork plan_work(const std::string& prefix, const std::vector<ClusterMaster>& masters) {
   PublishWork work;
-  work.folder = master_key_prefix(prefix);
+  work.folder = master_key(prefix, "");
   const bool has_epochs = std::ranges::any_of(masters, [](const ClusterMaster& master) { return master.epoch > 0; });
   if (has_epochs) work.epoch_folder = epoch_key(prefix, "");
   std::set<std::string> taken;

@@ -36,6 +36,7 @@ awaitable<Result<std::vector<Entry>>> StorePublication::read(const PublishTarget
   std::string folder = target != nullptr ? target->pairs.front().key : work_.folder;
   auto entries = co_await store_->list(std::move(folder), deadline_);
   if (!entries || work_.epoch_folder.empty() || store_->keeps_flags()) co_return entries;
+  if (target == nullptr && work_.folder.empty()) co_return entries;  // the root includes the epochs
   std::string epoch_folder = target != nullptr ? target->epoch_key : work_.epoch_folder;
   auto epochs = co_await store_->list(std::move(epoch_folder), deadline_);
   if (!epochs) co_return epochs;
@@ -82,22 +83,23 @@ StorePublication::Plan StorePublication::plan(const PublishTarget& target, std::
   Plan plan{changes(target.pairs, observed)};
   plan.has_other_values = !plan.transaction.empty();
   const std::string& main_key = target.pairs.front().key;
-  if (plan.has_other_values && target.replaces) {
-    const Entry* const entry = find_entry(observed, main_key);
-    const std::string value = entry != nullptr ? entry->value : "";
-    if (std::ranges::count(*target.replaces, value) == 0) plan.kept_value = value;
+  const Entry* const entry = find_entry(observed, main_key);
+  const std::string value = entry != nullptr ? entry->value : "";
+  if (plan.has_other_values && target.replaces && std::ranges::count(*target.replaces, value) == 0) {
+    plan.kept_value = value;
   }
   if (target.epoch == 0) return plan;
   const bool keeps_flags = store_->keeps_flags();
   const std::uint64_t stored = stored_epoch(main_key, target.epoch_key, keeps_flags, observed);
-  const std::uint64_t latest = epochs_.latest(store_->name(), target.alias);
-  plan.is_outdated = plan.has_other_values && target.epoch < latest;
+  const auto latest = epochs_.latest(store_->name(), target.alias);
+  plan.is_outdated = plan.has_other_values && target.epoch < latest.decided;
   if (plan.transaction.empty()) {
-    if (latest > 0) return plan;
+    if (latest.decided > 0) return plan;
     plan.transaction = checks(target.pairs, observed);
   }
-  const std::uint64_t epoch = std::max(target.epoch, latest > 0 ? stored : stored + 1);
-  set_epoch(plan.transaction, {main_key, target.epoch_key, keeps_flags, epoch}, observed);
+  const bool must_rise = latest.decided == 0 || value != target.pairs.front().value;
+  plan.epoch = std::max(target.epoch, std::max(stored, latest.written) + (must_rise ? 1 : 0));
+  set_epoch(plan.transaction, {main_key, target.epoch_key, keeps_flags, plan.epoch}, observed);
   return plan;
 }
 
@@ -140,11 +142,13 @@ awaitable<void> StorePublication::publish_next_ones() {
 awaitable<bool> StorePublication::publish_together(std::span<const std::size_t> indices) {
   Transaction all;
   std::vector<PublishOutcome> outcomes;
+  std::vector<EpochRecord::Latest> epochs;
   for (const std::size_t index : indices) {
     Plan one = plan(work_.targets[index], observed_);
     std::ranges::move(one.transaction, std::back_inserter(all));
     if (one.is_outdated || one.kept_value) co_return false;
     outcomes.push_back(one.has_other_values ? PublishOutcome::published : PublishOutcome::unchanged);
+    epochs.push_back({work_.targets[index].epoch, one.epoch});
   }
   if (all.size() > store_->max_operations()) co_return false;
   if (options_.may_write) {
@@ -159,7 +163,7 @@ awaitable<bool> StorePublication::publish_together(std::span<const std::size_t> 
   if (!written) co_return false;
   for (std::size_t i = 0; i < indices.size(); ++i) {
     report_.clusters[indices[i]].outcome = outcomes[i];
-    epochs_.record(store_->name(), work_.targets[indices[i]].alias, work_.targets[indices[i]].epoch);
+    epochs_.record(store_->name(), work_.targets[indices[i]].alias, epochs[i]);
   }
   co_return true;
 }
@@ -192,7 +196,7 @@ awaitable<ClusterReport> StorePublication::publish_one(std::size_t index) {
     }
     const auto written = co_await store_->transact(std::move(next.transaction), deadline_);
     if (written) {
-      epochs_.record(store_->name(), target.alias, target.epoch);
+      epochs_.record(store_->name(), target.alias, {target.epoch, next.epoch});
       co_return ClusterReport{target.alias, outcome, std::nullopt};
     }
     last_error = written.error();

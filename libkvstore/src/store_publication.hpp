@@ -50,6 +50,7 @@ class StorePublication {
     bool has_other_values = false;            // not only another epoch
     bool is_outdated = false;                 // a later decision was published
     std::optional<std::string> kept_value{};  // of the first key, if it may not be replaced
+    std::uint64_t epoch = 0;                  // that the transaction writes
   };
 
   // Everything about one cluster, or about all.

@@ -4,6 +4,7 @@
 #include "kvstore/master_publisher.hpp"
 #include "loop.hpp"
 #include "sandbox/etcd.hpp"
+#include "sandbox/http.hpp"
 #include "show_result.hpp"
 #include "store_contract.hpp"
 #include "wait_until.hpp"
@@ -147,4 +148,50 @@ TEST_CASE("endpoints that cannot be ones are refused") {
   const auto no_file = make_etcd_store({.endpoints = {"https://a"}, .tls = {.ca_file = "/no/such/file"}});
   REQUIRE(has_code(no_file, Errc::tls_failed));
   CHECK(no_file.error().message().find("/no/such/file") != std::string::npos);
+}
+
+TEST_CASE("a user works before etcd's authentication is enabled, and logs in afterwards") {
+  Loop loop;
+  const sandbox::EtcdCluster cluster(etcd_program());
+  const auto store = store_of({.endpoints = cluster.endpoints(), .user = "publisher", .password = "secret"});
+  CHECK(Client(loop, *store).put({"mysql/master/a", "1"}));
+  cluster.require_user("publisher", "secret", {"mysql/master"});
+  CHECK(Client(loop, *store).put({"mysql/master/a", "2"}));
+  CHECK(loop.run(store->check_writable("mysql/master/a", in(10s))));
+  CHECK(has_code(loop.run(store->check_writable("other", in(10s))), Errc::access_denied));
+}
+
+TEST_CASE("a full etcd is reported without a write") {
+  Loop loop;
+  const sandbox::EtcdCluster cluster(etcd_program());
+  const auto store = store_of({.endpoints = cluster.endpoints()});
+  CHECK(loop.run(store->check_writable("a", in(10s))));
+  CHECK(Client(loop, *store).list("")->empty());
+  const sandbox::HttpRequest alarm{.port = cluster.port(),
+                                   .method = "POST",
+                                   .target = "/v3/maintenance/alarm",
+                                   .body = R"({"action":"ACTIVATE","memberID":"1","alarm":"NOSPACE"})"};
+  REQUIRE(sandbox::http_request(alarm).status == 200);
+  for (const auto& refused : {loop.run(store->check_writable("a", in(10s))), Client(loop, *store).put({"a", "1"})}) {
+    REQUIRE(has_code(refused, Errc::too_large));
+    CHECK_THAT(refused.error().message(), Catch::Matchers::Contains("NOSPACE"));
+  }
+}
+
+TEST_CASE("a quiet watch does not make etcd read what others have written") {
+  Loop loop;
+  const sandbox::EtcdCluster cluster(etcd_program());
+  const auto store = store_of({.endpoints = cluster.endpoints()});
+  const auto seen = loop.run(store->watch("ours", Revision::none, in(10s))).value();
+  Transaction others;
+  for (int key = 0; key < 100; ++key) others.emplace_back(Put{"other/" + std::to_string(key), std::string(5000, 'x')});
+  for (int round = 0; round < 20; ++round) REQUIRE(Client(loop, *store).transact(others));
+  const auto allocated_bytes = [&] {
+    const std::string name = "\ngo_memstats_alloc_bytes_total ";
+    const auto metrics = sandbox::http_request({.port = cluster.port(), .target = "/metrics"}).body;
+    return std::stod(metrics.substr(metrics.find(name) + name.size()));
+  };
+  const auto before = allocated_bytes();
+  for (int watch = 0; watch < 3; ++watch) CHECK(loop.run(store->watch("ours", seen, in(700ms))) == seen);
+  CHECK(allocated_bytes() - before < 20e6);  // each scan of the history allocates 10 MB or more
 }

@@ -50,7 +50,7 @@ TEST_CASE("a master without host or port, or with a key no store takes, cannot b
   CHECK_FALSE(check_master("mysql/master", {"c1", "", 3306, "", ""}));
   CHECK_FALSE(check_master("mysql/master", {"c1", "db1", 0, "", ""}));
   CHECK_FALSE(check_master("mysql/master", {"c1/", "db1", 3306, "", ""}));
-  CHECK_FALSE(check_master("/", db1));
+  CHECK_FALSE(check_master("/a", db1));
 }
 
 TEST_CASE("nothing is to be done when the store has every pair") {

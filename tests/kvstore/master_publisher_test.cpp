@@ -337,3 +337,29 @@ TEST_CASE_METHOD(Fixture, "a value that may not be replaced stays, and is report
   write("mysql/master/c1", "db0:3306");
   CHECK(publish({guarded}).count(PublishOutcome::published) == 1);
 }
+
+TEST_CASE_METHOD(Fixture, "each new master gets a higher epoch, also when the store is ahead or loses the keys") {
+  store->drops_flags = GENERATE(false, true);
+  const auto epoch_after = [&](MasterPublisher& by, const std::string& host, std::uint64_t epoch) {
+    REQUIRE(loop.run(by.publish({decided(host, epoch)})).count(PublishOutcome::failed) == 0);
+    return loop.run(by.look({decided(host, epoch)})).at(0).clusters.at(0).epoch;
+  };
+  REQUIRE(epoch_after(publisher, "db1", 5000) == 5000);
+  MasterPublisher restored({store}, {});
+  CHECK(epoch_after(restored, "db1", 3) == 5001);
+  CHECK(epoch_after(restored, "db2", 4) == 5002);
+  Client by_hand(loop, store->memory);
+  const auto entries = by_hand.list("").value();
+  for (const Entry& entry : entries) REQUIRE(by_hand.remove({entry.key}));
+  CHECK(epoch_after(restored, "db3", 5) == 5003);
+}
+
+TEST_CASE_METHOD(Fixture, "with the root as the prefix, the first key is the alias") {
+  store->drops_flags = GENERATE(false, true);
+  MasterPublisher at_root({store}, {.prefix = "/"});
+  const std::vector<ClusterMaster> masters{{"a", "db1", 3306, "", "", 7}, {"b", "db2", 3306, "", "", 7}};
+  CHECK(loop.run(at_root.publish(masters)).count(PublishOutcome::published) == 2);
+  CHECK(loop.run(at_root.publish(masters)).count(PublishOutcome::unchanged) == 2);
+  CHECK(Client(loop, store->memory).get("b").value().value == "db2:3306");
+  CHECK(loop.run(at_root.look(masters)).at(0).clusters.at(1).epoch == 7);
+}

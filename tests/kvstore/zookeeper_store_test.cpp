@@ -203,3 +203,36 @@ TEST_CASE("a store and the execution context of its abandoned calls end in any o
     loop.reset();
   }
 }
+
+TEST_CASE("an unreadable node hides only itself, and a refusal names the node whose ACL refuses") {
+  using Catch::Matchers::Contains;
+  Loop loop;
+  const std::string root = "/" + fresh_root();
+  const std::string servers = shared_zookeeper().addresses() + root;
+  const auto user_with = [&](ZooKeeperAccess access) {
+    return store_of({.servers = servers, .user = "other", .password = "secret", .access = access});
+  };
+  const auto store = store_of({.servers = servers});
+  Client guest(loop, *store);
+  REQUIRE(guest.put({"masters/ours", "1"}));
+  const auto other = user_with(ZooKeeperAccess::owner_only);
+  REQUIRE(Client(loop, *other).put({"masters/theirs", "2"}));
+  REQUIRE(Client(loop, *user_with(ZooKeeperAccess::owner_writes)).put({"closed", "3"}));
+  CHECK(guest.list("masters").value().size() == 1);
+  REQUIRE(loop.run(store->watch("masters", Revision::none, in(10s))));
+  CHECK(guest.list("masters").value().size() == 1);
+  CHECK(has_code(guest.list("masters/theirs"), Errc::access_denied));
+
+  const auto refusal = [&](const std::string& key) {
+    const auto refused = guest.transact({Put{"allowed", "4"}, Put{key, "4"}});
+    REQUIRE(has_code(refused, Errc::access_denied));
+    return refused.error().message();
+  };
+  CHECK_THAT(refusal("masters/theirs"), Contains(root + "/masters/theirs does not allow reading"));
+  CHECK_THAT(refusal("closed"), Contains(root + "/closed does not allow writing"));
+  CHECK_THAT(refusal("closed/a/b"), Contains(root + "/closed does not allow creating " + root + "/closed/a:"));
+
+  REQUIRE(Client(loop, *other).remove({"masters/theirs"}));
+  REQUIRE(guest.put({"masters/theirs", "5"}));
+  CHECK(guest.list("masters").value().size() == 2);
+}

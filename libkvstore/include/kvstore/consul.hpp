@@ -85,6 +85,11 @@ class ConsulDatacenters {
   // only if there are none.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::shared_ptr<KvStore>>>> stores(Deadline deadline);
 
+  // For callers that choose the datacenters themselves: the agent's list, and the store of any datacenter, also of one
+  // that is not listed now. store() may be called while names() is suspended.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> names(Deadline deadline);
+  [[nodiscard]] Result<std::shared_ptr<KvStore>> store(const std::string& datacenter);
+
  private:
   Result<void> keep(const std::vector<std::string>& datacenters);
 

@@ -27,7 +27,7 @@ struct EtcdOptions {
 // there is another one to ask, a member has half of the time that is left. Transactions have at most 128 operations,
 // etcd's default limit (--max-txn-ops).
 // Needs etcd 3.4 or later with its gateway, which is on unless --enable-grpc-gateway=false. The gateway takes a user's
-// name and password, and no names from client certificates.
+// name and password; with authentication enabled, it refuses a client certificate that has a common name.
 // Errors here: an address that cannot be one, a TLS file that cannot be used.
 // Source: https://etcd.io/docs/v3.6/dev-guide/api_grpc_gateway and …/api_reference_v3.
 [[nodiscard]] Result<std::shared_ptr<KvStore>> make_etcd_store(EtcdOptions options);

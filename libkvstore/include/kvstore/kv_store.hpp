@@ -71,6 +71,10 @@ class StoreOperations {
 
   // Whether Put::flags come back in Entry::flags; where not, they are dropped.
   [[nodiscard]] virtual bool keeps_flags() const noexcept { return false; }
+
+  // The error that a write of this key would get, such as from a full store. Changes nothing. A store that cannot tell
+  // without writing reports no error.
+  [[nodiscard]] virtual boost::asio::awaitable<Result<void>> check_writable(std::string key, Deadline deadline);
 };
 
 // A shared key-value store: Consul, or memory in tests.

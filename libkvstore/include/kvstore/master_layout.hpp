@@ -31,6 +31,9 @@ struct ClusterMaster {
 // give "mysql/master/"; an empty one gives "/").
 [[nodiscard]] std::string master_key_prefix(std::string_view configured);
 
+// The first key of a cluster. With an empty prefix or "/" it is the alias alone, because no key begins with a slash.
+[[nodiscard]] std::string master_key(std::string_view prefix, std::string_view alias);
+
 // The pairs of one cluster, in this order, with P the prefix and A the alias:
 //   PA = host:port, PA/hostname, PA/port, PA/ipv4, PA/ipv6
 // None for an empty alias. An IPv6 address stands in brackets before the port.

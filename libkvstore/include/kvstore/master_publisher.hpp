@@ -85,7 +85,9 @@ struct PublisherOptions {
 // Epochs: with ClusterMaster::epoch, this publisher's first write of a cluster raises the epoch that the store has,
 // also when nothing else differs; that alone is reported as unchanged. So the write of another publisher that has
 // looked before and was replaced since fails, whatever its successor found there. A master of a lower epoch than the
-// one that this publisher has written is superseded. Stores: written concurrently, each within its own timeout; one
+// one that this publisher has written is superseded. A new value of the first key always gets a higher epoch than the
+// store had, even if that was above ClusterMaster::epoch.
+// Stores: written concurrently, each within its own timeout; one
 // that fails delays no other and hides no error. Overlapping calls: allowed, also from several threads; for each
 // cluster the call that began last wins. Suspends until every store is done or out of time. Never throws but for
 // cancellation. Nothing is ever deleted.

@@ -33,6 +33,7 @@ struct ZooKeeperOptions {
 // Keeps one session, opened by the first call; one that expires or has no connection for a second is replaced. The
 // client's threads are all named "zookeeper". Destroying the store does not wait for them.
 // A folder that has been watched (up to 64 of them) is kept in memory, and listing it takes one round trip.
+// A list leaves out the nodes below the folder that their ACLs make unreadable.
 // Versions: a node that is removed and made anew by somebody else in the moment between looking and writing is not told
 // from the old one.
 // Errors here: addresses that cannot be ones; TLS, which this client does not have.

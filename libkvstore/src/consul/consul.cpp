@@ -50,36 +50,43 @@ ConsulDatacenters::ConsulDatacenters(ConsulOptions options) : options_(without_d
 
 ConsulDatacenters::~ConsulDatacenters() = default;
 
-awaitable<Result<std::vector<std::shared_ptr<KvStore>>>> ConsulDatacenters::stores(Deadline deadline) {
+awaitable<Result<std::vector<std::string>>> ConsulDatacenters::names(Deadline deadline) {
   if (!agent_) {
     auto agent = consul::Agent::make(options_);
     if (!agent) co_return agent.error();
     agent_ = std::move(*agent);
   }
   consul::Agent& asked = *agent_;
-  auto names = co_await list_datacenters(asked, deadline);
-  if (!names && stores_.empty()) co_return names.error();
-  if (names) {
-    if (auto kept = keep(*names); !kept) co_return kept.error();
+  auto listed = co_await list_datacenters(asked, deadline);
+  co_return listed;
+}
+
+Result<std::shared_ptr<KvStore>> ConsulDatacenters::store(const std::string& datacenter) {
+  if (const auto known = stores_.find(datacenter); known != stores_.end()) return known->second;
+  ConsulOptions options = options_;
+  options.datacenter = datacenter;
+  auto made = make_consul_store(std::move(options));
+  if (made) stores_.emplace(datacenter, *made);
+  return made;
+}
+
+awaitable<Result<std::vector<std::shared_ptr<KvStore>>>> ConsulDatacenters::stores(Deadline deadline) {
+  auto listed = co_await names(deadline);
+  if (!listed && stores_.empty()) co_return listed.error();
+  if (listed) {
+    if (auto kept = keep(*listed); !kept) co_return kept.error();
   }
   std::vector<std::shared_ptr<KvStore>> stores;
-  for (const auto& [name, store] : stores_) stores.push_back(store);
+  for (const auto& each : stores_) stores.push_back(each.second);
   co_return stores;
 }
 
 Result<void> ConsulDatacenters::keep(const std::vector<std::string>& datacenters) {
   std::map<std::string, std::shared_ptr<KvStore>> current;
   for (const std::string& name : datacenters) {
-    const auto known = stores_.find(name);
-    if (known != stores_.end()) {
-      current.emplace(name, known->second);
-      continue;
-    }
-    ConsulOptions options = options_;
-    options.datacenter = name;
-    auto store = make_consul_store(std::move(options));
-    if (!store) return store.error();
-    current.emplace(name, std::move(*store));
+    auto one = store(name);
+    if (!one) return one.error();
+    current.emplace(name, std::move(*one));
   }
   stores_ = std::move(current);
   return {};

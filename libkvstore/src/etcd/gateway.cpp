@@ -69,8 +69,9 @@ Gateway::Gateway(EtcdOptions options, std::vector<Member> members)
 awaitable<Result<std::string>> Gateway::ask(Call call, std::string_view what, Deadline deadline) {
   constexpr int logins = 2;  // with the token at hand, then with a new one
   for (int login = 0; login < logins; ++login) {
-    std::string current = token();
-    if (current.empty() && !options_.user.empty()) {
+    const auto known = token();
+    std::string current = known.value_or("");
+    if (!known && !options_.user.empty()) {
       auto fresh = co_await log_in(deadline);
       if (!fresh) co_return with_name(fresh.error(), what);
       current = std::move(*fresh);
@@ -79,7 +80,7 @@ awaitable<Result<std::string>> Gateway::ask(Call call, std::string_view what, De
     if (answer.body) co_return std::move(answer.body);
     const bool may_log_in = answer.is_token_stale && !options_.user.empty();
     if (!may_log_in || login + 1 == logins) co_return about("etcd " + answer.member, what, answer.body.error());
-    set_token({});
+    set_token(std::nullopt);
   }
   co_return make_error(Errc::access_denied, name_);
 }
@@ -87,9 +88,10 @@ awaitable<Result<std::string>> Gateway::ask(Call call, std::string_view what, De
 awaitable<Gateway::Answer> Gateway::ask_members(const Call& call, std::string token, Deadline deadline) {
   Answer answer{"", make_error(Errc::timeout, "not sent")};
   const std::size_t first = current_;
-  for (std::size_t i = 0; i < members_.size(); ++i) {
+  const std::size_t tries = call.is_enough ? 1 : members_.size();
+  for (std::size_t i = 0; i < tries; ++i) {
     const std::size_t index = (first + i) % members_.size();
-    const Deadline share = i + 1 < members_.size() ? half_way_to(deadline) : deadline;
+    const Deadline share = i + 1 < tries ? half_way_to(deadline) : deadline;
     auto next = co_await ask_member(members_[index], call, token, share);
     answer = std::move(next);
     if (answer.body) current_ = index;
@@ -113,6 +115,7 @@ awaitable<Gateway::Answer> Gateway::ask_member(const Member& member, const Call&
   if (response) {
     Refusal refusal = decode_refusal(response->status, response->body, call.effect);
     answer.is_token_stale = refusal.is_token_stale;
+    answer.is_authentication_off = refusal.is_authentication_off;
     answer.body = make_error(refusal.code, std::move(refusal.text));
   } else {
     answer.body = response.error();
@@ -126,6 +129,10 @@ awaitable<Result<std::string>> Gateway::log_in(Deadline deadline) {
   Call call{.path = "auth/authenticate", .body = encode_login(options_.user, options_.password)};
   std::string no_token;
   auto answer = co_await ask_members(call, std::move(no_token), deadline);
+  if (answer.is_authentication_off) {
+    set_token("");
+    co_return std::string();
+  }
   if (!answer.body) {
     Error error = answer.body.error();
     error.context = "login of user " + options_.user + ": " + error.context;
@@ -136,12 +143,12 @@ awaitable<Result<std::string>> Gateway::log_in(Deadline deadline) {
   co_return fresh;
 }
 
-std::string Gateway::token() const {
+std::optional<std::string> Gateway::token() const {
   const std::scoped_lock lock(mutex_);
   return token_;
 }
 
-void Gateway::set_token(std::string token) {
+void Gateway::set_token(std::optional<std::string> token) {
   const std::scoped_lock lock(mutex_);
   token_ = std::move(token);
 }

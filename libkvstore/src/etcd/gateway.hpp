@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,10 +21,12 @@ struct Call {
   std::string_view path{};  // below /v3
   std::string body{};
   Effect effect = Effect::read;
-  std::function<bool(std::string_view body)> is_enough{};  // see net::HttpRequest
+  // See net::HttpRequest. Such a stream is silent while nothing happens, so it stays with one member.
+  std::function<bool(std::string_view body)> is_enough{};
 };
 
-// Logs in when there is a user, and again when the token has expired. Thread-safe.
+// Logs in when there is a user, and again when the token has expired. While etcd has authentication disabled, requests
+// go without a token, as those of etcd's own client do (getToken in client/v3/client.go). Thread-safe.
 class Gateway {
  public:
   [[nodiscard]] static Result<std::unique_ptr<Gateway>> make(EtcdOptions options);
@@ -48,6 +51,7 @@ class Gateway {
     Result<std::string> body;
     bool may_ask_another = false;
     bool is_token_stale = false;
+    bool is_authentication_off = false;
   };
 
   Gateway(EtcdOptions options, std::vector<Member> members);
@@ -55,15 +59,15 @@ class Gateway {
   boost::asio::awaitable<Answer> ask_member(const Member& member, const Call& call, std::string token,
                                             Deadline deadline);
   boost::asio::awaitable<Result<std::string>> log_in(Deadline deadline);
-  [[nodiscard]] std::string token() const;
-  void set_token(std::string token);
+  [[nodiscard]] std::optional<std::string> token() const;
+  void set_token(std::optional<std::string> token);
 
   const EtcdOptions options_;
   const std::vector<Member> members_;
   const std::string name_;
   std::atomic<std::size_t> current_{0};  // the member that is asked first
   mutable std::mutex mutex_;
-  std::string token_;
+  std::optional<std::string> token_;  // none before a login; "" while authentication is disabled
 };
 
 }  // namespace kvstore::etcd

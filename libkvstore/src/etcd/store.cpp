@@ -42,6 +42,13 @@ bool settle_removals(Transaction& transaction, const std::vector<Entry>& still_t
   return is_settled;
 }
 
+// A write raises the latest modification revision, and a deletion lowers the count.
+Revision revision_of(const TransactionAnswer& summary) {
+  constexpr std::uint64_t odd_multiplier = 0x9e3779b97f4a7c15;
+  const auto latest = summary.entries.empty() ? Version::absent : summary.entries.front().version;
+  return Revision{std::max<std::uint64_t>(static_cast<std::uint64_t>(latest) * odd_multiplier + summary.count, 1)};
+}
+
 }  // namespace
 
 std::size_t Store::max_operations() const noexcept {
@@ -120,36 +127,40 @@ awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view 
   }
 }
 
-awaitable<Result<Revision>> Store::current_revision(std::string_view what, Deadline deadline) {
-  std::string nothing = encode_transaction({});
-  auto answer = co_await read(std::move(nothing), what, deadline);
+awaitable<Result<void>> Store::check_writable(std::string key, Deadline deadline) {
+  if (auto valid = check_key(key); !valid) co_return gateway_->with_name(valid.error(), "write check");
+  const std::string what = "write check of " + key;
+  std::string body = encode_write_check(key);
+  const auto answer = co_await read(std::move(body), what, deadline);
   if (!answer) co_return answer.error();
-  co_return Revision{std::max<std::uint64_t>(answer->revision, 1)};
+  co_return Result<void>();
 }
 
-// A stream of its own for each change: etcd begins it with the events since the revision that was seen.
+// A stream that starts at an old revision makes etcd scan everything that anybody has written since. So changes between
+// two calls are found by a summary of the folder, and the stream starts at the revision of that summary.
 awaitable<Result<Revision>> Store::watch(std::string folder, Revision seen, Deadline deadline) {
   const std::string_view bare = without_trailing_slashes(folder);
   const std::string what = "watch " + std::string(bare);
-  if (seen == Revision::none) {
-    auto now = co_await current_revision(what, deadline);
-    co_return now;
+  while (true) {
+    std::string request = encode_summary(bare);
+    const auto summary = co_await read(std::move(request), what, deadline);
+    if (!summary) co_return summary.error();
+    if (const Revision now = revision_of(*summary); now != seen) co_return now;
+    const std::uint64_t first = summary->revision + 1;
+    const auto progress = std::make_shared<WatchProgress>();
+    Call call{.path = "watch", .body = encode_watch(bare, first)};
+    call.is_enough = [progress, first](std::string_view body) {
+      *progress = decode_watch(body, first);
+      return progress->revision || progress->error;
+    };
+    const auto answer = co_await gateway_->ask(std::move(call), what, deadline);
+    if (progress->error) co_return gateway_->with_name(*progress->error, what);
+    if (progress->revision) continue;
+    if (answer) co_return gateway_->with_name(make_error(Errc::connection_lost, "the watch ended"), what);
+    if (!progress->is_created) co_return answer.error();
+    if (answer.error().code == make_error_code(Errc::timeout)) co_return seen;
+    // The member is gone: the next summary finds another one, or fails.
   }
-  const std::uint64_t first = static_cast<std::uint64_t>(seen) + 1;
-  const auto progress = std::make_shared<WatchProgress>();
-  Call call{.path = "watch", .body = encode_watch(bare, first)};
-  call.is_enough = [progress, first](std::string_view body) {
-    *progress = decode_watch(body, first);
-    return progress->revision || progress->error;
-  };
-  auto answer = co_await gateway_->ask(std::move(call), what, deadline);
-  if (progress->error) co_return gateway_->with_name(*progress->error, what);
-  if (progress->revision) co_return Revision{std::max<std::uint64_t>(*progress->revision, 1)};
-  // It was waiting, and nothing happened.
-  const bool is_quiet = !answer && progress->is_created && answer.error().code == make_error_code(Errc::timeout);
-  if (is_quiet) co_return seen;
-  if (!answer) co_return answer.error();
-  co_return gateway_->with_name(make_error(Errc::connection_lost, "the watch ended"), what);
 }
 
 }  // namespace kvstore::etcd

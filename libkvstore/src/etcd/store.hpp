@@ -23,12 +23,12 @@ class Store final : public KvStore {
   [[nodiscard]] boost::asio::awaitable<Result<Revision>> watch(std::string folder, Revision seen,
                                                                Deadline deadline) override;
   [[nodiscard]] bool is_told_of_changes() const noexcept override { return true; }
+  [[nodiscard]] boost::asio::awaitable<Result<void>> check_writable(std::string key, Deadline deadline) override;
 
  private:
   boost::asio::awaitable<Result<TransactionAnswer>> read(std::string body, std::string_view what, Deadline deadline);
   // Sends a transaction that is valid.
   boost::asio::awaitable<Result<void>> commit(Transaction transaction, std::string_view what, Deadline deadline);
-  boost::asio::awaitable<Result<Revision>> current_revision(std::string_view what, Deadline deadline);
 
   const std::unique_ptr<Gateway> gateway_;
 };

@@ -33,6 +33,10 @@ json::object all_below(std::string_view folder) {
   return key_range(std::string(folder) + "/", std::string(folder) + "0");
 }
 
+json::object watched_range(std::string_view folder) {
+  return folder.empty() ? key_range(zero_byte, zero_byte) : key_range(folder, std::string(folder) + "0");
+}
+
 json::object read(json::object range) {
   return {{"request_range", std::move(range)}};
 }
@@ -196,9 +200,27 @@ std::string encode_login(std::string_view user, std::string_view password) {
   return json::serialize(json::object{{"name", user}, {"password", password}});
 }
 
+// etcd checks its quota and the user's permissions for both branches before it evaluates the conditions.
+// Source: applierV3Capped::Txn and checkTxnAuth in etcd's server/etcdserver.
+std::string encode_write_check(std::string_view key) {
+  json::array never;
+  never.emplace_back(json::object{{"request_put", one_key(key)}});
+  return json::serialize(json::object{{"failure", std::move(never)}});
+}
+
+std::string encode_summary(std::string_view folder) {
+  json::object range = watched_range(folder);
+  range["sort_target"] = "MOD";
+  range["sort_order"] = "DESCEND";
+  range["limit"] = "1";
+  range["keys_only"] = true;
+  json::array reads;
+  reads.emplace_back(read(std::move(range)));
+  return reading(std::move(reads));
+}
+
 std::string encode_watch(std::string_view folder, std::uint64_t first_revision) {
-  json::object request =
-      folder.empty() ? key_range(zero_byte, zero_byte) : key_range(folder, std::string(folder) + "0");
+  json::object request = watched_range(folder);
   request["start_revision"] = std::to_string(first_revision);
   return json::serialize(json::object{{"create_request", std::move(request)}});
 }
@@ -216,6 +238,7 @@ Result<TransactionAnswer> decode_transaction(const std::string& body) {
     const json::object* range = response.is_object() ? object_in(response.get_object(), "response_range") : nullptr;
     const json::array* pairs = range != nullptr ? array_in(*range, "kvs") : nullptr;
     if (pairs == nullptr) continue;
+    answer.count += number_in(*range, "count");
     for (const json::value& pair : *pairs) {
       auto entry = decode_entry(pair);
       if (!entry) return entry.error();
@@ -247,9 +270,23 @@ Refusal decode_refusal(unsigned status, const std::string& body, Effect effect) 
   const std::uint64_t code = document ? number_in(*document, "code") : 0;
   if (status == 404 && code == 0) {
     return {Errc::protocol_error, false,
-            "there is no /v3 gateway; it takes etcd 3.4 or later, and its gateway switched on"};
+            "there is no /v3 gateway; it takes etcd 3.4 or later, and enable-grpc-gateway, which is off in 3.4 with "
+            "--config-file"};
   }
   const std::string text = code != 0 ? one_line(text_in(*document, "message")) : one_line(body);
+  const auto says = [&text](std::string_view part) { return text.find(part) != std::string::npos; };
+  if (says("authentication is not enabled")) return {Errc::access_denied, false, text, true};
+  if (says("database space exceeded")) {
+    return {Errc::too_large, false,
+            "the database is full (NOSPACE) and refuses writes; compact and defragment it, then run etcdctl alarm "
+            "disarm"};
+  }
+  // Source: accessController::ServeHTTP in etcd's server/embed/serve.go.
+  if (code == 0 && says("CommonName of client")) {
+    return {Errc::access_denied, false,
+            "with authentication enabled, the gateway refuses a client certificate that has a common name; use one "
+            "without"};
+  }
   switch (code) {
     case unauthenticated:
       return {Errc::access_denied, true, text};
@@ -258,7 +295,8 @@ Refusal decode_refusal(unsigned status, const std::string& body, Effect effect) 
     case exhausted:
       return {Errc::busy, false, text};
     case invalid_argument:
-      return {errc_of_invalid_argument(text), text.find("revision of auth store is old") != std::string::npos, text};
+      return {errc_of_invalid_argument(text), says("revision of auth store is old") || says("user name is empty"),
+              text};
     default:
       return {effect == Effect::write ? Errc::outcome_unknown : Errc::store_failed, false, text};
   }

@@ -21,6 +21,10 @@ using http_client::Effect;
 // When one of the conditions fails, the answer tells which keys of conditional removals are still there.
 [[nodiscard]] std::string encode_transaction(const Transaction& transaction);
 [[nodiscard]] std::string encode_login(std::string_view user, std::string_view password);
+// A transaction that has a write of the key and never performs it.
+[[nodiscard]] std::string encode_write_check(std::string_view key);
+// Reads the number of the keys that a watch of the folder covers, and the one that was written last.
+[[nodiscard]] std::string encode_summary(std::string_view folder);
 // Events of keys that begin like the folder, from this revision on.
 [[nodiscard]] std::string encode_watch(std::string_view folder, std::uint64_t first_revision);
 
@@ -29,6 +33,7 @@ struct TransactionAnswer {
   bool has_succeeded = false;
   std::uint64_t revision = 0;    // of the store
   std::vector<Entry> entries{};  // that were read
+  std::uint64_t count = 0;       // of the keys in the ranges, whatever their limits
 };
 [[nodiscard]] Result<TransactionAnswer> decode_transaction(const std::string& body);
 [[nodiscard]] Result<std::string> decode_token(const std::string& body);
@@ -46,6 +51,7 @@ struct Refusal {
   Errc code = Errc::protocol_error;
   bool is_token_stale = false;  // the same request may do with a new token
   std::string text;
+  bool is_authentication_off = false;  // a login is neither needed nor possible
 };
 [[nodiscard]] Refusal decode_refusal(unsigned status, const std::string& body, Effect effect);
 

@@ -54,8 +54,8 @@ void Reading::finish(int error) {
   bool is_last = false;
   {
     const std::scoped_lock lock(mutex_);
-    // A node that is gone is an answer.
-    if (error != ZOK && error != ZNONODE && error_ == ZOK) error_ = error;
+    // A node that is gone or unreadable is an answer.
+    if (error != ZOK && error != ZNONODE && error != ZNOAUTH && error_ == ZOK) error_ = error;
     is_last = --pending_ == 0;
   }
   if (is_last) session_->waiting().wake_all();
@@ -80,6 +80,9 @@ void Reading::on_data(int error, const char* value, int size, const Stat* stat, 
     if (node.children > 0 && reading.depth_ == Depth::trees) reading.read_children(mine->path);
     const std::scoped_lock lock(reading.mutex_);
     reading.nodes_.insert_or_assign(mine->path, std::move(node));
+  } else if (error == ZNOAUTH) {
+    const std::scoped_lock lock(reading.mutex_);
+    reading.nodes_.insert_or_assign(mine->path, Node{.is_readable = false});
   }
   reading.finish(error);
 }

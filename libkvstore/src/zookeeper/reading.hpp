@@ -19,6 +19,7 @@ struct Node {
   std::int64_t children_changed = 0;   // the last one that made or removed a child (pzxid)
   std::int32_t version = 0;            // number of writes since it was made
   std::int32_t children = 0;
+  bool is_readable = true;  // otherwise its ACL hides all of the above
   friend bool operator==(const Node&, const Node&) = default;
 };
 using Nodes = std::map<std::string, Node>;  // by path, those that exist

@@ -1,6 +1,8 @@
 // KvStore over a ZooKeeper session.
 #include "zookeeper/store.hpp"
 
+#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "folder.hpp"
@@ -27,6 +29,23 @@ Error describe(int code) {
     default:
       return make_error(Errc::store_failed, text);
   }
+}
+
+std::optional<Error> read_denial(const Nodes& nodes, const std::string& path) {
+  const auto found = nodes.find(path);
+  if (found == nodes.end() || found->second.is_readable) return std::nullopt;
+  return make_error(Errc::access_denied, "the ACL of " + path + " does not allow reading it");
+}
+
+// Creating and deleting are permissions of the parent (ZooKeeper Programmer's Guide, "ACL Permissions").
+Error write_denial(const Step& step) {
+  const std::string parent = step.path.substr(0, std::max<std::size_t>(step.path.rfind('/'), 1));
+  const bool creates = step.kind == Step::Kind::create;
+  if (creates || step.kind == Step::Kind::remove) {
+    return make_error(Errc::access_denied,
+                      "the ACL of " + parent + " does not allow " + (creates ? "creating " : "deleting ") + step.path);
+  }
+  return make_error(Errc::access_denied, "the ACL of " + step.path + " does not allow writing it");
 }
 
 // Whether a read may do better on the next connection.
@@ -149,6 +168,7 @@ awaitable<Result<Entry>> Store::get(std::string key, Deadline deadline) {
   std::vector<std::string> paths{path_of(root_, key)};
   auto nodes = co_await read(std::move(paths), Depth::nodes, deadline);
   if (!nodes) co_return error(nodes.error(), what);
+  if (const auto denial = read_denial(*nodes, path_of(root_, key))) co_return error(*denial, what);
   if (nodes->empty() || !nodes->begin()->second.value) co_return error(make_error(Errc::not_found, ""), what);
   Node& node = nodes->begin()->second;
   co_return Entry{std::move(key), std::move(*node.value), version_of(node)};
@@ -161,6 +181,7 @@ awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline d
   std::string tree = path_of(root_, bare);
   auto nodes = co_await read_tree(std::move(tree), deadline);
   if (!nodes) co_return error(nodes.error(), what);
+  if (const auto denial = read_denial(*nodes, path_of(root_, bare))) co_return error(*denial, what);
   const std::size_t key_begins_at = root_.size() + 1;
   std::vector<Entry> entries;
   for (auto& [path, node] : *nodes) {
@@ -200,6 +221,9 @@ awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view 
     std::vector<std::string> paths = paths_to_read(root_, transaction);
     const auto nodes = co_await read(std::move(paths), Depth::nodes, deadline);
     if (!nodes) co_return error(nodes.error(), what);
+    for (const Operation& operation : transaction) {
+      if (const auto denial = read_denial(*nodes, path_of(root_, key_of(operation)))) co_return error(*denial, what);
+    }
     auto steps = plan(root_, transaction, *nodes);
     if (!steps) co_return error(make_error(Errc::conflict, ""), what);
     if (steps->empty()) co_return Result<void>();
@@ -225,6 +249,7 @@ awaitable<Result<int>> Store::carry_out(std::vector<Step> steps, Deadline deadli
   const int code = writing->error();
   if (writing->was_sent() && is_connection_trouble(code)) co_return make_error(Errc::outcome_unknown, zerror(code));
   if (is_connection_trouble(code)) co_return make_error(Errc::connection_failed, zerror(code));
+  if (code == ZNOAUTH && writing->failed_step() < steps.size()) co_return write_denial(steps[writing->failed_step()]);
   co_return code;
 }
 

@@ -44,7 +44,7 @@ class Store final : public KvStore {
   // The same once it has caught up; again on another server when the connection breaks.
   boost::asio::awaitable<Result<std::shared_ptr<TreeCache>>> synchronized_cache(std::string path, Deadline deadline);
   boost::asio::awaitable<Result<void>> commit(Transaction transaction, std::string_view what, Deadline deadline);
-  // ZOK or the error of the first step that failed; outcome_unknown.
+  // ZOK or the error of the first step that failed. Errors: outcome_unknown, connection_failed, access_denied.
   boost::asio::awaitable<Result<int>> carry_out(std::vector<Step> steps, Deadline deadline);
   [[nodiscard]] Error error(const Error& inner, std::string_view what) const;
 

@@ -36,6 +36,7 @@ std::shared_ptr<TreeCache> TreeCache::start(const std::shared_ptr<Session>& sess
 void TreeCache::synchronize() {
   const std::scoped_lock lock(mutex_);
   status_.is_synchronized = false;
+  stale_.insert(unreadable_.begin(), unreadable_.end());
   send(zoo_aexists, root_, on_stat);
   advance();
 }
@@ -91,7 +92,7 @@ void TreeCache::advance() {
 }
 
 void TreeCache::finish(int error) {
-  if (error != ZOK && error != ZNONODE) status_.error = error;
+  if (error != ZOK && error != ZNONODE && error != ZNOAUTH) status_.error = error;
   --outstanding_;
   advance();
 }
@@ -106,12 +107,16 @@ void TreeCache::on_data(int error, const char* value, int size, const Stat* stat
   const std::unique_ptr<const Request> mine(static_cast<const Request*>(request));
   TreeCache& cache = *mine->cache;
   const std::scoped_lock lock(cache.mutex_);
+  const bool was_unreadable = cache.unreadable_.erase(mine->path) > 0;
   if (error == ZOK) {
     cache.nodes_.insert_or_assign(mine->path, node_of(value, size, *stat));
+  } else if (error == ZNOAUTH) {
+    cache.nodes_.insert_or_assign(mine->path, Node{.is_readable = false});
+    cache.unreadable_.insert(mine->path);
   } else {
     cache.nodes_.erase(mine->path);
   }
-  cache.has_changed_ = true;
+  cache.has_changed_ = cache.has_changed_ || !was_unreadable || error != ZNOAUTH;
   cache.finish(error);
 }
 

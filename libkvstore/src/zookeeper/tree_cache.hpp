@@ -53,7 +53,8 @@ class TreeCache final : public Watcher, public std::enable_shared_from_this<Tree
   const std::string root_;
   mutable std::mutex mutex_;
   Nodes nodes_;
-  std::set<std::string> stale_;  // paths that are yet to be asked for
+  std::set<std::string> stale_;       // paths that are yet to be asked for
+  std::set<std::string> unreadable_;  // these get no watch, so synchronize() asks for them again
   std::size_t outstanding_ = 0;
   bool has_changed_ = false;  // since status_.nodes
   Status status_;

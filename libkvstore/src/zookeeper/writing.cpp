@@ -1,6 +1,7 @@
 // One transaction under way to ZooKeeper.
 #include "zookeeper/writing.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -70,6 +71,10 @@ std::shared_ptr<Writing> Writing::start(std::shared_ptr<Session> session, const 
 bool Writing::is_done() const {
   const std::scoped_lock lock(mutex_);
   return is_done_;
+}
+
+std::size_t Writing::failed_step() const {
+  return static_cast<std::size_t>(std::ranges::find(results_, error_, &zoo_op_result_t::err) - results_.begin());
 }
 
 void Writing::finish(int error) {

@@ -19,6 +19,8 @@ class Writing {
   [[nodiscard]] bool was_sent() const { return was_sent_; }
   // Once it is done.
   [[nodiscard]] int error() const { return error_; }
+  // The index of the step that has this error; the number of steps if none has.
+  [[nodiscard]] std::size_t failed_step() const;
 
  private:
   Writing(std::shared_ptr<Session> session, std::size_t steps) : session_(std::move(session)), results_(steps) {}
