@@ -25,20 +25,27 @@ std::string without_control_characters(std::string text) {
   return text;
 }
 
+std::string line_of(const Diagnostic& diagnostic, const std::string& label) {
+  std::string text;
+  if (!diagnostic.file.empty()) {
+    text = diagnostic.file;
+    if (diagnostic.line != 0) text += ":" + std::to_string(diagnostic.line);
+    if (diagnostic.line != 0 && diagnostic.column != 0) text += ":" + std::to_string(diagnostic.column);
+    text += ": ";
+  }
+  text += label;
+  if (!diagnostic.key.empty()) text += diagnostic.key + ": ";
+  return without_control_characters(text + diagnostic.message);
+}
+
 }  // namespace
 
 std::string Diagnostic::to_string() const {
-  std::string text;
-  if (!file.empty()) {
-    text = file;
-    if (line != 0) text += ":" + std::to_string(line);
-    if (line != 0 && column != 0) text += ":" + std::to_string(column);
-    text += ": ";
-  }
-  text += name_of(severity);
-  text += ": ";
-  if (!key.empty()) text += key + ": ";
-  return without_control_characters(text + message);
+  return line_of(*this, std::string(name_of(severity)) + ": ");
+}
+
+std::string Diagnostic::to_log_message() const {
+  return line_of(*this, "");
 }
 
 bool has_error(const Diagnostics& diagnostics) {

@@ -24,6 +24,8 @@ struct Diagnostic {
 
   // "FILE:LINE:COLUMN: error: KEY: MESSAGE", on one line, without what is not known.
   [[nodiscard]] std::string to_string() const;
+  // The same without the severity, for a log line that has a level of its own.
+  [[nodiscard]] std::string to_log_message() const;
   friend bool operator==(const Diagnostic&, const Diagnostic&) = default;
 };
 

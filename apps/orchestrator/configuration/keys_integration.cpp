@@ -44,12 +44,14 @@ template <auto M>
 constexpr Field kv = field<&Configuration::kv, M>;
 constexpr Key kv_keys[] = {
     Key{"KVClusterMasterPrefix", kv<&KvSettings::cluster_master_prefix>,
-        "Where masters are published; one slash is kept at its end."},
+        "Where masters are published; a slash at its start is dropped, and / alone is the root of the store."},
     Key{"ConsulAddress", kv<&KvSettings::consul_address>,
         "Consul agent, host:port, http[s]://host[:port][/path] or unix:///path; masters are published there."}
         .restart(),
     Key{"ConsulScheme", kv<&KvSettings::consul_scheme>, "https checks the agent's certificate."}.restart(),
-    Key{"ConsulAclToken", kv<&KvSettings::consul_acl_token>, "Token sent to Consul."}.restart(),
+    Key{"ConsulAclToken", kv<&KvSettings::consul_acl_token>,
+        "Token sent to Consul, or ${NAME} of an environment variable; CONSUL_HTTP_TOKEN when empty."}
+        .restart(),
     Key{"ConsulCAFile", kv<&KvSettings::consul_ca_file>,
         "Authorities (PEM) that sign the agent's certificate; the system's when empty."}
         .restart(),
@@ -69,14 +71,15 @@ constexpr Key kv_keys[] = {
         "ZooKeeper servers, host[:port], separated by commas, then optionally /chroot; masters are published there."}
         .restart(),
     Key{"ZkUser", kv<&KvSettings::zk_user>, "User for ZooKeeper's digest authentication."}.restart(),
-    Key{"ZkPassword", kv<&KvSettings::zk_password>, "Its password."}.restart(),
+    Key{"ZkPassword", kv<&KvSettings::zk_password>, "Its password, or ${NAME} of an environment variable."}.restart(),
     Key{"ZkAcl", kv<&KvSettings::zk_acl>, "Who may read and write the nodes that are created; the owner is ZkUser."}
         .restart(),
     Key{"EtcdAddresses", kv<&KvSettings::etcd_addresses>,
         "Members of an etcd cluster, [http[s]://]host[:port]; masters are published there."}
         .restart(),
     Key{"EtcdUser", kv<&KvSettings::etcd_user>, "User of etcd, if it authenticates."}.restart(),
-    Key{"EtcdPassword", kv<&KvSettings::etcd_password>, "Its password."}.restart(),
+    Key{"EtcdPassword", kv<&KvSettings::etcd_password>, "Its password, or ${NAME} of an environment variable."}
+        .restart(),
     Key{"EtcdCAFile", kv<&KvSettings::etcd_ca_file>,
         "Authorities (PEM) that sign the members' certificates; the system's when empty."}
         .restart(),

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <set>
 
@@ -18,6 +19,15 @@ namespace {
 
 constexpr std::size_t largest_credentials_file = 64 * 1024;
 
+// The keys whose value may be "${NAME}".
+std::array<std::pair<std::string_view, Secret*>, 5> expandable_secrets(Configuration& values) {
+  return {{{"MySQLOrchestratorPassword", &values.backend.password},
+           {"MySQLTopologyPassword", &values.topology.password},
+           {"ConsulAclToken", &values.kv.consul_acl_token},
+           {"EtcdPassword", &values.kv.etcd_password},
+           {"ZkPassword", &values.kv.zk_password}}};
+}
+
 class Loader {
  public:
   Loader(const ConfigurationFiles& files, const Environment& environment) : files_(files), environment_(environment) {}
@@ -29,8 +39,8 @@ class Loader {
                      values.backend.user, values.backend.password);
     read_credentials("MySQLTopologyCredentialsConfigFile", "MySQLTopologyUser", values.topology.credentials_file,
                      values.topology.user, values.topology.password);
-    expand("MySQLOrchestratorPassword", values.backend.password);
-    expand("MySQLTopologyPassword", values.topology.password);
+    for (const auto& [key, secret] : expandable_secrets(values)) expand(key, *secret);
+    read_consul_token();
     place_data_file();
     append_consequences(apply_rules(draft_));
     LoadOutcome outcome;
@@ -70,10 +80,17 @@ class Loader {
     }
   }
 
-  [[nodiscard]] bool is_variable(const Key& key) const {
-    if (key.name == "MySQLTopologyPassword") return variable_name(draft_.values.topology.password).has_value();
-    if (key.name == "MySQLOrchestratorPassword") return variable_name(draft_.values.backend.password).has_value();
-    return false;
+  [[nodiscard]] bool is_variable(const Key& key) {
+    return std::ranges::any_of(expandable_secrets(draft_.values), [&key](const auto& each) {
+      return each.first == key.name && variable_name(*each.second);
+    });
+  }
+
+  // The variable of Consul's own tools (Consul documentation, "Commands", Environment Variables).
+  void read_consul_token() {
+    auto& kv = draft_.values.kv;
+    if (kv.consul_address.empty() || !kv.consul_acl_token.reveal().empty()) return;
+    if (auto token = environment_("CONSUL_HTTP_TOKEN")) kv.consul_acl_token = Secret(std::move(*token));
   }
 
   void read_credentials(std::string_view key, std::string_view user_key, const std::string& path, std::string& user,
@@ -203,6 +220,7 @@ LoadOutcome reload_configuration(const Configuration& current, const Configurati
       }
     }
   }
+  outcome.restart_keys = waiting;
   if (!waiting.empty()) {
     outcome.diagnostics.push_back({Severity::warning, {}, {}, 0, 0, "changed, but read only at start: " + waiting});
   }

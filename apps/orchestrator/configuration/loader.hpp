@@ -38,6 +38,7 @@ struct [[nodiscard]] LoadOutcome {
   std::optional<Configuration> configuration;
   LogFormat log_format = LogFormat::text;  // known as soon as a file could be read, whatever else is wrong with it
   Diagnostics diagnostics;
+  std::string restart_keys{};  // after a reload: the changed keys that are read only at start, separated by commas
 };
 
 // Reads the files, the credentials files they name and the environment, then applies the rules. Blocks for the file

@@ -275,9 +275,7 @@ class Rules {
 
   void check_key_value_stores() {
     auto& kv = values_.kv;
-    auto& prefix = kv.cluster_master_prefix;
-    while (prefix.ends_with('/')) prefix.pop_back();
-    prefix += '/';
+    check_master_prefix();
     check_consul_address();
     const int wanted = kv.consul_max_kvs_per_transaction;
     kv.consul_max_kvs_per_transaction = std::clamp(wanted, 5, 64);
@@ -289,6 +287,23 @@ class Rules {
     if (kv.zk_acl != ZooKeeperAcl::open && kv.zk_user.empty())
       error("ZkAcl", "needs an owner: set ZkUser and ZkPassword");
     for (const auto& address : kv.etcd_addresses) check_etcd_address(address);
+  }
+
+  void check_master_prefix() {
+    auto& kv = values_.kv;
+    auto& prefix = kv.cluster_master_prefix;
+    while (prefix.ends_with('/')) prefix.pop_back();
+    prefix += '/';
+    if (kv.consul_address.empty() && kv.etcd_addresses.empty() && kv.zk_address.empty()) return;
+    const auto bare = prefix.substr(std::min(prefix.find_first_not_of('/'), prefix.size()));
+    const auto has = [path = "/" + bare](std::string_view part) { return path.find(part) != std::string::npos; };
+    const auto is_control = [](unsigned char letter) { return letter < ' ' || letter == 0x7f; };
+    if (has("//") || has("/./") || has("/../") || std::ranges::any_of(bare, is_control)) {
+      error("KVClusterMasterPrefix", R"(cannot have an empty part, a part "." or "..", or a control character)");
+    } else if (bare != prefix && !kv.etcd_addresses.empty()) {
+      warning("KVClusterMasterPrefix",
+              fmt::format("begins with a slash, but the keys in etcd do not: clients must read {}ALIAS", bare));
+    }
   }
 
   // The Go program's client takes a URL, too, whose path stands before that of each request.

@@ -152,6 +152,18 @@ TEST_CASE("A secret in a file that everybody can read is a warning; a variable i
   CHECK(lines.find("hunter2") == std::string::npos);
 }
 
+TEST_CASE("The secrets of the stores may come from the environment") {
+  const TemporaryDirectory directory;
+  const auto environment = variables({{"SECRET", "named"}, {"CONSUL_HTTP_TOKEN", "default"}});
+  const auto named = directory.write("f.json", R"({"ConsulAddress": "consul", "ConsulAclToken": "${SECRET}",
+      "EtcdPassword": "${SECRET}", "ZkPassword": "${SECRET}"})");
+  const auto kv = load(named, environment).configuration.value().kv;
+  for (const auto& secret : {kv.consul_acl_token, kv.etcd_password, kv.zk_password}) CHECK(secret == Secret("named"));
+  CHECK(says(load(named), "ZkPassword: the environment variable SECRET is not set"));
+  const auto plain = directory.write("g.json", R"({"ConsulAddress": "consul"})");
+  CHECK(load(plain, environment).configuration.value().kv.consul_acl_token == Secret("default"));
+}
+
 TEST_CASE("The state goes where systemd says unless the file says otherwise") {
   const TemporaryDirectory directory;
   const auto empty = directory.write("f.json", "{}");
