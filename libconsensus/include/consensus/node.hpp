@@ -54,6 +54,9 @@ struct NodeOptions {
   // The operator's word: a damaged log that ends here (LogDamage::last) is taken for whole, and what it has lost is
   // given up (docs/decisions/0012). For a log that ends elsewhere, or is not damaged, it means nothing.
   std::optional<Index> accept_damage_at{};
+  // Where members may be, besides where the log has them. A member that has moved or has no leader tells its address
+  // there too, so the members find each other after all have moved. Nodes of other groups ignore it.
+  std::vector<std::string> other_addresses{};
 };
 
 // A log that has lost something that it had stored. As long as it is not healed, its member neither votes nor leads.

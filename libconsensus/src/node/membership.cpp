@@ -110,16 +110,39 @@ std::vector<std::string> Node::Running::known_addresses() const {
 }
 
 // A node that came back elsewhere cannot be reached by a leader that looks for it at its old address, so it does not
-// wait for one: it tells whoever answers. It may also have been made the leader itself.
-boost::asio::awaitable<void> Node::Running::tell_address() {
-  if (telling_address_) co_return;
-  telling_address_ = true;
-  NodeRequest request;
-  request.body = MoveRequest{itself()};
+// wait for one: it tells every address at once, because old ones may not answer at all. A node heeds it only if its own
+// configuration has the sender's id. The node may also have been made the leader itself.
+void Node::Running::tell_address() {
+  std::vector<std::string> addresses{options_.address};
+  if (core_->role() != Role::leader) {
+    addresses = known_addresses();
+    addresses.insert(addresses.end(), options_.other_addresses.begin(), options_.other_addresses.end());
+    std::erase(addresses, options_.address);
+  }
+  for (std::string& address : addresses) {
+    if (telling_.insert(address).second) spawn(tell_address_to(std::move(address)));
+  }
+}
+
+// keep_house() sees whether it has helped.
+boost::asio::awaitable<void> Node::Running::tell_address_to(std::string address) {
   const TimePoint deadline = now() + request_patience;
-  const Result<std::string> told = co_await ask_leader(std::move(request), deadline);
-  static_cast<void>(told);  // keep_house() sees whether it has helped
-  telling_address_ = false;
+  for (bool again = active(); again; again = again && active() && has_moved() && now() < deadline) {
+    NodeRequest request;
+    request.body = MoveRequest{itself()};
+    Result<std::string> told = std::string();
+    if (address == options_.address) {
+      told = co_await ask_leader(std::move(request), deadline);
+    } else {
+      std::vector<std::string> addresses(1, address);
+      told = co_await ask_group(std::move(addresses), std::move(request), deadline);
+    }
+    // Members that have moved together take turns.
+    again = !told && told.error().code == Errc::change_in_progress;
+    const TimePoint next = now() + change_retry_pause;
+    if (again) co_await pause_until(next);
+  }
+  telling_.erase(address);
 }
 
 bool Node::Running::has_moved() const {

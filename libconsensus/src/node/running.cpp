@@ -140,7 +140,7 @@ void Node::Running::notice_changes() {
     if (!status.configuration.members().empty()) meet_peers();
     tell(event::ConfigurationChanged{status.configuration_index, status.configuration});
     // Also when another leader has replaced the entry that had it right.
-    if (has_moved()) spawn(tell_address());
+    if (has_moved()) tell_address();
   }
   if (status.role == known_role_ && status.term == known_term_ && status.leader == known_leader_) return;
   known_role_ = status.role;
@@ -148,6 +148,7 @@ void Node::Running::notice_changes() {
   known_leader_ = status.leader;
   if (known_leader_) {
     for (const RequestId request : std::exchange(until_leader_, {})) complete({request, Index(0)});
+    if (has_moved()) tell_address();
   }
   tell(event::RoleChanged{known_role_, known_term_, known_leader_});
 }
@@ -212,7 +213,7 @@ boost::asio::awaitable<void> Node::Running::keep_house() {
     if (!active()) break;
     // Without a leader the address may be wrong in the group's configuration only: this node's may be old, or what is
     // left of a damaged log.
-    if (!blank_ && (!known_leader_ || has_moved())) spawn(tell_address());
+    if (!blank_ && (!known_leader_ || has_moved())) tell_address();
     if (!tidying_) co_await tidy_log();
   }
 }

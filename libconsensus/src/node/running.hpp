@@ -131,7 +131,8 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   boost::asio::awaitable<Result<std::string>> promote(NodeId id, TimePoint deadline);
   boost::asio::awaitable<Result<std::string>> expel(std::string name, TimePoint deadline);
   boost::asio::awaitable<Result<std::string>> move(Member member, TimePoint deadline);
-  boost::asio::awaitable<void> tell_address();
+  void tell_address();
+  boost::asio::awaitable<void> tell_address_to(std::string address);
   [[nodiscard]] Member itself() const { return {id_, options_.address}; }
   // The group's configuration has this node at another address.
   [[nodiscard]] bool has_moved() const;
@@ -172,7 +173,7 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   bool damage_accepted_ = false;
   std::optional<Error> unreadable_snapshot_;  // found by start(), which went on without it
   bool blank_ = false;
-  bool telling_address_ = false;
+  std::set<std::string> telling_;   // addresses to which a MoveRequest is under way
   std::vector<std::string> seeds_;  // where the embedder said that the group is
   std::vector<Member> newcomers_;   // members to be, and members whose new address the configuration does not have yet
   bool is_forming_ = false;         // while blank: was told to form a group, rather than to join one

@@ -31,6 +31,11 @@ class PeerLink : public async::Closable, public std::enable_shared_from_this<Pee
   [[nodiscard]] const std::string& address() const noexcept {
     return called_from_.empty() ? peer_.address : called_from_;
   }
+  [[nodiscard]] const Member& peer() const noexcept { return peer_; }
+  // The peer has moved while a connection to its old address is being made.
+  [[nodiscard]] bool is_calling_old_address() const noexcept {
+    return is_moved_ && state_ == LinkStatus::State::connecting;
+  }
 
  private:
   enum class End { none, parted, closed };

@@ -29,6 +29,14 @@ struct TcpTransport::Parts : std::enable_shared_from_this<Parts> {
     link->start();
     return *link;
   }
+  // An old address may drop packets, and the attempt would then last until connect_timeout.
+  void replace_if_stuck(const std::shared_ptr<tcp::PeerLink>& link) {
+    if (!link->is_calling_old_address() || hub->tasks.is_closed()) return;
+    const Member peer = link->peer();
+    const std::string address = link->address();
+    link->part();
+    add_link({peer.id, address}).set_address(peer.address, address);
+  }
   // Of a peer, or of someone who is connected to us; null if neither.
   tcp::PeerLink* link_to(const NodeId& member) {
     if (const auto link = links.find(member); link != links.end()) return link->second.get();
@@ -74,7 +82,9 @@ awaitable<Result<void>> TcpTransport::start(TransportHandler& handler, NodeId se
     const auto alive = weak.lock();
     if (!alive) return;
     const auto link = alive->links.find(caller.id);
-    if (link != alive->links.end()) link->second->heard_from(caller.address);
+    if (link == alive->links.end()) return;
+    link->second->heard_from(caller.address);
+    alive->replace_if_stuck(link->second);
   };
   parts->server = std::make_shared<tcp::Server>(parts->hub, on_caller);
   hub.handler = &handler;
@@ -105,6 +115,7 @@ void TcpTransport::set_peers(std::span<const Member> peers) {
     const auto called_from = parts_->server ? parts_->server->caller_address(peer.id) : std::nullopt;
     if (const auto link = links.find(peer.id); link != links.end()) {
       link->second->set_address(peer.address, called_from);
+      parts_->replace_if_stuck(link->second);
     } else {
       tcp::PeerLink& added = parts_->add_link({peer.id, called_from.value_or(peer.address)});
       added.set_address(peer.address, called_from);
