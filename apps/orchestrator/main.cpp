@@ -14,6 +14,7 @@
 #include "configuration/loader.hpp"
 #include "doctor/examination.hpp"
 #include "server/command_line.hpp"
+#include "server/disaster_commands.hpp"
 #include "server/local_access.hpp"
 #include "server/logging.hpp"
 #include "server/program_version.hpp"
@@ -116,6 +117,32 @@ int execute(const AccessTokenCommand& command) {
   }
   say(stdout, *token + "\n");
   return 0;
+}
+
+template <class Action>
+int found_group(std::string_view verb, const std::string& config_file, Action action) {
+  const auto outcome = load_for_this_machine(files_of(config_file));
+  say(stderr, to_lines(outcome.diagnostics));
+  if (!outcome.configuration) {
+    return 1;
+  }
+  const auto report = action(*outcome.configuration);
+  if (!report) {
+    say(stderr, fmt::format("orchestrator: cannot {}: {}\n", verb, report.error().context));
+    return 1;
+  }
+  say(stdout, *report);
+  return 0;
+}
+
+int execute(const RestoreCommand& command) {
+  return found_group("restore", command.config_file, [&](const Configuration& configuration) {
+    return restore_backup(configuration, command.backup_file);
+  });
+}
+
+int execute(const RefoundCommand& command) {
+  return found_group("refound", command.config_file, refound_group);
 }
 
 int execute(const VersionCommand&) {

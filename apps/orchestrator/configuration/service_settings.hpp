@@ -116,6 +116,7 @@ struct RaftSettings {
   std::uint16_t default_port = 10008;
   Strings nodes;
   Strings join;
+  std::chrono::seconds remove_silent_voter{0};
   std::string ssl_private_key_file;
   std::string ssl_cert_file;
   std::string ssl_ca_file;

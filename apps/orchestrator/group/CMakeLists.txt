@@ -1,12 +1,24 @@
 # This node's part in the group that replicates the state.
 add_library(orchestrator_group STATIC
+  backup_envelope.cpp
+  backup_file.cpp
   damaged_log.cpp
+  durable_file.cpp
+  founding.cpp
   group.cpp
+  group_record.cpp
+  guarded_transport.cpp
   log_behind_state.cpp
+  membership_rules.cpp
+  node_identity.cpp
   node_name.cpp
-  state_client.cpp)
+  node_ports.cpp
+  old_group_check.cpp
+  peer_watch.cpp
+  state_client.cpp
+  survivor_log.cpp)
 orchestrator_configure_target(orchestrator_group)
 target_include_directories(orchestrator_group PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_group
   PUBLIC consensus::node consensus::storage consensus::transport orchestrator::boost orchestrator_state
-  PRIVATE fmt::fmt)
+  PRIVATE fmt::fmt OpenSSL::Crypto)

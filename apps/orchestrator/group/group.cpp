@@ -10,12 +10,12 @@
 #include <utility>
 
 #include "consensus/asio_runtime.hpp"
-#include "consensus/file_snapshot_store.hpp"
-#include "consensus/memory_log_store.hpp"
-#include "consensus/memory_snapshot_store.hpp"
 #include "consensus/memory_transport.hpp"
-#include "consensus/sqlite_log_store.hpp"
+#include "group/backup_file.hpp"
+#include "group/damaged_log.hpp"
 #include "group/log_behind_state.hpp"
+#include "group/node_ports.hpp"
+#include "group/peer_watch.hpp"
 
 namespace orchestrator::group {
 
@@ -27,26 +27,16 @@ namespace {
 // How long one attempt to find the group lasts before the log says what is in the way.
 constexpr std::chrono::seconds search_patience{2};
 constexpr std::chrono::milliseconds retry_pause{100};
-
-std::unique_ptr<LogStore> make_log(const std::filesystem::path& folder) {
-  if (folder.empty()) return std::make_unique<MemoryLogStore>();
-  SqliteLogOptions options;
-  options.file = folder / "log.db";
-  return std::make_unique<SqliteLogStore>(std::move(options));
-}
+// A node that has been without a leader for so long asks the others who they are before it acts, for at most
+// identity_timeout: the group may have been refounded meanwhile. An ordinary change of leader does not wait.
+constexpr std::chrono::seconds long_without_leader{2};
+constexpr std::chrono::milliseconds identity_timeout{500};
 
 std::unique_ptr<LogStore> make_log(const GroupOptions& options, StateMachine& state) {
-  auto log = make_log(options.folder);
+  auto log = make_log_store(options.folder);
   if (options.state_term == 0) return log;
   return std::make_unique<LogBehindState>(
       std::move(log), state, StateOwnership{options.state_term, options.folder, options.name, options.address});
-}
-
-std::unique_ptr<SnapshotStore> make_snapshots(const std::filesystem::path& folder) {
-  if (folder.empty()) return std::make_unique<MemorySnapshotStore>();
-  FileSnapshotOptions options;
-  options.folder = folder / "snapshots";
-  return std::make_unique<FileSnapshotStore>(std::move(options));
 }
 
 bool contains(const std::string& text, const std::string& part) {
@@ -72,11 +62,13 @@ class Group::Impl : public std::enable_shared_from_this<Group::Impl> {
   asio::awaitable<Result<void>> yield(std::string to, milliseconds patience);
   asio::awaitable<Result<void>> remove(std::string member, milliseconds patience);
   asio::awaitable<Result<void>> take_snapshot();
-  [[nodiscard]] bool leads() const { return leads_ && options_.may_lead(); }
+  asio::awaitable<Result<std::string>> backup(milliseconds patience);
+  [[nodiscard]] bool leads() const { return leads_ && options_.may_lead() && watch_.blocker().empty(); }
   [[nodiscard]] GroupStatus status() const;
 
  private:
   [[nodiscard]] GroupStatus status_while_waiting() const;
+  [[nodiscard]] std::vector<GroupMember> members(const CoreStatus& core) const;
   [[nodiscard]] bool has_others() const { return !options_.listen.empty(); }
   [[nodiscard]] NodeOptions node_options() const;
   [[nodiscard]] std::unique_ptr<Transport> make_transport();
@@ -99,9 +91,12 @@ class Group::Impl : public std::enable_shared_from_this<Group::Impl> {
   MemoryNetwork nobody_;
   std::unique_ptr<LogStore> log_;
   std::unique_ptr<SnapshotStore> snapshots_;
-  std::unique_ptr<Transport> transport_;
+  GuardedTransport transport_;
   Node node_;
+  PeerWatch watch_;
   Term term_;
+  TimePoint leader_since_;
+  std::optional<TimePoint> leaderless_since_ = TimePoint::min();  // nothing while a leader is known
   bool leads_ = false;
   bool stopping_ = false;
   bool joining_ = false;                     // is no voter yet
@@ -118,10 +113,22 @@ Group::Impl::Impl(asio::any_io_executor executor, GroupOptions options, StateMac
       policy_(runtime_),
       nobody_(runtime_, policy_),
       log_(make_log(options_, state)),
-      snapshots_(make_snapshots(options_.folder)),
-      transport_(make_transport()),
-      node_(node_options(), {runtime_, *log_, *snapshots_, *transport_, state},
-            [this](const NodeEvent& event) { on_event(event); }) {}
+      snapshots_(make_snapshot_store(options_.folder)),
+      transport_(runtime_, make_transport(),
+                 {.identity = [this] { return watch_.identity(); },
+                  .on_caller = [this](const NodeIdentity& caller) { watch_.on_caller(caller); }}),
+      node_(node_options(), {runtime_, *log_, *snapshots_, transport_, state},
+            [this](const NodeEvent& event) { on_event(event); }),
+      watch_({.runtime = runtime_,
+              .node = node_,
+              .transport = transport_,
+              .options = options_,
+              .events = events_,
+              .members = [this] { return members(node_.status().core); },
+              .on_blocker_changed =
+                  [this] {
+                    if (leads_) events_.on_leading(leads());
+                  }}) {}
 
 NodeOptions Group::Impl::node_options() const {
   NodeOptions options;
@@ -129,6 +136,9 @@ NodeOptions Group::Impl::node_options() const {
   options.address = options_.address;
   options.core = options_.core;
   options.low_space_bytes = options_.low_space_bytes;
+  options.other_addresses = options_.configured.nodes;
+  options.other_addresses.insert(options.other_addresses.end(), options_.configured.join.begin(),
+                                 options_.configured.join.end());
   return options;
 }
 
@@ -137,11 +147,7 @@ std::unique_ptr<Transport> Group::Impl::make_transport() {
     return std::make_unique<MemoryTransport>(runtime_, nobody_,
                                              MemoryTransportOptions{std::string(transport_group), options_.address});
   }
-  TcpTransportOptions options;
-  options.group = transport_group;
-  options.listen = options_.listen;
-  options.address = options_.address;
-  options.tls = options_.tls;
+  TcpTransportOptions options = tcp_options(options_);
   options.on_trouble = [this](const std::string& with, const Error& trouble) { tell_trouble(with, trouble); };
   return std::make_unique<TcpTransport>(runtime_, std::move(options));
 }
@@ -152,6 +158,10 @@ asio::awaitable<Result<void>> Group::Impl::start() {
   if (options_.led_by) co_return Result<void>();
   Result<void> started = co_await node_.start();
   if (!started) co_return started;
+  if (has_others()) watch_.start();
+  if (std::string address = rejoin_address(options_.folder); !address.empty()) {
+    options_.seeds.insert(options_.seeds.begin(), std::move(address));
+  }
   const NodeStatus status = node_.status();
   if (!status.blank) {
     if (status.core.configuration.is_learner(status.core.id)) seek_group();
@@ -190,6 +200,7 @@ asio::awaitable<void> Group::Impl::find_group(std::shared_ptr<Impl> self) {
     if (found) {
       self->joining_ = false;
       self->searching_.clear();
+      forget_rejoin_address(self->options_.folder);
       self->events_.on_news(self->options_.name + " belongs to its group");
       co_return;
     }
@@ -208,6 +219,7 @@ void Group::Impl::on_event(const NodeEvent& event) {
   if (const auto* role = std::get_if<event::RoleChanged>(&event)) {
     on_role(*role);
   } else if (const auto* changed = std::get_if<event::ConfigurationChanged>(&event)) {
+    watch_.wake();
     // A learner had been stopped on its way in, and learns now how far it had come.
     if (changed->configuration.is_learner(node_.status().core.id)) seek_group();
   } else if (const auto* failed = std::get_if<event::Failed>(&event)) {
@@ -231,10 +243,13 @@ void Group::Impl::on_role(const event::RoleChanged& changed) {
   term_ = changed.term;
   is_current_ = false;
   ++sight_;
+  if (changed.leader) watch_.wake();
   if (changed.role == Role::leader) {
+    leader_since_ = runtime_.now();
     asio::co_spawn(runtime_.executor(), take_office(shared_from_this(), changed.term), asio::detached);
     return;
   }
+  leaderless_since_ = changed.leader ? std::nullopt : std::optional(leaderless_since_.value_or(runtime_.now()));
   set_leads(false);
   if (changed.leader) asio::co_spawn(runtime_.executor(), follow(shared_from_this(), sight_), asio::detached);
   if (changed.leader && has_others()) {
@@ -245,6 +260,9 @@ void Group::Impl::on_role(const event::RoleChanged& changed) {
 
 // A leader acts on what was committed by those before it, so it applies that first.
 asio::awaitable<void> Group::Impl::take_office(std::shared_ptr<Impl> self, Term term) {
+  if (self->leaderless_since_ && *self->leaderless_since_ < self->runtime_.now() - long_without_leader) {
+    co_await self->watch_.ask_all(identity_timeout);
+  }
   for (;;) {
     const Result<Index> applied = co_await self->node_.read_barrier(ReadMode::quorum, TimePoint::max());
     const bool still = self->term_ == term && self->node_.status().core.role == Role::leader;
@@ -254,8 +272,10 @@ asio::awaitable<void> Group::Impl::take_office(std::shared_ptr<Impl> self, Term 
     const TimePoint next = self->in(retry_pause);
     co_await self->runtime_.sleep_until(next);
   }
-  if (self->has_others()) self->events_.on_news(fmt::format("this node leads in term {}", term.value()));
+  if (self->has_others() && self->watch_.blocker().empty())
+    self->events_.on_news(fmt::format("this node leads in term {}", term.value()));
   self->is_current_ = true;
+  self->leaderless_since_.reset();
   self->set_leads(true);
 }
 
@@ -278,7 +298,7 @@ asio::awaitable<void> Group::Impl::follow(std::shared_ptr<Impl> self, std::uint6
 void Group::Impl::set_leads(bool leads) {
   if (leads_ == leads) return;
   leads_ = leads;
-  events_.on_leading(leads);
+  events_.on_leading(leads && watch_.blocker().empty());
 }
 
 // Each trouble once, until there is another one with the same node or caller.
@@ -309,6 +329,7 @@ std::string Group::Impl::new_key() {
 
 asio::awaitable<Result<std::string>> Group::Impl::propose(std::string command, Repetition repetition,
                                                           milliseconds patience, Proposer proposer) {
+  if (!watch_.blocker().empty()) co_return make_error(Errc::not_leader, watch_.blocker());
   const Term term = term_;
   ProposeOptions options;
   options.deadline = in(patience);
@@ -382,6 +403,44 @@ asio::awaitable<Result<void>> Group::Impl::take_snapshot() {
   co_return Result<void>();
 }
 
+asio::awaitable<Result<std::string>> Group::Impl::backup(milliseconds patience) {
+  if (options_.led_by) co_return make_error(Errc::not_leader, options_.led_by().name + " has the state");
+  const TimePoint deadline = in(patience);
+  Result<void> done = co_await catch_up(patience);
+  // A snapshot that is being written may be older than this call.
+  for (bool again = done.has_value(); again;) {
+    done = co_await take_snapshot();
+    again = !done && done.error().code == Errc::change_in_progress && runtime_.now() < deadline;
+    const TimePoint next = in(retry_pause);
+    if (again) co_await runtime_.sleep_until(next);
+  }
+  if (!done) co_return done.error();
+  Result<std::string> bytes = make_error(Errc::stopped, options_.name);
+  const GroupRecord record = watch_.record();
+  std::function<void()> work = [&] { bytes = encode_backup(*snapshots_, record); };
+  co_await runtime_.run(Lane::snapshot, std::move(work));
+  co_return bytes;
+}
+
+std::vector<GroupMember> Group::Impl::members(const CoreStatus& core) const {
+  std::vector<GroupMember> all;
+  const auto add = [&](const Member& member, GroupMember::Kind kind) {
+    const bool is_self = member.id == core.id;
+    all.push_back({std::string(member_name(member.id)), member.address, kind, is_self || is_leader(core, member.id)});
+    const auto peer = std::ranges::find(core.peers, member.id, &PeerStatus::id);
+    if (peer == core.peers.end()) return;
+    all.back().heard = all.back().heard || peer->in_contact;
+    // The log of a refounded group begins at a very high index.
+    all.back().lag = distance(peer->match.is_zero() ? core.first.index : peer->match, core.commit);
+    const TimePoint now = runtime_.now();
+    const TimePoint last = std::max(leader_since_, transport_.last_heard(member.id).value_or(now));
+    all.back().silent_for = std::chrono::duration_cast<milliseconds>(now - last);
+  };
+  for (const Member& member : core.configuration.voters) add(member, GroupMember::Kind::voter);
+  for (const Member& member : core.configuration.learners) add(member, GroupMember::Kind::learner);
+  return all;
+}
+
 GroupStatus Group::Impl::status_while_waiting() const {
   GroupStatus status;
   status.name = options_.name;
@@ -407,24 +466,19 @@ GroupStatus Group::Impl::status() const {
   status.term = node.core.term.value();
   status.committed = node.core.commit.value();
   status.applied = node.core.applied.value();
-  const auto add = [&](const Member& member, GroupMember::Kind kind) {
-    const auto peer = std::find_if(node.core.peers.begin(), node.core.peers.end(),
-                                   [&](const PeerStatus& one) { return one.id == member.id; });
-    const bool heard = member.id == node.core.id || is_leader(node.core, member.id) ||
-                       (peer != node.core.peers.end() && peer->in_contact);
-    status.members.push_back({std::string(member_name(member.id)), member.address, kind, heard});
-    if (peer != node.core.peers.end()) {
-      status.members.back().lag = status.committed - std::min(status.committed, peer->match.value());
-    }
-    if (is_leader(node.core, member.id)) {
-      status.leader_name = member_name(member.id);
-      status.leader_address = member.address;
-    }
-  };
-  for (const Member& member : node.core.configuration.voters) add(member, GroupMember::Kind::voter);
-  for (const Member& member : node.core.configuration.learners) add(member, GroupMember::Kind::learner);
+  status.members = members(node.core);
+  status.group_id = watch_.record().id;
+  status.foreign_nodes = watch_.foreign_nodes();
+  for (const Member& member : node.core.configuration.voters) {
+    if (!is_leader(node.core, member.id) || !watch_.blocker().empty()) continue;
+    status.leader_name = member_name(member.id);
+    status.leader_address = member.address;
+  }
   if (node.failed) {
     status.trouble = node.failed->message();
+  } else if (!watch_.blocker().empty()) {
+    status.role = Role::candidate;
+    status.trouble = watch_.blocker();
   } else if (node.blank) {
     status.trouble = searching_.empty() ? "belongs to no group yet" : searching_;
   } else if (status.leader_address.empty()) {
@@ -441,6 +495,7 @@ GroupStatus Group::Impl::status() const {
 asio::awaitable<void> Group::Impl::stop() {
   stopping_ = true;
   co_await node_.stop();
+  co_await watch_.stop();
   set_leads(false);
 }
 
@@ -490,6 +545,10 @@ asio::awaitable<Result<void>> Group::remove(std::string member, milliseconds pat
 
 asio::awaitable<Result<void>> Group::take_snapshot() {
   return impl_->take_snapshot();
+}
+
+asio::awaitable<Result<std::string>> Group::backup(milliseconds patience) {
+  return impl_->backup(patience);
 }
 
 }  // namespace orchestrator::group

@@ -1,14 +1,13 @@
 // Keeps a node's name in a small file.
 #include "group/node_name.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <fstream>
 #include <iterator>
 #include <system_error>
+
+#include "group/durable_file.hpp"
 
 namespace orchestrator::group {
 namespace {
@@ -19,20 +18,6 @@ constexpr const char* file_name = "node-name";
 consensus::Error failure(const std::filesystem::path& path, int number) {
   return consensus::make_error(consensus::Errc::storage_failed,
                                path.string() + ": " + std::generic_category().message(number));
-}
-
-// Synced before it has its place, so that a crash leaves the file whole or absent.
-consensus::Result<void> write_file(const std::filesystem::path& path, const std::string& text) {
-  const std::string unfinished = path.string() + ".new";
-  const int file = ::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (file < 0) return failure(path, errno);
-  const bool written =
-      ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()) && ::fsync(file) == 0;
-  const int number = errno;
-  ::close(file);
-  if (!written) return failure(path, number);
-  if (::rename(unfinished.c_str(), path.c_str()) != 0) return failure(path, errno);
-  return {};
 }
 
 std::string read_name(std::ifstream& file) {
@@ -62,8 +47,8 @@ consensus::Result<std::string> kept_node_name(const std::filesystem::path& folde
   std::ifstream file(path);
   if (!file && errno != ENOENT) return failure(path, errno);
   if (!file) {
-    const consensus::Result<void> written = write_file(path, proposal + "\n");
-    if (!written) return written.error();
+    code = write_durably(path, proposal + "\n");
+    if (code) return failure(path, code.value());
     return proposal;
   }
   std::string name = read_name(file);

@@ -5,6 +5,7 @@ add_library(orchestrator_server STATIC
   backend.cpp
   backend_watch.cpp
   command_line.cpp
+  disaster_commands.cpp
   housekeeping.cpp
   http_service.cpp
   leadership_controller.cpp

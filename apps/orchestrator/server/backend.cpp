@@ -12,6 +12,7 @@
 
 #include "configuration/address.hpp"
 #include "group/damaged_log.hpp"
+#include "group/node_ports.hpp"
 #include "server/state_access.hpp"
 #include "settings/group_settings.hpp"
 #include "state/mysql_settings.hpp"
@@ -19,6 +20,8 @@
 
 namespace orchestrator {
 namespace {
+
+using group::has_log;
 
 state::Result<std::unique_ptr<state::Database>> open_database(const Configuration& configuration,
                                                               const StateOwner& owner) {
@@ -68,10 +71,6 @@ state::Result<std::string> set_aside(const Configuration& configuration, const S
       return set_tables_aside(settings, database_options(configuration, owner));
   }
   return state::make_error(state::Errc::invalid_argument, backend_name(settings));
-}
-
-bool has_log(const std::filesystem::path& folder) {
-  return std::filesystem::exists(folder / "log.db");
 }
 
 state::Result<std::unique_ptr<state::State>> state_in(state::Result<std::unique_ptr<state::Database>> database) {
@@ -133,6 +132,21 @@ std::string backend_name(const BackendSettings& settings) {
     return settings.sqlite_file;
   }
   return fmt::format("mysql://{}@{}/{}", settings.user, to_text({settings.host, settings.port}), settings.database);
+}
+
+state::Result<std::string> set_state_aside(const Configuration& configuration, const std::string& hostname) {
+  const StateOwner owner{hostname, std::make_shared<state::LeaseStatus>([] {})};
+  auto opened = state_in(open_database(configuration, owner));
+  if (opened) {
+    const auto applied = (*opened)->applied();
+    if (applied && *applied == 0) {
+      return std::string();
+    }
+    opened->reset();
+  } else if (opened.error().code != state::Errc::incomplete && opened.error().code != state::Errc::corrupt) {
+    return opened.error();
+  }
+  return set_aside(configuration, owner);
 }
 
 state::Result<std::unique_ptr<state::State>> open_state(const Configuration& configuration,

@@ -32,6 +32,10 @@ struct StateOwner {
                                                                       const std::filesystem::path& log_folder,
                                                                       const StateOwner& owner);
 
+// If the backend has a state, moves it to other names and returns them; else returns "". Blocks. Errors as above.
+[[nodiscard]] state::Result<std::string> set_state_aside(const Configuration& configuration,
+                                                         const std::string& hostname);
+
 // Precondition: the backend is a MySQL database.
 [[nodiscard]] state::MysqlOptions database_options(const Configuration& configuration, const StateOwner& owner);
 

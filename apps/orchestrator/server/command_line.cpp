@@ -46,6 +46,12 @@ constexpr std::array commands{
     CommandDescription{"[-config FILE] doctor", "doctor",
                        "say what keeps this node from doing its work: disks, certificates, backend, peers, quorum, "
                        "clock, versions; exit status 1 if anything does"},
+    CommandDescription{"[-config FILE] restore BACKUP", "restore",
+                       "after all nodes are lost: make this stopped node, which has no log, the first of a new group "
+                       "with the state from a file that orchestrator-client -c backup wrote"},
+    CommandDescription{"[-config FILE] refound", "refound",
+                       "after the majority is lost for good: make this stopped node the first of a new group with the "
+                       "state that it has; refused while a quorum answers"},
     CommandDescription{"[-config FILE] -c access-token [-owner NAME]", "-c access-token",
                        "have the server of this configuration, which runs here, generate an access token, and print "
                        "it; only the server's user and root can. A browser acquires it at "
@@ -241,6 +247,15 @@ CommandLine command_of(const Parsed& parsed) {
   if (parsed.help || parsed.words.empty() || parsed.words.front() == "help") {
     return HelpCommand{};
   }
+  if (parsed.noop && (parsed.words.front() == "restore" || parsed.words.front() == "refound")) {
+    return UsageError{fmt::format("{} has no dry run; leave -noop out", parsed.words.front())};
+  }
+  if (parsed.words.front() == "restore") {
+    if (parsed.words.size() != 2) {
+      return UsageError{"restore takes one backup file: orchestrator [-config FILE] restore BACKUP"};
+    }
+    return RestoreCommand{parsed.serve.config_file, std::string(parsed.words[1])};
+  }
   if (parsed.words.size() > 1) {
     return UsageError{
         fmt::format("unexpected '{}' after '{}'; flags come before the word", parsed.words[1], parsed.words.front())};
@@ -255,6 +270,9 @@ CommandLine command_of(const Parsed& parsed) {
   }
   if (parsed.words.front() == "check-config") {
     return CheckConfigurationCommand{parsed.serve.config_file};
+  }
+  if (parsed.words.front() == "refound") {
+    return RefoundCommand{parsed.serve.config_file};
   }
   if (parsed.words.front() == "doctor") {
     return DoctorCommand{parsed.serve.config_file};

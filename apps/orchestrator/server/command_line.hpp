@@ -39,6 +39,17 @@ struct AccessTokenCommand {
   std::string owner;  // "" for the name of who runs it
 };
 
+// orchestrator [-config FILE] restore BACKUP: founds a new group of this stopped node from a backup.
+struct RestoreCommand {
+  std::string config_file;
+  std::string backup_file;
+};
+
+// orchestrator [-config FILE] refound: founds a new group of this stopped node from its own log.
+struct RefoundCommand {
+  std::string config_file;
+};
+
 struct VersionCommand {};
 struct HelpCommand {};
 // orchestrator -completion SHELL: prints the completion script.
@@ -55,8 +66,9 @@ struct UsageError {
   std::string message;
 };
 
-using CommandLine = std::variant<ServeCommand, CheckConfigurationCommand, DoctorCommand, AccessTokenCommand,
-                                 VersionCommand, HelpCommand, CompletionCommand, ManualCommand, UsageError>;
+using CommandLine =
+    std::variant<ServeCommand, CheckConfigurationCommand, DoctorCommand, AccessTokenCommand, RestoreCommand,
+                 RefoundCommand, VersionCommand, HelpCommand, CompletionCommand, ManualCommand, UsageError>;
 
 // Flags take one or two dashes, "-x value" or "-x=value", and come before the word, as the legacy program has it.
 // Arguments without the program's name. Pure.

@@ -17,6 +17,7 @@
 #include <optional>
 #include <utility>
 
+#include "group/damaged_log.hpp"
 #include "group/group.hpp"
 #include "server/backend.hpp"
 #include "server/housekeeping.hpp"
@@ -61,6 +62,20 @@ bool has_other_voters(const group::GroupStatus& status) {
   });
 }
 
+bool set_superseded_data_aside(const Configuration& configuration, const std::string& address) {
+  const auto log = group::prepare_to_rejoin(configuration.raft.data_dir, address);
+  if (!log) {
+    spdlog::error("cannot set the old log aside: {}; move RaftDataDir away and start this node", log.error().message());
+    return false;
+  }
+  spdlog::warn("this node joins the group as a new member; its old log is kept in {}", log->string());
+  const auto state = set_state_aside(configuration, machine_name());
+  if (state && !state->empty()) {
+    spdlog::warn("its old state is kept in {}", *state);
+  }
+  return true;  // a state that is still there is dealt with when it is opened
+}
+
 }  // namespace
 
 // Everything lives on one event loop, except what blocks: the state's database and the group's log have threads of
@@ -84,6 +99,8 @@ class Server {
   [[nodiscard]] bool may_join_anew() const { return may_join_anew_; }
   // After run(): another server has the state now, or has it no more.
   [[nodiscard]] bool begins_anew() const { return begins_anew_; }
+  // After run(): the group has gone on without this node, at that address; else "".
+  [[nodiscard]] const std::string& superseded_at() const { return superseded_at_; }
   [[nodiscard]] const Configuration& configuration() const { return configuration_; }
 
  private:
@@ -115,6 +132,7 @@ class Server {
   bool may_join_anew_ = false;
   bool begins_anew_ = false;
   bool is_ending_ = false;
+  std::string superseded_at_;
 
   Metrics metrics_{program_version()};
   asio::io_context context_{1};
@@ -207,6 +225,11 @@ group::GroupEvents Server::group_events() {
   events.on_leading = [this](bool) { controller_->on_leading(); };
   events.on_other_leader = [this](std::string_view name) { controller_->on_other_leader(name); };
   events.on_news = [](const std::string& line) { spdlog::info("group: {}", line); };
+  events.on_warning = [](const std::string& line) { spdlog::warn("group: {}", line); };
+  events.on_superseded = [this](const std::string& reason, const std::string& address) {
+    begin_anew(reason);
+    superseded_at_ = begins_anew_ ? address : "";
+  };
   events.on_failed = [this](const group::Error& error) { on_group_failed(error); };
   return events;
 }
@@ -220,6 +243,7 @@ bool Server::make_group() {
   access_.complete(*options, configuration_);
   if (configuration_.raft.enabled) {
     options->configured = {.nodes = configuration_.raft.nodes, .join = configuration_.raft.join};
+    options->remove_silent_after = configuration_.raft.remove_silent_voter;
   }
   const auto executor = context_.get_executor();
   group_ = std::make_unique<group::Group>(executor, std::move(*options), *timed_state_machine_, group_events());
@@ -462,12 +486,18 @@ int serve(const ServeCommand& command, Configuration configuration, const Config
   auto attempt = StateAccess::Attempt::first;
   for (bool again = true, anew = false; again;) {
     bool begins_anew = false;
+    std::string superseded_at;
     {
       Server server(command, configuration, files, attempt, service_manager);
       status = server.run();
       again = server.may_join_anew() && !anew;
       begins_anew = server.begins_anew();
+      superseded_at = server.superseded_at();
       configuration = server.configuration();
+    }
+    if (!superseded_at.empty() && !set_superseded_data_aside(configuration, superseded_at)) {
+      status = 1;
+      break;
     }
     if (begins_anew) {
       attempt = StateAccess::Attempt::again;

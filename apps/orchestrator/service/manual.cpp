@@ -107,7 +107,7 @@ std::string completion_script() {
   return fmt::format(R"(_orchestrator() {{
   local word=${{COMP_WORDS[COMP_CWORD]}} previous=${{COMP_WORDS[COMP_CWORD-1]}}
   case $previous in
-    -config|--config) compopt -o filenames; mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
+    -config|--config|restore) compopt -o filenames; mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
     -c) mapfile -t COMPREPLY < <(compgen -W 'access-token' -- "$word") ;;
     -completion) mapfile -t COMPREPLY < <(compgen -W 'bash' -- "$word") ;;
     -manual) mapfile -t COMPREPLY < <(compgen -W 'orchestrator orchestrator.conf.json' -- "$word") ;;

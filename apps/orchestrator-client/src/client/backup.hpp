@@ -1,0 +1,15 @@
+// The command backup: keeps the server's answer in a file.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "client/failure.hpp"
+
+namespace orchestrator::client {
+
+// Checks the backup's checksum and writes it atomically, with mode 0600. Returns the line to print. After a failure
+// the file is as it was.
+Result<std::string> save_backup(const std::string& file, std::string_view backup);
+
+}  // namespace orchestrator::client
