@@ -30,6 +30,10 @@ constexpr Key raft_keys[] = {
     Key{"RaftJoin", raft<&RaftSettings::join>,
         "Any members of a group, as host or host:port: a node without a group joins theirs instead of forming one."}
         .restart(),
+    Key{"RaftRemoveSilentVoterSeconds", raft<&RaftSettings::remove_silent_voter>,
+        "The leader removes a voter that has been silent for so long, once its replacement votes. The removed node "
+        "joins again if it returns. 0: never."}
+        .restart(),
     Key{"RaftSSLPrivateKeyFile", raft<&RaftSettings::ssl_private_key_file>,
         "Key of this node's certificate. With the next two, nodes speak TLS and check each other's certificates."}
         .restart(),
