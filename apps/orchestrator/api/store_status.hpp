@@ -9,16 +9,19 @@
 namespace orchestrator::api {
 
 struct StoredMaster {
-  std::string alias{};
+  std::string alias{};   // the cluster's present one; that of the key if the cluster has been forgotten
   std::string value{};   // host:port; "" when the store has none
   std::string master{};  // what it should be; "" while no writable master answers
   std::uint64_t epoch = 0;
   bool is_in_step = false;  // all five keys
+  std::string key{};        // the first of them
+  bool is_former = false;   // from an earlier alias, name or prefix
+  std::string problem{};    // with its remedy, if the key is not updated any more
 };
 
 struct StoreStatus {
   std::string store{};
-  std::string error{};       // why it cannot be read now; there are no clusters then
+  std::string error{};       // why it cannot be read or written now
   std::string last_error{};  // of a publication by this leader, also when later ones succeeded
   std::chrono::system_clock::time_point last_error_at{};
   std::vector<StoredMaster> clusters{};
@@ -32,6 +35,13 @@ struct StoreHealth {
   std::string error{};       // why it is not in sync
   std::string last_error{};  // also when later calls succeeded
   std::chrono::system_clock::time_point last_error_at{};
+};
+
+// What an operator no longer wants to be updated.
+struct Retirement {
+  enum class Kind { key, store };
+  Kind kind = Kind::key;
+  std::string name{};  // a key or a prefix; a Consul data center, "consul", "etcd" or "zookeeper"
 };
 
 }  // namespace orchestrator::api

@@ -2,9 +2,12 @@
 add_library(orchestrator_leader STATIC
   address_cache.cpp
   configured_stores.cpp
+  key_registry.cpp
   leader_services.cpp
   observation_log.cpp
   publication_history.cpp
+  published_key_rows.cpp
+  published_keys.cpp
   published_masters.cpp
   publishing.cpp
   recorded_fleet.cpp
@@ -13,6 +16,9 @@ add_library(orchestrator_leader STATIC
   renamed_instance.cpp
   repair_check.cpp
   store_reconciler.cpp
+  store_set.cpp
+  store_status.cpp
+  store_writes.cpp
   stored_observation.cpp)
 orchestrator_configure_target(orchestrator_leader)
 target_link_libraries(orchestrator_leader

@@ -2,6 +2,8 @@
 #include "leader/configured_stores.hpp"
 
 #include <array>
+#include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "kvstore/etcd.hpp"
@@ -37,7 +39,7 @@ kvstore::Result<ConfiguredStore> consul_store(const KvSettings& settings) {
                         ? static_cast<std::size_t>(settings.consul_max_kvs_per_transaction)
                         : keys_of_a_cluster;
   auto store = in_batches_of(keys, kvstore::make_consul_store(options));
-  if (store && settings.consul_cross_data_center_distribution) {
+  if (store) {
     store->datacenters = std::make_shared<kvstore::ConsulDatacenters>(std::move(options));
   }
   return store;
@@ -86,12 +88,12 @@ kvstore::Result<ConfiguredStore> zookeeper_store(const KvSettings& settings) {
 
 kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings& settings) {
   const std::array kinds{
-      std::pair{!settings.consul_address.empty(), &consul_store},
-      std::pair{!settings.etcd_addresses.empty(), &etcd_store},
-      std::pair{!settings.zk_address.empty(), &zookeeper_store},
+      std::tuple{std::string_view("consul"), !settings.consul_address.empty(), &consul_store},
+      std::tuple{std::string_view("etcd"), !settings.etcd_addresses.empty(), &etcd_store},
+      std::tuple{std::string_view("zookeeper"), !settings.zk_address.empty(), &zookeeper_store},
   };
   std::vector<ConfiguredStore> stores;
-  for (const auto& [is_configured, make] : kinds) {
+  for (const auto& [kind, is_configured, make] : kinds) {
     if (!is_configured) {
       continue;
     }
@@ -99,6 +101,7 @@ kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings
     if (!store) {
       return store.error();
     }
+    store->kind = kind;
     stores.push_back(std::move(*store));
   }
   return stores;

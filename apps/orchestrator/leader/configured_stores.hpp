@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "configuration/service_settings.hpp"
@@ -13,8 +14,8 @@ namespace orchestrator {
 struct ConfiguredStore {
   std::shared_ptr<kvstore::KvStore> store;
   std::size_t max_keys_per_write = 0;
-  // Set when the store stands for all datacenters that its agent knows.
-  std::shared_ptr<kvstore::ConsulDatacenters> datacenters{};
+  std::shared_ptr<kvstore::ConsulDatacenters> datacenters{};  // set for Consul
+  std::string kind{};                                         // KeyPlace::store
 };
 
 // Reads TLS files and connects to nothing. Errors: an address, account or TLS file that cannot be used.

@@ -40,13 +40,21 @@ asio::awaitable<void> rename_annotations(api::OperatorStore& operators,
   }
 }
 
+asio::awaitable<state::Result<void>> apply_as_leader(StateClient& state, std::vector<state::Command> commands) {
+  const auto answers = co_await state.apply(std::move(commands), group::Repetition::harmless, group::Proposer::leader);
+  if (!answers) {
+    co_return answers.error();
+  }
+  co_return state::Result<void>();
+}
+
 }  // namespace
 
 kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_io_executor executor,
                                                                       const Configuration& configuration,
                                                                       const LeaderPorts& ports,
                                                                       topology::Probing probing) {
-  std::shared_ptr<LeaderServices> leader_services(new LeaderServices(probing));
+  std::shared_ptr<LeaderServices> leader_services(new LeaderServices(ports.state, probing));
   LeaderServices* const self = leader_services.get();
   const auto picture = [self] { return self->discovery_->topology(); };
   leader_services->recorder_ = std::make_unique<Recorder>(executor, ports.state, picture);
@@ -87,7 +95,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_
        .epoch = [&state = ports.state] { return state.applied(); },
        .on_report = [&metrics = ports.metrics](const auto& report) { metrics.published(report); },
        .inspect = [self](topology::InstanceKey key) { return self->discovery_->inspect(std::move(key)); },
-       .grant_claimed_alias = [self](const auto& cluster) { self->discovery_->grant_claimed_alias(cluster); }},
+       .grant_claimed_alias = [self](const auto& cluster) { self->discovery_->grant_claimed_alias(cluster); },
+       .apply = [&state = ports.state](auto commands) { return apply_as_leader(state, std::move(commands)); }},
       picture, still_leads);
   if (!publishing) {
     return publishing.error();
@@ -134,6 +143,12 @@ asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configur
   if (!memory) {
     co_return memory.error();
   }
+  const auto all_rows = [](state::State& state) { return state.all<state::KeyValue>(); };
+  const auto rows = co_await state_.ask(all_rows);
+  if (!rows) {
+    co_return rows.error();
+  }
+  publishing_->load(*rows);
   const auto known = memory->observations.size();
   discovery_->restore(std::move(*memory));
   for (const auto& seed : configuration.discovery.seeds) {

@@ -51,10 +51,11 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   [[nodiscard]] ReadinessService& readiness() { return *readiness_; }
 
  private:
-  explicit LeaderServices(topology::Probing probing) : probing_(probing) {}
+  LeaderServices(StateClient& state, topology::Probing probing) : state_(state), probing_(probing) {}
   [[nodiscard]] RecoveryParts recovery_parts(const LeaderPorts& ports);
   [[nodiscard]] topology::DiscoveryPolicy policy(const Configuration& configuration) const;
 
+  StateClient& state_;
   topology::Probing probing_;
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<topology::Discovery> discovery_;

@@ -1,7 +1,22 @@
 // Picks the masters that are published.
 #include "leader/published_masters.hpp"
 
+#include <utility>
+
 namespace orchestrator {
+
+const topology::Cluster* cluster_with(const topology::Topology& topology, const topology::InstanceKey& key) {
+  const auto index = topology.find(key);
+  return index ? &topology.cluster_of(topology.node(*index)) : nullptr;
+}
+
+std::optional<PublishedMaster> live_master(const topology::Topology& topology, const topology::Cluster& cluster) {
+  const auto master = topology.writable_master(cluster);
+  if (!master || !topology.node(*master).observation->check.last_check_valid) {
+    return std::nullopt;
+  }
+  return PublishedMaster{cluster.alias, topology.node(*master).key(), topology.node(*master).observation->address};
+}
 
 std::vector<PublishedMaster> masters_to_publish(const topology::Topology& topology,
                                                 std::optional<topology::ClusterIndex> only) {
@@ -9,12 +24,8 @@ std::vector<PublishedMaster> masters_to_publish(const topology::Topology& topolo
   for (topology::ClusterIndex index = 0; index < topology.clusters().size(); ++index) {
     const auto& cluster = topology.cluster(index);
     const bool is_wanted = only ? *only == index : cluster.claimed_alias.empty();
-    if (!is_wanted) {
-      continue;
-    }
-    const auto master = topology.writable_master(cluster);
-    if (master && topology.node(*master).observation->check.last_check_valid) {
-      masters.push_back({cluster.alias, topology.node(*master).key(), topology.node(*master).observation->address});
+    if (auto master = is_wanted ? live_master(topology, cluster) : std::nullopt) {
+      masters.push_back(std::move(*master));
     }
   }
   return masters;

@@ -17,6 +17,14 @@ struct PublishedMaster {
   friend bool operator==(const PublishedMaster&, const PublishedMaster&) = default;
 };
 
+// Null for an unknown server.
+[[nodiscard]] const topology::Cluster* cluster_with(const topology::Topology& topology,
+                                                    const topology::InstanceKey& key);
+
+// The cluster's writable master, unless its latest check failed.
+[[nodiscard]] std::optional<PublishedMaster> live_master(const topology::Topology& topology,
+                                                         const topology::Cluster& cluster);
+
 // The writable master of each cluster, or of the one given, in the order of cluster names. A master whose latest check
 // failed is left out: what a store says of its cluster stays as it is until a live master is known. So is, unless it is
 // the one given, a cluster with a claim to another one's alias (topology::rival_masters). Pure.

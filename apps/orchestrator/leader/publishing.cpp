@@ -13,10 +13,10 @@
 #include <utility>
 
 #include "leader/address_cache.hpp"
-#include "leader/configured_stores.hpp"
 #include "leader/gather.hpp"
-#include "leader/published_masters.hpp"
-#include "leader/store_reconciler.hpp"
+#include "leader/store_set.hpp"
+#include "leader/store_status.hpp"
+#include "leader/store_writes.hpp"
 
 namespace orchestrator {
 
@@ -26,29 +26,16 @@ using std::chrono::steady_clock;
 namespace {
 
 constexpr std::chrono::seconds upkeep_interval{1};
-constexpr std::chrono::seconds datacenter_interval{60};
-constexpr std::chrono::seconds datacenter_deadline{2};
-constexpr std::chrono::milliseconds wait_for_late_stores{500};
+constexpr std::chrono::seconds datacenter_interval{3};
 constexpr std::chrono::seconds repair_probe_timeout{3};
 
-kvstore::PublisherOptions publisher_options(const asio::any_io_executor& executor, const PublishingSettings& settings,
-                                            Publishing::MayWrite may_write) {
-  kvstore::PublisherOptions options;
-  options.timeout_per_cluster = std::chrono::milliseconds(10);
-  // People write ZooKeeper's paths with a slash in front; keys have none.
-  const auto& prefix = settings.kv.cluster_master_prefix;
-  options.prefix = prefix.substr(std::min(prefix.find_first_not_of('/'), prefix.size()));
-  if (may_write) {
-    // The publisher works on a strand of its own.
-    options.may_write = [executor, may_write = std::move(may_write)] {
-      return asio::co_spawn(executor, may_write(), asio::use_awaitable);
-    };
-  }
-  return options;
+// People write ZooKeeper's paths with a slash in front; keys have none.
+std::string key_prefix(const std::string& configured) {
+  return kvstore::master_key(configured.substr(std::min(configured.find_first_not_of('/'), configured.size())), "");
 }
 
-bool has_taken_all(const kvstore::StoreReport& report) {
-  return std::ranges::none_of(report.clusters, [](const auto& cluster) { return cluster.error.has_value(); });
+std::string value_of(const topology::InstanceKey& master) {
+  return kvstore::master_pairs("", {"any", master.hostname, master.port}).front().value;
 }
 
 }  // namespace
@@ -62,77 +49,73 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
 
   Impl(const asio::any_io_executor& executor, const PublishingSettings& settings, Picture picture, MayWrite may_write)
       : settings_(settings),
-        options_(publisher_options(executor, settings, std::move(may_write))),
         picture_(std::move(picture)),
+        may_write_(std::move(may_write)),
+        registry_(
+            std::make_shared<KeyRegistry>(executor, key_prefix(settings.kv.cluster_master_prefix), settings.apply)),
+        stores_(settings.kv, keys(),
+                [this](const auto& member, const auto& store) { return make_reconciler(member, store); }),
         addresses_(executor, settings.address_lifetime),
-        timer_(executor) {}
+        timer_(executor),
+        datacenter_timer_(executor) {}
 
-  kvstore::Result<void> open_stores();
+  [[nodiscard]] StoreSet& stores() { return stores_; }
+  [[nodiscard]] KeyRegistry& registry() { return *registry_; }
   void start();
   void stop();
   asio::awaitable<kvstore::PublishReport> submit(TopologyPtr picture, Only only);
   asio::awaitable<kvstore::PublishReport> submit(PublishedMaster promoted);
   asio::awaitable<std::vector<api::StoreStatus>> status(TopologyPtr picture, Only only);
-  [[nodiscard]] std::vector<api::StoreHealth> health() const {
-    std::vector<api::StoreHealth> stores;
-    std::ranges::transform(reconcilers_, std::back_inserter(stores), &StoreReconciler::health);
-    return stores;
-  }
-  [[nodiscard]] std::uint64_t revision() const noexcept { return revision_; }
+  asio::awaitable<topology::Result<void>> retire(api::Retirement retirement);
+  [[nodiscard]] std::uint64_t revision() const noexcept { return revision_ + registry_->keys().revision(); }
 
  private:
-  static asio::awaitable<void> keep_up(std::shared_ptr<Impl> self);
-  static asio::awaitable<Masters> masters_in(std::shared_ptr<Impl> self, TopologyPtr picture, Only only);
+  using Self = std::shared_ptr<Impl>;
+
+  [[nodiscard]] PublishedKeys& keys() { return registry_->keys(); }
+  std::shared_ptr<StoreReconciler> make_reconciler(const StoreSet::Member& member, const ConfiguredStore& store);
+  asio::awaitable<void> announce(const StoreSet::Member& member, const Masters& masters);
+  static asio::awaitable<void> keep_up(Self self);
+  static asio::awaitable<void> follow_datacenters(Self self);
+  void log_new_warnings(const topology::Topology& picture);
+  TopologyPtr update_keys();
+  static asio::awaitable<Masters> wanted(Self self, KeyPlace place);
+  static asio::awaitable<Masters> publishable(Self self, std::vector<PublishedMaster> published);
   asio::awaitable<Masters> with_addresses(std::vector<PublishedMaster> published);
-  using Write = decltype(&StoreReconciler::publish);
-  asio::awaitable<kvstore::PublishReport> publish(Masters masters, Write write,
-                                                  GatherLimits<kvstore::StoreReport> limits);
-  static asio::awaitable<RepairVerdict> check(std::shared_ptr<Impl> self, StoreRepair repair);
+  static asio::awaitable<RepairVerdict> check(Self self, StoreRepair repair);
   asio::awaitable<ObservationPtr> probe(topology::InstanceKey key);
-  asio::awaitable<void> look_for_datacenters();
-  void use(const std::vector<ConfiguredStore>& stores);
-  std::shared_ptr<StoreReconciler> make_reconciler(const ConfiguredStore& store);
-  void warn_of_rivals(const topology::Topology& picture);
 
   const PublishingSettings settings_;
-  const kvstore::PublisherOptions options_;
   Picture picture_;
+  MayWrite may_write_;
+  std::shared_ptr<KeyRegistry> registry_;
+  StoreSet stores_;
   AddressCache addresses_;
-  std::vector<ConfiguredStore> configured_;
-  std::vector<std::shared_ptr<StoreReconciler>> reconcilers_;
-  steady_clock::time_point next_datacenter_look_{};
   asio::steady_timer timer_;
+  asio::steady_timer datacenter_timer_;
   std::uint64_t revision_ = 0;
   bool stopped_ = false;                  // another node publishes, and what shows the picture may be gone
-  std::set<std::string> warnings_;        // of rivals that are still there
+  std::set<std::string> warnings_;        // whose cause is still there
   std::set<std::string> loopback_hosts_;  // that were warned of
 };
 
 // ---- Which stores --------------------------------------------------------------------------------------------------
 
-// Stores that are in use already get their new connections from keep_up().
-kvstore::Result<void> Publishing::Impl::open_stores() {
-  auto stores = configured_stores(settings_.kv);
-  if (!stores) {
-    return stores.error();
-  }
-  configured_ = std::move(*stores);
-  if (reconcilers_.empty()) {
-    for (const auto& store : configured_) {
-      reconcilers_.push_back(make_reconciler(store));
-    }
-  }
-  next_datacenter_look_ = {};
-  timer_.cancel();
-  return {};
-}
-
-std::shared_ptr<StoreReconciler> Publishing::Impl::make_reconciler(const ConfiguredStore& store) {
-  auto options = options_;
-  options.max_keys_per_write = store.max_keys_per_write;
+std::shared_ptr<StoreReconciler> Publishing::Impl::make_reconciler(const StoreSet::Member& member,
+                                                                   const ConfiguredStore& store) {
+  const kvstore::PublisherOptions options{.prefix = member.place.prefix,
+                                          .max_keys_per_write = store.max_keys_per_write,
+                                          .may_write = may_write_,
+                                          .timeout_per_cluster = std::chrono::milliseconds(10)};
   StoreReconciler::Ports ports;
-  ports.wanted = [this] { return masters_in(shared_from_this(), picture_(), std::nullopt); };
+  ports.wanted = [this, place = member.place] { return wanted(shared_from_this(), place); };
   ports.check = [this](StoreRepair repair) { return check(shared_from_this(), std::move(repair)); };
+  ports.is_former = [this, prefix = member.place.prefix](const kvstore::ClusterMaster& master) {
+    const auto picture = picture_();
+    const auto* cluster = cluster_with(*picture, {master.hostname, master.port});
+    return prefix != keys().prefix() || (cluster != nullptr && cluster->alias != master.alias);
+  };
+  ports.before_write = [this, member](const Masters& masters) { return announce(member, masters); };
   ports.on_report = [weak = weak_from_this()](const kvstore::PublishReport& report) {
     if (const auto self = weak.lock()) {
       ++self->revision_;
@@ -142,87 +125,79 @@ std::shared_ptr<StoreReconciler> Publishing::Impl::make_reconciler(const Configu
   return std::make_shared<StoreReconciler>(timer_.get_executor(), store.store, options, std::move(ports));
 }
 
-// A store that stays keeps its reconciler, which knows the epochs that it has written.
-void Publishing::Impl::use(const std::vector<ConfiguredStore>& stores) {
-  auto unused = std::exchange(reconcilers_, {});
-  for (const auto& each : stores) {
-    const auto known = std::ranges::find(unused, each.store->name(), &StoreReconciler::name);
-    const auto reconciler = known == unused.end() ? make_reconciler(each) : *known;
-    std::erase(unused, reconciler);
-    reconciler->reconnect(each.store);
-    reconciler->start();
-    reconcilers_.push_back(reconciler);
+// The state learns of a key before the store does, so that a crash in between leaves no key behind.
+asio::awaitable<void> Publishing::Impl::announce(const StoreSet::Member& member, const Masters& masters) {
+  const auto picture = picture_();
+  bool has_added =
+      !member.datacenter.empty() && keys().set_datacenter(member.datacenter, PublishedKeys::Datacenter::in_use);
+  for (const auto& master : masters) {
+    has_added = keys().add(member.place, {master.alias, {master.hostname, master.port}}, *picture) || has_added;
   }
-  for (const auto& reconciler : unused) {
-    reconciler->stop();
+  if (has_added) {
+    registry_->note_addition();
   }
-}
-
-// Until the agent has named its datacenters, its own one stands for them.
-asio::awaitable<void> Publishing::Impl::look_for_datacenters() {
-  next_datacenter_look_ = steady_clock::now() + datacenter_interval;
-  const auto configured = configured_;
-  std::vector<ConfiguredStore> stores;
-  for (const auto& each : configured) {
-    std::vector members{each.store};
-    if (each.datacenters) {
-      const auto deadline = steady_clock::now() + datacenter_deadline;
-      auto found = co_await each.datacenters->stores(deadline);
-      if (found) {
-        members = std::move(*found);
-      } else {
-        next_datacenter_look_ = {};
-      }
-    }
-    for (auto& member : members) {
-      stores.push_back({std::move(member), each.max_keys_per_write});
-    }
-  }
-  if (!stopped_) {
-    use(stores);
-  }
+  return KeyRegistry::save_additions(registry_);
 }
 
 void Publishing::Impl::start() {
-  use(configured_);
+  stores_.start();
   asio::co_spawn(timer_.get_executor(), keep_up(shared_from_this()), asio::detached);
+  asio::co_spawn(timer_.get_executor(), follow_datacenters(shared_from_this()), asio::detached);
 }
 
 void Publishing::Impl::stop() {
   stopped_ = true;
   timer_.cancel();
-  for (const auto& reconciler : reconcilers_) {
-    reconciler->stop();
+  datacenter_timer_.cancel();
+  stores_.stop();
+  registry_->stop();
+}
+
+asio::awaitable<void> Publishing::Impl::keep_up(Self self) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  while (!self->stopped_) {
+    self->log_new_warnings(*self->update_keys());
+    self->stores_.update();
+    KeyRegistry::save_soon(self->registry_);
+    self->timer_.expires_after(upkeep_interval);
+    [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
   }
 }
 
-asio::awaitable<void> Publishing::Impl::keep_up(std::shared_ptr<Impl> self) {
+asio::awaitable<void> Publishing::Impl::follow_datacenters(Self self) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   while (!self->stopped_) {
-    self->warn_of_rivals(*self->picture_());
-    if (steady_clock::now() >= self->next_datacenter_look_) {
-      co_await self->look_for_datacenters();
-    }
+    co_await self->stores_.refresh_datacenters();
     if (!self->stopped_) {
-      self->timer_.expires_after(upkeep_interval);
-      [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+      self->datacenter_timer_.expires_after(datacenter_interval);
+      [[maybe_unused]] const auto [code] = co_await self->datacenter_timer_.async_wait(token);
     }
   }
 }
 
 // ---- Which masters -------------------------------------------------------------------------------------------------
 
-void Publishing::Impl::warn_of_rivals(const topology::Topology& picture) {
-  std::set<std::string> warnings;
-  for (const auto& rival : topology::rival_masters(picture)) {
-    warnings.insert(rival_warning(rival));
+void Publishing::Impl::log_new_warnings(const topology::Topology& picture) {
+  auto warnings = keys().warnings(picture);
+  std::ranges::transform(topology::rival_masters(picture), std::back_inserter(warnings), rival_warning);
+  for (const auto& kind : stores_.unconfigured()) {
+    warnings.push_back(unconfigured_store_text(kind));
   }
   for (const auto& warning : warnings) {
     if (!warnings_.contains(warning)) {
       spdlog::warn("{}", warning);
     }
   }
-  warnings_ = std::move(warnings);
+  warnings_ = {warnings.begin(), warnings.end()};
+}
+
+// Returns the topology that the keys now agree with.
+Publishing::Impl::TopologyPtr Publishing::Impl::update_keys() {
+  auto picture = picture_();
+  auto masters = masters_to_publish(*picture);
+  std::erase_if(masters, [this](const PublishedMaster& master) { return settings_.is_replaced(master.key); });
+  keys().update(*picture, masters);
+  return picture;
 }
 
 asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::with_addresses(std::vector<PublishedMaster> published) {
@@ -240,10 +215,16 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::with_addresses(std:
   co_return masters;
 }
 
+asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::wanted(Self self, KeyPlace place) {
+  const auto picture = self->update_keys();
+  auto published = masters_of(self->keys().keys_in(place, *picture), *picture);
+  auto masters = co_await publishable(self, std::move(published));
+  co_return masters;
+}
+
 // Who is replaced is asked last: a recovery may have run while addresses were looked up.
-asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::masters_in(std::shared_ptr<Impl> self, TopologyPtr picture,
-                                                                        Only only) {
-  auto published = masters_to_publish(*picture, only);
+asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::publishable(Self self,
+                                                                         std::vector<PublishedMaster> published) {
   auto masters = co_await self->with_addresses(std::move(published));
   std::erase_if(masters, [&](const kvstore::ClusterMaster& master) {
     return self->stopped_ || self->settings_.is_replaced({master.hostname, master.port});
@@ -263,7 +244,7 @@ asio::awaitable<Publishing::Impl::ObservationPtr> Publishing::Impl::probe(topolo
 }
 
 // The master is probed last, so that the write follows at once.
-asio::awaitable<RepairVerdict> Publishing::Impl::check(std::shared_ptr<Impl> self, StoreRepair repair) {
+asio::awaitable<RepairVerdict> Publishing::Impl::check(Self self, StoreRepair repair) {
   if (!self->settings_.inspect) {
     co_return RepairVerdict::write;
   }
@@ -288,103 +269,105 @@ asio::awaitable<RepairVerdict> Publishing::Impl::check(std::shared_ptr<Impl> sel
 
 // ---- Requests ------------------------------------------------------------------------------------------------------
 
-asio::awaitable<kvstore::PublishReport> Publishing::Impl::publish(Masters masters, Write write,
-                                                                  GatherLimits<kvstore::StoreReport> limits) {
-  kvstore::PublishReport report;
-  for (const auto& master : masters) {
-    std::ranges::move(kvstore::master_pairs(options_.prefix, master), std::back_inserter(report.pairs));
-  }
-  std::vector<asio::awaitable<kvstore::StoreReport>> calls;
-  for (const auto& reconciler : reconcilers_) {
-    calls.push_back(write(reconciler, masters));
-    auto& late = report.stores.emplace_back();
-    late.store = reconciler->name();
-    late.error =
-        kvstore::make_error(kvstore::Errc::timeout, late.store + " is not waited for, and is written when it answers");
-  }
-  auto answers = co_await gather(std::move(calls), limits);
-  for (std::size_t at = 0; at < answers.size(); ++at) {
-    if (answers[at]) {
-      report.stores[at] = std::move(*answers[at]);
-    }
-  }
-  co_return report;
-}
-
+// The reconcilers keep the former keys up to date by themselves.
 asio::awaitable<kvstore::PublishReport> Publishing::Impl::submit(TopologyPtr picture, Only only) {
   const auto self = shared_from_this();
-  auto masters = co_await masters_in(self, std::move(picture), only);
-  const Write write = only ? StoreReconciler::force : StoreReconciler::publish;
-  const GatherLimits<kvstore::StoreReport> no_limits;
-  auto report = co_await publish(std::move(masters), write, no_limits);
+  auto published = masters_to_publish(*picture, only);
+  std::erase_if(published, [&](const PublishedMaster& master) {
+    return !only && !keys().blocker(*cluster_with(*picture, master.key), *picture).empty();
+  });
+  const auto masters = co_await publishable(self, std::move(published));
+  StoreWrites writes{.write = only ? StoreReconciler::force : StoreReconciler::publish};
+  for (const auto& member : stores_.members()) {
+    if (member.place.prefix == keys().prefix()) {
+      writes.masters.emplace_back(member.reconciler, masters);
+    }
+  }
+  auto report = co_await write_to_stores(std::move(writes));
+  for (const auto& master : masters) {
+    std::ranges::move(kvstore::master_pairs(keys().prefix(), master), std::back_inserter(report.pairs));
+  }
   co_return report;
 }
 
 asio::awaitable<kvstore::PublishReport> Publishing::Impl::submit(PublishedMaster promoted) {
-  std::vector<PublishedMaster> published{std::move(promoted)};
-  auto masters = co_await with_addresses(std::move(published));
-  const Write write = StoreReconciler::force;
-  const GatherLimits<kvstore::StoreReport> limits{.is_enough = has_taken_all, .grace_period = wait_for_late_stores};
-  auto report = co_await publish(std::move(masters), write, limits);
+  const auto self = shared_from_this();
+  const auto picture = picture_();
+  std::vector<PublishedMaster> published{promoted};
+  const auto found = co_await with_addresses(std::move(published));
+  StoreWrites writes{.write = StoreReconciler::force, .wait = StoreWrites::Wait::for_first};
+  for (const auto& member : stores_.members()) {
+    const auto promotion = keys().promotion(member.place, promoted, *picture);
+    auto masters = promotion.writes_alias ? found : Masters();
+    for (const auto& [alias, predecessor] : promotion.former) {
+      auto& master = masters.emplace_back(found.front());
+      master.alias = alias;
+      master.replaces = std::vector{value_of(predecessor)};
+    }
+    if (!masters.empty()) {
+      writes.masters.emplace_back(member.reconciler, std::move(masters));
+    }
+  }
+  auto report = co_await write_to_stores(std::move(writes));
+  report.pairs = kvstore::master_pairs(keys().prefix(), found.front());
   co_return report;
 }
 
 asio::awaitable<std::vector<api::StoreStatus>> Publishing::Impl::status(TopologyPtr picture, Only only) {
   const auto self = shared_from_this();
-  auto masters = co_await masters_in(self, picture, only);
-  std::set<std::string> aliases;
-  for (const auto& master : masters) {
-    aliases.insert(master.alias);
+  if (!stopped_) {
+    update_keys();
   }
-  // What clients are told matters most where there is no master. An old master that is left over is no cluster of
-  // theirs.
-  for (topology::ClusterIndex index = 0; index < picture->clusters().size(); ++index) {
-    const auto& cluster = picture->cluster(index);
-    const bool is_wanted = only ? *only == index : cluster.claimed_alias.empty() && cluster.members.size() > 1;
-    if (is_wanted && aliases.insert(cluster.alias).second) {
-      masters.push_back({.alias = cluster.alias});
-    }
-  }
-  std::ranges::sort(masters, {}, &kvstore::ClusterMaster::alias);
+  const auto members = stores_.members();
   std::vector<asio::awaitable<api::StoreStatus>> calls;
-  for (const auto& reconciler : reconcilers_) {
-    calls.push_back(StoreReconciler::status(reconciler, masters));
+  for (const auto& member : members) {
+    auto shown = shown_keys(keys(), member.place, *picture, only);
+    auto published = masters_of(shown, *picture);
+    auto masters = co_await publishable(self, std::move(published));
+    calls.push_back(read_status(member.reconciler, std::move(shown), std::move(masters)));
   }
   const GatherLimits<api::StoreStatus> no_limits;
   auto answers = co_await gather(std::move(calls), no_limits);
   std::vector<api::StoreStatus> stores;
-  for (auto& answer : answers) {
-    stores.push_back(std::move(*answer));
+  for (std::size_t at = 0; at < members.size(); ++at) {
+    merge_status(stores, members[at], std::move(*answers[at]));
+  }
+  for (const auto& kind : stores_.unconfigured()) {
+    stores.push_back({.store = kind, .error = unconfigured_store_text(kind)});
   }
   co_return stores;
+}
+
+asio::awaitable<topology::Result<void>> Publishing::Impl::retire(api::Retirement retirement) {
+  const auto self = shared_from_this();
+  if (stopped_) {
+    co_return topology::make_error(topology::Errc::canceled, "this node is no longer the leader");
+  }
+  topology::Result<KeyRegistry::Change> change = [key = retirement.name, picture = update_keys()](PublishedKeys& keys) {
+    return keys.retire_key(key, *picture);
+  };
+  if (retirement.kind == api::Retirement::Kind::store) {
+    auto of_store = co_await stores_.retirement_of(retirement.name);
+    change = std::move(of_store);
+  }
+  if (!change) {
+    co_return change.error();
+  }
+  auto chosen = std::move(*change);
+  auto retired = co_await KeyRegistry::commit(registry_, std::move(chosen));
+  stores_.update();
+  co_return retired;
 }
 
 kvstore::Result<std::unique_ptr<Publishing>> Publishing::make(const asio::any_io_executor& executor,
                                                               const PublishingSettings& settings, Picture picture,
                                                               MayWrite may_write) {
   auto impl = std::make_shared<Impl>(executor, settings, std::move(picture), std::move(may_write));
-  const auto opened = impl->open_stores();
+  const auto opened = impl->stores().open();
   if (!opened) {
     return opened.error();
   }
   return std::unique_ptr<Publishing>(new Publishing(std::move(impl)));
-}
-
-std::string trouble_of(const kvstore::PublishReport& report) {
-  std::string text;
-  const auto add = [&text](const std::string& line) { text += (text.empty() ? "" : "; ") + line; };
-  for (const auto& store : report.stores) {
-    if (store.error) {
-      add(store.error->message());
-      continue;
-    }
-    for (const auto& cluster : store.clusters) {
-      if (cluster.error) {
-        add("cluster " + cluster.alias + ": " + cluster.error->message());
-      }
-    }
-  }
-  return text;
 }
 
 kvstore::Result<void> Publishing::check(const KvSettings& settings) {
@@ -398,6 +381,10 @@ Publishing::~Publishing() {
   impl_->stop();
 }
 
+void Publishing::load(const std::vector<state::KeyValue>& rows) {
+  impl_->registry().load(rows);
+}
+
 void Publishing::start() {
   impl_->start();
 }
@@ -407,7 +394,7 @@ void Publishing::stop() {
 }
 
 void Publishing::renew() {
-  const auto opened = impl_->open_stores();
+  const auto opened = impl_->stores().open();
   if (!opened) {
     spdlog::error("orchestrator goes on with the TLS files it has read before: {}", opened.error().message());
   }
@@ -428,7 +415,11 @@ asio::awaitable<std::vector<api::StoreStatus>> Publishing::status(std::shared_pt
 }
 
 std::vector<api::StoreHealth> Publishing::health() const {
-  return impl_->health();
+  return health_of(impl_->stores());
+}
+
+asio::awaitable<topology::Result<void>> Publishing::retire(api::Retirement retirement) {
+  return impl_->retire(std::move(retirement));
 }
 
 std::uint64_t Publishing::revision() const noexcept {

@@ -12,6 +12,7 @@
 #include "api/store_status.hpp"
 #include "configuration/configuration.hpp"
 #include "kvstore/master_publisher.hpp"
+#include "leader/key_registry.hpp"
 #include "leader/published_masters.hpp"
 #include "topology/topology.hpp"
 
@@ -33,6 +34,8 @@ struct PublishingSettings {
   std::function<boost::asio::awaitable<std::shared_ptr<const topology::Observation>>(topology::InstanceKey)> inspect{};
   // Discovery::grant_claimed_alias().
   std::function<void(const topology::Cluster&)> grant_claimed_alias = [](const auto&) {};
+  // Stores the list of published keys.
+  KeyRegistry::Apply apply{};
 };
 
 // Confined to one executor. Each store has a StoreReconciler of its own, so that one that fails or hangs delays no
@@ -54,9 +57,11 @@ class Publishing {
   Publishing(const Publishing&) = delete;
   Publishing& operator=(const Publishing&) = delete;
 
+  // Takes the keys of earlier leaders from the state's key_value table. Call it before start().
+  void load(const std::vector<state::KeyValue>& rows);
   void start();
   void stop();
-  // Reads the TLS files of the stores again, soon and for new connections. When they cannot be used, the log says so
+  // Reads the TLS files of the stores again, for new connections. When they cannot be used, the log says so
   // and everything stays as it was. The settings are those of make().
   void renew();
 
@@ -66,12 +71,15 @@ class Publishing {
   // cluster it is replaced in any case.
   [[nodiscard]] boost::asio::awaitable<kvstore::PublishReport> submit(std::shared_ptr<const topology::Topology> picture,
                                                                       std::optional<topology::ClusterIndex> only);
-  // Publishes a master that the picture does not show yet: one that has just been promoted. Once a store has it, the
+  // Publishes a master that the picture does not show yet: one that has just been promoted, also to the
+  // former keys of its cluster. Once a store has it, the
   // others are waited for only briefly; those that are late are errors in the report, and are written all the same.
   [[nodiscard]] boost::asio::awaitable<kvstore::PublishReport> submit(PublishedMaster master);
   // Reads what every store says of all clusters, or of one.
   [[nodiscard]] boost::asio::awaitable<std::vector<api::StoreStatus>> status(
       std::shared_ptr<const topology::Topology> picture, std::optional<topology::ClusterIndex> only);
+  // Stops updating a former key, or a store that is no longer in use. Nothing is deleted from a store.
+  [[nodiscard]] boost::asio::awaitable<topology::Result<void>> retire(api::Retirement retirement);
   // One entry for each store. Makes no call to a store.
   [[nodiscard]] std::vector<api::StoreHealth> health() const;
   // Grows whenever status() may have changed.

@@ -4,15 +4,11 @@
 #include <algorithm>
 #include <array>
 
+#include "leader/published_masters.hpp"
 #include "topology/server_identity.hpp"
 
 namespace orchestrator {
 namespace {
-
-const topology::Cluster* cluster_with(const topology::Topology& topology, const topology::InstanceKey& key) {
-  const auto index = topology.find(key);
-  return index ? &topology.cluster_of(topology.node(*index)) : nullptr;
-}
 
 // ER_CON_COUNT_ERROR, ER_TOO_MANY_USER_CONNECTIONS and ER_USER_LIMIT_REACHED, as a busy master answers.
 bool is_out_of_connections(const topology::CheckStatus& check) {
@@ -20,13 +16,21 @@ bool is_out_of_connections(const topology::CheckStatus& check) {
   return std::ranges::count(numbers, check.error_number) > 0;
 }
 
+// ER_ACCESS_DENIED_ERROR and ER_HOST_NOT_PRIVILEGED, as a server that others manage answers.
+bool refuses_login(const topology::CheckStatus& check) {
+  return check.error_number == 1045 || check.error_number == 1130;
+}
+
 bool is_rival(const StoreRepair& repair, const topology::Instance& master, const topology::Observation& other,
               const topology::Topology& topology) {
   const auto* own_cluster = cluster_with(topology, master.key);
   const auto* cluster = cluster_with(topology, other.key);
   const bool are_known = own_cluster != nullptr && cluster != nullptr;
-  if (are_known && repair.has_published_alias && cluster->claimed_alias != repair.master.alias &&
-      !topology::have_common_origin(cluster->id, own_cluster->id)) {
+  const bool is_unrelated = are_known && !topology::have_common_origin(cluster->id, own_cluster->id);
+  if (repair.is_former_key && (is_unrelated || refuses_login(other.check))) {
+    return true;  // the key has been given to another cluster
+  }
+  if (is_unrelated && repair.has_published_alias && cluster->claimed_alias != repair.master.alias) {
     return false;  // it belongs to another cluster
   }
   if (!other.check.last_check_valid) {

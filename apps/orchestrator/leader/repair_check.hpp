@@ -15,6 +15,7 @@ struct StoreRepair {
   std::string stored;                // the value of the cluster's first key; "" when it is missing
   bool is_own_value = false;         // it names a master that this leader published earlier, or that was replaced
   bool has_published_alias = false;  // the store has agreed with this leader before
+  bool is_former_key = false;        // see ClusterKey
 };
 
 enum class RepairVerdict {

@@ -9,6 +9,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <iterator>
 #include <utility>
 
 #include "leader/gather.hpp"
@@ -23,6 +24,8 @@ namespace {
 constexpr std::chrono::seconds reconcile_interval{1};
 constexpr std::chrono::minutes full_comparison_interval{5};  // for what a watch may have missed
 constexpr std::chrono::seconds watch_timeout{10};            // a store that hangs is noticed by then
+constexpr std::chrono::seconds store_check_interval{5};
+constexpr std::chrono::seconds store_check_timeout{2};
 // Another writer of the same keys must not make this one spin.
 constexpr std::chrono::milliseconds pause_between_watches{50};
 
@@ -51,11 +54,22 @@ bool needs_retry(const kvstore::ClusterReport& cluster) {
   return !cluster.kept_value && !is_in_store(cluster);
 }
 
-std::string rival_text(const StoreRepair& repair) {
+std::string rival_text(const StoreRepair& repair, const std::string& prefix) {
+  if (repair.is_former_key) {
+    const auto key = prefix + repair.master.alias;
+    return "another writer has published " + repair.stored + " in the former key " + key +
+           "; it is left alone; run retire-kv-key --key " + key + ", or delete the key to have it written again";
+  }
   const topology::InstanceKey master{repair.master.hostname, repair.master.port};
   return "another writer has published " + repair.stored + ", which may accept writes too; not replacing it with " +
          master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores -alias " +
          repair.master.alias + " is run";
+}
+
+kvstore::PublisherOptions with_may_write(kvstore::PublisherOptions options,
+                                         std::function<asio::awaitable<bool>()> may_write) {
+  options.may_write = std::move(may_write);
+  return options;
 }
 
 }  // namespace
@@ -63,8 +77,12 @@ std::string rival_text(const StoreRepair& repair) {
 StoreReconciler::StoreReconciler(const asio::any_io_executor& executor, std::shared_ptr<kvstore::KvStore> store,
                                  const kvstore::PublisherOptions& options, Ports ports)
     : store_(std::move(store)),
-      prefix_(kvstore::master_key_prefix(options.prefix)),
-      publisher_({store_}, options),
+      prefix_(kvstore::master_key(options.prefix, "")),
+      may_write_(options.may_write),
+      // The publisher works on a strand of its own.
+      publisher_({store_},
+                 with_may_write(
+                     options, [this, executor] { return asio::co_spawn(executor, may_write(), asio::use_awaitable); })),
       ports_(std::move(ports)),
       timer_(executor) {}
 
@@ -93,11 +111,43 @@ void StoreReconciler::reconnect(std::shared_ptr<kvstore::KvStore> store) {
 }
 
 api::StoreHealth StoreReconciler::health() const {
-  auto error = read_error_;
-  if (error.empty() && !unsynced_.empty()) {
+  auto error = read_error_.empty() ? write_error_ : read_error_;
+  const bool is_reachable = error.empty();
+  if (is_reachable && !unsynced_.empty()) {
     error = "cluster " + unsynced_.begin()->first + ": " + unsynced_.begin()->second;
   }
-  return {name(), read_error_.empty(), error.empty(), error, last_error_, last_error_at_};
+  return {name(), is_reachable, error.empty(), error, last_error_, last_error_at_};
+}
+
+// Finds what a comparison cannot: a store that is full, or one that is down while there is nothing to compare.
+asio::awaitable<void> StoreReconciler::check_store() {
+  const auto store = store_;
+  const auto deadline = steady_clock::now() + store_check_timeout;
+  if (checked_key_.empty()) {
+    const auto entries = co_await store->list(prefix_, deadline);
+    if (checked_key_.empty()) {
+      read_error_ = entries ? "" : entries.error().message();
+      write_error_.clear();
+    }
+    co_return;
+  }
+  const auto writable = co_await store->check_writable(checked_key_, deadline);
+  const auto error = writable ? "" : writable.error().message();
+  if (std::exchange(write_error_, error) != error && !writable && !kvstore::is_retryable(writable.error())) {
+    spdlog::warn("{}: the next master cannot be published: {}", name(), error);
+  }
+}
+
+asio::awaitable<bool> StoreReconciler::may_write() {
+  if (!stopped_) {
+    auto masters = std::exchange(unannounced_, {});
+    co_await ports_.before_write(std::move(masters));
+  }
+  if (!may_write_) {
+    co_return true;
+  }
+  const bool is_allowed = co_await may_write_();
+  co_return is_allowed;
 }
 
 void StoreReconciler::compare_soon() {
@@ -108,6 +158,7 @@ void StoreReconciler::compare_soon() {
 asio::awaitable<void> StoreReconciler::watch() {
   asio::steady_timer pause(timer_.get_executor());
   auto seen = kvstore::Revision::none;
+  steady_clock::time_point next_check{};
   while (!stopped_) {
     const auto store = store_;
     const auto deadline = steady_clock::now() + watch_timeout;
@@ -116,6 +167,10 @@ asio::awaitable<void> StoreReconciler::watch() {
       compare_soon();
     }
     seen = revision ? *revision : kvstore::Revision::none;
+    if (steady_clock::now() >= next_check || !health().is_reachable) {
+      next_check = steady_clock::now() + store_check_interval;
+      co_await check_store();
+    }
     pause.expires_after(revision ? pause_between_watches : reconcile_interval);
     co_await pause.async_wait(asio::use_awaitable);
   }
@@ -130,6 +185,9 @@ asio::awaitable<void> StoreReconciler::reconcile(std::shared_ptr<StoreReconciler
     if (!self->stopped_ && (now >= self->compare_at_ || !std::ranges::equal(wanted, published, has_same_pairs))) {
       self->compare_at_ = now + full_comparison_interval;
       published = wanted;
+      const auto valid = std::ranges::find_if(
+          wanted, [&](const auto& master) { return kvstore::check_master(self->prefix_, master).has_value(); });
+      self->checked_key_ = valid == wanted.end() ? "" : self->prefix_ + valid->alias;
       std::erase_if(self->unsynced_, [&](const auto& each) {
         return std::ranges::find(wanted, each.first, &kvstore::ClusterMaster::alias) == wanted.end();
       });
@@ -153,15 +211,22 @@ asio::awaitable<StoreReconciler::Written> StoreReconciler::write(std::shared_ptr
       history.guard(master);
     }
   }
+  std::ranges::copy_if(masters, std::back_inserter(self->unannounced_),
+                       [&](const auto& master) { return kvstore::check_master(self->prefix_, master).has_value(); });
+  ++self->writes_in_progress_;
   auto all = co_await self->publisher_.publish(masters);
+  if (--self->writes_in_progress_ == 0) {
+    self->unannounced_.clear();
+  }
   Written written{std::move(all.stores.front()), {}};
   for (std::size_t at = 0; at < masters.size(); ++at) {
     auto& cluster = written.report.clusters[at];
     if (is_in_store(cluster)) {
       history.confirm(masters[at]);
     } else if (const auto& value = cluster.kept_value) {
-      written.repairs.push_back(
-          {masters[at], *value, history.has_published(cluster.alias, *value), history.has_published(cluster.alias)});
+      written.repairs.push_back({masters[at], *value, history.has_published(cluster.alias, *value),
+                                 history.has_published(cluster.alias),
+                                 !self->stopped_ && self->ports_.is_former(masters[at])});
       cluster.outcome = kvstore::PublishOutcome::superseded;
       cluster.error.reset();
     }
@@ -194,8 +259,16 @@ void StoreReconciler::take_report(const kvstore::StoreReport& report) {
 }
 
 asio::awaitable<kvstore::StoreReport> StoreReconciler::force(std::shared_ptr<StoreReconciler> self, Masters masters) {
-  for (const auto& master : masters) {
-    self->history_.force(master);
+  for (auto& master : masters) {
+    if (!master.replaces) {
+      self->history_.force(master);
+      continue;
+    }
+    const auto given = *master.replaces;
+    self->history_.guard(master);
+    if (master.replaces) {
+      master.replaces->insert(master.replaces->end(), given.begin(), given.end());
+    }
   }
   auto written = co_await write(self, std::move(masters));
   co_return std::move(written.report);
@@ -261,7 +334,7 @@ asio::awaitable<kvstore::StoreReport> StoreReconciler::repair(std::shared_ptr<St
       self->compare_by(steady_clock::now() + reconcile_interval);
     } else if (verdicts[at] == RepairVerdict::rival) {
       self->history_.keep(master.alias, stored, steady_clock::now());
-      report.clusters.push_back(self->report_conflict(master.alias, rival_text(repairs[at])));
+      report.clusters.push_back(self->report_conflict(master.alias, rival_text(repairs[at], self->prefix_)));
     } else {
       master.replaces = std::vector{stored};
       approved.push_back(master);
@@ -323,15 +396,19 @@ void StoreReconciler::log_outcome(const kvstore::StoreReport& report) {
 asio::awaitable<api::StoreStatus> StoreReconciler::status(std::shared_ptr<StoreReconciler> self, Masters masters) {
   const auto states = co_await self->publisher_.look(masters);
   const auto& state = states.front();
+  if (!state.error) {
+    co_await self->check_store();
+  }
   api::StoreStatus status{.store = state.store,
-                          .error = state.error ? state.error->message() : "",
+                          .error = state.error ? state.error->message() : self->write_error_,
                           .last_error = self->last_error_,
                           .last_error_at = self->last_error_at_};
   for (std::size_t at = 0; at < state.clusters.size(); ++at) {
     const auto& stored = state.clusters[at];
     const auto master =
         masters[at].hostname.empty() ? "" : kvstore::master_pairs(self->prefix_, masters[at]).front().value;
-    status.clusters.push_back({stored.alias, stored.value, master, stored.epoch, stored.is_in_step});
+    status.clusters.push_back(
+        {stored.alias, stored.value, master, stored.epoch, stored.is_in_step, self->prefix_ + stored.alias});
   }
   co_return status;
 }

@@ -35,8 +35,12 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
     std::function<boost::asio::awaitable<Masters>()> wanted;  // now; not called after stop()
     std::function<void(const kvstore::PublishReport&)> on_report;
     std::function<boost::asio::awaitable<RepairVerdict>(StoreRepair)> check;  // ends within seconds
+    std::function<bool(const kvstore::ClusterMaster&)> is_former;             // see ClusterKey
+    // Called after the store was read and before these masters may be written. Ends within a second.
+    std::function<boost::asio::awaitable<void>(Masters)> before_write;
   };
 
+  // PublisherOptions::may_write is called on the executor.
   StoreReconciler(const boost::asio::any_io_executor& executor, std::shared_ptr<kvstore::KvStore> store,
                   const kvstore::PublisherOptions& options, Ports ports);
 
@@ -51,7 +55,8 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
   // Repairs without backoff, after the same checks as the loop.
   [[nodiscard]] static boost::asio::awaitable<kvstore::StoreReport> publish(std::shared_ptr<StoreReconciler> self,
                                                                             Masters masters);
-  // Replaces whatever the store has, also later if it fails now. This and status() end within the publisher's timeout.
+  // Replaces whatever the store has, also later if it fails now. A master with ClusterMaster::replaces replaces only
+  // those values and this leader's own. This and status() end within the publisher's timeout.
   [[nodiscard]] static boost::asio::awaitable<kvstore::StoreReport> force(std::shared_ptr<StoreReconciler> self,
                                                                           Masters masters);
   [[nodiscard]] static boost::asio::awaitable<api::StoreStatus> status(std::shared_ptr<StoreReconciler> self,
@@ -77,11 +82,14 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
   void compare_by(std::chrono::steady_clock::time_point time) { compare_at_ = std::min(compare_at_, time); }
   static boost::asio::awaitable<void> reconcile(std::shared_ptr<StoreReconciler> self);
   boost::asio::awaitable<void> watch();
+  boost::asio::awaitable<void> check_store();
+  boost::asio::awaitable<bool> may_write();
   void compare_soon();
   void log_outcome(const kvstore::StoreReport& report);
 
   std::shared_ptr<kvstore::KvStore> store_;
   const std::string prefix_;
+  std::function<boost::asio::awaitable<bool>()> may_write_;
   kvstore::MasterPublisher publisher_;
   Ports ports_;
   boost::asio::steady_timer timer_;
@@ -92,6 +100,10 @@ class StoreReconciler : public std::enable_shared_from_this<StoreReconciler> {
   std::map<std::string, std::string> warnings_;  // the latest one about a repair, by alias
   std::map<std::string, std::string> unsynced_;  // the reason, by alias
   std::string read_error_;                       // of the latest read
+  std::string write_error_;                      // of the latest check_store()
+  std::string checked_key_;                      // "" while there are no masters
+  Masters unannounced_;                          // of the writes in progress, until Ports::before_write has had them
+  unsigned writes_in_progress_ = 0;
   std::string logged_error_;
   std::string last_error_;
   std::chrono::system_clock::time_point last_error_at_{};

@@ -8,6 +8,7 @@
 #include "../../topology/fleet.hpp"
 #include "catch.hpp"
 #include "leader/publication_history.hpp"
+#include "leader/published_keys.hpp"
 #include "leader/repair_check.hpp"
 
 using namespace orchestrator;
@@ -169,4 +170,84 @@ TEST_CASE("own changes are written at once, and repairs back off while they repe
   }
   CHECK(delays == std::vector<std::chrono::seconds::rep>{0, 0, 1, 2, 4, 8, 16, 32, 60, 60});
   CHECK_FALSE(history.count_repair("shop", now + 2min));
+}
+
+namespace {
+
+const KeyPlace place{"etcd", "p/"};
+
+struct Lone {
+  std::string hostname;
+  std::string id;
+  std::string alias{};
+};
+
+// Writable servers, each a cluster of its own.
+topology::Topology clusters_of(const std::vector<Lone>& servers) {
+  topology::TopologyInputs inputs;
+  for (const auto& server : servers) {
+    const auto alone = picture_of({{server.hostname, ""}});
+    inputs.observations.push_back(alone.node(0).observation);
+    inputs.cluster_ids[{server.hostname, 3306}] = server.id;
+    if (!server.alias.empty()) inputs.alias_overrides[server.id] = server.alias;
+  }
+  return topology::Topology::build(inputs);
+}
+
+// One round of a new leader, which knows only the stored rows. Returns "alias=host " for each key.
+std::string publish(PublishedKeys& keys, const topology::Topology& picture) {
+  PublishedKeys loaded(place.prefix);
+  for (const auto& [name, value] : keys.rows()) REQUIRE(loaded.load(name, value));
+  keys = loaded;
+  keys.update(picture, masters_to_publish(picture));
+  std::string text;
+  for (const auto& master : masters_of(keys.keys_in(place, picture), picture)) {
+    keys.add(place, master, picture);
+    text += master.alias + "=" + master.key.hostname + " ";
+  }
+  return text;
+}
+
+}  // namespace
+
+TEST_CASE("a former key follows its cluster until another cluster has that alias") {
+  PublishedKeys keys(place.prefix);
+  CHECK(publish(keys, clusters_of({{"a", "x", "old"}})) == "old=a ");
+  CHECK(publish(keys, clusters_of({{"b", "x", "new"}})) == "new=b old=b ");
+  CHECK(publish(keys, clusters_of({{"b", "x", "new"}, {"c", "y", "old"}})) == "new=b old=c ");
+}
+
+TEST_CASE("an old master that returns writable does not get the key with its name until that is retired") {
+  PublishedKeys keys(place.prefix);
+  CHECK(publish(keys, clusters_of({{"a", "x"}})) == "a:3306=a ");
+  const auto split = clusters_of({{"a", "x/1"}, {"b", "x"}});
+  CHECK(publish(keys, split) == "b:3306=b a:3306=b ");
+  CHECK(keys.warnings(split).size() == 1);
+  CHECK_FALSE(keys.promotion(place, {"a:3306", {"a", 3306}}, split).writes_alias);
+  CHECK(keys.promotion(place, {"b:3306", {"b", 3306}}, split).former.contains("a:3306"));
+  REQUIRE(keys.retire_key("p/a:3306", split));
+  CHECK(publish(keys, split) == "a:3306=a b:3306=b ");
+}
+
+TEST_CASE("the keys of a forgotten cluster are reported, and follow it again when it is discovered") {
+  PublishedKeys keys(place.prefix);
+  publish(keys, clusters_of({{"a", "x", "old"}}));
+  const auto forgotten = clusters_of({});
+  CHECK(publish(keys, forgotten).empty());
+  CHECK(keys.warnings(forgotten).size() == 1);
+  CHECK(publish(keys, clusters_of({{"a", "y", "new"}})) == "new=a old=a ");
+  REQUIRE(keys.retire_key("/p", forgotten));
+  CHECK(keys.rows().empty());
+  CHECK_FALSE(keys.load("published-key/0", "{"));
+}
+
+TEST_CASE("a cluster without an alias gets a limited number of keys, which all follow it") {
+  PublishedKeys keys(place.prefix);
+  for (std::size_t master = 0; master < PublishedKeys::max_name_keys + 3; ++master) {
+    publish(keys, clusters_of({{"db" + std::to_string(master), "x"}}));
+  }
+  const auto picture = clusters_of({{"last", "x"}});
+  CHECK_THAT(publish(keys, picture), Catch::Matchers::StartsWith("db0:3306=last "));
+  CHECK(keys.rows().size() == PublishedKeys::max_name_keys);
+  CHECK(keys.warnings(picture).size() == 1);
 }

@@ -12,12 +12,21 @@ bool is_in_step(const boost::json::value& cluster) {
   return member(cluster, "IsInStep") == true;
 }
 
+std::string name_of(const boost::json::value& cluster) {
+  std::string alias = text_member(cluster, "ClusterAlias");
+  if (member(cluster, "IsFormer") != true) return alias;
+  return text_member(cluster, "Key") +
+         (text_member(cluster, "Problem").empty() ? " (former key of " + alias + ")" : "");
+}
+
 // "  shop: db1:3306, epoch 12, not in step: the master is db2:3306"
 std::string stored_master_line(const boost::json::value& cluster) {
   const std::string value = text_member(cluster, "Value");
   const std::string master = text_member(cluster, "Master");
-  const std::string line = "  " + text_member(cluster, "ClusterAlias") + ": " + (value.empty() ? "nothing" : value) +
-                           ", epoch " + text_member(cluster, "Epoch");
+  const std::string problem = text_member(cluster, "Problem");
+  const std::string line =
+      "  " + name_of(cluster) + ": " + (value.empty() ? "nothing" : value) + ", epoch " + text_member(cluster, "Epoch");
+  if (!problem.empty()) return line + ", not in step: " + problem + "\n";
   if (is_in_step(cluster)) return line + ", in step\n";
   if (master.empty()) return line + ", not in step: no writable master answers\n";
   return line + ", not in step: " + (master == value ? "a key below it differs" : "the master is " + master) + "\n";
@@ -38,7 +47,7 @@ std::string store_lines(const boost::json::value& stores) {
     const std::string error = text_member(store, "Error");
     const std::string last_error = text_member(store, "LastError");
     lines += text_member(store, "Store") + "\n";
-    if (!error.empty()) lines += "  cannot be read: " + error + "\n";
+    if (!error.empty()) lines += (clusters.empty() ? "  cannot be read: " : "  error: ") + error + "\n";
     for (const auto& cluster : clusters) lines += stored_master_line(cluster);
     if (!last_error.empty())
       lines += "  last error, " + text_member(store, "LastErrorTimestamp") + ": " + last_error + "\n";

@@ -1,0 +1,101 @@
+// One entry for each store, whatever the number of its prefixes.
+#include "leader/store_status.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <tuple>
+#include <utility>
+
+namespace orchestrator {
+namespace {
+
+// Merges the errors of a StoreStatus or a StoreHealth into the entry of its store, and returns that entry.
+template <class Report>
+Report& entry_for(std::vector<Report>& stores, const StoreSet::Member& member, const Report& report) {
+  const bool is_first = stores.empty() || stores.back().store != report.store;
+  auto& entry = is_first ? stores.emplace_back(Report{.store = report.store}) : stores.back();
+  if (entry.error.empty() && !report.error.empty()) {
+    entry.error = report.error;
+    if (!is_first) {
+      entry.error += "; to give up this former prefix, run retire-kv-key --key /" + member.place.prefix;
+    } else if (!member.datacenter.empty() && !member.reconciler->health().is_reachable) {
+      entry.error += "; if the data center is gone for good, run retire-kv-store --store " + member.datacenter;
+    }
+  }
+  if (report.last_error_at > entry.last_error_at) {
+    entry.last_error = report.last_error;
+    entry.last_error_at = report.last_error_at;
+  }
+  return entry;
+}
+
+}  // namespace
+
+std::vector<ClusterKey> shown_keys(const PublishedKeys& keys, const KeyPlace& place, const topology::Topology& topology,
+                                   std::optional<topology::ClusterIndex> only) {
+  auto shown = keys.keys_in(place, topology);
+  // What clients are told matters most where there is no master. An old master that is left over is no cluster of
+  // theirs.
+  std::erase_if(shown, [&](const ClusterKey& key) {
+    return only ? key.cluster != &topology.cluster(*only)
+                : !keys.has(place, key.alias) && key.cluster->members.size() == 1 &&
+                      !live_master(topology, *key.cluster);
+  });
+  if (only && shown.empty() && place.prefix == keys.prefix()) {
+    shown.push_back({topology.cluster(*only).alias, &topology.cluster(*only), false});
+  }
+  std::ranges::sort(shown, {}, [](const ClusterKey& key) { return std::tie(key.is_former, key.alias); });
+  return shown;
+}
+
+boost::asio::awaitable<api::StoreStatus> read_status(std::shared_ptr<StoreReconciler> reconciler,
+                                                     std::vector<ClusterKey> keys, StoreReconciler::Masters masters) {
+  std::map<std::string, kvstore::ClusterMaster> by_alias;
+  for (const auto& master : masters) {
+    by_alias.emplace(master.alias, master);
+  }
+  masters.clear();
+  for (const auto& key : keys) {
+    masters.push_back(by_alias[key.alias]);
+    masters.back().alias = key.alias;
+  }
+  auto status = co_await StoreReconciler::status(std::move(reconciler), std::move(masters));
+  for (std::size_t at = 0; at < status.clusters.size(); ++at) {
+    auto& stored = status.clusters[at];
+    stored.is_former = keys[at].is_former;
+    if (keys[at].cluster != nullptr) {
+      stored.alias = keys[at].cluster->alias;
+    } else {
+      stored.problem = forgotten_cluster_text(stored.key);
+    }
+  }
+  // A key that has been deleted along with its cluster misleads no client.
+  std::erase_if(status.clusters, [](const auto& stored) { return !stored.problem.empty() && stored.value.empty(); });
+  co_return status;
+}
+
+void merge_status(std::vector<api::StoreStatus>& stores, const StoreSet::Member& member, api::StoreStatus status) {
+  std::ranges::move(status.clusters, std::back_inserter(entry_for(stores, member, status).clusters));
+}
+
+std::vector<api::StoreHealth> health_of(const StoreSet& stores) {
+  std::vector<api::StoreHealth> all;
+  for (const auto& member : stores.members()) {
+    const auto health = member.reconciler->health();
+    auto& entry = entry_for(all, member, health);
+    entry.is_reachable = entry.is_reachable && health.is_reachable;
+    entry.is_in_sync = entry.is_in_sync && health.is_in_sync;
+  }
+  for (const auto& kind : stores.unconfigured()) {
+    all.push_back({.store = kind, .is_reachable = false, .is_in_sync = false, .error = unconfigured_store_text(kind)});
+  }
+  return all;
+}
+
+std::string unconfigured_store_text(const std::string& kind) {
+  return kind + " has keys but is not configured on the leader, so they are not updated; configure it, or run " +
+         "retire-kv-store --store " + kind;
+}
+
+}  // namespace orchestrator

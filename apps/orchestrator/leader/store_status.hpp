@@ -1,0 +1,33 @@
+// Puts together what kv-status and the metrics say of each store.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/store_status.hpp"
+#include "leader/published_keys.hpp"
+#include "leader/store_set.hpp"
+
+namespace orchestrator {
+
+// The keys of all clusters or of one, by alias; the former ones last.
+[[nodiscard]] std::vector<ClusterKey> shown_keys(const PublishedKeys& keys, const KeyPlace& place,
+                                                 const topology::Topology& topology,
+                                                 std::optional<topology::ClusterIndex> only);
+
+// `masters` are those of the keys that have one. The topology of the keys outlives the call.
+[[nodiscard]] boost::asio::awaitable<api::StoreStatus> read_status(std::shared_ptr<StoreReconciler> reconciler,
+                                                                   std::vector<ClusterKey> keys,
+                                                                   StoreReconciler::Masters masters);
+
+// Makes one entry of the prefixes of a store. Call it in the order of StoreSet::members().
+void merge_status(std::vector<api::StoreStatus>& stores, const StoreSet::Member& member, api::StoreStatus status);
+
+[[nodiscard]] std::vector<api::StoreHealth> health_of(const StoreSet& stores);
+
+[[nodiscard]] std::string unconfigured_store_text(const std::string& kind);
+
+}  // namespace orchestrator
