@@ -12,20 +12,29 @@ bool is_in_step(const boost::json::value& cluster) {
   return member(cluster, "IsInStep") == true;
 }
 
-std::string name_of(const boost::json::value& cluster) {
+// Earlier releases do not send this member.
+bool is_former(const boost::json::value& cluster) {
+  const auto* former = cluster.is_object() ? cluster.get_object().if_contains("IsFormer") : nullptr;
+  return former != nullptr && *former == true;
+}
+
+std::string problem_of(const boost::json::value& cluster) {
+  return is_former(cluster) ? text_member(cluster, "Problem") : "";
+}
+
+std::string key_label(const boost::json::value& cluster) {
   std::string alias = text_member(cluster, "ClusterAlias");
-  if (member(cluster, "IsFormer") != true) return alias;
-  return text_member(cluster, "Key") +
-         (text_member(cluster, "Problem").empty() ? " (former key of " + alias + ")" : "");
+  if (!is_former(cluster)) return alias;
+  return text_member(cluster, "Key") + (problem_of(cluster).empty() ? " (former key of " + alias + ")" : "");
 }
 
 // "  shop: db1:3306, epoch 12, not in step: the master is db2:3306"
 std::string stored_master_line(const boost::json::value& cluster) {
   const std::string value = text_member(cluster, "Value");
   const std::string master = text_member(cluster, "Master");
-  const std::string problem = text_member(cluster, "Problem");
-  const std::string line =
-      "  " + name_of(cluster) + ": " + (value.empty() ? "nothing" : value) + ", epoch " + text_member(cluster, "Epoch");
+  const std::string problem = problem_of(cluster);
+  const std::string line = "  " + key_label(cluster) + ": " + (value.empty() ? "nothing" : value) + ", epoch " +
+                           text_member(cluster, "Epoch");
   if (!problem.empty()) return line + ", not in step: " + problem + "\n";
   if (is_in_step(cluster)) return line + ", in step\n";
   if (master.empty()) return line + ", not in step: no writable master answers\n";
