@@ -91,6 +91,9 @@ struct Judgement {
   // verdict does not rest on the timeouts of one node.
   bool is_proven = false;
   std::vector<InstanceKey> silent_replicas{};  // of dead: those that did not answer either
+  // Those that have answered since they were last asked, on a connection that may be older than the suspicion. They
+  // live, however long a login takes.
+  std::vector<InstanceKey> answering_replicas{};
 };
 
 // One line of the table that judge_failure() decides by, for documentation.

@@ -2,7 +2,6 @@
 #include "control/control_session.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "mysql/decode.hpp"
@@ -133,12 +132,7 @@ asio::awaitable<Result<void>> ControlSession::learn_server(Deadline deadline) {
   version_ = parse_server_version(version.row(0).text("version"), version.row(0).text("version_comment"));
   variables_ = decode_names((*answers)[2]);
   const auto& variables = (*answers)[2];
-  const auto server_id = value_of(variables, "server_id");
-  std::from_chars(server_id.data(), server_id.data() + server_id.size(), identity_.server_id);
-  identity_.server_uuid = value_of(variables, "server_uuid");
-  identity_.hostname = value_of(variables, "hostname");
-  identity_.report_host = value_of(variables, "report_host");
-  identity_.data_directory = value_of(variables, "datadir");
+  identity_ = decode_identity(variables);
   has_performance_schema_ = value_of(variables, "performance_schema") == "ON";
   account_ = account.row(0).text(std::size_t{0});
   co_return Result<void>();

@@ -11,6 +11,8 @@
 #include <utility>
 
 #include "mysql/blocking_calls.hpp"
+#include "mysql/decode.hpp"
+#include "mysql/dialect.hpp"
 #include "mysql/server_error.hpp"
 
 namespace topology {
@@ -73,11 +75,30 @@ bool same_account(const mysql::ProbeSettings& left, const mysql::ProbeSettings& 
   return parts(left) == parts(right);
 }
 
+asio::awaitable<std::optional<ServerIdentity>> read_identity(mysql::Session& session, mysql::Deadline deadline) {
+  std::string statement(mysql::variable_names_statement());
+  const auto variables = co_await session.execute(std::move(statement), deadline);
+  co_return variables ? std::optional(mysql::decode_identity(*variables)) : std::nullopt;
+}
+
 asio::awaitable<ContactOutcome> try_contact(asio::any_io_executor executor, mysql::ConnectOptions options,
                                             mysql::Deadline deadline) {
   const auto server = options.server;
+  const auto expected = options.expected_identity;
   auto session = co_await mysql::Session::connect(executor, std::move(options), deadline);
   ContactOutcome outcome;
+  if (session && expected && (*session)->uses_old_address()) {
+    const auto found = co_await read_identity(**session, deadline);
+    if (found && !is_same_server(*expected, *found)) {
+      outcome.attempt.contact = Contact::unreachable;
+      outcome.attempt.message = server.to_string() + ": its old address leads to " + to_string(*found);
+      co_return outcome;
+    }
+    if (!(*session)->is_alive()) {
+      outcome.attempt.contact = Contact::greeted;
+      co_return outcome;
+    }
+  }
   if (session) {
     outcome.attempt.contact = Contact::answered;
     outcome.session = std::move(*session);
@@ -86,8 +107,12 @@ asio::awaitable<ContactOutcome> try_contact(asio::any_io_executor executor, mysq
   const auto& error = session.error();
   outcome.attempt.error_number = error.number;
   outcome.attempt.message = error.message();
-  if (is_from_server(error) || error.code == Errc::tls_failed || error.code == Errc::unsupported ||
-      error.code == Errc::access_denied) {
+  if (expected && error.code == Errc::access_denied) {
+    // The known server accepted the account, so this is most likely another one.
+    const auto host = co_await mysql::resolve_host(server.hostname, deadline);
+    outcome.attempt.contact = host && host->is_old ? Contact::unreachable : Contact::rejected;
+  } else if (is_from_server(error) || error.code == Errc::tls_failed || error.code == Errc::unsupported ||
+             error.code == Errc::access_denied) {
     outcome.attempt.contact = Contact::rejected;
   } else if (error.code == Errc::name_resolution) {
     outcome.attempt.contact = Contact::unreachable;

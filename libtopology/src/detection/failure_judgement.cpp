@@ -274,6 +274,9 @@ Judgement judge_failure(const FailureEvidence& evidence) {
     if (rule.verdict == FailureVerdict::dead && replica.word == Word::silent) {
       judgement.silent_replicas.push_back(replica.key);
     }
+    if (replica.word != Word::silent && replica.word != Word::not_asked) {
+      judgement.answering_replicas.push_back(replica.key);
+    }
   }
   if (rule.verdict == FailureVerdict::wait) {
     const auto interval = look_interval(facts.age());

@@ -118,7 +118,7 @@ asio::awaitable<void> MasterWatch::contact(std::shared_ptr<MasterWatch> self, Su
   while (!suspicion->over) {
     const auto began = Clock::now();
     const auto settings = self->context_->settings;
-    auto options = connect_options(self->master_.key, *settings);
+    auto options = self->options_with(*settings);
     const bool is_full = kind == Attempt::full_repeated;
     const auto deadline = began + (is_full ? settings->connect_timeout : self->contact_limit() / 2);
     auto outcome = co_await try_contact(executor, std::move(options), deadline);
@@ -236,7 +236,7 @@ asio::awaitable<Judgement> MasterWatch::investigate(std::shared_ptr<MasterWatch>
     self->look_anew();
   } else {
     const auto began = Clock::now();
-    auto options = connect_options(self->master_.key, *self->context_->settings);
+    auto options = self->options_with(*self->context_->settings);
     const auto limit = std::min(deadline, began + self->contact_limit());
     auto outcome = co_await try_contact(self->context_->executor, std::move(options), limit);
     if (outcome.session) {

@@ -8,6 +8,7 @@
 
 #include "detection/contact.hpp"
 #include "discovery/timer_end.hpp"
+#include "mysql/decode.hpp"
 
 namespace topology {
 
@@ -121,6 +122,12 @@ asio::awaitable<void> MasterWatch::run(std::shared_ptr<MasterWatch> self) {
   self->session_.reset();
 }
 
+mysql::ConnectOptions MasterWatch::options_with(const mysql::ProbeSettings& settings) const {
+  auto options = connect_options(master_.key, settings);
+  options.expected_identity = identity_;
+  return options;
+}
+
 // The first connection, or one with new settings.
 asio::awaitable<void> MasterWatch::connect() {
   co_await context_->connecting.take();
@@ -130,7 +137,7 @@ asio::awaitable<void> MasterWatch::connect() {
   }
   const auto began = Clock::now();
   settings_ = context_->settings;
-  auto options = connect_options(master_.key, *settings_);
+  auto options = options_with(*settings_);
   const auto deadline = began + settings_->connect_timeout;
   auto outcome = co_await try_contact(context_->executor, std::move(options), deadline);
   if (retired_) {
@@ -206,6 +213,7 @@ void MasterWatch::pinged(const mysql::StatementResults& answer, SystemTime asked
     learned_ = false;  // a plugin, and its variables with it, may have gone
   } else if (!learned_) {
     ping_.learn(answer.results.front());
+    identity_ = mysql::decode_identity(answer.results.front());
     learned_ = true;
   } else {
     const auto server_id = last_seen_ ? last_seen_->server_id : 0;

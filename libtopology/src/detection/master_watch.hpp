@@ -47,6 +47,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   static boost::asio::awaitable<void> ping(std::shared_ptr<MasterWatch> self, std::shared_ptr<mysql::Session> session);
   void pinged(const mysql::StatementResults& answer, SystemTime asked_at);
   void adopt(std::unique_ptr<mysql::Session> session);
+  [[nodiscard]] mysql::ConnectOptions options_with(const mysql::ProbeSettings& settings) const;
   void follow_replicas();
 
   void suspect(Clock::time_point first_sign, Suspicion::Cause cause);
@@ -83,6 +84,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   Clock::time_point next_ping_{};
   MasterPing ping_;
   std::optional<MasterLastSeen> last_seen_;
+  std::optional<ServerIdentity> identity_;  // of the server that was last pinged
   PingHistory history_;
   Clock::duration connect_time_{0};  // of the latest connection
 

@@ -157,8 +157,18 @@ asio::awaitable<void> ReplicaWatch::connect() {
   if (!in_haste) {
     context_->connecting.give_back();
   }
-  if (contact.session) {
-    connect_time_ = Clock::now() - began;
+  if (!contact.session) {
+    co_return;
+  }
+  const auto took = Clock::now() - began;
+  const auto answer_deadline = Clock::now() + answer_limit;
+  const auto found = co_await read_identity(*contact.session, answer_deadline);
+  // A rebuilt replica is accepted like any other, but not in the middle of a suspicion or at the address of a lost
+  // name.
+  const bool must_be_known = identity_ && (suspected_ || contact.session->uses_old_address());
+  if (found && (!must_be_known || is_same_server(*identity_, *found))) {
+    identity_ = found;
+    connect_time_ = took;
     session_ = std::move(contact.session);
     version_ = parse_server_version(session_->server_version(), "");
     session_->set_lost_handler([this] { session_.reset(); });

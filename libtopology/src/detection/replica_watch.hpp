@@ -85,6 +85,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   std::shared_ptr<const mysql::ProbeSettings> settings_;  // those that the session was made with
   std::unique_ptr<mysql::Session> session_;
   ServerVersion version_;
+  std::optional<ServerIdentity> identity_;
   std::optional<ReplicationChannel> channel_;  // from the master, at the latest look
   ReplicaMemory memory_;
 

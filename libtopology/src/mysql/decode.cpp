@@ -204,4 +204,15 @@ Decoded decode(const PartResults& results, const DecodeContext& context) {
   return Decoder(results, context).run();
 }
 
+ServerIdentity decode_identity(const ResultSet& variables) {
+  ServerIdentity identity;
+  const auto server_id = value_of(variables, "server_id");
+  std::from_chars(server_id.data(), server_id.data() + server_id.size(), identity.server_id);
+  identity.server_uuid = value_of(variables, "server_uuid");
+  identity.hostname = value_of(variables, "hostname");
+  identity.report_host = value_of(variables, "report_host");
+  identity.data_directory = value_of(variables, "datadir");
+  return identity;
+}
+
 }  // namespace topology::mysql

@@ -11,6 +11,7 @@
 #include "topology/mysql/instance_prober.hpp"
 #include "topology/mysql/result_set.hpp"
 #include "topology/observation.hpp"
+#include "topology/server_identity.hpp"
 
 namespace topology::mysql {
 
@@ -31,6 +32,8 @@ struct Decoded {
 
 // In rows of name and value; "" when there is no such row.
 [[nodiscard]] std::string_view value_of(const ResultSet& variables, std::string_view name) noexcept;
+// From the same rows.
+[[nodiscard]] ServerIdentity decode_identity(const ResultSet& variables);
 // Fields of the server itself: identity, role, binary log, GTID.
 [[nodiscard]] Instance decode_server(const Row& variables);
 // One channel per row of SHOW REPLICA STATUS or its ancestors; group replication's own channels are left out.

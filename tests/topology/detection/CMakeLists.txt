@@ -22,6 +22,11 @@ foreach(server IN ITEMS mariadb mysql)
   target_include_directories(silent_servers_${server}_test PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/../control")
 endforeach()
 
+# A process of its own, because it enters a private network.
+orchestrator_add_test(reused_address_test LABELS integration SOURCES reused_address_test.cpp
+  DEPENDS topology::discovery sandbox TIMEOUT 120)
+target_include_directories(reused_address_test PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/../mysql")
+
 # How much processor time watching costs; run by hand.
 add_executable(detection_cost EXCLUDE_FROM_ALL detection_cost.cpp)
 orchestrator_configure_target(detection_cost)
