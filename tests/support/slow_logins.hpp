@@ -10,7 +10,7 @@
 
 #include "wait_until.hpp"
 
-namespace e2e {
+namespace support {
 
 // Both vendors accept connections on their main thread. That thread alone is stopped, as a debugger does it, and runs
 // only for a moment after each delay. Does nothing where a process may not trace its children. The server must neither
@@ -27,13 +27,13 @@ class SlowLogins {
       ::ptrace(PTRACE_INTERRUPT, server, nullptr, nullptr);
       siginfo_t stopped{};
       ::waitid(P_PID, static_cast<id_t>(server), &stopped, WSTOPPED);
-      static_cast<void>(support::wait_until(is_over, delay));
+      static_cast<void>(wait_until(is_over, delay));
       ::ptrace(PTRACE_DETACH, server, nullptr, nullptr);
-      static_cast<void>(support::wait_until(is_over, std::chrono::milliseconds(50)));
+      static_cast<void>(wait_until(is_over, std::chrono::milliseconds(50)));
     }
   }
 
   std::jthread thread_;
 };
 
-}  // namespace e2e
+}  // namespace support

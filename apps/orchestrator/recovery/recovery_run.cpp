@@ -178,14 +178,24 @@ class StorePublication final : public topology::recovery::Publication {
 // Asks nobody: an operator says so, or the failure is not one of the server itself.
 class StatedWitness final : public topology::recovery::Witness {
  public:
-  explicit StatedWitness(std::string reason) : reason_(std::move(reason)) {}
+  StatedWitness(std::string reason, topology::FailureDetector& detector, InstanceKey failed)
+      : reason_(std::move(reason)), detector_(detector), failed_(std::move(failed)) {}
 
-  asio::awaitable<topology::Judgement> look(Clock::time_point) override {
-    co_return topology::Judgement{topology::FailureVerdict::dead, reason_, {}};
+  // The detector still tells which replicas live.
+  asio::awaitable<topology::Judgement> look(Clock::time_point deadline) override {
+    topology::Judgement judgement;
+    if (detector_.sees(failed_) == topology::VoterView::Word::master_lost) {
+      judgement = co_await detector_.investigate(failed_, deadline);
+    }
+    judgement.verdict = topology::FailureVerdict::dead;
+    judgement.reason = reason_;
+    co_return judgement;
   }
 
  private:
   std::string reason_;
+  topology::FailureDetector& detector_;
+  InstanceKey failed_;
 };
 
 class DetectorWitness final : public topology::recovery::Witness {
@@ -212,16 +222,18 @@ bool may_live(const RecoveryRun& run) {
 std::unique_ptr<topology::recovery::Witness> witness_for(const Finding& finding, const RecoveryRun& run,
                                                          const RecoveryTools& tools,
                                                          const topology::recovery::RecoveryOptions& options) {
+  auto& detector = tools.parts.monitor.detector();
   if (may_live(run)) {
-    return std::make_unique<StatedWitness>("an operator says so");
+    return std::make_unique<StatedWitness>("an operator says so", detector, finding.key);
   }
   if (finding.code == topology::AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead) {
-    return std::make_unique<StatedWitness>("it answers, but none of its replicas can connect to it");
+    return std::make_unique<StatedWitness>("it answers, but none of its replicas can connect to it", detector,
+                                           finding.key);
   }
   if (run.unfinished) {
     return std::make_unique<ResumedWitness>(tools.parts.monitor, options, finding.key);
   }
-  return std::make_unique<DetectorWitness>(tools.parts.monitor.detector(), finding.key);
+  return std::make_unique<DetectorWitness>(detector, finding.key);
 }
 
 // What another node had done already; nothing for a new recovery.

@@ -226,9 +226,9 @@ ControlStatement client_sessions_statement(const ServerVersion& version, Session
           .need = Need::see_sessions};
 }
 
-ControlStatement applier_sessions_statement() {
-  return {.text = "SELECT ID FROM information_schema.processlist WHERE COMMAND = 'Slave_SQL'",
-          .need = Need::see_sessions};
+ControlStatement applier_sessions_statement(const ServerVersion& version) {
+  const std::string condition = version.is_mariadb() ? "COMMAND = 'Slave_SQL'" : "USER = 'system user'";
+  return {.text = "SELECT ID FROM information_schema.processlist WHERE " + condition, .need = Need::see_sessions};
 }
 
 // XA ROLLBACK takes the lock that every commit takes, needs no privilege, and logs nothing of an empty transaction

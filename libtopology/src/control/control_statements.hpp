@@ -74,7 +74,7 @@ enum class SessionList { information_schema, performance_schema };
 // Rows of ID, USER, HOST, COMMAND and TIME: of clients that are no replicas and not of the own account.
 [[nodiscard]] ControlStatement client_sessions_statement(const ServerVersion& version, SessionList list);
 // MariaDB: the ID of each SQL thread.
-[[nodiscard]] ControlStatement applier_sessions_statement();
+[[nodiscard]] ControlStatement applier_sessions_statement(const ServerVersion& version);
 
 // Fail with error 1205 while a lock holds up commits, and change nothing.
 [[nodiscard]] ControlStatements commit_probe_statements(const ServerVersion& version);

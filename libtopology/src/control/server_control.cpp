@@ -165,14 +165,15 @@ asio::awaitable<Result<void>> ServerControl::Impl::kill_applier(Deadline deadlin
   if (state->channels.size() != 1) {
     co_return make_error(Errc::unsupported, session_->key().to_string() + ": it has several appliers");
   }
-  auto sessions = state->gtid_owners;
-  if (state->version.is_mariadb()) {
-    auto question = applier_sessions_statement();
-    const auto rows = co_await ask(std::move(question), deadline);
-    if (!rows) {
-      co_return rows.error();
-    }
-    sessions = session_ids(*rows);
+  auto question = applier_sessions_statement(state->version);
+  const auto rows = co_await ask(std::move(question), deadline);
+  if (!rows) {
+    co_return rows.error();
+  }
+  auto sessions = session_ids(*rows);
+  if (!state->version.is_mariadb()) {
+    // A client of a writable co-master owns a GTID, too, while it commits.
+    std::erase_if(sessions, [&](std::uint64_t id) { return std::ranges::count(state->gtid_owners, id) == 0; });
   }
   const auto killed = co_await kill(sessions, deadline);
   co_return killed;

@@ -15,7 +15,7 @@ target_sources(topology_recovery PRIVATE
   replica_waits.cpp
   report.cpp
   run_all.cpp
-  succession.cpp)
+  succession.cpp unread_replicas.cpp)
 target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/intermediate_master_recovery.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/journal.hpp"

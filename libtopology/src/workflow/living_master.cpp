@@ -1,6 +1,7 @@
 // Closing is a step of the journal, so that whoever goes on with the recovery can undo it.
 #include "workflow/living_master.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -11,6 +12,16 @@ namespace topology::recovery {
 
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
+using namespace std::chrono_literals;
+
+namespace {
+
+bool has_just_answered(const MasterPings& pings) {
+  constexpr std::chrono::milliseconds recent{1500};
+  return !pings.answered.empty() && std::chrono::system_clock::now() - pings.answered.back().at < recent;
+}
+
+}  // namespace
 
 LivingMaster::LivingMaster(asio::any_io_executor executor, const MasterFailure& failure, const RecoveryOptions& options,
                            RecoveryContext& context, bool is_closed)
@@ -19,14 +30,16 @@ LivingMaster::LivingMaster(asio::any_io_executor executor, const MasterFailure& 
       key_(failure.lost.key),
       options_(options),
       context_(context),
-      is_closed_(is_closed) {}
+      is_closed_(is_closed),
+      answers_pings_(has_just_answered(failure.lost.pings)) {}
 
 asio::awaitable<Result<LivingMaster::Control>> LivingMaster::connect() {
   auto connect = options_.connect_options(key_);
   if (const auto& measured = failure_.lost.instance; measured != nullptr && measured->server_id != 0) {
     connect.expected_identity = identity_of(*measured);
   }
-  const auto deadline = steady_clock::now() + options_.connect_timeout;
+  const bool lives = answers_pings_ || is_closed_;
+  const auto deadline = steady_clock::now() + std::max(options_.connect_timeout, lives ? slow_login_timeout : 0ms);
   auto connected = co_await mysql::ServerControl::connect(executor_, std::move(connect), deadline);
   co_return connected;
 }
@@ -43,7 +56,8 @@ asio::awaitable<bool> LivingMaster::close() {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::fence, key_, "closing it for writes");
   const auto control = co_await connect();
-  if (!control && (is_from_server(control.error()) || control.error().code == Errc::tls_failed)) {
+  if (!control && (is_from_server(control.error()) || control.error().code == Errc::tls_failed ||
+                   (answers_pings_ && control.error().code == Errc::timeout))) {
     co_return tolerate(begun, control.error());
   }
   if (!control) {
@@ -60,8 +74,8 @@ asio::awaitable<bool> LivingMaster::close() {
   if (const auto& reused = failure_.lost.pings.lost_commits; !reused.empty() && !failure_.policy.accept_any_loss) {
     context_.failed(Step::fence, begun, key_,
                     "has lost " + reused.to_string() +
-                        " and taken writes since, which may have the same GTIDs and be on no replica; "
-                        "--accept-data-loss gives them up");
+                        " and is writable; what it has written since may have the same GTIDs and be on no replica; "
+                        "--accept-data-loss gives that up");
     co_return false;
   }
   JournalEntry entry{.step = Step::fence, .instance = key_, .message = "ending its clients' sessions, then read-only"};

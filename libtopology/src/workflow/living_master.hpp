@@ -20,6 +20,7 @@ class LivingMaster {
                RecoveryContext& context, bool is_closed);
 
   // Ends its clients' sessions and makes it read-only. One that does not answer, or takes no writes, is left alone.
+  // One that has just answered a ping lives, however slow its logins are.
   // False when it must not be replaced: it answers and cannot be fenced, or it has reused GTIDs.
   [[nodiscard]] boost::asio::awaitable<bool> close();
   // Undoes that.
@@ -39,6 +40,7 @@ class LivingMaster {
   const RecoveryOptions& options_;
   RecoveryContext& context_;
   bool is_closed_;
+  bool answers_pings_;  // when the recovery began
   std::optional<EndedMaster> end_;
 };
 

@@ -193,6 +193,11 @@ asio::awaitable<bool> MasterOpening::open() {
       co_return false;
     }
     context_.done(Step::promote, begun, master_.key, "takes writes again");
+    const auto persisted = co_await control_->persist_role(deadline);
+    if (!persisted) {
+      context_.failed(Step::promote, begun, master_.key,
+                      "may be read-only after a restart: " + persisted.error().message());
+    }
   }
   context_.report.successor = master_.key;
   context_.report.end = RecoveryEnd::recovered;

@@ -1,6 +1,7 @@
 // Asks the ports and writes down what they say.
 #include "workflow/recovery_context.hpp"
 
+#include <algorithm>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -100,6 +101,7 @@ asio::awaitable<bool> RecoveryContext::is_still_dead() {
   const auto deadline = begun + look_timeout_;
   const auto running = show_running(Step::look_again, report.failed, "checking that it is still dead");
   const auto judgement = co_await ports_.witness.look(deadline);
+  answering_ = judgement.answering_replicas;
   if (judgement.verdict == FailureVerdict::dead) {
     done(Step::look_again, begun, report.failed, judgement.reason);
     co_return true;
@@ -107,6 +109,10 @@ asio::awaitable<bool> RecoveryContext::is_still_dead() {
   failed(Step::look_again, begun, report.failed, judgement.reason);
   report.end = RecoveryEnd::master_is_alive;
   co_return false;
+}
+
+bool RecoveryContext::is_answering(const InstanceKey& replica) const noexcept {
+  return std::ranges::find(answering_, replica) != answering_.end();
 }
 
 // A claim that nobody ends would keep every other recovery of the cluster from starting.

@@ -5,10 +5,15 @@
 #include <chrono>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "topology/recovery/ports.hpp"
 
 namespace topology::recovery {
+
+// For a login to a server that is known to live. A server gives up the reverse DNS lookup of a client after two
+// timeouts of 5 s.
+inline constexpr std::chrono::milliseconds slow_login_timeout{15'000};
 
 // Belongs to one recovery.
 class RecoveryContext {
@@ -41,6 +46,8 @@ class RecoveryContext {
   [[nodiscard]] boost::asio::awaitable<Consent> ask_hooks(Step step);
   // Whether the failed server is still dead; otherwise the report says that it lives.
   [[nodiscard]] boost::asio::awaitable<bool> is_still_dead();
+  // Whether the replica answered the detector during the latest of these checks.
+  [[nodiscard]] bool is_answering(const InstanceKey& replica) const noexcept;
   // Ends the claim, then tells the hooks; nothing of both when another program goes on.
   [[nodiscard]] boost::asio::awaitable<void> finish();
 
@@ -60,6 +67,7 @@ class RecoveryContext {
   Ports ports_;
   std::chrono::milliseconds look_timeout_;
   bool is_left_ = false;
+  std::vector<InstanceKey> answering_;
   Clock::time_point start_ = Clock::now();
 };
 

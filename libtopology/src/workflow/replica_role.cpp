@@ -68,11 +68,11 @@ ReplicaSession::Done ReplicaSession::forget_source() {
 // A source names its binary log only after it has accepted the replica's position; before that it answers error 1236.
 // Starting the receiver clears its last error.
 ReplicaSession::Done ReplicaSession::verify_following(const InstanceKey& source) {
-  const auto is_decided = [](const ReplicationChannel& now) {
+  const Condition is_decided = [](const ReplicationChannel& now) {
     return !is_started(now.io_thread) || now.last_io_errno != 0 ||
            (now.io_thread == ThreadState::running && !now.read_coordinates.file.empty());
   };
-  const auto has_passed_fragment = [](const ReplicationChannel& now) {
+  const Condition has_passed_fragment = [](const ReplicationChannel& now) {
     return now.sql_thread != ThreadState::running || now.exec_coordinates == now.read_coordinates;
   };
   const auto& state = contender_.state;

@@ -48,7 +48,14 @@ void ReplicaSession::resume(JournaledReplica before) {
 void ReplicaSession::set_trouble(const Error& error) {
   constexpr unsigned shutting_down = 1053;
   contender_.trouble = error.message();
-  is_refusing_ = is_from_server(error) && error.number != shutting_down && error.code != Errc::connection_lost;
+  const bool refuses = is_from_server(error) && error.number != shutting_down && error.code != Errc::connection_lost;
+  unread_ = refuses ? Unread::alive : error.code == Errc::timeout ? Unread::silent : Unread::gone;
+}
+
+void ReplicaSession::end_stall() noexcept {
+  if (std::exchange(stalled_at_, std::nullopt)) {
+    contender_.blocked_by.clear();
+  }
 }
 
 asio::awaitable<void> ReplicaSession::fail(std::string reason) {
@@ -88,15 +95,17 @@ ReplicaSession::Done ReplicaSession::connect() {
   constexpr std::chrono::milliseconds silent_limit{300};
   auto options = options_.connect_options(key());
   options.expected_identity = before_.identity;
-  const auto limit = contender_.is_silent ? std::min(silent_limit, options_.connect_timeout) : options_.connect_timeout;
-  const auto deadline = steady_clock::now() + limit;
+  const auto limit = contender_.is_silent ? std::min(silent_limit, login_timeout_) : login_timeout_;
+  const auto begun = steady_clock::now();
+  const auto deadline = begun + limit;
   auto connected = co_await mysql::ServerControl::connect(executor_, std::move(options), deadline);
   if (!connected) {
     co_return connected.error();
   }
   control_ = std::move(*connected);
   contender_.is_silent = false;
-  control_->set_liveness_interval(options_.connect_timeout);
+  const auto took = std::chrono::ceil<std::chrono::milliseconds>(steady_clock::now() - begun);
+  control_->set_liveness_interval(std::max(login_timeout_, 2 * took));
   co_return Result<void>();
 }
 
@@ -142,6 +151,10 @@ asio::awaitable<void> ReplicaSession::refresh() {
   auto state = co_await control_->read_state(deadline);
   if (!state) {
     set_trouble(state.error());
+    // On a silent host the statement ends early, after a second login has timed out.
+    if (steady_clock::now() >= deadline && options_.statement_timeout > 2 * login_timeout_) {
+      unread_ = Unread::alive;
+    }
     co_return;
   }
   contender_.state = std::move(*state);
@@ -151,8 +164,7 @@ asio::awaitable<void> ReplicaSession::refresh() {
     contender_.state.semi_sync.master_wait_for_replica_count = wait_count_before_;
   }
   if (const auto* now = channel(); stalled_at_ && now != nullptr && now->exec_coordinates != *stalled_at_) {
-    stalled_at_.reset();
-    contender_.blocked_by.clear();
+    end_stall();
   }
 }
 
@@ -205,6 +217,12 @@ asio::awaitable<void> ReplicaSession::open() {
   } else if (is_usable()) {
     remember_state();
   }
+}
+
+asio::awaitable<void> ReplicaSession::open_slowly() {
+  contender_.is_silent = false;
+  login_timeout_ = std::max(login_timeout_, slow_login_timeout);
+  co_await open();
 }
 
 void ReplicaSession::remember_state() {

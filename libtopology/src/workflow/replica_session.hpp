@@ -35,8 +35,13 @@ class ReplicaSession {
   // With the state as it was last read; its trouble says why it could not be.
   [[nodiscard]] const Contender& contender() const noexcept { return contender_; }
   [[nodiscard]] bool is_usable() const noexcept { return contender_.trouble.empty(); }
-  // It cannot be read because it refuses the session or a statement, so it lives.
-  [[nodiscard]] bool refuses_us() const noexcept { return !is_usable() && is_refusing_; }
+  // Why it cannot be read.
+  enum class Unread {
+    gone,
+    silent,  // it is frozen or cut off, or its logins are slow
+    alive,   // it refuses the session or a statement, or accepts logins while a statement hangs
+  };
+  [[nodiscard]] bool is_unread(Unread reason) const noexcept { return !is_usable() && unread_ == reason; }
   // It counts as unreadable from now on.
   void exclude(std::string reason) { contender_.trouble = std::move(reason); }
   // It is not to be chosen any more. If it still answers, what it has received counts, and it may follow.
@@ -67,6 +72,8 @@ class ReplicaSession {
 
   // Connects, ends earlier sessions of this recovery, and reads the state; also again.
   boost::asio::awaitable<void> open();
+  // The same for a silent one that is known to live. Its logins may take slow_login_timeout from now on.
+  boost::asio::awaitable<void> open_slowly();
   boost::asio::awaitable<void> refresh();
   // Stops the receiver, so that what the replica has received is final, and reads the state again. One whose SQL thread
   // is stopped or delayed is left alone: on MariaDB its receiver could not be started again without losing the relay
@@ -118,6 +125,7 @@ class ReplicaSession {
  private:
   enum class Applier { as_before, started, stopped };
   using Statement = std::function<Done(mysql::ServerControl&, mysql::Deadline)>;
+  using Condition = std::function<bool(const ReplicationChannel&)>;
 
   [[nodiscard]] mysql::Deadline statement_deadline() const;
   [[nodiscard]] std::chrono::milliseconds stop_timeout() const;
@@ -126,8 +134,7 @@ class ReplicaSession {
   [[nodiscard]] Done change_source(mysql::SourceChange source);
   [[nodiscard]] Done stop_applier();
   // Reads the state until the condition holds or the limit has passed; says whether it holds.
-  [[nodiscard]] boost::asio::awaitable<bool> await_channel(bool (*condition)(const ReplicationChannel&),
-                                                           std::chrono::milliseconds limit);
+  [[nodiscard]] boost::asio::awaitable<bool> await_channel(const Condition& condition, std::chrono::milliseconds limit);
   [[nodiscard]] Done verify_following(const InstanceKey& source);
   [[nodiscard]] Done wait(std::optional<TransactionSet> transactions, OnStall on_stall);
   [[nodiscard]] mysql::SourceChange change_to(InstanceKey source) const;
@@ -142,6 +149,7 @@ class ReplicaSession {
   [[nodiscard]] Done stop_receiver();
   [[nodiscard]] Done start_receiver();
   void set_trouble(const Error& error);
+  void end_stall() noexcept;
   void remember_state();
   void find_changes();
   [[nodiscard]] std::optional<InstanceKey> find_other_source() const;
@@ -156,7 +164,8 @@ class ReplicaSession {
   JournaledReplica before_;  // the recovery
   bool is_resumed_ = false;
   bool is_following_ = false;
-  bool is_refusing_ = false;
+  Unread unread_ = Unread::gone;
+  std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
   bool applier_lingers_ = false;
   TransactionSet purged_;  // MariaDB, whose state does not tell
   std::optional<mysql::Deadline> apply_deadline_;

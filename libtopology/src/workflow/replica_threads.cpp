@@ -69,8 +69,10 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
     frozen_ = will_receive();
     co_return;
   }
+  const auto deadline = std::chrono::steady_clock::now() + stop_timeout();
   const auto stopped = co_await stop_receiver();
-  if (!stopped && !control_->is_alive()) {
+  // A statement that has used all of its time was slow; on a lost or silent host it ends earlier.
+  if (!stopped && !control_->is_alive() && std::chrono::steady_clock::now() < deadline) {
     set_trouble(stopped.error());
   } else if (!stopped) {
     auto reason = stopped.error().message();
@@ -135,7 +137,9 @@ ReplicaSession::Done ReplicaSession::stop_replication() {
 // to hand it over.
 boost::asio::awaitable<bool> ReplicaSession::has_partial_transaction() {
   constexpr std::chrono::milliseconds hand_over{2};
-  const auto is_at_end = [](const ReplicationChannel& now) { return now.read_coordinates == now.exec_coordinates; };
+  const Condition is_at_end = [](const ReplicationChannel& now) {
+    return now.read_coordinates == now.exec_coordinates;
+  };
   const bool is_mariadb = contender_.state.version.is_mariadb();
   const auto limit = is_mariadb ? std::chrono::milliseconds(0) : hand_over;
   const bool has_ended = co_await await_channel(is_at_end, limit);
@@ -150,25 +154,26 @@ ReplicaSession::Done ReplicaSession::roll_back_partial_transaction(InstanceKey h
   auto killing = change([](auto& control, auto deadline) { return control.kill_applier(deadline); });
   auto done = co_await std::move(killing);
   const auto* now = channel();
-  if (done || now == nullptr || !now->auto_position) {
-    const auto has_stopped = [](const ReplicationChannel& each) { return each.sql_thread != ThreadState::running; };
-    if (done && contender_.state.version.is_mariadb()) {
-      // A stop that overtakes the kill would begin the wait.
-      [[maybe_unused]] const bool stopped = co_await await_channel(has_stopped, options_.connect_timeout);
-    }
-    co_return Result<void>();
+  // On MariaDB a stop that overtakes the kill would begin the wait.
+  const Condition is_rolled_back = [this](const ReplicationChannel& each) {
+    const auto& state = contender_.state;
+    return state.version.is_mariadb() ? each.sql_thread != ThreadState::running : state.gtid_owners.empty();
+  };
+  if (done) {
+    const bool has_ended = co_await await_channel(is_rolled_back, options_.statement_timeout);
+    co_return has_ended ? done : make_error(Errc::timeout, "its applier was killed and has not ended yet");
+  }
+  if (now == nullptr || !now->auto_position) {
+    co_return done;
   }
   moved_ = true;
   if (helper.is_valid()) {
     auto detour = change_to(std::move(helper));
     detour.threads = mysql::ThreadsAfterChange::receiver;
-    const auto has_first_event = [](const ReplicationChannel& each) {
-      return !each.read_coordinates.file.empty() && each.io_thread == ThreadState::running;
-    };
     const auto changed = co_await change_source(std::move(detour));
     const auto limit = changed ? options_.connect_timeout : std::chrono::milliseconds(0);
-    const bool connected = co_await await_channel(has_first_event, limit);
-    if (changed && connected) {
+    const bool has_ended = co_await await_channel(is_rolled_back, limit);
+    if (changed && has_ended) {
       co_return changed;
     }
   }

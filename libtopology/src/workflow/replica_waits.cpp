@@ -32,8 +32,7 @@ bool has_applied_all(const ReplicationChannel& channel) {
 }  // namespace
 
 // No server tells when a channel changes.
-asio::awaitable<bool> ReplicaSession::await_channel(bool (*condition)(const ReplicationChannel&),
-                                                    std::chrono::milliseconds limit) {
+asio::awaitable<bool> ReplicaSession::await_channel(const Condition& condition, std::chrono::milliseconds limit) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   constexpr std::chrono::milliseconds longest_interval{50};
   const auto deadline = steady_clock::now() + limit;
@@ -66,7 +65,8 @@ ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transact
       const auto& wanted = *transactions;
       done = co_await control_->wait_until_applied(wanted, next_look);
     } else {
-      const bool applied = co_await await_channel(has_applied_all, pause);
+      const Condition is_applied = has_applied_all;
+      const bool applied = co_await await_channel(is_applied, pause);
       done = applied ? Result<void>() : fault(Errc::timeout, "has not applied all that it received");
     }
     if (done || done.error().code != Errc::timeout || !control_->is_alive() ||
@@ -74,7 +74,8 @@ ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transact
       break;
     }
     if (!is_waiting_) {
-      co_return fault(Errc::canceled, "not waited for any longer");
+      done = fault(Errc::canceled, "not waited for any longer");
+      break;
     }
     co_await refresh();
     const auto* now = channel();
@@ -91,9 +92,7 @@ ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transact
     }
     done = Result<void>();
   }
-  if (std::exchange(stalled_at_, std::nullopt)) {
-    contender_.blocked_by.clear();
-  }
+  end_stall();
   co_return done;
 }
 
@@ -117,6 +116,7 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
     done = co_await stop_receiver();
   }
   if (!done) {
+    end_stall();
     co_return done;
   }
   auto received = by_gtids ? std::optional(contender_.state.received) : std::nullopt;
@@ -133,6 +133,8 @@ ReplicaSession::Done ReplicaSession::catch_up(InstanceKey source, TransactionSet
   auto done = co_await change_source(std::move(next));
   if (done) {
     done = co_await wait_until_applied(std::move(transactions), OnStall::give_way);
+  } else {
+    end_stall();
   }
   co_return done;
 }

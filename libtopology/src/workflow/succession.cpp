@@ -157,8 +157,10 @@ asio::awaitable<void> Succession::roll_back_partial_transaction() {
   const auto* channel = successor_->channel();
   if (!rolled_back) {
     context_.failed(Step::apply, begun, successor_->key(),
-                    "the rows of a half-received transaction stay locked for up to a minute; with the SYSTEM_USER "
-                    "privilege it would be rolled back at once");
+                    "the rows of a half-received transaction stay locked for up to a minute: " +
+                        (rolled_back.error().code == Errc::access_denied && !state.version.is_mariadb()
+                             ? "with the SYSTEM_USER privilege it would be rolled back at once"
+                             : rolled_back.error().message()));
   } else if (channel != nullptr && channel->last_sql_errno == fatal_error) {
     context_.failed(Step::apply, begun, successor_->key(),
                     "a half-received transaction has changed non-transactional tables; check them on all servers");
@@ -205,23 +207,6 @@ asio::awaitable<bool> Succession::bring_up_to_date() {
   co_return is_dead_ && successor_->is_usable();
 }
 
-// One that was unreadable before the failure does not count: it would prevent every failover.
-bool Succession::refuse_for_unread_replica() {
-  const auto& all = replicas_.all();
-  const auto unread = std::ranges::find_if(
-      all, [](const auto& replica) { return replica->refuses_us() && replica->contender().staleness.empty(); });
-  if (unread == all.end() || master_lives_ || policy_.accept_any_loss) {
-    return false;
-  }
-  report_.choice = {};
-  report_.choice.refusal =
-      (*unread)->contender().trouble +
-      "; it lives and may have transactions that the others lack; --accept-data-loss gives them up";
-  context_.failed(Step::choose, steady_clock::now(), (*unread)->key(), report_.choice.refusal);
-  report_.end = RecoveryEnd::no_successor;
-  return true;
-}
-
 asio::awaitable<bool> Succession::choose() {
   const auto begun = steady_clock::now();
   const auto* const earlier = successor_;
@@ -259,15 +244,26 @@ asio::awaitable<bool> Succession::run() {
       pings.back().semi_sync.master_status = false;
     }
   }
+  const auto is_newly_silent = [](const auto& replica) {
+    return replica->is_unread(ReplicaSession::Unread::silent) && !replica->contender().is_silent;
+  };
+  if (std::ranges::any_of(replicas_.all(), is_newly_silent)) {
+    co_await look_again();
+  }
   co_await apply_uncounted();
-  while (is_dead_ && !context_.is_left() && !refuse_for_unread_replica()) {
+  while (is_dead_ && !context_.is_left()) {
+    const bool are_read = co_await read_slow_replicas();
+    if (!are_read || refuse_for_unread_replica()) {
+      break;
+    }
     const bool chosen = co_await choose();
     if (!chosen) {
       break;
     }
     const bool ready = co_await bring_up_to_date();
     auto attempt = Attempt::try_another;
-    if (ready) {
+    const auto is_unread = [this](const auto& replica) { return is_slow(*replica) || may_hold_more(*replica); };
+    if (ready && std::ranges::none_of(replicas_.all(), is_unread)) {
       attempt = co_await open();
     }
     if (attempt != Attempt::try_another) {

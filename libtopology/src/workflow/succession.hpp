@@ -56,6 +56,10 @@ class Succession {
   Task apply_uncounted();
   Task roll_back_partial_transaction();
   [[nodiscard]] Done choose();
+  [[nodiscard]] Done read_slow_replicas();
+  Task read_slow_replica(ReplicaSession& replica);
+  [[nodiscard]] bool is_slow(const ReplicaSession& replica) const;
+  [[nodiscard]] bool may_hold_more(const ReplicaSession& replica) const;
   [[nodiscard]] bool refuse_for_unread_replica();
   [[nodiscard]] Done catch_up(ReplicaSession& source);
   [[nodiscard]] Done bring_up_to_date();
@@ -80,6 +84,7 @@ class Succession {
   TransactionSet has_;                   // what the successor had when it was opened
   bool master_lives_ = false;            // and is fenced
   std::vector<InstanceKey> checked_;     // for locks
+  std::vector<InstanceKey> waited_for_;  // their logins were slow
   std::vector<InstanceKey> tried_;       // their promotion has failed
   std::optional<std::uint32_t> ackers_;  // that the successor was last set up for
   bool is_dead_ = true;                  // the lost master

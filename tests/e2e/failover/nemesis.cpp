@@ -10,8 +10,8 @@
 
 #include "failover/published_masters.hpp"
 #include "failover/recorded_recoveries.hpp"
-#include "failover/slow_logins.hpp"
 #include "sandbox/accounts.hpp"
+#include "slow_logins.hpp"
 #include "wait_until.hpp"
 
 namespace e2e {
@@ -87,7 +87,7 @@ std::function<void()> lock_for_backup(const sandbox::Server& server) {
 
 std::function<void()> slow_down_logins(const sandbox::Server& server) {
   auto root = server.connect(sandbox::root_account());
-  auto slow = std::make_shared<SlowLogins>(server.pid(), login_delay);
+  auto slow = std::make_shared<support::SlowLogins>(server.pid(), login_delay);
   const auto sessions = root.query("SELECT ID FROM information_schema.PROCESSLIST WHERE USER = '" +
                                    sandbox::recovery_account().name + "'");
   for (const auto& session : sessions.rows) {

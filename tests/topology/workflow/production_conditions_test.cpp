@@ -1,10 +1,12 @@
 // Failovers of real servers with locks, purged logs, half-received transactions and reused addresses.
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <string>
 
 #include "backlog.hpp"
 #include "eventful_recovery.hpp"
+#include "slow_logins.hpp"
 #include "topology/recovery/read_only_master.hpp"
 
 namespace test {
@@ -188,6 +190,66 @@ TEST_CASE("A replica that refuses the login lives, and may have what the others 
   REQUIRE(refused.end == RecoveryEnd::no_successor);
   failure.policy.accept_any_loss = true;
   CHECK(cluster.recover(failure).successor == key_of(cluster.servers[1]));
+}
+
+TEST_CASE("Rows that only a replica with slow logins has are not given up") {
+  const bool was_silent = GENERATE(false, true);  // at the time of the verdict
+  CAPTURE(was_silent);
+  Cluster cluster;
+  auto& servers = cluster.servers;
+  change_thread(servers[1], "STOP", "IO_THREAD");
+  auto failure = cluster.recovery.failure(servers);
+  insert_rows(servers.master(), 3);
+  REQUIRE(reaches_rows(servers[2], 3));
+  servers.master().kill();
+  failure.replicas.back().is_silent = was_silent;
+  cluster.recovery.witness.judgement.answering_replicas = {key_of(servers[1]), key_of(servers[2])};
+  cluster.options.connect_timeout = 400ms;
+  std::optional<support::SlowLogins> slow;
+  slow.emplace(servers[2].pid(), 1500ms);
+  const auto report = cluster.recover(std::move(failure));
+  slow.reset();
+  INFO(timeline(report));
+  REQUIRE(report.successor);
+  CHECK(rows_of(report.successor == key_of(servers[1]) ? servers[1] : servers[2]) == 3);
+  CHECK(report.lost.empty());
+}
+
+TEST_CASE("Rows of a replica whose receiver does not stop in time are not given up") {
+  if (is_mysql) {
+    return;  // only MariaDB's receiver can be made slow to stop: it logs in to a silent semi-sync master first
+  }
+  auto layout = sandbox::star(3);
+  layout.semi_sync = sandbox::SemiSync::on;
+  Cluster cluster(layout);
+  auto& servers = cluster.servers;
+  change_thread(servers[1], "STOP", "IO_THREAD");
+  auto failure = cluster.recovery.failure(servers);
+  insert_rows(servers.master(), 3);
+  REQUIRE(reaches_rows(servers[2], 3));
+  servers.master().freeze();
+  cluster.options.statement_timeout = 800ms;
+  const auto report = cluster.recover(std::move(failure));
+  servers.master().thaw();
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(servers[1]));
+  CHECK(rows_of(servers[1]) == 3);
+}
+
+TEST_CASE("A forced failover fences a master whose logins are slow") {
+  Cluster cluster(sandbox::star(2));
+  auto& master = cluster.servers.master();
+  auto failure = cluster.recovery.failure(cluster.servers);
+  failure.may_live = true;
+  failure.lost.pings.answered.push_back({.at = std::chrono::system_clock::now()});
+  cluster.options.connect_timeout = 400ms;
+  std::optional<support::SlowLogins> slow;
+  slow.emplace(master.pid(), 1500ms);
+  const auto report = cluster.recover(std::move(failure));
+  slow.reset();
+  INFO(timeline(report));
+  CHECK(report.successful());
+  CHECK(Controlled(master).state().read_only);
 }
 
 TEST_CASE("A replica that the new master turns away is reported as lost, and is not waited for") {
