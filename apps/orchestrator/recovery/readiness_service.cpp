@@ -77,6 +77,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
 
   static asio::awaitable<Answer> readiness(std::shared_ptr<Impl> self, std::optional<topology::ClusterId> cluster,
                                            Settings settings);
+  static asio::awaitable<Answer> readiness_of_recovered_clusters(std::shared_ptr<Impl> self);
 
  private:
   // Whoever has it asks the servers.
@@ -266,6 +267,16 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness(std:
   co_return answer;
 }
 
+asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness_of_recovered_clusters(
+    std::shared_ptr<Impl> self) {
+  const auto held = self->parts_.hold();
+  auto picture = self->recovered_clusters();
+  const FleetView view{picture.topology, self->parts_.operators.annotations(), std::chrono::system_clock::now()};
+  std::erase_if(picture.clusters, [&](const Cluster* cluster) { return is_left_behind(*cluster, view); });
+  auto answer = co_await self->ask_and_judge(std::move(picture), Settings::recent);
+  co_return answer;
+}
+
 // ---- The service ---------------------------------------------------------------------------------------------------
 
 ReadinessService::ReadinessService(asio::any_io_executor executor, const Configuration& configuration,
@@ -289,6 +300,10 @@ void ReadinessService::reconfigure(const Configuration& configuration) {
 asio::awaitable<ReadinessService::Answer> ReadinessService::readiness(std::optional<topology::ClusterId> cluster,
                                                                       Settings settings) {
   return Impl::readiness(impl_, std::move(cluster), settings);
+}
+
+asio::awaitable<ReadinessService::Answer> ReadinessService::readiness_of_recovered_clusters() {
+  return Impl::readiness_of_recovered_clusters(impl_);
 }
 
 }  // namespace orchestrator

@@ -41,6 +41,8 @@ class ReadinessService {
   using Answer = topology::Result<api::FailoverReadiness::Clusters>;
   [[nodiscard]] boost::asio::awaitable<Answer> readiness(std::optional<topology::ClusterId> cluster,
                                                          api::FailoverReadiness::Settings settings);
+  // Of the clusters that a recovery filter names, without those that a failover left behind. Uses recent settings.
+  [[nodiscard]] boost::asio::awaitable<Answer> readiness_of_recovered_clusters();
 
  private:
   class Impl;

@@ -224,7 +224,11 @@ void RecoveryService::Impl::reconnect_all_replicas() {
 void RecoveryService::Impl::look_at_findings(const topology::Topology& topology) {
   const auto begun = steady_clock::now();
   auto found = findings();
-  parts_.metrics.fleet_analysed(found, steady_clock::now() - begun);
+  const auto lasted = steady_clock::now() - begun;
+  // A replaced master stays dead until somebody repairs it; that must not raise an alert.
+  auto open = found;
+  std::erase_if(open, [this](const Finding& finding) { return !active_->reason_not_to_replace(finding.key).empty(); });
+  parts_.metrics.fleet_analysed(open, lasted);
   stale_coordinates_ = topology::update_stale_coordinates(stale_coordinates_, found, std::chrono::system_clock::now());
   const auto is_over = [&](const InstanceKey& key, std::optional<topology::AnalysisCode> code) {
     return std::ranges::none_of(
