@@ -264,6 +264,9 @@ awaitable<Result<std::string>> MemoryTransport::request(std::string address, std
   const std::shared_ptr<Awaited<std::string>> awaited = exchange;
   auto waiting = memory::wait_for<std::string>(*self, awaited);
   auto answer = co_await std::move(waiting);
+  if (!answer && exchange->is_sent && !self->is_up()) {
+    co_return make_error(Errc::outcome_unknown, address + ": stopped before the answer");
+  }
   co_return answer;
 }
 

@@ -428,7 +428,7 @@ TEMPLATE_TEST_CASE("stop ends all that is under way, here and in the handler, an
   pair.a->transport->send(between(*pair.a, pair.b->id, 2));
   REQUIRE(pair.loop.wait_until([&] { return snapshot->has_value() && asked->has_value(); }));
   CHECK((**snapshot).error().code == Errc::stopped);
-  CHECK_FALSE((**asked).has_value());
+  CHECK((**asked).error().code == Errc::outcome_unknown);
   const auto late = pair.loop.run(pair.a->transport->request(pair.b->address, "z", 1s));
   CHECK(late.error().code == Errc::stopped);
   pair.a->recorder->messages.clear();
