@@ -103,7 +103,7 @@ void NodeClients::attempt(std::size_t client) {
     answered(client, attempt, make_error(Errc::outcome_unknown, "no answer"));
   });
   ++process.calls;
-  auto on_end = [this, client, attempt, &process](const std::exception_ptr& thrown, Result<std::string> answer) {
+  auto on_end = [this, client, attempt, &process](const std::exception_ptr& thrown, const Result<std::string>& answer) {
     --process.calls;
     if (thrown) world_.fail("exception", "a call of a node has thrown");
     answered(client, attempt, answer);

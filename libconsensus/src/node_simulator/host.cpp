@@ -47,6 +47,7 @@ NodeOptions options_of(const NodeWorld& world, const Host& host) {
   NodeOptions options;
   options.name = host.name();
   options.address = host.address();
+  options.other_addresses = world.addresses();
   options.core = world.plan.core;
   options.apply_on = mix(world.plan.seed, 5) % 2 == 0 ? ApplyOn::executor : ApplyOn::lane;
   options.write_on = mix(world.plan.seed, 12) % 2 == 0 ? WriteOn::executor : WriteOn::lane;
@@ -110,7 +111,7 @@ void Host::start() {
   process_ = std::make_unique<Process>(world_, *this, ++lives_);
   world_.trace(this, "starts");
   boost::asio::co_spawn(process_->runtime.executor(), process_->node.start(),
-                        [this, life = lives_](const std::exception_ptr& thrown, Result<void> started) {
+                        [this, life = lives_](const std::exception_ptr& thrown, const Result<void>& started) {
                           if (thrown) return world_.fail("exception", name_ + ": start() has thrown");
                           on_started(life, started);
                         });
@@ -150,7 +151,7 @@ void Host::give_up(const Error& error) {
 // The founder makes the group; whoever is no voter asks to become one.
 void Host::begin_membership() {
   process_->joining = true;
-  const auto on_end = [this, life = process_->life](const std::exception_ptr& thrown, Result<void> done) {
+  const auto on_end = [this, life = process_->life](const std::exception_ptr& thrown, const Result<void>& done) {
     if (thrown) return world_.fail("exception", name_ + ": joining has thrown");
     on_joined(life, done);
   };

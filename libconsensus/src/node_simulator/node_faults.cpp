@@ -1,7 +1,6 @@
 // What happens to hosts.
 #include "node_simulator/node_faults.hpp"
 
-#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <limits>
 #include <string>
@@ -105,17 +104,6 @@ class FaultMaker {
     return true;
   }
 
-  // When all have moved, nobody finds anybody any more.
-  [[nodiscard]] bool are_others_known() const {
-    const std::vector<Member> members = world_.ledger.configuration().members();
-    return std::all_of(members.begin(), members.end(), [&](const Member& member) {
-      const auto& hosts = world_.hosts();
-      return member_name(member.id) == host_->name() || std::any_of(hosts.begin(), hosts.end(), [&](const auto& host) {
-               return host->address() == member.address;
-             });
-    });
-  }
-
   bool disturb_process() {
     Host& host = *host_;
     Process& process = *host.process();
@@ -134,7 +122,6 @@ class FaultMaker {
         host.stop(fault_.duration);
         return true;
       case NodeFaultKind::move:
-        if (!are_others_known()) return false;
         host.move();
         host.stop(fault_.duration);
         return true;

@@ -54,6 +54,14 @@ void change_members(Weights& weights) {
   weight(weights, NodeFaultKind::kill) = 3;
 }
 
+void move_hosts(Weights& weights) {
+  weight(weights, NodeFaultKind::move) = 6;
+  weight(weights, NodeFaultKind::kill) = 2;
+  weight(weights, NodeFaultKind::isolate) = 2;
+  weight(weights, NodeFaultKind::transfer) = 1;
+  weight(weights, NodeFaultKind::wipe) = 1;
+}
+
 // Of a profile; none for an unknown name.
 std::optional<Weights> weights_of(std::string_view profile) {
   const auto& names = node_profile_names();
@@ -64,6 +72,7 @@ std::optional<Weights> weights_of(std::string_view profile) {
   if (all || profile == "crash") break_processes(weights);
   if (all || profile == "storage") break_disks(weights);
   if (all || profile == "membership") change_members(weights);
+  if (profile == "addresses") move_hosts(weights);
   return weights;
 }
 
@@ -108,6 +117,20 @@ std::vector<NodeFault> make_faults(const NodePlan& plan, const Weights& weights,
   return faults;
 }
 
+// Some moves become a move of all hosts at the same moment.
+void move_all_at_times(NodePlan& plan, Random& random) {
+  std::vector<NodeFault> faults;
+  for (NodeFault fault : plan.faults) {
+    const bool is_all = fault.kind == NodeFaultKind::move && random.chance(300);
+    for (MemberNumber host = 1; host <= (is_all ? plan.hosts : 1); ++host) {
+      fault.number = static_cast<std::uint32_t>(faults.size() + 1);
+      if (is_all) fault.node = host;
+      faults.push_back(fault);
+    }
+  }
+  plan.faults = std::move(faults);
+}
+
 // So small that everything happens within a short run.
 void shrink_limits(CoreOptions& core, Random& random) {
   core.election_timeout = 150ms;
@@ -123,7 +146,8 @@ void shrink_limits(CoreOptions& core, Random& random) {
 }  // namespace
 
 const std::vector<std::string_view>& node_profile_names() {
-  static const std::vector<std::string_view> names{"calm", "network", "crash", "storage", "membership", "chaos"};
+  static const std::vector<std::string_view> names{"calm",       "network", "crash",    "storage",
+                                                   "membership", "chaos",   "addresses"};
   return names;
 }
 
@@ -144,6 +168,7 @@ Result<NodePlan> make_node_plan(std::string_view profile, std::uint64_t seed) {
     for (unsigned& one : *weights) one = random.chance(400) ? 0 : one;
   }
   plan.faults = make_faults(plan, *weights, random);
+  if (profile == "addresses") move_all_at_times(plan, random);
   return plan;
 }
 

@@ -55,6 +55,10 @@ TEST_CASE("whole nodes that join, leave, move and are emptied break nothing") {
   CHECK(pass("membership", 8).configurations > 100);
 }
 
+TEST_CASE("whole nodes find each other after all have moved at once") {
+  CHECK(pass("addresses", 4).configurations > 50);
+}
+
 TEST_CASE("all faults of whole nodes together break nothing") {
   CHECK(pass("chaos", 10).crashes > 25);
 }
@@ -83,4 +87,6 @@ TEST_CASE("seeds that found something find nothing any more") {
   CHECK(pass_seed("chaos", 1302642).answered > 0);
   // A member moved before it knew that it was a voter, and there was no leader without it whom it could have told.
   CHECK(pass_seed("membership", 1703899).answered > 0);
+  // A node stopped after it had forwarded a command, and its transport reported that nothing had happened.
+  CHECK(pass_seed("addresses", 110).answered > 0);
 }

@@ -75,7 +75,7 @@ struct NodePlan {
   std::vector<NodeFault> faults{};  // by time; each is skipped where it would leave no group to judge
 };
 
-// "calm", "network", "crash", "storage", "membership" and "chaos".
+// "calm", "network", "crash", "storage", "membership", "chaos" and "addresses".
 [[nodiscard]] const std::vector<std::string_view>& node_profile_names();
 // Errors: Errc::invalid_argument for an unknown profile.
 [[nodiscard]] Result<NodePlan> make_node_plan(std::string_view profile, std::uint64_t seed);
