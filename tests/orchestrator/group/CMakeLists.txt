@@ -1,4 +1,4 @@
-orchestrator_add_test(group_node_name_test LABELS unit SOURCES node_name_test.cpp DEPENDS orchestrator_group)
+orchestrator_add_test(group_node_name_test LABELS unit SOURCES identity_test.cpp node_name_test.cpp DEPENDS orchestrator_group)
 target_link_libraries(group_node_name_test PRIVATE sandbox)
 orchestrator_add_test(server_group_test LABELS integration SOURCES group_test.cpp DEPENDS orchestrator_group TIMEOUT 120)
 target_link_libraries(server_group_test PRIVATE sandbox)

@@ -73,6 +73,17 @@ TEST_CASE("doctor keeps the file") {
   CHECK(std::get<DoctorCommand>(command).config_file == "a.json");
 }
 
+TEST_CASE("restore takes one file, refound none, and neither has a dry run") {
+  const auto command = parse({"-config", "a.json", "restore", "b"});
+  CHECK(std::get<RestoreCommand>(command).config_file == "a.json");
+  CHECK(std::get<RestoreCommand>(command).backup_file == "b");
+  CHECK(std::holds_alternative<RefoundCommand>(parse({"refound"})));
+  CHECK(std::holds_alternative<UsageError>(parse({"restore"})));
+  CHECK(std::holds_alternative<UsageError>(parse({"restore", "b", "c"})));
+  CHECK(std::holds_alternative<UsageError>(parse({"refound", "b"})));
+  CHECK(std::holds_alternative<UsageError>(parse({"-noop", "refound"})));
+}
+
 TEST_CASE("flags that start scripts carry are accepted") {
   const auto command =
       parse({"-config", "a.json", "--grab-election", "-enable-database-update", "-ignore-raft-setup=true",
