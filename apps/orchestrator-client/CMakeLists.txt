@@ -1,9 +1,11 @@
 # The shell client; its parts are a library so that tests link them without the program.
 add_library(orchestrator_client STATIC
   src/client/answer.cpp
+  src/client/backup.cpp
   src/client/commands.cpp
   src/client/endpoint.cpp
   src/client/explanation.cpp
+  src/client/group.cpp
   src/client/help.cpp
   src/client/http.cpp
   src/client/instance_argument.cpp
@@ -21,10 +23,12 @@ add_library(orchestrator_client STATIC
   src/client/stores.cpp
   src/client/uri.cpp
   ../orchestrator/configuration/utf16.cpp
+  ../orchestrator/group/backup_envelope.cpp
+  ../orchestrator/group/durable_file.cpp
   ../orchestrator/service/manual_page.cpp)
 orchestrator_configure_target(orchestrator_client)
 target_include_directories(orchestrator_client PUBLIC src PRIVATE ../orchestrator)
-target_link_libraries(orchestrator_client PUBLIC Boost::headers PRIVATE orchestrator::net Boost::json re2::re2)
+target_link_libraries(orchestrator_client PUBLIC Boost::headers PRIVATE orchestrator::net Boost::json OpenSSL::Crypto re2::re2)
 set_source_files_properties(src/client/run.cpp PROPERTIES
   COMPILE_DEFINITIONS "ORCHESTRATOR_VERSION=\"${PROJECT_VERSION}\"")
 

@@ -241,7 +241,12 @@ TEST_CASE("the leader of the group is named, or it is a failure", "[client]") {
   CHECK(printed("raft-health", R"("healthy")") == "healthy\n");
   CHECK(printed("raft-leader-hostname", envelope(R"({"Hostname":"node1","IsRaftLeader":true})")) == "node1\n");
   CHECK(printed("raft-leader-hostname", envelope(R"({"Hostname":"node1","IsRaftLeader":false})")) ==
-        "error: Cannot determine raft state: it does not lead");
+        "error: Cannot determine raft state: it does not lead, and does not name the leader's host");
+  CHECK(printed("raft-leader-hostname", envelope(R"({"IsRaftLeader":false,"RaftLeaderHostname":"node2"})")) ==
+        "node2\n");
+  CHECK(printed("raft-status", R"({"Summary":"fine","Findings":[],"Members":[)"
+                               R"({"Name":"a","Address":"a:1","Role":"leader","IsHeard":true}]})") ==
+        "fine\n  a (a:1): leader, in contact\n");
   CHECK(printed("raft-elect-leader", envelope(R"("node2")")) == "node2\n");
 }
 

@@ -27,7 +27,10 @@ TEST_CASE("each command requests its path", "[client]") {
                         .promotion_rule = "prefer",
                         .tag = "a",
                         .pool = "web",
-                        .hostname = "db2"};
+                        .hostname = "db2",
+                        .file = "state.backup",
+                        .key = "mysql/master/a",
+                        .store = "dc2"};
   const std::vector<std::pair<std::string, std::string>> expected{
       {"access-token", "access-token?owner=me"},
       {"api", "clusters-info?x=1"},
@@ -101,6 +104,12 @@ TEST_CASE("each command requests its path", "[client]") {
       {"raft-leader", "raft-leader"},
       {"raft-leader-hostname", "health"},
       {"raft-health", "raft-health"},
+      {"backup", "raft-backup"},
+      {"raft-status", "raft-status"},
+      {"raft-add-peer", "raft-add-peer/db2"},
+      {"raft-remove-peer", "raft-remove-peer/db2"},
+      {"retire-kv-key", "retire-kv-key?key=mysql%2Fmaster%2Fa"},
+      {"retire-kv-store", "retire-kv-store?store=dc2"},
       {"raft-elect-leader", "raft-yield-hint/db2"},
   };
   for (const auto& [name, path] : expected) {

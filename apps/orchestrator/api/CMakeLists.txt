@@ -8,6 +8,8 @@ add_library(orchestrator_json STATIC
   analysis_json.cpp
   certificate_json.cpp
   discovery_metrics.cpp
+  group_findings.cpp
+  group_json.cpp
   instance_document.cpp
   instance_json.cpp
   objects.cpp
@@ -18,7 +20,7 @@ add_library(orchestrator_json STATIC
 orchestrator_configure_target(orchestrator_json)
 target_include_directories(orchestrator_json PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_json PUBLIC orchestrator_json_writer orchestrator_state topology::core topology::recovery
-  PRIVATE Boost::json fmt::fmt)
+  PRIVATE orchestrator_logging Boost::json fmt::fmt)
 
 # The routes.
 add_library(orchestrator_api STATIC

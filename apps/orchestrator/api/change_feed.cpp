@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/certificate_json.hpp"
+#include "api/group_json.hpp"
 #include "api/json_writer.hpp"
 #include "api/objects.hpp"
 

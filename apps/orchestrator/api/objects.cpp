@@ -68,30 +68,10 @@ std::string health_status_json(const Health& health, const NodeIdentity& node, c
   out.key("RaftLeaderURI").text(group.leader_uri).key("RaftAdvertise").text(group.advertise);
   out.key("RaftHealthyMembers");
   write_texts(out, group.healthy_members);
-  return out.end_object().take();
-}
-
-std::string group_status_json(const GroupStatus& group) {
-  JsonWriter out;
-  const bool present = group.quorum == GroupStatus::Quorum::present;
-  out.begin_object().key("RaftBind").text(group.bind).key("RaftAdvertise").text(group.advertise);
-  out.key("State").text(to_string(group.role)).key("Healthy").boolean(present).key("IsPartOfQuorum").boolean(present);
-  out.key("Leader").text(group.leader).key("LeaderURI").text(group.leader_uri).key("Peers");
-  write_texts(out, group.peers);
-  return out.end_object().take();
-}
-
-std::string members_json(const GroupStatus& group) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& member : group.members) {
-    out.begin_object().key("name").text(member.name).key("address").text(member.address);
-    out.key("role").text(member.address == group.leader ? "leader" : member.is_voter ? "follower" : "learner");
-    out.key("isHeard").boolean(member.is_heard).key("lag");
-    member.lag ? out.number(*member.lag) : out.null();
-    out.end_object();
+  if (!group.leader_hostname.empty()) {
+    out.key("RaftLeaderHostname").text(group.leader_hostname);
   }
-  return out.end_array().take();
+  return out.end_object().take();
 }
 
 std::string recovery_filters_json(const RecoveryFilters& filters) {

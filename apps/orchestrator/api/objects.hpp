@@ -1,6 +1,7 @@
 // The small JSON objects of the legacy interface.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,7 +35,16 @@ struct MemberStatus {
   std::string address;
   bool is_voter = true;
   bool is_heard = false;
-  std::optional<std::uint64_t> lag{};  // in committed entries; only the leader knows
+  std::optional<std::uint64_t> lag{};                // in committed entries; only the leader knows
+  std::optional<std::chrono::seconds> silent_for{};  // while it is not heard
+  std::string uri{};                                 // where it says that it serves HTTP; "" until it has
+  std::string http_error{};  // why it does not answer there; "" when it does, or has not been asked
+};
+
+// A node at a configured address that belongs to another group.
+struct ForeignNode {
+  std::string name;
+  std::string address;
 };
 
 // The Raft group as this node sees it; a server by itself is the leader of a group of one.
@@ -49,6 +59,16 @@ struct GroupStatus {
   enum class Quorum { lost, present } quorum = Quorum::present;
   std::optional<NodeIdentity> active_node{};  // the server whose turn it is, if it is another one
   std::vector<MemberStatus> members{};        // none without RaftEnabled
+  std::string leader_hostname{};              // if another node leads
+
+  // Only with RaftEnabled.
+  std::string name{};
+  std::string group_id{};       // "" while it is not known
+  std::string leader_prefix{};  // the leader's URLPrefix
+  // The members' is_heard, lag and silent_for are the leader's. Followers do not hear each other.
+  bool has_leader_view = false;
+  std::vector<std::string> configured_nodes{};  // RaftNodes
+  std::vector<ForeignNode> foreign_nodes{};
 };
 
 [[nodiscard]] std::string_view to_string(GroupRole role) noexcept;  // "Leader" …
@@ -70,8 +90,6 @@ struct RecoveryFilters {
 };
 
 [[nodiscard]] std::string health_status_json(const Health& health, const NodeIdentity& node, const GroupStatus& group);
-[[nodiscard]] std::string group_status_json(const GroupStatus& group);
-[[nodiscard]] std::string members_json(const GroupStatus& group);
 [[nodiscard]] std::string recovery_filters_json(const RecoveryFilters& filters);
 [[nodiscard]] std::string key_json(const topology::InstanceKey& key);
 // null when there are none.

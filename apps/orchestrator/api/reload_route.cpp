@@ -37,4 +37,19 @@ void add_reload_route(http::Router& router, const std::shared_ptr<const ApiServi
   routes.add_async("reload-configuration", http::Access::authorized, http::Effect::writes, run, http::Answers::here);
 }
 
+void add_local_reload_route(http::Router& router, const std::shared_ptr<const ApiServices>& services, Reload reload,
+                            std::function<std::string()> restart_keys) {
+  const auto run = [reload = std::move(reload), restart_keys = std::move(restart_keys)](const Call& call,
+                                                                                        const RequestContext&) {
+    if (const auto errors = reload(""); !errors.empty()) {
+      return call.envelope.error("the server refuses the configuration and keeps its current one: " + errors);
+    }
+    if (const auto keys = restart_keys(); !keys.empty()) {
+      return call.envelope.error("the server must be restarted to apply " + keys + "; all other changes are in effect");
+    }
+    return call.envelope.ok("Config reloaded");
+  };
+  RouteTable(router, services, "/").change("reload", run, http::Answers::here);
+}
+
 }  // namespace orchestrator::api

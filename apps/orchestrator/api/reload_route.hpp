@@ -16,4 +16,9 @@ using Reload = std::function<std::string(const std::string& file)>;
 void add_reload_route(http::Router& router, const std::shared_ptr<const ApiServices>& services,
                       const std::string& url_prefix, Reload reload);
 
+// The same as "/reload", for the local socket. restart_keys names the changed keys that the last reload could not
+// apply; they make the answer an error, because the service manager shows nothing but errors.
+void add_local_reload_route(http::Router& router, const std::shared_ptr<const ApiServices>& services, Reload reload,
+                            std::function<std::string()> restart_keys);
+
 }  // namespace orchestrator::api

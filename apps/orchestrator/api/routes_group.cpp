@@ -65,6 +65,21 @@ asio::awaitable<Response> raft_snapshot(const ApiServices& services, RequestCont
   co_return json_response(json_text("snapshot created"));
 }
 
+// It contains the hashes of access tokens, so it needs the right to make changes.
+asio::awaitable<Response> raft_backup(const ApiServices& services, RequestContext context) {
+  auto bytes = co_await services.control.backup();
+  if (!bytes) {
+    co_return Call(services).envelope.error(bytes.error().message());
+  }
+  auto line = audit_line(Call(services, context.user), "raft-backup", {}, std::to_string(bytes->size()) + " bytes");
+  co_await record_audit(services, std::move(line));
+  Response response;
+  response.body = std::move(*bytes);
+  response.content_type = "application/octet-stream";
+  response.headers.add("Cache-Control", "no-store");
+  co_return response;
+}
+
 // Followers of the former kind reported here. The group itself knows who is there, so the report says nothing new.
 Response health_report(const Call& call, const RequestContext& context) {
   if (context.parameters["authenticationToken"] != call.services.node.token) {
@@ -82,6 +97,7 @@ void add_group_routes(RouteTable& routes) {
   routes.add_async("raft-add-peer/:addr", Access::authorized, Effect::writes, raft_add_peer);
   routes.add_async("raft-remove-peer/:addr", Access::authorized, Effect::writes, raft_remove_peer);
   routes.add_async("raft-snapshot", Access::anyone, Effect::writes, raft_snapshot, http::Answers::here);
+  routes.add_async("raft-backup", Access::authorized, Effect::writes, raft_backup, http::Answers::here);
   routes.read("raft-follower-health-report/:authenticationToken/:raftBind/:raftAdvertise", health_report,
               http::Answers::here);
 }

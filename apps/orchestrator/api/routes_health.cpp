@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "api/group_json.hpp"
 #include "api/route_table.hpp"
 
 namespace orchestrator::api {

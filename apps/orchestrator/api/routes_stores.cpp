@@ -1,7 +1,10 @@
-// Routes that say what the key-value stores tell clients.
+// Routes about the keys in the key-value stores.
 #include "api/addressing.hpp"
+#include "api/audit_line.hpp"
+#include "api/request_values.hpp"
 #include "api/route_table.hpp"
 #include "api/timestamps.hpp"
+#include "logging/log_text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -17,7 +20,8 @@ std::string stores_json(const std::vector<StoreStatus>& stores) {
     for (const auto& cluster : store.clusters) {
       out.begin_object().key("ClusterAlias").text(cluster.alias).key("Value").text(cluster.value);
       out.key("Master").text(cluster.master).key("Epoch").number(cluster.epoch);
-      out.key("IsInStep").boolean(cluster.is_in_step).end_object();
+      out.key("IsInStep").boolean(cluster.is_in_step).key("Key").text(cluster.key);
+      out.key("IsFormer").boolean(cluster.is_former).key("Problem").text(cluster.problem).end_object();
     }
     out.end_array().end_object();
   }
@@ -38,12 +42,38 @@ boost::asio::awaitable<http::Response> kv_status(const ApiServices& services, ht
   co_return call.envelope.ok("Key-value stores: " + std::to_string(stores->size()), stores_json(*stores));
 }
 
+boost::asio::awaitable<http::Response> retire(const ApiServices& services, http::RequestContext context,
+                                              Retirement::Kind kind) {
+  const Call call(services, context.user);
+  const std::string what = kind == Retirement::Kind::key ? "key" : "store";
+  const Retirement retirement{kind, query_value(context, what)};
+  if (retirement.name.empty()) {
+    co_return call.envelope.error("No " + what + " given: name it with ?" + what + "=");
+  }
+  const auto retired = co_await services.masters.retire(retirement);
+  if (!retired) {
+    co_return call.envelope.error("Cannot retire the " + what + ": " + retired.error().context);
+  }
+  auto line = audit_line(call, "retire-kv-" + what, {}, log_text(retirement.name));
+  co_await record_audit(services, std::move(line));
+  co_return call.envelope.ok("Retired " + retirement.name + "; its values stay as they are and are no longer updated",
+                             json_text(retirement.name));
+}
+
 }  // namespace
 
 void add_store_routes(RouteTable& routes) {
   for (const auto* pattern : {"kv-status", "kv-status/:clusterHint"}) {
     routes.add_async(pattern, http::Access::anyone, http::Effect::reads, kv_status);
   }
+  const auto add_retirement = [&routes](std::string_view pattern, Retirement::Kind kind) {
+    routes.add_async(pattern, http::Access::authorized, http::Effect::writes,
+                     [kind](const ApiServices& services, http::RequestContext context) {
+                       return retire(services, std::move(context), kind);
+                     });
+  };
+  add_retirement("retire-kv-key", Retirement::Kind::key);
+  add_retirement("retire-kv-store", Retirement::Kind::store);
 }
 
 }  // namespace orchestrator::api

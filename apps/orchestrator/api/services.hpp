@@ -64,6 +64,8 @@ class MasterSubmission {
   // Reads them back.
   virtual boost::asio::awaitable<topology::Result<std::vector<StoreStatus>>> status(
       std::shared_ptr<const topology::Topology> topology, std::optional<topology::ClusterIndex> cluster) = 0;
+  // Stops updating a former key or an unused store.
+  virtual boost::asio::awaitable<topology::Result<void>> retire(Retirement retirement) = 0;
   // Another number whenever status() may have changed.
   [[nodiscard]] virtual std::uint64_t revision() const = 0;
 };
@@ -81,6 +83,8 @@ class GroupControl {
   virtual Outcome<std::string> add(std::string address) = 0;
   virtual Outcome<std::string> remove(std::string address) = 0;
   virtual Outcome<void> take_snapshot() = 0;
+  // The bytes of a backup file.
+  virtual Outcome<std::string> backup() = 0;
 };
 
 // What the group remembers, as the routes use it: commands go to the group, questions to this node's copy.

@@ -5,11 +5,13 @@ add_library(orchestrator_doctor STATIC
   clusters.cpp
   disks.cpp
   finding.cpp
+  group.cpp
   peers.cpp
   running_server.cpp
-  server_question.cpp)
+  server_question.cpp
+  stores.cpp)
 orchestrator_configure_target(orchestrator_doctor)
 target_include_directories(orchestrator_doctor PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_doctor
   PUBLIC orchestrator_configuration
-  PRIVATE orchestrator_group orchestrator_http orchestrator_server orchestrator_state Boost::json OpenSSL::Crypto fmt::fmt)
+  PRIVATE orchestrator_group orchestrator_http orchestrator_logging orchestrator_server orchestrator_service orchestrator_state Boost::json OpenSSL::Crypto fmt::fmt)

@@ -5,7 +5,6 @@
 #include <boost/json.hpp>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "doctor/examination.hpp"
@@ -17,18 +16,7 @@ namespace {
 namespace json = boost::json;
 
 // It asks every database server anew, and some of them may not answer.
-constexpr std::chrono::seconds patience{15};
-
-const json::value& member(const json::value& object, std::string_view name) {
-  static const json::value none;
-  const auto* found = object.is_object() ? object.as_object().if_contains(name) : nullptr;
-  return found != nullptr ? *found : none;
-}
-
-const json::array& list_of(const json::value& value) {
-  static const json::array none;
-  return value.is_array() ? value.as_array() : none;
-}
+constexpr std::chrono::seconds readiness_timeout{15};
 
 std::string key_of(const json::value& key) {
   const auto& port = member(key, "Port");
@@ -82,26 +70,9 @@ void judge(const json::value& cluster, Findings& findings) {
 }  // namespace
 
 void examine_clusters(const Configuration& configuration, Findings& findings) {
-  const auto target = configuration.http.url_prefix + "/api/failover-readiness?fresh=true";
-  const auto answer = ask(own_address(configuration), target, patience);
-  const auto* response = std::get_if<http::Response>(&answer);
-  if (response == nullptr) {
-    // That it does not run is a finding of its own.
-    const auto& none = std::get<http::NoAnswer>(answer);
-    if (none.outcome == http::NoAnswer::Outcome::unknown) {
-      findings.push_back({Grade::doubtful, "clusters", "whether they could fail over is not known: " + none.cause, ""});
-    }
-    return;
-  }
-  const auto body = parsed(*response);
-  if (response->status == 200) {
-    for (const auto& cluster : list_of(member(body, "Details"))) {
-      judge(cluster, findings);
-    }
-  } else if (!text_of(body, "Message").empty()) {
-    findings.push_back(
-        {Grade::doubtful, "clusters", "whether they could fail over is not known: " + text_of(body, "Message"), ""});
-  }
+  const auto readiness = ask_server(configuration, "/api/failover-readiness?fresh=true", readiness_timeout);
+  if (!readiness.error.empty()) findings.push_back(not_checked("clusters", readiness.error));
+  for (const auto& cluster : list_of(member(readiness.body, "Details"))) judge(cluster, findings);
 }
 
 }  // namespace orchestrator::doctor

@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "doctor/examination.hpp"
+#include "service/state_directories.hpp"
 
 namespace orchestrator::doctor {
 namespace {
@@ -45,8 +46,9 @@ void examine_folder(const std::filesystem::path& folder, Findings& findings) {
   const auto subject = "disk of " + folder.string();
   const auto refusal = try_to_write(place);
   if (!refusal.empty()) {
+    const auto remedy = read_only_remedy(std::filesystem::absolute(folder));
     findings.push_back({Grade::bad, subject, fmt::format("{} cannot be written: {}", place.string(), refusal),
-                        "give the server's user the right to, or name another directory"});
+                        remedy.empty() ? "give the server's user the right to, or name another directory" : remedy});
     return;
   }
   std::error_code code;

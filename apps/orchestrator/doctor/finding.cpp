@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace orchestrator::doctor {
 namespace {
@@ -21,6 +22,10 @@ std::string_view word_for(Grade grade) {
 }
 
 }  // namespace
+
+Finding not_checked(std::string subject, const std::string& reason, std::string remedy) {
+  return {Grade::doubtful, std::move(subject), "not checked: " + reason, std::move(remedy)};
+}
 
 std::string report_of(const Findings& findings) {
   std::string report;

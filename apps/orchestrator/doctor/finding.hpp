@@ -17,6 +17,9 @@ struct Finding {
 
 using Findings = std::vector<Finding>;
 
+// The warning for a check that had to be left out.
+[[nodiscard]] Finding not_checked(std::string subject, const std::string& reason, std::string remedy = {});
+
 // One line for each finding, its remedy below it, and a summary.
 [[nodiscard]] std::string report_of(const Findings& findings);
 [[nodiscard]] bool is_well(const Findings& findings);  // nothing bad

@@ -52,7 +52,8 @@ std::string remedy_for(const consensus::Error& error) {
   return "start that node, or open the port from here to there; the group needs a majority";
 }
 
-Finding examine_peer(const TcpTransportOptions& options, const std::string& peer, const std::string& host) {
+Finding examine_peer(const TcpTransportOptions& options, const std::string& peer, const std::string& host,
+                     const Membership& membership) {
   Finding finding{Grade::good, "peer " + peer, {}, {}};
   const auto reached = try_peer(options, peer);
   if (!reached) {
@@ -61,8 +62,8 @@ Finding examine_peer(const TcpTransportOptions& options, const std::string& peer
     finding.remedy = remedy_for(reached.error());
     return finding;
   }
-  finding.message =
-      options.tls ? "a node of the group answers, and accepts this node's certificate" : "a node of the group answers";
+  finding.message = membership.voters.contains(peer) ? "a node of the group answers" : "an orchestrator node answers";
+  if (options.tls) finding.message += ", and accepts this node's certificate";
   if (!options.tls) return finding;
   // The group does not ask for it; but another name may mean that the address leads to another machine.
   auto strict = options;
@@ -79,14 +80,21 @@ Finding examine_peer(const TcpTransportOptions& options, const std::string& peer
 
 }  // namespace
 
-void examine_peers(const Configuration& configuration, Findings& findings) {
+void examine_raft_bind(const Configuration& configuration, Findings& findings) {
+  if (!configuration.raft.enabled) {
+    return;
+  }
+  if (const auto problem = listening_problem(configuration.raft, system_network())) {
+    findings.push_back({Grade::bad, "RaftBind", problem->cause, problem->remedy});
+  }
+}
+
+void examine_peers(const Configuration& configuration, Findings& findings, const Membership& membership) {
   const auto& raft = configuration.raft;
   if (!raft.enabled) {
     return;
   }
-  if (const auto problem = listening_problem(raft, system_network())) {
-    findings.push_back({Grade::bad, "RaftBind", problem->cause, problem->remedy});
-  }
+  examine_raft_bind(configuration, findings);
   const auto group = group_options(configuration);
   TcpTransportOptions options;
   options.group = group::transport_group;
@@ -95,11 +103,13 @@ void examine_peers(const Configuration& configuration, Findings& findings) {
   options.connect_timeout = peer_timeout;
   std::set<std::string> peers(raft.nodes.begin(), raft.nodes.end());
   peers.insert(raft.join.begin(), raft.join.end());
-  peers.erase(raft.advertise);
+  peers.insert(membership.voters.begin(), membership.voters.end());
+  std::erase_if(peers,
+                [&](const std::string& peer) { return peer == raft.advertise || membership.foreign.contains(peer); });
   for (const auto& peer : peers) {
     // The configuration was refused for one that is no address.
     if (const auto address = parse_host_port(peer, raft.default_port)) {
-      findings.push_back(examine_peer(options, peer, address->host));
+      findings.push_back(examine_peer(options, peer, address->host, membership));
     }
   }
 }

@@ -1,8 +1,9 @@
-// One question on an event loop of its own.
+// One request on an event loop of its own.
 #include "doctor/server_question.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/json.hpp>
@@ -10,6 +11,9 @@
 #include <utility>
 
 #include "configuration/address.hpp"
+#include "http/url_prefix.hpp"
+#include "settings/api_settings.hpp"
+#include "settings/raft_addresses.hpp"
 
 namespace orchestrator::doctor {
 
@@ -17,24 +21,26 @@ namespace asio = boost::asio;
 namespace json = boost::json;
 using http::NodeAddress;
 
-http::LeaderAnswer ask(const NodeAddress& address, const std::string& target, std::chrono::seconds patience) {
+namespace {
+
+// Certificates are not verified: that of this machine's server seldom names the loopback address, and other nodes are
+// told nothing secret.
+http::LeaderAnswer exchange(const Configuration& configuration, const NodeAddress& address, http::Question question,
+                            std::chrono::seconds timeout) {
   asio::io_context context;
   http::LeaderAnswer answer =
-      http::NoAnswer{http::NoAnswer::Outcome::unknown, fmt::format("no answer within {} s", patience.count())};
-  http::LeaderClientOptions options;
-  options.tls.verification = http::ServerVerification::skipped;  // nothing that is said to it is secret
+      http::NoAnswer{http::NoAnswer::Outcome::unknown, fmt::format("no answer within {} s", timeout.count())};
+  auto options = leader_client_options(configuration);
+  options.tls.verification = http::ServerVerification::skipped;
   auto client = http::LeaderClient::make(context.get_executor(), std::move(options));
   if (!client) {
     return http::NoAnswer{http::NoAnswer::Outcome::not_done, client.error().message()};
   }
-  http::Question question;
-  question.target = target;
-  question.effect = http::Effect::reads;
-  asio::co_spawn(context, (*client)->ask(address, std::move(question)),
-                 [&](const std::exception_ptr& thrown, http::LeaderAnswer given) {
-                   if (!thrown) answer = std::move(given);
+  asio::co_spawn(context, http::ask_below_prefix(**client, address, std::move(question), configuration.http.url_prefix),
+                 [&](const std::exception_ptr& thrown, http::PrefixedAnswer given) {
+                   if (!thrown) answer = std::move(given.answer);
                  });
-  context.run_for(patience);
+  context.run_for(timeout);
   return answer;
 }
 
@@ -48,15 +54,63 @@ NodeAddress own_address(const Configuration& configuration) {
   return address;
 }
 
-json::value parsed(const http::Response& response) {
+bool is_on_this_machine(const NodeAddress& address) {
+  const auto network = system_network();
+  const auto addresses = network.addresses_of(address.host);
+  return !addresses.empty() && std::ranges::all_of(addresses, network.is_own);
+}
+
+http::Question question_for(const Configuration& configuration, const std::string& path) {
+  http::Question question;
+  question.target = configuration.http.url_prefix + path;
+  question.effect = http::Effect::reads;
+  return question;
+}
+
+}  // namespace
+
+ServerAnswer ask_server(const Configuration& configuration, const std::string& path, std::chrono::seconds timeout) {
+  const auto address = own_address(configuration);
+  // A configuration that was copied from another machine may name that machine in ListenAddress.
+  auto question = is_on_this_machine(address)
+                      ? member_question(configuration, path, std::chrono::steady_clock::time_point::max())
+                      : question_for(configuration, path);
+  const auto answer = exchange(configuration, address, std::move(question), timeout);
+  const auto* response = std::get_if<http::Response>(&answer);
+  if (response == nullptr) {
+    return {0, nullptr,
+            fmt::format("no answer at {}: {}", address.authority(), std::get<http::NoAnswer>(answer).cause)};
+  }
   boost::system::error_code code;
-  auto value = json::parse(response.body, code);
-  return code ? json::value() : value;
+  ServerAnswer result{response->status, json::parse(response->body, code), ""};
+  if (response->status != 200 || code) {
+    const auto message = text_of(result.body, "Message");
+    result.error = message.empty() ? fmt::format("{} answers {} with status {} and no JSON", address.authority(), path,
+                                                 response->status)
+                                   : message;
+  }
+  return result;
+}
+
+http::LeaderAnswer ask_other_node(const Configuration& configuration, const NodeAddress& address,
+                                  const std::string& path) {
+  return exchange(configuration, address, question_for(configuration, path), usual_timeout);
+}
+
+const json::value& member(const json::value& object, std::string_view key) {
+  static const json::value none;
+  const auto* found = object.is_object() ? object.as_object().if_contains(key) : nullptr;
+  return found != nullptr ? *found : none;
+}
+
+const json::array& list_of(const json::value& value) {
+  static const json::array none;
+  return value.is_array() ? value.as_array() : none;
 }
 
 std::string text_of(const json::value& object, std::string_view key) {
-  const auto* found = object.is_object() ? object.as_object().if_contains(key) : nullptr;
-  return found != nullptr && found->is_string() ? std::string(found->as_string()) : std::string();
+  const auto* text = member(object, key).if_string();
+  return text != nullptr ? std::string(*text) : std::string();
 }
 
 }  // namespace orchestrator::doctor

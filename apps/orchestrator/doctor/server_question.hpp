@@ -11,18 +11,25 @@
 
 namespace orchestrator::doctor {
 
-inline constexpr std::chrono::seconds usual_patience{3};
+inline constexpr std::chrono::seconds usual_timeout{3};
 
-// The server's answer, or why there is none. Blocks for so long at most.
-[[nodiscard]] http::LeaderAnswer ask(const http::NodeAddress& address, const std::string& target,
-                                     std::chrono::seconds patience = usual_patience);
+struct ServerAnswer {
+  unsigned status = 0;      // 0: no answer
+  boost::json::value body;  // null for what is no JSON
+  std::string error;        // why this is not the answer that was asked for; "" when it is
+};
 
-// Where the server of this configuration listens, as seen from its machine.
-[[nodiscard]] http::NodeAddress own_address(const Configuration& configuration);
+// Paths are below URLPrefix. Both block, for the timeout at most.
+// Asks the server of this configuration on this machine, with the configured account.
+[[nodiscard]] ServerAnswer ask_server(const Configuration& configuration, const std::string& path,
+                                      std::chrono::seconds timeout = usual_timeout);
+// Sends no password.
+[[nodiscard]] http::LeaderAnswer ask_other_node(const Configuration& configuration, const http::NodeAddress& address,
+                                                const std::string& path);
 
-// null for what is no JSON.
-[[nodiscard]] boost::json::value parsed(const http::Response& response);
-// "" when it is no object, or there is no such text in it.
+// null, an empty list and "" for what is missing or of another type.
+[[nodiscard]] const boost::json::value& member(const boost::json::value& object, std::string_view key);
+[[nodiscard]] const boost::json::array& list_of(const boost::json::value& value);
 [[nodiscard]] std::string text_of(const boost::json::value& object, std::string_view key);
 
 }  // namespace orchestrator::doctor

@@ -14,7 +14,8 @@ add_library(orchestrator_http STATIC
   router.cpp
   server.cpp
   target.cpp
-  tls.cpp)
+  tls.cpp
+  url_prefix.cpp)
 orchestrator_configure_target(orchestrator_http)
 target_include_directories(orchestrator_http PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_http PUBLIC orchestrator::boost PRIVATE orchestrator_json_writer orchestrator::net OpenSSL::SSL ZLIB::ZLIB)

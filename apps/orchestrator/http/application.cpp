@@ -12,6 +12,7 @@
 #include "http/forwarding.hpp"
 #include "http/node_address.hpp"
 #include "http/problem.hpp"
+#include "http/url_prefix.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -22,6 +23,8 @@ namespace asio = boost::asio;
 constexpr std::size_t smallest_worth_compressing = 1024;
 // For the counters only: nobody gets to see it.
 constexpr unsigned client_has_gone = 499;
+
+constexpr std::string_view page_not_found = "404 page not found";
 
 using Clock = std::chrono::steady_clock;
 
@@ -100,7 +103,8 @@ std::function<bool()> while_it_is_wanted(std::function<bool()> leads, std::funct
 LeaderTrouble trouble_with(const LeaderAt& leader, const NoAnswer& no_answer) {
   switch (no_answer.outcome) {
     case NoAnswer::Outcome::not_done:
-      return {503, "the leader " + leader.uri + " cannot be asked: " + no_answer.cause};
+      return {503, "the leader " + leader.uri + " cannot be asked: " + no_answer.cause +
+                       "; if this persists, check its HTTPAdvertise"};
     case NoAnswer::Outcome::unknown:
       return {502, "the leader " + leader.uri + " was asked and did not answer: " + no_answer.cause +
                        "; whether it was done is not known"};
@@ -169,7 +173,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
     co_return authenticator_.refusal(request);
   }
   if (!match) {
-    co_return request.method == Method::other ? not_allowed(nullptr) : text_response(404, "404 page not found");
+    co_return request.method == Method::other ? not_allowed(nullptr) : not_found(request);
   }
   const Route& route = *match->route;
   if (!allows(route, request.method)) {
@@ -225,7 +229,9 @@ std::optional<LeaderTrouble> Application::refusal_by_follower(const Route& route
     return std::nullopt;
   }
   if (was_forwarded(request)) {
-    return LeaderTrouble{503, forwarding_->node_name + " was taken for the leader and is not; ask again"};
+    return LeaderTrouble{503, forwarding_->node_name +
+                                  " was taken for the leader and is not; ask again; if this persists, "
+                                  "the leader's HTTPAdvertise leads to another node"};
   }
   if (std::holds_alternative<NobodyLeads>(leadership) && route.effect == Effect::writes) {
     return LeaderTrouble{503, "no leader is known to " + forwarding_->node_name + " now; ask again"};
@@ -238,8 +244,8 @@ asio::awaitable<Response> Application::forward(const Route& route, Request reque
   const auto path = request.path;
   const auto node = parse_node_address(leader.uri);
   if (!node) {
-    co_return unavailable(path,
-                          {503, "the leader's HTTP address '" + leader.uri + "' is not of the form http://host:port"});
+    co_return unavailable(path, {503, "the leader's HTTP address '" + leader.uri +
+                                          "' (HTTPAdvertise) is not of the form http://host:port"});
   }
   Question question;
   question.method = request.method;
@@ -250,8 +256,17 @@ asio::awaitable<Response> Application::forward(const Route& route, Request reque
   const auto client_is_there = request.peer.is_there;
   question.still_wanted = while_it_is_wanted(while_it_leads(*forwarding_, leader.uri), client_is_there);
   auto address = *node;
-  auto answer = co_await forwarding_->client->ask(std::move(address), std::move(question));
+  auto prefix = forwarding_->url_prefix;
+  auto& client = *forwarding_->client;
+  auto asked = co_await ask_below_prefix(client, std::move(address), std::move(question), std::move(prefix));
+  auto& answer = asked.answer;
   if (auto* response = std::get_if<Response>(&answer)) {
+    if (response->status == 404 && response->body.starts_with(page_not_found) &&
+        !response->headers.find(url_prefix_field)) {
+      co_return unavailable(path, {404, "the leader " + leader.uri + " has no " + path +
+                                            ": it runs an older release, which may have another URLPrefix, or its "
+                                            "HTTPAdvertise leads to another program"});
+    }
     response->headers = headers_for_client(response->headers);
     co_return std::move(*response);
   }
@@ -259,6 +274,21 @@ asio::awaitable<Response> Application::forward(const Route& route, Request reque
     co_return text_response(client_has_gone, "");
   }
   co_return unavailable(path, trouble_with(leader, std::get<NoAnswer>(answer)));
+}
+
+// A follower of an older release passes the text on to its client.
+Response Application::not_found(const Request& request) const {
+  std::string text(page_not_found);
+  if (!forwarding_) {
+    return text_response(404, text);
+  }
+  const auto& prefix = forwarding_->url_prefix;
+  if (was_forwarded(request)) {
+    text += "; the leader's URLPrefix is \"" + prefix + "\"";
+  }
+  auto response = text_response(404, text);
+  response.headers.add(std::string(url_prefix_field), prefix + "/");
+  return response;
 }
 
 bool Application::wants_problems(std::string_view path) const {

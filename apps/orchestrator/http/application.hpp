@@ -36,6 +36,7 @@ struct AccessMetrics {
 // Why a request that is the leader's has no answer from it.
 struct LeaderTrouble {
   // 503: nothing was changed, the client may ask again. 502: whether it was done is not known.
+  // 404: the leader has no such route.
   unsigned status = 503;
   std::string cause;  // for people; names the leader
 };
@@ -77,7 +78,8 @@ struct Forwarding {
   // Asked at each such request, and now and then while an answer is waited for. Must not block or throw.
   std::function<Leadership()> leadership;
   std::shared_ptr<LeaderClient> client;
-  std::string node_name;  // of this node: the leader gets to know who forwards
+  std::string node_name;   // of this node: the leader gets to know who forwards
+  std::string url_prefix;  // of this node; the leader may have another
   // How long the answer of a node that does not lead any more is waited for: it may still finish what it began, or be
   // stopped or cut off for good.
   std::chrono::milliseconds patience_with_former_leader{5'000};
@@ -118,6 +120,7 @@ class Application {
   [[nodiscard]] std::optional<LeaderTrouble> refusal_by_follower(const Route& route, const Request& request,
                                                                  const Leadership& leadership) const;
   [[nodiscard]] boost::asio::awaitable<Response> forward(const Route& route, Request request, LeaderAt leader);
+  [[nodiscard]] Response not_found(const Request& request) const;
   [[nodiscard]] bool wants_problems(std::string_view path) const;
   void tell_cut_off(const RunningRequest& request);
   [[nodiscard]] Response unavailable(const std::string& path, const LeaderTrouble& trouble);

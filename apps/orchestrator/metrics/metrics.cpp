@@ -94,7 +94,7 @@ std::string_view class_of(const http::Route* route) {
     return "metrics";
   }
   if (pattern.find("/health") != std::string_view::npos || pattern.find("-check") != std::string_view::npos ||
-      pattern.ends_with("/_ping") || pattern.ends_with("/status")) {
+      pattern.ends_with("/_ping") || pattern.ends_with("/status") || pattern.ends_with("/raft-status")) {
     return "health";
   }
   return route->effect == http::Effect::writes ? "change" : "read";
@@ -125,7 +125,9 @@ struct Metrics::Families {
   Histogram& probe_times =
       histograms(registry, "orchestrator_discovery_duration_seconds", "How long probes took.").Add({}, short_times);
 
-  Family<Gauge>& findings = gauges(registry, "orchestrator_findings", "What is wrong now, by analysis code.");
+  Family<Gauge>& findings =
+      gauges(registry, "orchestrator_findings",
+             "What is wrong now, by analysis code; without downtimed instances and replaced masters.");
   Histogram& analysis_times =
       histograms(registry, "orchestrator_analysis_duration_seconds", "How long one analysis of the whole fleet took.")
           .Add({}, short_times);
@@ -220,7 +222,7 @@ void Metrics::probe_ended(const topology::CheckStatus& check) {
 void Metrics::fleet_analysed(const std::vector<topology::Finding>& findings, std::chrono::nanoseconds lasted) {
   std::map<topology::AnalysisCode, int> counts;
   for (const auto& finding : findings) {
-    ++counts[finding.code];
+    if (!finding.is_downtimed()) ++counts[finding.code];
   }
   for (const auto& code : topology::analysis_codes()) {
     if (code.code != topology::AnalysisCode::no_problem) {

@@ -44,7 +44,7 @@ class Metrics {
   Metrics& operator=(const Metrics&) = delete;
 
   void probe_ended(const topology::CheckStatus& check);
-  // All findings of one look at the fleet.
+  // All findings of one analysis of the fleet. Those of downtimed instances are not counted.
   void fleet_analysed(const std::vector<topology::Finding>& findings, std::chrono::nanoseconds lasted);
   // What was found by an earlier leader is not this node's word any more.
   void forget_findings();

@@ -58,6 +58,46 @@ void add_raft(std::vector<MetricFamily>& families, const NodeFigures& node) {
             figure(node.peers_heard)));
 }
 
+void add_group_report(std::vector<MetricFamily>& families, const NodeFigures& node) {
+  std::vector<ClientMetric> findings;
+  for (const auto& [kind, count] : node.group_findings) {
+    findings.push_back(sample({{"kind", kind}}, figure(count)));
+  }
+  families.push_back(
+      gauge("orchestrator_raft_findings", "What this node finds wrong with its group, by kind.", findings));
+  if (node.failure_tolerance) {
+    families.push_back(gauge("orchestrator_raft_failure_tolerance",
+                             "How many more voters may fail without loss of the quorum.",
+                             figure(*node.failure_tolerance)));
+  }
+}
+
+void add_recoveries(std::vector<MetricFamily>& families, const RecoveryFigures& recoveries) {
+  families.push_back(gauge("orchestrator_recoveries_disabled", "1 while automatic recoveries are disabled globally.",
+                           figure(recoveries.are_disabled)));
+  families.push_back(gauge("orchestrator_recoveries_blocked",
+                           "Failed instances whose recovery is blocked by an earlier one.",
+                           figure(recoveries.blocked)));
+  const auto& clusters = recoveries.clusters;
+  families.push_back(gauge("orchestrator_failover_readiness",
+                           "Clusters that a recovery filter names, by whether they could fail over now.",
+                           {sample({{"state", "ready"}}, figure(clusters.ready)),
+                            sample({{"state", "not-ready"}}, figure(clusters.not_ready)),
+                            sample({{"state", "recovered"}}, figure(clusters.recovered)),
+                            sample({{"state", "exempt"}}, figure(clusters.exempt))}));
+}
+
+void add_stores(std::vector<MetricFamily>& families, const NodeFigures& node) {
+  std::vector<ClientMetric> in_sync;
+  for (const auto& store : node.stores) {
+    in_sync.push_back(sample({{"store", store.store}}, figure(store.is_in_sync)));
+  }
+  if (!in_sync.empty()) {
+    families.push_back(
+        gauge("orchestrator_kv_in_sync", "1 while the key-value store answers and names every master.", in_sync));
+  }
+}
+
 void add_instances(std::vector<MetricFamily>& families, const NodeFigures& node) {
   if (node.instances.empty()) {
     return;
@@ -89,6 +129,9 @@ std::vector<MetricFamily> families_of(const NodeFigures& node) {
       gauge("orchestrator_healthy", "1 while /api/health says that this node is healthy.", figure(node.is_healthy)));
   families.push_back(gauge("orchestrator_ready", "1 while /health/ready answers 200.", figure(node.is_ready)));
   add_raft(families, node);
+  add_group_report(families, node);
+  add_recoveries(families, node.recoveries);
+  add_stores(families, node);
   families.push_back(gauge("orchestrator_discovery_active_probes", "Probes under way.", figure(node.probes_active)));
   families.push_back(gauge("orchestrator_discovery_queue_length", "Instances that wait for a place to be probed.",
                            figure(node.probes_waiting)));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace prometheus {
@@ -22,6 +23,25 @@ struct InstanceFigures {
   std::optional<double> lag_seconds{};
 };
 
+// Clusters that a recovery filter names, by whether they could fail over now.
+struct ReadinessFigures {
+  std::size_t ready = 0;
+  std::size_t not_ready = 0;
+  std::size_t recovered = 0;  // within RecoveryPeriodBlockSeconds, and not acknowledged
+  std::size_t exempt = 0;     // by an operator's decision, or without replicas
+};
+
+struct RecoveryFigures {
+  bool are_disabled = false;
+  std::size_t blocked = 0;  // failed instances whose recovery waits for an earlier one
+  ReadinessFigures clusters{};
+};
+
+struct StoreFigures {
+  std::string store;
+  bool is_in_sync = false;
+};
+
 struct NodeFigures {
   bool leads = false;  // and its services run
   bool is_healthy = true;
@@ -35,6 +55,8 @@ struct NodeFigures {
   std::size_t voters = 0;
   std::size_t learners = 0;
   std::size_t peers_heard = 0;  // this node left out; a follower hears of the leader only
+  std::optional<std::size_t> failure_tolerance{};
+  std::vector<std::pair<std::string, std::size_t>> group_findings{};  // a count for each kind
 
   // Of the fleet: nothing while another node leads, so that sums over all nodes are right.
   std::size_t probes_active = 0;
@@ -43,6 +65,8 @@ struct NodeFigures {
   std::size_t unreachable = 0;
   std::size_t clusters = 0;
   std::vector<InstanceFigures> instances{};
+  RecoveryFigures recoveries{};
+  std::vector<StoreFigures> stores{};
 };
 
 [[nodiscard]] std::vector<prometheus::MetricFamily> families_of(const NodeFigures& node);

@@ -6,6 +6,7 @@ add_library(orchestrator_server STATIC
   backend_watch.cpp
   command_line.cpp
   disaster_commands.cpp
+  group_watch.cpp
   housekeeping.cpp
   http_service.cpp
   leadership_controller.cpp
@@ -18,6 +19,7 @@ add_library(orchestrator_server STATIC
   program_version.cpp
   readiness_port.cpp
   recovery_port.cpp
+  recovery_watch.cpp
   rejoin_port.cpp
   request_drain.cpp
   server.cpp

@@ -152,6 +152,15 @@ asio::awaitable<topology::Result<std::vector<api::StoreStatus>>> StoreSubmission
   co_return stores;
 }
 
+asio::awaitable<topology::Result<void>> StoreSubmission::retire(api::Retirement retirement) {
+  const auto leader_services = leader_services_();
+  if (!leader_services) {
+    co_return not_leading();
+  }
+  auto retired = co_await leader_services->publishing().retire(std::move(retirement));
+  co_return retired;
+}
+
 std::uint64_t StoreSubmission::revision() const {
   const auto leader_services = leader_services_();
   return leader_services ? leader_services->publishing().revision() : 0;
@@ -175,13 +184,17 @@ api::GroupControl::Outcome<void> ServerGroup::yield(std::string to) {
 // A node joins by itself, because only it knows what its log is; so this says whether it has.
 api::GroupControl::Outcome<std::string> ServerGroup::add(std::string address) {
   const auto wanted = complete(address);
-  const auto members = group_.status().members;
+  const auto status = group_.status();
+  const auto& members = status.members;
   const bool present = std::any_of(members.begin(), members.end(),
                                    [&](const group::GroupMember& member) { return member.address == wanted; });
   if (!present) {
     co_return state::make_error(
         state::Errc::invalid_argument,
-        wanted + " is no member; start it with RaftJoin naming any member, and it joins by itself");
+        wanted +
+            " is not a member. A node joins by itself: stop it, move its RaftDataDir away if it has one (its state "
+            "is discarded), and start it with RaftJoin set to [\"" +
+            status.address + "\"] and no RaftNodes");
   }
   co_return wanted;
 }
@@ -193,6 +206,14 @@ api::GroupControl::Outcome<std::string> ServerGroup::remove(std::string address)
     co_return translated(removed);
   }
   co_return member;
+}
+
+api::GroupControl::Outcome<std::string> ServerGroup::backup() {
+  auto bytes = co_await group_.backup(group_patience);
+  if (!bytes) {
+    co_return translated(bytes);
+  }
+  co_return std::move(*bytes);
 }
 
 api::GroupControl::Outcome<void> ServerGroup::take_snapshot() {

@@ -51,6 +51,7 @@ class StoreSubmission final : public api::MasterSubmission {
                                                        std::optional<topology::ClusterIndex> cluster) override;
   boost::asio::awaitable<topology::Result<std::vector<api::StoreStatus>>> status(
       std::shared_ptr<const topology::Topology> topology, std::optional<topology::ClusterIndex> cluster) override;
+  boost::asio::awaitable<topology::Result<void>> retire(api::Retirement retirement) override;
   [[nodiscard]] std::uint64_t revision() const override;
 
  private:
@@ -66,6 +67,7 @@ class ServerGroup final : public api::GroupControl {
   Outcome<std::string> add(std::string address) override;
   Outcome<std::string> remove(std::string address) override;
   Outcome<void> take_snapshot() override;
+  Outcome<std::string> backup() override;
 
  private:
   [[nodiscard]] std::string complete(const std::string& address) const;

@@ -39,8 +39,11 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       control_(parts.group, parts.configuration.raft.default_port),
       queue_(static_cast<std::size_t>(parts.configuration.discovery.queue_max_statistics_size)),
       tick_(executor),
-      backend_(std::move(executor), parts.state, parts.metrics),
-      node_{parts.configuration, parts.group, parts.controller, parts.health, backend_} {}
+      backend_(executor, parts.state, parts.metrics),
+      group_watch_(executor, parts.configuration, parts.health),
+      recovery_watch_(
+          std::move(executor), [this] { return parts_.controller.leader_services(); }, parts.operators),
+      node_{parts.configuration, parts.group, parts.controller, parts.health, backend_, recovery_watch_} {}
 
 std::shared_ptr<const api::ApiServices> HttpService::make_services() {
   api::ApiServices services{.fleet = fleet_,
@@ -103,9 +106,14 @@ http::Result<void> HttpService::start() {
   }
   server_ = std::move(*server);
   parts_.health.serves_on(server_->port());
-  listen_locally();
+  listen_locally(local_socket(configuration));
+  listen_locally(control_socket());
   asio::co_spawn(executor_, count_queue(), asio::detached);
   backend_.start();
+  recovery_watch_.start();
+  if (configuration.raft.enabled) {
+    group_watch_.start();
+  }
   return {};
 }
 
@@ -133,17 +141,18 @@ void HttpService::add_monitoring(http::Router& router) {
                           [this] { return parts_.metrics.legacy_json(node_.figures()); }});
 }
 
-void HttpService::listen_locally() {
-  const auto socket = local_socket(parts_.configuration);
+void HttpService::listen_locally(const std::filesystem::path& socket) {
   if (socket.empty()) {
     return;
   }
-  auto access =
-      LocalAccess::start(executor_, socket, services_, [](const std::string& line) { spdlog::warn("{}", line); });
+  auto router = api::make_local_router(services_);
+  api::add_local_reload_route(router, services_, parts_.reload, parts_.restart_keys);
+  auto access = LocalAccess::start(executor_, socket, std::move(router), services_);
   if (access) {
-    local_access_ = std::move(*access);
+    local_access_.push_back(std::move(*access));
   } else {
-    spdlog::warn("orchestrator -c access-token will not work here: {}", access.error().message());
+    spdlog::warn("orchestrator -c access-token and orchestrator reload will not work here: {}",
+                 access.error().message());
   }
 }
 
@@ -184,11 +193,15 @@ asio::awaitable<void> HttpService::finish_present_requests() {
 asio::awaitable<void> HttpService::stop() {
   tick_.cancel();
   backend_.stop();
+  group_watch_.stop();
+  recovery_watch_.stop();
   if (server_ && request_drain_) {
     co_await request_drain_->end(*server_);
   }
-  if (local_access_ && !hasty_) {
-    co_await local_access_->stop(RequestDrain::grace_for_clients);
+  for (const auto& access : local_access_) {
+    if (!hasty_) {
+      co_await access->stop(RequestDrain::grace_for_clients);
+    }
   }
 }
 

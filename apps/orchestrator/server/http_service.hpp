@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "api/discovery_metrics.hpp"
 #include "api/reload_route.hpp"
@@ -20,6 +21,7 @@
 #include "recovery/master_monitor.hpp"
 #include "server/api_ports.hpp"
 #include "server/backend_watch.hpp"
+#include "server/group_watch.hpp"
 #include "server/leadership_controller.hpp"
 #include "server/local_access.hpp"
 #include "server/node_health.hpp"
@@ -46,6 +48,8 @@ class HttpService {
     api::Reload reload;
     StateClient& state;
     Metrics& metrics;
+    // The changed keys that the last reload could not apply.
+    std::function<std::string()> restart_keys = [] { return std::string(); };
   };
 
   HttpService(boost::asio::any_io_executor executor, const Parts& parts);
@@ -70,7 +74,7 @@ class HttpService {
   http::Result<std::optional<http::Forwarding>> make_forwarding();
   [[nodiscard]] http::Router make_router();
   void add_monitoring(http::Router& router);
-  void listen_locally();
+  void listen_locally(const std::filesystem::path& socket);
   boost::asio::awaitable<void> count_queue();
 
   boost::asio::any_io_executor executor_;
@@ -85,11 +89,13 @@ class HttpService {
   api::QueueHistory queue_;
   boost::asio::steady_timer tick_;  // of the queue's samples
   BackendWatch backend_;
+  GroupWatch group_watch_;
+  RecoveryWatch recovery_watch_;
   NodeMetrics node_;
   std::shared_ptr<const api::ApiServices> services_;
   std::optional<http::Application> application_;
   std::unique_ptr<http::Server> server_;
-  std::unique_ptr<LocalAccess> local_access_;
+  std::vector<std::unique_ptr<LocalAccess>> local_access_;
   std::optional<RequestDrain> request_drain_;
   bool is_stopping_ = false;
   bool hasty_ = false;  // nothing more is waited for

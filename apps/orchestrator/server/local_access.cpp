@@ -1,6 +1,8 @@
 // Listens on a unix socket for the server's own user, and asks there.
 #include "server/local_access.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
@@ -33,10 +35,13 @@ using boost::system::error_code;
 constexpr std::chrono::seconds patience{15};  // longer than the group's own
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 
-http::ApplicationHooks hooks_with(const std::shared_ptr<const api::ApiServices>& services,
-                                  const std::function<void(const std::string&)>& log) {
+void log_warning(const std::string& line) {
+  spdlog::warn("{}", line);
+}
+
+http::ApplicationHooks hooks_with(const std::shared_ptr<const api::ApiServices>& services) {
   auto hooks = api::make_hooks(services);
-  hooks.log_failure = log;
+  hooks.log_failure = log_warning;
   return hooks;
 }
 
@@ -79,6 +84,30 @@ std::string text_of(const json::value& envelope, std::string_view name) {
   return found != nullptr && found->is_string() ? std::string(found->as_string()) : std::string();
 }
 
+// The Details of the answer.
+http::Result<std::string> ask_locally(const std::filesystem::path& socket, const std::string& target) {
+  if (socket.string().size() >= sizeof(sockaddr_un::sun_path)) {
+    return http::Error{std::make_error_code(std::errc::filename_too_long), socket.string()};
+  }
+  const auto with = std::make_shared<Exchange>();
+  with->target = target;
+  with->path = socket.string();
+  asio::io_context context;
+  asio::co_spawn(context, exchange(with), asio::detached);
+  context.run_for(patience);
+  if (with->code) {
+    return http::Error{with->code, "no server of this configuration can be asked at " + socket.string()};
+  }
+  error_code code;
+  const auto envelope = json::parse(with->answer.body(), code);
+  if (code || text_of(envelope, "Code") != "OK") {
+    const auto message = text_of(envelope, "Message");
+    return http::Error{std::make_error_code(std::errc::operation_canceled),
+                       message.empty() ? "the server's answer cannot be understood" : message};
+  }
+  return text_of(envelope, "Details");
+}
+
 }  // namespace
 
 std::filesystem::path local_socket(const Configuration& configuration) {
@@ -86,20 +115,22 @@ std::filesystem::path local_socket(const Configuration& configuration) {
   return folder.empty() ? folder : folder / "local.socket";
 }
 
-LocalAccess::LocalAccess(const std::shared_ptr<const api::ApiServices>& services,
-                         const std::function<void(const std::string&)>& log)
-    : application_(api::make_local_router(services), {}, hooks_with(services, log)) {}
+std::filesystem::path control_socket() {
+  return process_environment()("ORCHESTRATOR_CONTROL_SOCKET").value_or("");
+}
+
+LocalAccess::LocalAccess(http::Router router, const std::shared_ptr<const api::ApiServices>& services)
+    : application_(std::move(router), {}, hooks_with(services)) {}
 
 http::Result<std::unique_ptr<LocalAccess>> LocalAccess::start(asio::any_io_executor executor,
-                                                              const std::filesystem::path& socket,
-                                                              const std::shared_ptr<const api::ApiServices>& services,
-                                                              std::function<void(const std::string&)> log) {
-  std::unique_ptr<LocalAccess> access(new LocalAccess(services, log));
+                                                              const std::filesystem::path& socket, http::Router router,
+                                                              const std::shared_ptr<const api::ApiServices>& services) {
+  std::unique_ptr<LocalAccess> access(new LocalAccess(std::move(router), services));
   http::ServerOptions options;
   options.unix_socket = socket.string();
   options.unix_socket_access = http::SocketAccess::owner;
   options.limits.connections = 16;
-  options.log = std::move(log);
+  options.log = log_warning;
   auto& application = access->application_;
   auto server = http::Server::start(std::move(executor), std::move(options), [&application](http::Request request) {
     return application.handle(std::move(request));
@@ -116,26 +147,26 @@ asio::awaitable<void> LocalAccess::stop(std::chrono::milliseconds grace) {
 }
 
 http::Result<std::string> ask_for_access_token(const std::filesystem::path& socket, const std::string& owner) {
-  if (socket.string().size() >= sizeof(sockaddr_un::sun_path)) {
-    return http::Error{std::make_error_code(std::errc::filename_too_long), socket.string()};
+  return ask_locally(socket, "/access-token?owner=" + percent_encoded(owner));
+}
+
+std::string reload_running_server(const ConfigurationFiles& files) {
+  auto socket = control_socket();
+  if (socket.empty()) {
+    const auto outcome = load_configuration(files, process_environment());
+    if (!outcome.configuration) {
+      return "the configuration cannot be used, so the server was not asked:\n" + to_lines(outcome.diagnostics);
+    }
+    socket = local_socket(*outcome.configuration);
   }
-  const auto with = std::make_shared<Exchange>();
-  with->target = "/access-token?owner=" + percent_encoded(owner);
-  with->path = socket.string();
-  asio::io_context context;
-  asio::co_spawn(context, exchange(with), asio::detached);
-  context.run_for(patience);
-  if (with->code) {
-    return http::Error{with->code, "no server of this configuration can be asked at " + socket.string()};
+  if (socket.empty()) {
+    return "a server that keeps nothing on disk has no socket; set ORCHESTRATOR_CONTROL_SOCKET for it, or send SIGHUP";
   }
-  error_code code;
-  const auto envelope = json::parse(with->answer.body(), code);
-  if (code || text_of(envelope, "Code") != "OK") {
-    const auto message = text_of(envelope, "Message");
-    return http::Error{std::make_error_code(std::errc::operation_canceled),
-                       message.empty() ? "the server's answer cannot be understood" : message};
+  const auto answer = ask_locally(socket, "/reload");
+  if (answer) {
+    return {};
   }
-  return text_of(envelope, "Details");
+  return answer.error().code == std::errc::operation_canceled ? answer.error().context : answer.error().message();
 }
 
 }  // namespace orchestrator

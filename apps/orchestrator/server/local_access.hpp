@@ -4,12 +4,11 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <filesystem>
-#include <functional>
 #include <memory>
 #include <string>
 
 #include "api/services.hpp"
-#include "configuration/configuration.hpp"
+#include "configuration/loader.hpp"
 #include "http/application.hpp"
 #include "http/server.hpp"
 
@@ -17,6 +16,9 @@ namespace orchestrator {
 
 // The socket in the folder of the node's log; empty for a node that keeps nothing.
 [[nodiscard]] std::filesystem::path local_socket(const Configuration& configuration);
+// A second socket, named by ORCHESTRATOR_CONTROL_SOCKET; empty without it. A service manager sets it, so that a reload
+// reaches the server whatever the configuration file says by now.
+[[nodiscard]] std::filesystem::path control_socket();
 
 // Answers what needs no other authority than to be this user on this machine (or root): the file's rights see to it.
 // Confined to the executor; the services outlive it. See decision 0017.
@@ -24,14 +26,13 @@ class LocalAccess {
  public:
   // Errors name the path. One that cannot listen does not answer, which is no reason not to serve.
   [[nodiscard]] static http::Result<std::unique_ptr<LocalAccess>> start(
-      boost::asio::any_io_executor executor, const std::filesystem::path& socket,
-      const std::shared_ptr<const api::ApiServices>& services, std::function<void(const std::string&)> log);
+      boost::asio::any_io_executor executor, const std::filesystem::path& socket, http::Router router,
+      const std::shared_ptr<const api::ApiServices>& services);
   // As http::Server::stop().
   [[nodiscard]] boost::asio::awaitable<void> stop(std::chrono::milliseconds grace);
 
  private:
-  LocalAccess(const std::shared_ptr<const api::ApiServices>& services,
-              const std::function<void(const std::string&)>& log);
+  LocalAccess(http::Router router, const std::shared_ptr<const api::ApiServices>& services);
 
   http::Application application_;
   std::unique_ptr<http::Server> server_;
@@ -41,5 +42,9 @@ class LocalAccess {
 // most. Errors say what the server said, or why there is no server.
 [[nodiscard]] http::Result<std::string> ask_for_access_token(const std::filesystem::path& socket,
                                                              const std::string& owner);
+
+// Asks the server at control_socket(), or else that of these files, to read its configuration again. Returns what went
+// wrong; "" only if all of the configuration is in effect afterwards. Blocks likewise.
+[[nodiscard]] std::string reload_running_server(const ConfigurationFiles& files);
 
 }  // namespace orchestrator

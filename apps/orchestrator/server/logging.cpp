@@ -51,8 +51,10 @@ void start_logging(const LogOptions& options) {
 
 void log(const Diagnostics& diagnostics) {
   for (const auto& diagnostic : diagnostics) {
-    const auto level = diagnostic.severity == Severity::info ? spdlog::level::info : spdlog::level::warn;
-    spdlog::log(level, "{}", diagnostic.to_string());
+    const auto level = diagnostic.severity == Severity::error     ? spdlog::level::err
+                       : diagnostic.severity == Severity::warning ? spdlog::level::warn
+                                                                  : spdlog::level::info;
+    spdlog::log(level, "{}", diagnostic.to_log_message());
   }
 }
 
@@ -76,7 +78,7 @@ std::string early_log_lines(const Diagnostics& diagnostics, LogFormat format) {
     const auto* const level = diagnostic.severity == Severity::error     ? "error"
                               : diagnostic.severity == Severity::warning ? "warning"
                                                                          : "info";
-    lines += json_log_line(std::chrono::system_clock::now(), level, diagnostic.to_string(), machine_name()) + "\n";
+    lines += json_log_line(std::chrono::system_clock::now(), level, diagnostic.to_log_message(), machine_name()) + "\n";
   }
   return lines;
 }

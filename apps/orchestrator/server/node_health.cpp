@@ -1,11 +1,44 @@
 // Puts together what the parts know.
 #include "server/node_health.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "settings/group_settings.hpp"
 
 namespace orchestrator {
+namespace {
+
+const api::MemberStatus* member_named(const api::GroupStatus& group, const std::string& name) {
+  const auto found = std::ranges::find(group.members, name, &api::MemberStatus::name);
+  return found == group.members.end() ? nullptr : &*found;
+}
+
+// The two lists differ for a moment after a change of membership.
+void adopt_leader_view(api::GroupStatus& group, const api::GroupStatus& leader) {
+  const auto is_listed = [&](const api::MemberStatus& member) { return member_named(leader, member.name) != nullptr; };
+  if (leader.leader != leader.advertise || !std::ranges::all_of(group.members, is_listed)) {
+    return;
+  }
+  group.has_leader_view = true;
+  for (auto& member : group.members) {
+    const auto& seen = *member_named(leader, member.name);
+    member.is_heard = seen.is_heard;
+    member.lag = seen.lag;
+    member.silent_for = seen.silent_for;
+  }
+}
+
+// A node cannot test its own HTTP address from outside, so it takes the word of the others.
+void adopt_own_http_error(api::GroupStatus& group, const api::GroupStatus& other) {
+  const auto own = std::ranges::find(group.members, group.name, &api::MemberStatus::name);
+  const auto* seen = member_named(other, group.name);
+  if (own != group.members.end() && seen != nullptr && seen->uri == own->uri && !seen->http_error.empty()) {
+    own->http_error = seen->http_error + " (reported by " + other.advertise + ")";
+  }
+}
+
+}  // namespace
 
 NodeHealth::NodeHealth(const Configuration& configuration, std::string hostname, const group::Group& group,
                        const LeadershipController& controller, const NodeRegistry& node_registry)
@@ -32,7 +65,40 @@ api::GroupStatus NodeHealth::group_status() const {
   if (!failure_.empty()) {
     known.role = api::GroupRole::shutdown;
   }
+  if (!leads) {
+    known.leader_hostname = status.led_by ? status.led_by->name : node_registry_.hostname_of(status.leader_name);
+  }
+  if (configuration_.raft.enabled) {
+    add_contacts(known);
+  }
   return known;
+}
+
+void NodeHealth::add_contacts(api::GroupStatus& group) const {
+  for (auto& member : group.members) {
+    member.uri = node_registry_.uri_of(member.name);
+  }
+  for (auto& member : group.members) {
+    const auto found = contacts_.find(member.name);
+    if (found == contacts_.end() || found->second.uri != member.uri) {
+      continue;
+    }
+    const auto& contact = found->second;
+    member.http_error = contact.error;
+    if (!contact.status) {
+      continue;
+    }
+    adopt_own_http_error(group, *contact.status);
+    if (member.address == group.leader) {
+      group.leader_prefix = contact.prefix;
+      adopt_leader_view(group, *contact.status);
+    }
+  }
+  for (const auto& member : group.members) {
+    if (group.has_leader_view && member.is_voter && member.is_heard) {
+      group.healthy_members.push_back(member.address);
+    }
+  }
 }
 
 std::string NodeHealth::trouble() const {

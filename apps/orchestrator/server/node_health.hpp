@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -13,6 +15,14 @@
 #include "server/node_registry.hpp"
 
 namespace orchestrator {
+
+// The outcome of asking another member for its raft-status.
+struct MemberContact {
+  std::string uri{};     // where it was asked
+  std::string prefix{};  // its URLPrefix
+  std::string error{};
+  std::optional<api::GroupStatus> status{};  // without an error
+};
 
 // Confined to one executor; what it refers to outlives it.
 class NodeHealth {
@@ -30,6 +40,8 @@ class NodeHealth {
 
   // News for this node's word.
   void serves_on(std::uint16_t port) { port_ = port; }
+  void set_contact(const std::string& member, MemberContact contact) { contacts_[member] = std::move(contact); }
+  void forget_contact(const std::string& member) { contacts_.erase(member); }
   // Why the state waits for its database; "": it does not any more.
   void backend_is(std::string trouble) { backend_trouble_ = std::move(trouble); }
   // Why the group cannot go on here, which is final.
@@ -37,6 +49,8 @@ class NodeHealth {
   [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:
+  void add_contacts(api::GroupStatus& group) const;
+
   const Configuration& configuration_;
   std::string hostname_;
   const group::Group& group_;
@@ -45,6 +59,7 @@ class NodeHealth {
   std::uint16_t port_ = 0;
   std::string backend_trouble_;
   std::string failure_;
+  std::map<std::string, MemberContact> contacts_;  // by the member's name
 };
 
 }  // namespace orchestrator

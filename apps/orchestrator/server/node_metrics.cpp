@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <variant>
 
+#include "api/group_findings.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -38,6 +40,14 @@ void add_group(NodeFigures& figures, const group::GroupStatus& status) {
       status.members, [&](const group::GroupMember& member) { return member.heard && member.name != status.name; }));
 }
 
+void add_report(NodeFigures& figures, const api::GroupReport& report) {
+  figures.failure_tolerance = report.failure_tolerance;
+  for (const auto kind : api::group_finding_kinds) {
+    const auto found = std::ranges::count(report.findings, kind, &api::GroupFinding::kind);
+    figures.group_findings.emplace_back(to_string(kind), static_cast<std::size_t>(found));
+  }
+}
+
 void add_fleet(NodeFigures& figures, topology::Discovery& discovery, bool by_instance) {
   const auto topology = discovery.topology();
   figures.probes_active = discovery.active_probes();
@@ -65,10 +75,16 @@ NodeFigures NodeMetrics::figures() const {
   figures.leads = leader_services != nullptr;
   figures.is_healthy = health.trouble().empty();
   figures.is_ready = readiness().is_ready;
-  figures.raft_role = role_of(health.group_status().role);
+  const auto status = health.group_status();
+  figures.raft_role = role_of(status.role);
+  add_report(figures, api::examine_group(status));
   add_group(figures, group.status());
   if (leader_services) {
     add_fleet(figures, leader_services->discovery(), configuration.http.metrics_by_instance);
+    figures.recoveries = recoveries.figures();
+    for (const auto& store : leader_services->publishing().health()) {
+      figures.stores.push_back({store.store, store.is_in_sync});
+    }
   }
   return figures;
 }

@@ -8,6 +8,7 @@
 #include "server/backend_watch.hpp"
 #include "server/leadership_controller.hpp"
 #include "server/node_health.hpp"
+#include "server/recovery_watch.hpp"
 
 namespace orchestrator {
 
@@ -18,6 +19,7 @@ struct NodeMetrics {
   const LeadershipController& controller;
   const NodeHealth& health;
   const BackendWatch& backend;
+  const RecoveryWatch& recoveries;
 
   // Neither blocks.
   [[nodiscard]] NodeFigures figures() const;

@@ -50,6 +50,11 @@ std::string NodeRegistry::uri_of(const std::string& name) const {
   return said == nodes_.end() ? std::string() : said->second.uri;
 }
 
+std::string NodeRegistry::hostname_of(const std::string& name) const {
+  const auto said = nodes_.find(name);
+  return said == nodes_.end() ? std::string() : said->second.hostname;
+}
+
 asio::awaitable<void> NodeRegistry::run(state::GroupNode self) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   while (!stopping_) {

@@ -36,6 +36,7 @@ class NodeRegistry {
   void stop();
   // As the node with that name has said it; "" until then.
   [[nodiscard]] std::string uri_of(const std::string& name) const;
+  [[nodiscard]] std::string hostname_of(const std::string& name) const;
   // Lets the group use what came with that version, if it does not yet. For a leader.
   [[nodiscard]] boost::asio::awaitable<void> raise_version(std::uint64_t version);
 

@@ -12,6 +12,7 @@
 #include <variant>
 
 #include "api/master_view.hpp"
+#include "http/url_prefix.hpp"
 #include "settings/api_settings.hpp"
 
 namespace orchestrator {
@@ -31,9 +32,11 @@ struct VoterViews::Round {
 
   static asio::awaitable<void> ask(std::shared_ptr<Round> round, std::size_t at,
                                    std::shared_ptr<http::LeaderClient> client, http::NodeAddress node,
-                                   http::Question question) {
-    const auto answer = co_await client->ask(std::move(node), std::move(question));
-    if (const auto* response = std::get_if<http::Response>(&answer)) {
+                                   http::Question question, std::string prefix) {
+    auto& connection = *client;
+    const auto asked =
+        co_await http::ask_below_prefix(connection, std::move(node), std::move(question), std::move(prefix));
+    if (const auto* response = std::get_if<http::Response>(&asked.answer)) {
       round->views[at].word = api::parse_master_view(response->body);
     }
     if (--round->open == 0) {
@@ -77,16 +80,10 @@ asio::awaitable<std::vector<VoterView>> VoterViews::ask(topology::InstanceKey ma
     if (!node || !client) {
       continue;
     }
-    http::Question question;
-    question.target = configuration_.http.url_prefix + api::master_view_target(master);
-    question.effect = http::Effect::reads;
-    const auto& account = configuration_.authentication;  // that of all nodes
-    if (!account.user.empty()) {
-      question.headers.add("Authorization", http::basic_authorization(account.user, account.password.reveal()));
-    }
-    question.still_wanted = [deadline] { return std::chrono::steady_clock::now() < deadline; };
+    auto question = member_question(configuration_, api::master_view_target(master), deadline);
     ++round->open;
-    asio::co_spawn(executor_, Round::ask(round, at, client, *node, std::move(question)), asio::detached);
+    asio::co_spawn(executor_, Round::ask(round, at, client, *node, std::move(question), configuration_.http.url_prefix),
+                   asio::detached);
   }
   if (round->open > 0) {
     round->ended.expires_at(deadline);

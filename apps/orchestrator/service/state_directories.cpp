@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 #include <pwd.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -40,6 +41,12 @@ bool is_writable(const fs::path& path, int kind) {
   return ::access(path.c_str(), kind) == 0;
 }
 
+fs::path nearest_existing(fs::path path) {
+  std::error_code code;
+  while (!fs::exists(path, code) && path.has_relative_path()) path = path.parent_path();
+  return path;
+}
+
 // Whether the directory is for this server alone, as far as one can see: what belongs to the system is not given away.
 bool is_own(const fs::path& directory, const std::string& own_file) {
   std::error_code unreadable;
@@ -53,6 +60,9 @@ std::string problem_with_directory(const fs::path& directory, const std::string&
   const auto user = name_of_server_user();
   const auto word = shell_word(directory.string());
   const auto status = fs::status(directory, code);
+  if (const auto remedy = read_only_remedy(directory); !remedy.empty()) {
+    return fmt::format("{} is on a read-only file system; {}", directory.string(), remedy);
+  }
   if (status.type() == fs::file_type::not_found) {
     return fmt::format("the directory {} does not exist; to make it: install -d -m 0750 -o {} {}", directory.string(),
                        user, word);
@@ -84,13 +94,23 @@ void add(Diagnostics& diagnostics, std::string_view key, std::string problem) {
 
 // The server makes RaftDataDir itself if it may.
 std::string problem_with_log_directory(const fs::path& directory) {
-  std::error_code code;
-  auto existing = directory;
-  while (!fs::exists(existing, code) && existing.has_relative_path()) existing = existing.parent_path();
-  return is_writable(existing, W_OK | X_OK) ? std::string() : problem_with_directory(directory, "log.db");
+  return is_writable(nearest_existing(directory), W_OK | X_OK) ? std::string()
+                                                               : problem_with_directory(directory, "log.db");
 }
 
 }  // namespace
+
+// The mount is asked, because access(2) reports missing permissions before EROFS.
+std::string read_only_remedy(const fs::path& directory) {
+  struct statvfs mount{};
+  if (::statvfs(nearest_existing(directory).c_str(), &mount) != 0 || (mount.f_flag & ST_RDONLY) == 0) {
+    return {};
+  }
+  return fmt::format(
+      "the service's ProtectSystem= and ProtectHome= make /usr, /etc and /home read-only: use a directory below "
+      "/var/lib/orchestrator, or add ReadWritePaths={} with: systemctl edit orchestrator",
+      shell_word(directory.string()));
+}
 
 Diagnostics examine_state_directories(const Configuration& configuration) {
   Diagnostics found;

@@ -1,6 +1,9 @@
 // Looks whether a server can keep its state where the configuration says.
 #pragma once
 
+#include <filesystem>
+#include <string>
+
 #include "configuration/configuration.hpp"
 #include "configuration/diagnostic.hpp"
 
@@ -10,5 +13,8 @@ namespace orchestrator {
 // that names it and the command that mends it. Warnings, because a configuration may be checked on another machine than
 // the server's. Changes nothing.
 [[nodiscard]] Diagnostics examine_state_directories(const Configuration& configuration);
+
+// What to do about a directory on a read-only mount, where chown cannot help; "" for any other directory.
+[[nodiscard]] std::string read_only_remedy(const std::filesystem::path& directory);
 
 }  // namespace orchestrator

@@ -140,6 +140,19 @@ http::LeaderClientOptions leader_client_options(const Configuration& configurati
   return options;
 }
 
+http::Question member_question(const Configuration& configuration, const std::string& path,
+                               std::chrono::steady_clock::time_point deadline) {
+  http::Question question;
+  question.target = configuration.http.url_prefix + path;
+  question.effect = http::Effect::reads;
+  const auto& account = configuration.authentication;
+  if (!account.user.empty()) {
+    question.headers.add("Authorization", http::basic_authorization(account.user, account.password.reveal()));
+  }
+  question.still_wanted = [deadline] { return std::chrono::steady_clock::now() < deadline; };
+  return question;
+}
+
 http::Result<http::Forwarding> forwarding(boost::asio::any_io_executor executor, const Configuration& configuration,
                                           std::string node_name) {
   auto client = http::LeaderClient::make(std::move(executor), leader_client_options(configuration));
@@ -149,6 +162,7 @@ http::Result<http::Forwarding> forwarding(boost::asio::any_io_executor executor,
   http::Forwarding made;
   made.client = std::move(*client);
   made.node_name = std::move(node_name);
+  made.url_prefix = configuration.http.url_prefix;
   return made;
 }
 

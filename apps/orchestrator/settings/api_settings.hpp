@@ -22,6 +22,9 @@ namespace orchestrator {
 [[nodiscard]] http::ServerOptions http_options(const Configuration& configuration);
 // How this node asks the one that leads.
 [[nodiscard]] http::LeaderClientOptions leader_client_options(const Configuration& configuration);
+// A request that reads a path below URLPrefix from a node of the group, with the account that all nodes share.
+[[nodiscard]] http::Question member_question(const Configuration& configuration, const std::string& path,
+                                             std::chrono::steady_clock::time_point deadline);
 // Without who leads. Errors name the file of TLS at fault.
 [[nodiscard]] http::Result<http::Forwarding> forwarding(boost::asio::any_io_executor executor,
                                                         const Configuration& configuration, std::string node_name);

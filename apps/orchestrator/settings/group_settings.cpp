@@ -143,15 +143,22 @@ api::GroupStatus to_api(const group::GroupStatus& status, const Configuration& c
     return group;
   }
   group.leader = status.leader_address;
+  group.name = status.name;
+  group.group_id = status.group_id;
+  group.configured_nodes = status.configured.nodes;
+  group.has_leader_view = status.role == consensus::Role::leader;
+  group.leader_prefix = configuration.http.url_prefix;
+  for (const auto& other : status.foreign_nodes) {
+    group.foreign_nodes.push_back({other.name, other.address});
+  }
   for (const auto& member : status.members) {
     const bool is_voter = member.kind == group::GroupMember::Kind::voter;
     group.members.push_back({member.name, member.address, is_voter, member.heard, member.lag});
-    if (!is_voter) {
-      continue;  // it does not count yet
+    if (member.silent_for && !member.heard) {
+      group.members.back().silent_for = std::chrono::duration_cast<std::chrono::seconds>(*member.silent_for);
     }
-    group.peers.push_back(member.address);
-    if (member.heard) {
-      group.healthy_members.push_back(member.address);
+    if (is_voter) {
+      group.peers.push_back(member.address);
     }
   }
   return group;

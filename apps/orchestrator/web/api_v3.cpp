@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "api/addressing.hpp"
+#include "api/group_json.hpp"
 #include "api/record_json.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
@@ -212,6 +213,10 @@ http::Response group_members(const api::Call& call, const http::RequestContext&)
   return json_response(api::members_json(call.services.group()));
 }
 
+http::Response group_report(const api::Call& call, const http::RequestContext&) {
+  return json_response(api::group_report_json(call.services.group()));
+}
+
 http::Response this_node(const api::Call& call, const http::RequestContext&) {
   const auto& node = call.services.node;
   const auto group = call.services.group();
@@ -247,6 +252,7 @@ void add_api_v3(http::Router& router, const std::shared_ptr<const api::ApiServic
   routes.add_async("audit", http::Access::anyone, http::Effect::reads, audit);
   routes.add_async("clusters/:clusterHint/history", http::Access::anyone, http::Effect::reads, history);
   routes.read("group/members", group_members);
+  routes.read("group/report", group_report, http::Answers::here);
   routes.read_authorized("hooks", hooks);
   routes.read("node", this_node, http::Answers::here);
   routes.read("openapi.json", description, http::Answers::here);

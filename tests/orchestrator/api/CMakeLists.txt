@@ -1,5 +1,5 @@
 orchestrator_add_test(api_json_test LABELS unit
-  SOURCES analysis_json_test.cpp discovery_metrics_test.cpp instance_json_test.cpp json_writer_test.cpp
+  SOURCES analysis_json_test.cpp discovery_metrics_test.cpp group_findings_test.cpp instance_json_test.cpp json_writer_test.cpp
     objects_test.cpp quoted_message_test.cpp recovery_json_test.cpp timestamps_test.cpp
   DEPENDS orchestrator_json)
 orchestrator_add_test(api_routes_test LABELS unit

@@ -26,6 +26,7 @@ constexpr const char* answered_here[] = {
     "/api/raft-health",
     "/api/raft-status",
     "/api/raft-snapshot",
+    "/api/raft-backup",  // new
     "/api/raft-follower-health-report/token/127.0.0.1:10008/127.0.0.1:10008",
     "/api/reload-configuration",
     "/api/hostname-resolve-cache",

@@ -85,6 +85,10 @@ class SubmissionOfValues : public orchestrator::api::MasterSubmission {
       std::shared_ptr<const topology::Topology>, std::optional<topology::ClusterIndex>) override {
     co_return stores;
   }
+  boost::asio::awaitable<topology::Result<void>> retire(orchestrator::api::Retirement retirement) override {
+    asked = std::move(retirement.name);
+    co_return topology::Result<void>();
+  }
   [[nodiscard]] std::uint64_t revision() const override { return stores.size(); }
 };
 
@@ -100,6 +104,7 @@ class ControlOfValues : public orchestrator::api::GroupControl {
   }
   Outcome<std::string> add(std::string address) override { co_return named("add", address); }
   Outcome<std::string> remove(std::string address) override { co_return named("remove", address); }
+  Outcome<std::string> backup() override { co_return named("backup", "bytes"); }
   Outcome<void> take_snapshot() override {
     calls.push_back("snapshot");
     if (refusal) co_return *refusal;

@@ -1,6 +1,7 @@
 // The exact text of the small JSON objects.
 #include "api/objects.hpp"
 
+#include "api/group_json.hpp"
 #include "catch.hpp"
 #include "sample_fleet.hpp"
 

@@ -33,8 +33,9 @@ const std::string& long_text() {
 // A node with a server, whose leader the test names.
 class Node {
  public:
-  explicit Node(std::string name, AuthenticationPolicy policy = {})
+  explicit Node(std::string name, AuthenticationPolicy policy = {}, std::string prefix = {})
       : name_(std::move(name)),
+        prefix_(std::move(prefix)),
         server_({}, [this](Request request) { return application_->handle(std::move(request)); }) {
     LeaderClientOptions options;
     options.recheck_interval = 20ms;
@@ -43,6 +44,7 @@ class Node {
     forwarding.leadership = [this] { return leadership_; };
     forwarding.client = std::move(client.value());
     forwarding.node_name = name_;
+    forwarding.url_prefix = prefix_;
     forwarding.patience_with_former_leader = 100ms;
     application_.emplace(router(), std::move(policy), hooks(), std::move(forwarding));
   }
@@ -79,6 +81,7 @@ class Node {
     response.status = 202;
     response.content_type = "text/x-described";
     response.headers.add("X-Answered-By", name_);
+    response.headers.add("Location", prefix_ + "/next");
     response.body = context.request.target + " by " + context.user;
     for (const auto* field : {"X-Forwarded-For", "X-Orchestrator-Forwarded-By", "X-Mine"}) {
       response.body += " " + std::string(context.request.headers.find(field).value_or("-"));
@@ -105,7 +108,7 @@ class Node {
     });
     Router router;
     router.add({"/read/:name", Access::anyone, Effect::reads, describes});
-    router.add({"/write", Access::authorized, Effect::writes, describes});
+    router.add({prefix_ + "/write", Access::authorized, Effect::writes, describes});
     router.add({"/here", Access::anyone, Effect::reads, describes, Answers::here});
     router.add({"/long", Access::anyone, Effect::reads, is_long});
     router.add({"/wait", Access::anyone, Effect::writes, waits});
@@ -121,6 +124,7 @@ class Node {
   }
 
   std::string name_;
+  std::string prefix_;
   Leadership leadership_ = ThisNodeLeads{};
   std::string log_;
   boost::asio::steady_timer* gate_ = nullptr;
@@ -131,6 +135,10 @@ class Node {
 
 std::string hash_of(const std::string& body) {
   return " body:" + std::to_string(std::hash<std::string>{}(body));
+}
+
+boost::asio::awaitable<Response> answered(Response response) {
+  co_return response;
 }
 
 // A leader and a node that follows it.
@@ -150,6 +158,9 @@ AuthenticationPolicy multi() {
   return policy;
 }
 
+constexpr const char* taken_for_leader =
+    "-> node2 was taken for the leader and is not; ask again; if this persists, the leader's HTTPAdvertise leads to "
+    "another node\n";
 constexpr const char* as_user = "Authorization: Basic dXNlcjpzZWNyZXQ=\r\n";
 constexpr const char* as_readonly = "Authorization: Basic cmVhZG9ubHk6YW55\r\n";
 
@@ -165,6 +176,32 @@ TEST_CASE("a request reaches the leader as it came, and its answer comes back") 
   CHECK(answer.find("Date: ") == answer.rfind("Date: "));
   CHECK(answer.find("Content-Length: ") == answer.rfind("Content-Length: "));
   CHECK_THAT(pair.leader.ask("GET " + target), Contains(" - - - body:"));
+}
+
+TEST_CASE("a request is forwarded below the leader's prefix") {
+  const auto [own, other] = GENERATE(table<std::string, std::string>({{"", "/a"}, {"/a", ""}, {"/a", "/a/b"}}));
+  Node leader("node1", {}, other);
+  Node follower("node2", {}, own);
+  follower.follows(LeaderAt{leader.uri()});
+  const auto answer = follower.ask("POST " + own + "/write?x=%41", "Content-Length: 4\r\n", "text");
+  CHECK(body_of(answer) == other + "/write?x=%41 by  127.0.0.1 node2 -" + hash_of("text"));
+  CHECK_THAT(answer, Contains("\r\nLocation: " + own + "/next\r\n"));
+}
+
+TEST_CASE("a 404 that names no prefix is explained, and a prefix that is no path is not used") {
+  const std::string named = GENERATE("", "/a b/", "/a?/", "http://elsewhere/");
+  int requests = 0;
+  RunningServer older({}, [&](const Request&) {
+    ++requests;
+    auto response = text_response(404, "404 page not found");
+    if (!named.empty()) response.headers.add("X-Orchestrator-URL-Prefix", named);
+    return answered(std::move(response));
+  });
+  Node follower("node2");
+  follower.follows(LeaderAt{"http://127.0.0.1:" + std::to_string(older.port())});
+  CHECK_THAT(follower.ask("GET /write"),
+             Contains("404 Not Found") && Contains(named.empty() ? "another URLPrefix" : named));
+  CHECK(older.run([&] { return requests; }) == 1);
 }
 
 TEST_CASE("routes that are answered here are never forwarded") {
@@ -235,11 +272,13 @@ TEST_CASE("a leader that is gone is named, and nothing is said to have been done
   for (const auto* request : {"GET /read/x", "POST /write"}) {
     const auto answer = follower.ask(request);
     CHECK(status_of(answer) == "HTTP/1.1 503 Service Unavailable");
-    CHECK(body_of(answer) == "-> the leader " + uri + " cannot be asked: Connection refused\n");
+    CHECK(body_of(answer) ==
+          "-> the leader " + uri + " cannot be asked: Connection refused; if this persists, check its HTTPAdvertise\n");
   }
   CHECK_THAT(follower.log(), StartsWith("HTTP request for /read/x has no answer from the leader: the leader http://"));
   follower.follows(LeaderAt{"node1:3000"});
-  CHECK_THAT(follower.ask("GET /read/x"), Contains("503 Service Unavailable") && Contains("'node1:3000' is not of"));
+  CHECK_THAT(follower.ask("GET /read/x"),
+             Contains("503 Service Unavailable") && Contains("'node1:3000' (HTTPAdvertise) is not of"));
 }
 
 TEST_CASE("a leader that breaks off leaves open whether it has written, and a read can be asked again") {
@@ -268,12 +307,12 @@ TEST_CASE("a request goes in no circle") {
   for (const auto* request : {"GET /read/x", "POST /write"}) {
     const auto answer = first.ask(request);
     CHECK(status_of(answer) == "HTTP/1.1 503 Service Unavailable");
-    CHECK(body_of(answer) == "-> node2 was taken for the leader and is not; ask again\n");
+    CHECK(body_of(answer) == taken_for_leader);
   }
   CHECK(first.requests() == 2);
   CHECK(second.requests() == 2);
   second.follows(NobodyLeads{});
-  CHECK(body_of(first.ask("GET /read/x")) == "-> node2 was taken for the leader and is not; ask again\n");
+  CHECK(body_of(first.ask("GET /read/x")) == taken_for_leader);
   second.follows(ThisNodeLeads{});
   CHECK_THAT(first.ask("GET /read/x"), Contains("X-Answered-By: node2"));
 }

@@ -33,6 +33,9 @@ Names served() {
   count_once(metrics);
   orchestrator::NodeFigures node;
   node.instances = {{.server = "db1:3306", .cluster = "shop", .is_reachable = true, .lag_seconds = 0}};
+  node.failure_tolerance = 1;
+  node.group_findings = {{"no-leader", 0}};
+  node.stores = {{.store = "consul", .is_in_sync = true}};
   return matches(metrics.text(node), "# TYPE ([a-z_]+) ");
 }
 

@@ -62,6 +62,10 @@ TEST_CASE("findings that are over, or another leader's, are gone") {
   const std::string series = R"(orchestrator_findings{code="DeadMaster"})";
   metrics.fleet_analysed({dead_master(), dead_master()}, 1ms);
   CHECK(value(metrics.text({}), series) == "2");
+  auto downtimed = dead_master();
+  downtimed.downtime.emplace();
+  metrics.fleet_analysed({dead_master(), downtimed}, 1ms);
+  CHECK(value(metrics.text({}), series) == "1");
   metrics.fleet_analysed({}, 1ms);
   CHECK(value(metrics.text({}), series) == "0");
   metrics.fleet_analysed({dead_master()}, 1ms);

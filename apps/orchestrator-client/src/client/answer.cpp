@@ -6,7 +6,9 @@
 #include <cctype>
 #include <map>
 
+#include "client/backup.hpp"
 #include "client/explanation.hpp"
+#include "client/group.hpp"
 #include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
 #include "client/pattern.hpp"
@@ -34,11 +36,13 @@ std::string key_of(const json::value& instance) {
   return key_text(is_key ? instance : member(instance, "Key"));
 }
 
-// That of the server that answered, if it leads.
 std::string leader_hostname(const json::value& health) {
   const json::value& details = member(health, "Details");
-  if (member(details, "IsRaftLeader") != true) throw Stop{Failure{"Cannot determine raft state: it does not lead"}};
-  return text_member(details, "Hostname") + "\n";
+  if (member(details, "IsRaftLeader") == true) return text_member(details, "Hostname") + "\n";
+  if (!details.get_object().contains("RaftLeaderHostname")) {
+    throw Stop{Failure{"Cannot determine raft state: it does not lead, and does not name the leader's host"}};
+  }
+  return text_member(details, "RaftLeaderHostname") + "\n";
 }
 
 std::string leader(const json::value& value) {
@@ -121,6 +125,7 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::help:
     case Output::api_url:
     case Output::raw_json:
+    case Output::backup:
     case Output::nothing:
       return {};
     case Output::promoted_key:
@@ -196,6 +201,10 @@ std::string lines_of(const Command& command, const Options& options, const json:
       return leader(value);
     case Output::leader_hostname:
       return leader_hostname(value);
+    case Output::group:
+      return group_lines(value);
+    case Output::message:
+      return text_member(value, "Message") + "\n";
   }
   return {};
 }
@@ -295,6 +304,7 @@ std::string warning_in(const Command& command, const HttpAnswer& answer) {
 }
 
 Result<std::string> render(const Command& command, const Options& options, const HttpAnswer& answer) {
+  if (command.output == Output::backup && answer.status == 200) return save_backup(options.file, answer.body);
   const bool is_success = answer.status >= 200 && answer.status < 300;
   json::parse_options parsing;
   parsing.max_depth = deepest_json;

@@ -65,6 +65,8 @@ constexpr std::array table{
 
   Command{"submit-masters-to-kv-stores", key_value, Effect::changes, "submit-masters-to-kv-stores{/alias}", Output::details_pairs, "", "Write the master of a cluster (-alias), or of all, to the key-value stores"},
   Command{"kv-status", key_value, Effect::reads, "kv-status{/cluster}", Output::stores, "", "What each key-value store says of a cluster (-alias), or of all: value, epoch, in step or not, the last error"},
+  Command{"retire-kv-key", key_value, Effect::changes, "retire-kv-key?key={key}", Output::message, "", "Stop updating a former key of a cluster (--key), or all keys below a former prefix"},
+  Command{"retire-kv-store", key_value, Effect::changes, "retire-kv-store?store={store}", Output::message, "", "Give up a Consul data center, or a store that is no longer configured (--store dc2, consul, etcd or zookeeper)"},
 
   Command{"downtimed", downtime, Effect::reads, "downtimed{/cluster}", Output::keys, "", "Downtimed servers, of a cluster or of all"},
   Command{"which-downtimed-instances", downtime, Effect::reads, "downtimed{/cluster}", Output::keys, "", "The same"},
@@ -106,8 +108,12 @@ constexpr std::array table{
   Command{"check-global-recoveries", recovery, Effect::reads, "check-global-recoveries", Output::details_line, "", "Whether it is so"},
 
   Command{"raft-leader", group, Effect::reads, "raft-leader", Output::leader, "", "Address of the group's leader"},
-  Command{"raft-leader-hostname", group, Effect::reads, "health", Output::leader_hostname, "", "Host name of the server that is asked, which must lead"},
+  Command{"raft-leader-hostname", group, Effect::reads, "health", Output::leader_hostname, "", "Host name of the group's leader"},
   Command{"raft-health", group, Effect::reads, "raft-health", Output::text, "", "Whether the server belongs to a group that has a leader"},
+  Command{"raft-status", group, Effect::reads, "raft-status", Output::group, "", "The members, how many more failures the group survives, and what is wrong with it"},
+  Command{"raft-add-peer", group, Effect::changes, "raft-add-peer/{hostname}", Output::text, "", "Check that the node with this Raft address (-hostname) is a member, or say how it joins"},
+  Command{"raft-remove-peer", group, Effect::changes, "raft-remove-peer/{hostname}", Output::text, "", "Remove the member with this Raft address (-hostname) from the group"},
+  Command{"backup", group, Effect::reads, "raft-backup", Output::backup, "", "Write a backup of the group's state to --file"},
   Command{"raft-elect-leader", group, Effect::changes, "raft-yield-hint/{hostname}", Output::details_line, "", "Let the server whose name contains -hostname lead; asks the leader"},
 };
 
@@ -207,6 +213,8 @@ constexpr std::array plain_placeholders{
     Plain{"{tag}", &Options::tag, "tag must be provided (-t TAG)"},
     Plain{"{pool}", &Options::pool, "pool must be provided (-l POOL)"},
     Plain{"{hostname}", &Options::hostname, "hostname must be provided (-H HOST)"},
+    Plain{"{key}", &Options::key, "key must be provided (--key KEY)"},
+    Plain{"{store}", &Options::store, "store must be provided (--store STORE)"},
 };
 
 Result<std::string> expand(std::string_view placeholder, const Options& options) {
@@ -298,6 +306,7 @@ Result<Command> find_command(std::string_view name) {
 }
 
 Result<std::string> request_path(const Command& command, const Options& options) {
+  if (command.output == Output::backup && options.file.empty()) return Failure{"file must be provided (--file FILE)"};
   if (command.output == Output::keys_matching) {
     if (auto failure = check_pattern(options)) return *std::move(failure);
   }

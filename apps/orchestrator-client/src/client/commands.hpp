@@ -48,7 +48,10 @@ enum class Output {
   readiness,            // which clusters could fail over; a failure when one could not
   stores,               // what the key-value stores say; a failure when one is not in step
   leader,               // the answer, a text; when it is empty there is no leader, which is a failure
-  leader_hostname,      // the Hostname of the answer's Details, if the server that answered leads
+  leader_hostname,      // the leader's host name, of the answer of health
+  group,                // the members of the group and its findings; a failure when one is an error
+  backup,               // a line about the file that the answer was written to
+  message,              // the answer's Message
 };
 
 enum class Effect {
@@ -64,7 +67,8 @@ struct Command {
   // The request's path below /api; empty when there is none. Placeholders: {instance} = host/port of -i; {cluster} =
   // -a, else -i as it is written; {/alias} = /alias when -a is given; {/cluster} = /cluster when either is; {/alias/} =
   // /alias/ALIAS when -a is given; {search} = -pattern, else -i; {path} = -P; {instances} = all instances of -i;
-  // {owner}, {reason}, {duration}, {rule}, {tag}, {pool}, {/pool} and {hostname} are the options of that name;
+  // {owner}, {reason}, {duration}, {rule}, {tag}, {pool}, {/pool}, {hostname}, {key} and {store} are the options of
+  // that name;
   // {?cluster,pool} = those that are given, as a query; {destination} and {/destination} = host/port of -d; {?recovery}
   // = --dry-run, --accept-data-loss and --force, as a query.
   std::string_view endpoint;

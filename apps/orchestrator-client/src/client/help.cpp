@@ -59,7 +59,11 @@ std::string_view output_text(Output output) {
     case Output::text:
     case Output::leader:
     case Output::leader_hostname:
+    case Output::message:
+    case Output::backup:
       return "one line";
+    case Output::group:
+      return "text; exit 1 if a finding is an error";
     case Output::details_line_if_any:
       return "`host:port` if so, else nothing (exit 0)";
     case Output::texts:

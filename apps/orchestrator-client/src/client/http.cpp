@@ -21,7 +21,7 @@ namespace asio = boost::asio;
 using Stage = net::ConnectError::Stage;
 using Cause = net::ExchangeError::Cause;
 
-constexpr std::size_t longest_body = 1ULL << 29U;  // the JSON of about 100,000 instances
+constexpr std::size_t longest_body = std::uint64_t{2} << 30U;  // a backup is one answer
 constexpr std::array retry_pauses{std::chrono::milliseconds(100), std::chrono::milliseconds(200),
                                   std::chrono::milliseconds(500), std::chrono::milliseconds(1000)};
 

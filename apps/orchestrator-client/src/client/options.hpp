@@ -31,6 +31,9 @@ struct Options {
   std::string tag = {};
   std::string pool = {};
   std::string hostname = {};
+  std::string file = {};
+  std::string key = {};
+  std::string store = {};
   std::uint16_t default_port = 3306;
   std::string api = "http://localhost:3000";  // one URL or several, separated by blanks or commas
   std::string user = {};                      // basic authentication; empty means none

@@ -63,7 +63,8 @@ Result<std::string> run(const Options& options, const std::function<void(const s
   if (!endpoints) return endpoints.error();
 
   const auto start = HttpClient::Clock::now();
-  const auto deadline = start + (command->effect == Effect::recovers ? options.recovery_timeout : options.timeout);
+  const bool takes_long = command->effect == Effect::recovers || command->output == Output::backup;
+  const auto deadline = start + (takes_long ? options.recovery_timeout : options.timeout);
   auto http =
       HttpClient::create({options.user, options.password, options.header}, options.certificate_check, options.ca_file);
   if (!http) return http.error();

@@ -11,6 +11,7 @@ export type Explanation = Schemas['Explanation'];
 export type Finding = Schemas['Finding'];
 export type Instance = Schemas['Instance'];
 export type Key = Schemas['Key'];
+export type GroupReport = Schemas['GroupReport'];
 export type Member = Schemas['Member'];
 export type Recovery = Schemas['Recovery'];
 export type Step = Schemas['Step'];

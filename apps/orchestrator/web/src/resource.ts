@@ -29,6 +29,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/detections': ['recoveries'],
   '/findings': ['findings', 'annotations'],
   '/group/members': ['group'],
+  '/group/report': ['group'],
   '/hooks': [],
   '/instances': ['topology'],
   '/node': ['group'],

@@ -1,6 +1,6 @@
 // The Raft group of servers: who leads, who keeps up, who belongs to it.
 import { useState } from 'preact/hooks';
-import type { Member } from '../api_types.ts';
+import type { GroupReport, Member } from '../api_types.ts';
 import { FoldedAction, Permitted } from '../parts/action_form.tsx';
 import { Empty, Heading, Loaded, Tag } from '../parts/page_parts.tsx';
 import { Table } from '../parts/table.tsx';
@@ -61,11 +61,49 @@ function Changes({ members }: { members: Member[] }) {
   );
 }
 
+const titles: Record<GroupReport['Findings'][number]['Kind'], string> = {
+  'no-leader': 'No leader',
+  'second-group': 'Second group',
+  'silent-member': 'Silent member',
+  forwarding: 'Broken forwarding',
+  'unlisted-voter': 'Voter not in RaftNodes',
+  'not-a-member': 'Not a member',
+};
+
+const sentence = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+// The node that serves the page answers this itself, so it is shown even when the leader cannot be reached.
+function Report({ report }: { report: GroupReport }) {
+  return (
+    <>
+      {report.Summary && <p>{sentence(report.Summary)}.</p>}
+      {report.Findings.map(({ Kind, Severity, Address, Message, Remedy }) => {
+        const level = Severity === 'error' ? 'critical' : 'warning';
+        const [advice = '', command] = Remedy.split(/ (?=orchestrator(?:-client)? \S)/, 2);
+        return (
+          <article key={`${Kind} ${Address}`} class={`panel finding ${level}`}>
+            <header>
+              <h2>{titles[Kind]}</h2>
+              <Tag level={level}>{Severity}</Tag>
+            </header>
+            <p>{Message}</p>
+            <p class="quiet">
+              {sentence(advice)} {command && <code>{Remedy.slice(advice.length + 1)}</code>}
+            </p>
+          </article>
+        );
+      })}
+    </>
+  );
+}
+
 export function GroupPage() {
+  const report = useResource('/group/report');
   const members = useResource('/group/members');
   return (
     <>
       <Heading title="Group" />
+      <Loaded from={report}>{(loaded) => <Report report={loaded} />}</Loaded>
       <Loaded from={members}>
         {(all) =>
           all.length === 0 ? (
@@ -74,7 +112,6 @@ export function GroupPage() {
             </Empty>
           ) : (
             <>
-              <p>{all.some((member) => member.role === 'leader') ? quorumOf(all) : <Tag level="critical">Nobody leads, so nothing is recovered.</Tag>}</p>
               <Table
                 rows={all}
                 keyOf={(member) => member.name}

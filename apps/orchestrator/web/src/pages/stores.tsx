@@ -16,9 +16,10 @@ function StoreSection({ store }: { store: Store }) {
       ) : (
         <Table
           rows={store.Clusters.toSorted((one, other) => Number(one.IsInStep) - Number(other.IsInStep))}
-          keyOf={(row) => row.ClusterAlias}
+          keyOf={(row) => row.Key}
           columns={{
             Cluster: (row) => <a href={`cluster/alias/${encodeURIComponent(row.ClusterAlias)}`}>{row.ClusterAlias}</a>,
+            Key: (row) => (row.IsFormer ? `${row.Key} (former)` : row.Key),
             Published: (row) => <span class="host">{row.Value || 'nothing'}</span>,
             Master: (row) => <span class="host">{row.Master || 'none answers'}</span>,
             Epoch: (row) => row.Epoch,

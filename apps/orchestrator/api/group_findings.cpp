@@ -1,0 +1,185 @@
+// The rules that turn a group's status into findings.
+#include "api/group_findings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "logging/shell_word.hpp"
+
+namespace orchestrator::api {
+namespace {
+
+using Kind = GroupFinding::Kind;
+using Severity = GroupFinding::Severity;
+
+std::string title_of(const std::string& name, const std::string& address) {
+  return name.empty() || name == address ? address : fmt::format("{} ({})", name, address);
+}
+
+std::string title_of(const MemberStatus& member) {
+  return title_of(member.name, member.address);
+}
+
+class Examination {
+ public:
+  explicit Examination(const GroupStatus& group) : group_(group) {
+    for (const auto& member : group.members) {
+      if (member.is_voter) voters_.push_back(title_of(member));
+    }
+  }
+
+  GroupReport run() && {
+    count_voters();
+    check_other_groups();
+    for (const auto& member : group_.members) {
+      check_contact(member);
+      check_forwarding(member);
+      check_listed(member);
+    }
+    check_configured_nodes();
+    std::ranges::stable_sort(report_.findings, std::greater(), &GroupFinding::severity);
+    return std::move(report_);
+  }
+
+ private:
+  void add(Kind kind, Severity severity, const std::string& address, std::string message, std::string remedy) {
+    report_.findings.push_back({kind, severity, address, std::move(message), std::move(remedy)});
+  }
+
+  [[nodiscard]] bool is_silent(const MemberStatus& member) const { return group_.has_leader_view && !member.is_heard; }
+
+  [[nodiscard]] std::string removal_of(const MemberStatus& member) const {
+    const auto api =
+        group_.leader_uri.empty() ? "" : " -U " + shell_word(group_.leader_uri + group_.leader_prefix + "/api");
+    return fmt::format("orchestrator-client{} -c raft-remove-peer -H {}", api, shell_word(member.address));
+  }
+
+  void count_voters() {
+    const auto quorum = voters_.size() / 2 + 1;
+    if (group_.leader.empty()) {
+      report_.summary = "the group has no leader, so nothing is recovered";
+      report_no_leader(quorum);
+    } else if (!group_.has_leader_view) {
+      report_.summary = "how many failures the group survives is unknown until the leader answers over HTTP";
+    } else {
+      const auto heard = static_cast<std::size_t>(
+          std::ranges::count_if(group_.members, [](const auto& member) { return member.is_voter && member.is_heard; }));
+      const auto spare = heard - std::min(heard, quorum);
+      report_.failure_tolerance = spare;
+      report_.summary = fmt::format("{} of {} voters in contact; the group survives {} more failure{}", heard,
+                                    voters_.size(), spare, spare == 1 ? "" : "s");
+    }
+  }
+
+  void report_no_leader(std::size_t quorum) {
+    if (voters_.empty()) {
+      add(Kind::no_leader, Severity::error, "", "no leader is known: this node has not joined a group yet",
+          "start the nodes in RaftNodes or RaftJoin; the log names the ones it waits for");
+    } else if (voters_.size() > 1 || group_.foreign_nodes.empty()) {
+      add(Kind::no_leader, Severity::error, "",
+          fmt::format("no leader is known; an election needs {} of these voters: {}", quorum, fmt::join(voters_, ", ")),
+          "start the missing voters and check that they reach each other; if a majority is gone for good, stop one "
+          "survivor and run there: orchestrator refound");
+    }
+  }
+
+  void check_other_groups() {
+    for (const auto& other : group_.foreign_nodes) {
+      const bool is_alone = voters_.size() == 1;
+      add(Kind::second_group, Severity::error, other.address,
+          fmt::format("{} is in RaftNodes or RaftJoin but belongs to another group",
+                      title_of(other.name, other.address)),
+          fmt::format("if {0} should join {1} group, stop it, move its RaftDataDir away (its state is discarded) and "
+                      "start it with RaftJoin set to [\"{2}\"]; otherwise remove {3} from this node's configuration",
+                      is_alone ? "this node" : other.address, is_alone ? "that" : "this",
+                      is_alone ? other.address : group_.advertise, other.address));
+    }
+  }
+
+  void check_contact(const MemberStatus& member) {
+    if (!is_silent(member)) return;
+    const auto duration = member.silent_for ? fmt::format(" for {} s", member.silent_for->count()) : "";
+    add(Kind::silent_member, member.is_voter ? Severity::error : Severity::warning, member.address,
+        fmt::format("the leader has not heard from {} {}{}; {}", member.is_voter ? "voter" : "learner",
+                    title_of(member), duration, report_.summary),
+        "start it, or, if it is gone for good, run: " + removal_of(member));
+  }
+
+  // Why requests for this member would not reach it; "" if nothing is known against it.
+  [[nodiscard]] std::string forwarding_error(const MemberStatus& member) const {
+    const auto twin = std::ranges::find_if(group_.members, [&](const MemberStatus& other) {
+      return other.name != member.name && other.uri == member.uri && !is_silent(other);
+    });
+    if (member.uri.empty() || twin == group_.members.end()) return member.http_error;
+    return title_of(*twin) + " advertises the same address";
+  }
+
+  // A member that is down answers nowhere; that is another finding.
+  void check_forwarding(const MemberStatus& member) {
+    const auto error = group_.leader.empty() || is_silent(member) ? "" : forwarding_error(member);
+    if (error.empty()) return;
+    const bool leads = member.address == group_.leader;
+    add(Kind::forwarding, leads ? Severity::error : Severity::warning, member.address,
+        fmt::format("requests cannot be forwarded to {} at {}{}: {}",
+                    leads ? "the leader " + title_of(member) : title_of(member), member.uri,
+                    leads ? "" : " once it leads", error),
+        fmt::format("set HTTPAdvertise on {} to a URL that reaches this member, and no other, from every node; then "
+                    "restart it",
+                    member.address));
+  }
+
+  void check_listed(const MemberStatus& member) {
+    const auto& listed = group_.configured_nodes;
+    if (!member.is_voter || listed.empty() || std::ranges::count(listed, member.address) > 0) return;
+    add(Kind::unlisted_voter, Severity::warning, member.address,
+        fmt::format("{} votes but is not in RaftNodes; editing RaftNodes removes no member", title_of(member)),
+        "add it to RaftNodes and restart this node, or stop it and run: " + removal_of(member));
+  }
+
+  void check_configured_nodes() {
+    if (group_.members.empty()) return;
+    for (const auto& address : group_.configured_nodes) {
+      if (std::ranges::count(group_.members, address, &MemberStatus::address) == 0 &&
+          std::ranges::count(group_.foreign_nodes, address, &ForeignNode::address) == 0) {
+        add(Kind::not_a_member, Severity::warning, address, address + " is in RaftNodes but is not a member",
+            "start it with an empty RaftDataDir so that it joins, or remove it from RaftNodes and restart this node");
+      }
+    }
+  }
+
+  const GroupStatus& group_;
+  std::vector<std::string> voters_;
+  GroupReport report_;
+};
+
+}  // namespace
+
+std::string_view to_string(Kind kind) noexcept {
+  switch (kind) {
+    case Kind::no_leader:
+      return "no-leader";
+    case Kind::second_group:
+      return "second-group";
+    case Kind::silent_member:
+      return "silent-member";
+    case Kind::forwarding:
+      return "forwarding";
+    case Kind::unlisted_voter:
+      return "unlisted-voter";
+    case Kind::not_a_member:
+      return "not-a-member";
+  }
+  return "";
+}
+
+std::string_view to_string(Severity severity) noexcept {
+  return severity == Severity::error ? "error" : "warning";
+}
+
+GroupReport examine_group(const GroupStatus& group) {
+  return group.name.empty() ? GroupReport{} : Examination(group).run();
+}
+
+}  // namespace orchestrator::api

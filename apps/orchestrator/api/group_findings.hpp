@@ -1,0 +1,51 @@
+// What is wrong with the Raft group, and how to fix it. The log, doctor, raft-status, the metrics and the group page
+// all show this one report.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/objects.hpp"
+
+namespace orchestrator::api {
+
+struct GroupFinding {
+  enum class Kind {
+    no_leader,
+    second_group,    // a node at a configured address belongs to another group
+    silent_member,   // the leader does not hear from it
+    forwarding,      // a member does not answer at its HTTP address
+    unlisted_voter,  // a voter that RaftNodes does not list
+    not_a_member,    // an address in RaftNodes that is no member's
+  };
+  enum class Severity { warning, error };
+
+  Kind kind = Kind::no_leader;
+  Severity severity = Severity::error;
+  std::string address{};  // the Raft address of the node concerned; "" for the whole group
+  std::string message{};
+  std::string remedy{};
+};
+
+inline constexpr std::array group_finding_kinds{GroupFinding::Kind::no_leader,      GroupFinding::Kind::second_group,
+                                                GroupFinding::Kind::silent_member,  GroupFinding::Kind::forwarding,
+                                                GroupFinding::Kind::unlisted_voter, GroupFinding::Kind::not_a_member};
+
+[[nodiscard]] std::string_view to_string(GroupFinding::Kind kind) noexcept;          // "no-leader" …
+[[nodiscard]] std::string_view to_string(GroupFinding::Severity severity) noexcept;  // "warning", "error"
+
+struct GroupReport {
+  // How many more voters may fail without loss of the quorum. Unknown without the leader's view of the members.
+  std::optional<std::size_t> failure_tolerance{};
+  std::string summary{};                 // the same as a sentence
+  std::vector<GroupFinding> findings{};  // errors first
+};
+
+// Pure. Empty for a server without RaftEnabled.
+[[nodiscard]] GroupReport examine_group(const GroupStatus& group);
+
+}  // namespace orchestrator::api

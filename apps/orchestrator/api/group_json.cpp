@@ -1,0 +1,118 @@
+// Writes and reads the group's status.
+#include "api/group_json.hpp"
+
+#include <boost/json.hpp>
+
+#include "api/group_findings.hpp"
+
+namespace orchestrator::api {
+namespace {
+
+namespace json = boost::json;
+
+template <class Number>
+void write_optional(JsonWriter& out, const std::optional<Number>& number) {
+  number ? out.number(*number) : out.null();
+}
+
+std::string_view role_of(const MemberStatus& member, const GroupStatus& group) {
+  if (member.address == group.leader) return "leader";
+  return member.is_voter ? "follower" : "learner";
+}
+
+void write_members(JsonWriter& out, const GroupStatus& group) {
+  out.begin_array();
+  for (const auto& member : group.members) {
+    out.begin_object().key("Name").text(member.name).key("Address").text(member.address);
+    out.key("Role").text(role_of(member, group)).key("IsHeard");
+    group.has_leader_view ? out.boolean(member.is_heard) : out.null();
+    write_optional(out.key("SilentSeconds"),
+                   member.silent_for ? std::optional(member.silent_for->count()) : std::nullopt);
+    write_optional(out.key("Lag"), member.lag);
+    out.key("URI").text(member.uri).key("HTTPError").text(member.http_error).end_object();
+  }
+  out.end_array();
+}
+
+void write_report(JsonWriter& out, const GroupReport& report) {
+  write_optional(out.key("FailureTolerance"), report.failure_tolerance);
+  out.key("Summary").text(report.summary).key("Findings").begin_array();
+  for (const auto& finding : report.findings) {
+    out.begin_object().key("Kind").text(to_string(finding.kind)).key("Severity").text(to_string(finding.severity));
+    out.key("Address").text(finding.address).key("Message").text(finding.message);
+    out.key("Remedy").text(finding.remedy).end_object();
+  }
+  out.end_array();
+}
+
+const json::value& field(const json::value& object, std::string_view name) {
+  static const json::value none;
+  const auto* found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
+  return found != nullptr ? *found : none;
+}
+
+std::string text_field(const json::value& object, std::string_view name) {
+  const auto* text = field(object, name).if_string();
+  return text != nullptr ? std::string(*text) : std::string();
+}
+
+MemberStatus member_from(const json::value& entry) {
+  MemberStatus member{text_field(entry, "Name"), text_field(entry, "Address"), text_field(entry, "Role") != "learner",
+                      field(entry, "IsHeard") == true};
+  if (const auto* lag = field(entry, "Lag").if_int64()) member.lag = static_cast<std::uint64_t>(*lag);
+  if (const auto* seconds = field(entry, "SilentSeconds").if_int64())
+    member.silent_for = std::chrono::seconds(*seconds);
+  member.uri = text_field(entry, "URI");
+  member.http_error = text_field(entry, "HTTPError");
+  return member;
+}
+
+}  // namespace
+
+std::string group_status_json(const GroupStatus& group) {
+  JsonWriter out;
+  const bool present = group.quorum == GroupStatus::Quorum::present;
+  out.begin_object().key("RaftBind").text(group.bind).key("RaftAdvertise").text(group.advertise);
+  out.key("State").text(to_string(group.role)).key("Healthy").boolean(present).key("IsPartOfQuorum").boolean(present);
+  out.key("Leader").text(group.leader).key("LeaderURI").text(group.leader_uri);
+  out.key("Peers").raw(texts_json(group.peers));
+  if (!group.name.empty()) {
+    out.key("Name").text(group.name).key("GroupId").text(group.group_id);
+    write_members(out.key("Members"), group);
+    write_report(out, examine_group(group));
+  }
+  return out.end_object().take();
+}
+
+std::optional<GroupStatus> parse_group_status(std::string_view text) {
+  boost::system::error_code code;
+  const auto value = json::parse(text, code);
+  GroupStatus group;
+  group.advertise = text_field(value, "RaftAdvertise");
+  if (code || group.advertise.empty()) return std::nullopt;
+  group.leader = text_field(value, "Leader");
+  if (const auto* members = field(value, "Members").if_array()) {
+    for (const auto& entry : *members) group.members.push_back(member_from(entry));
+  }
+  return group;
+}
+
+std::string members_json(const GroupStatus& group) {
+  JsonWriter out;
+  out.begin_array();
+  for (const auto& member : group.members) {
+    out.begin_object().key("name").text(member.name).key("address").text(member.address);
+    out.key("role").text(role_of(member, group)).key("isHeard").boolean(member.is_heard);
+    write_optional(out.key("lag"), member.lag);
+    out.end_object();
+  }
+  return out.end_array().take();
+}
+
+std::string group_report_json(const GroupStatus& group) {
+  JsonWriter out;
+  write_report(out.begin_object(), examine_group(group));
+  return out.end_object().take();
+}
+
+}  // namespace orchestrator::api

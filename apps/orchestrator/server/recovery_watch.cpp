@@ -1,0 +1,83 @@
+// Counts blocked recoveries and clusters by their readiness.
+#include "server/recovery_watch.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <chrono>
+
+namespace orchestrator {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr std::chrono::seconds reading_interval{3};
+
+void count_readiness(const api::ClusterReadiness& cluster, ReadinessFigures& figures) {
+  using Point = api::ReadinessPoint;
+  const auto is_fault = [](const Point& point) {
+    return point.severity == Point::Severity::prevents && !is_intended(point.kind);
+  };
+  const auto has = [&](Point::Kind kind) { return std::ranges::count(cluster.points, kind, &Point::kind) > 0; };
+  if (cluster.is_ready()) {
+    ++figures.ready;
+  } else if (has(Point::Kind::recent_recovery)) {
+    ++figures.recovered;
+  } else if (has(Point::Kind::downtime) || std::ranges::none_of(cluster.points, is_fault)) {
+    ++figures.exempt;
+  } else {
+    ++figures.not_ready;
+  }
+}
+
+// The record of a blocked recovery outlives the failure.
+std::size_t count_still_failed(const std::vector<state::BlockedRecovery>& blocked, RecoveryService& recoveries) {
+  if (blocked.empty()) return 0;
+  return static_cast<std::size_t>(std::ranges::count_if(recoveries.findings(), [&](const topology::Finding& finding) {
+    return finding.is_actionable && !finding.skippable_due_to_downtime &&
+           std::ranges::count(blocked, finding.key, &state::BlockedRecovery::key) > 0;
+  }));
+}
+
+}  // namespace
+
+void RecoveryWatch::start() {
+  asio::co_spawn(timer_.get_executor(), run(), asio::detached);
+}
+
+void RecoveryWatch::stop() {
+  stopped_ = true;
+  timer_.cancel();
+}
+
+asio::awaitable<void> RecoveryWatch::run() {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  while (!stopped_) {
+    if (auto services = leader_services_()) {
+      co_await read(std::move(services));
+    } else {
+      figures_ = {};
+    }
+    if (stopped_) co_return;
+    timer_.expires_after(reading_interval);
+    [[maybe_unused]] const auto [code] = co_await timer_.async_wait(token);
+  }
+}
+
+// What cannot be read keeps its value; a failing state has an alert of its own.
+asio::awaitable<void> RecoveryWatch::read(std::shared_ptr<LeaderServices> services) {
+  const auto disabled = co_await operators_.recoveries_disabled();
+  if (disabled) figures_.are_disabled = *disabled;
+  const auto blocked = co_await operators_.blocked_recoveries();
+  if (stopped_ || services != leader_services_()) co_return;
+  if (blocked) figures_.blocked = count_still_failed(*blocked, services->recoveries());
+  const auto clusters = co_await services->readiness().readiness_of_recovered_clusters();
+  if (!clusters) co_return;
+  figures_.clusters = {};
+  for (const auto& cluster : *clusters) count_readiness(cluster, figures_.clusters);
+}
+
+}  // namespace orchestrator
