@@ -1,5 +1,5 @@
 # Alert rules for Prometheus; docs/how-to/monitor.md tells what to do about each.
-# They expect that the scrape job's name contains "orchestrator".
+# They expect that the scrape job's name contains "orchestrator". Page for severity critical only.
 groups:
   - name: orchestrator
     rules:
@@ -10,6 +10,25 @@ groups:
           severity: warning
         annotations:
           summary: "orchestrator on {{ $labels.instance }} does not answer"
+
+      # Service discovery drops dead targets, so a job counts for an hour after its last target has gone.
+      - alert: OrchestratorGroupDown
+        expr: >-
+          count by (job) (max_over_time(up{job=~".*orchestrator.*"}[1h]))
+          unless count by (job) (up{job=~".*orchestrator.*"} == 1)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "no node of {{ $labels.job }} answers: dead masters are not replaced"
+
+      - alert: OrchestratorNotScraped
+        expr: absent(up{job=~".*orchestrator.*"})
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Prometheus has no orchestrator target"
 
       - alert: OrchestratorWithoutLeader
         expr: sum by (job) (orchestrator_leader) == 0
@@ -46,6 +65,32 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} leads and hears nothing of {{ $value }} other members"
 
+      - alert: OrchestratorQuorumAtRisk
+        expr: >-
+          min by (job) (orchestrator_raft_failure_tolerance) == 0
+          and max by (job) (orchestrator_raft_members{kind="voter"}) > 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} loses its quorum if one more voter fails"
+
+      - alert: OrchestratorSecondGroup
+        expr: max by (job) (orchestrator_raft_findings{kind="second-group"}) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the configuration of {{ $labels.job }} names a node of another group; both groups may act"
+
+      - alert: OrchestratorGroupMisconfigured
+        expr: max by (job, kind) (orchestrator_raft_findings{kind=~"forwarding|unlisted-voter|not-a-member"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has a finding of kind {{ $labels.kind }}; raft-status has the remedy"
+
       - alert: OrchestratorMasterDead
         expr: max by (job, code) (orchestrator_findings{code=~"Dead(Co)?Master.*"}) > 0
         for: 30s
@@ -54,12 +99,40 @@ groups:
         annotations:
           summary: "{{ $labels.code }} for more than 30 seconds: a master is dead and has not been replaced"
 
+      # A later attempt may succeed. A master that stays dead meanwhile raises OrchestratorMasterDead.
       - alert: OrchestratorRecoveryFailed
-        expr: sum by (job, type) (increase(orchestrator_recoveries_total{result=~"failed|no-successor"}[15m])) > 0
+        expr: >-
+          sum by (job, type) (increase(orchestrator_recoveries_total{result=~"failed|no-successor"}[15m])) > 0
+          unless sum by (job, type) (increase(orchestrator_recoveries_total{result="recovered"}[15m])) > 0
+        for: 1m
         labels:
           severity: critical
         annotations:
           summary: "a recovery of type {{ $labels.type }} has failed"
+
+      - alert: OrchestratorRecoveryBlocked
+        expr: max by (job) (orchestrator_recoveries_blocked) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} failed instances are not recovered until an earlier recovery is acknowledged"
+
+      - alert: OrchestratorRecoveriesDisabled
+        expr: max by (job) (orchestrator_recoveries_disabled) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "automatic recoveries are disabled in {{ $labels.job }}"
+
+      - alert: OrchestratorClusterNotReady
+        expr: max by (job) (orchestrator_failover_readiness{state="not-ready"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} clusters could not fail over"
 
       - alert: OrchestratorMasterReplaced
         expr: sum by (job, type) (increase(orchestrator_recoveries_total{result="recovered"}[15m])) > 0
@@ -91,13 +164,22 @@ groups:
         annotations:
           summary: "database servers refuse orchestrator's account"
 
-      - alert: OrchestratorKeyValueStoreFails
-        expr: sum by (job, store) (increase(orchestrator_kv_errors_total[5m])) > 0
+      - alert: OrchestratorKeyValueStoreOutOfSync
+        expr: min by (job, store) (orchestrator_kv_in_sync) == 0
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "masters cannot be published to {{ $labels.store }}"
+          summary: "{{ $labels.store }} is unreachable or names a wrong master"
+
+      # `for` exceeds the range, so a single failed attempt raises nothing.
+      - alert: OrchestratorKeyValueStoreFails
+        expr: sum by (job, store) (increase(orchestrator_kv_errors_total[5m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "writes to {{ $labels.store }} keep failing, or conflict with another writer"
 
       - alert: OrchestratorBackendFails
         expr: sum by (job, instance) (increase(orchestrator_backend_errors_total[5m])) > 0
