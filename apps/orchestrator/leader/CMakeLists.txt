@@ -15,6 +15,7 @@ add_library(orchestrator_leader STATIC
   recording.cpp
   renamed_instance.cpp
   repair_check.cpp
+  repair_prober.cpp
   store_reconciler.cpp
   store_set.cpp
   store_status.cpp

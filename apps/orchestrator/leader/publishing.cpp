@@ -14,6 +14,7 @@
 
 #include "leader/address_cache.hpp"
 #include "leader/gather.hpp"
+#include "leader/repair_prober.hpp"
 #include "leader/store_set.hpp"
 #include "leader/store_status.hpp"
 #include "leader/store_writes.hpp"
@@ -27,7 +28,6 @@ namespace {
 
 constexpr std::chrono::seconds upkeep_interval{1};
 constexpr std::chrono::seconds datacenter_interval{3};
-constexpr std::chrono::seconds repair_probe_timeout{3};
 
 // People write ZooKeeper's paths with a slash in front; keys have none.
 std::string key_prefix(const std::string& configured) {
@@ -44,13 +44,13 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
  public:
   using Masters = StoreReconciler::Masters;
   using TopologyPtr = std::shared_ptr<const topology::Topology>;
-  using ObservationPtr = std::shared_ptr<const topology::Observation>;
   using Only = std::optional<topology::ClusterIndex>;
 
   Impl(const asio::any_io_executor& executor, const PublishingSettings& settings, Picture picture, MayWrite may_write)
       : settings_(settings),
         picture_(std::move(picture)),
         may_write_(std::move(may_write)),
+        prober_(std::make_shared<RepairProber>(settings, picture_)),
         registry_(
             std::make_shared<KeyRegistry>(executor, key_prefix(settings.kv.cluster_master_prefix), settings.apply)),
         stores_(settings.kv, keys(),
@@ -82,12 +82,11 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<Masters> wanted(Self self, KeyPlace place);
   static asio::awaitable<Masters> publishable(Self self, std::vector<PublishedMaster> published);
   asio::awaitable<Masters> with_addresses(std::vector<PublishedMaster> published);
-  static asio::awaitable<RepairVerdict> check(Self self, StoreRepair repair);
-  asio::awaitable<ObservationPtr> probe(topology::InstanceKey key);
 
   const PublishingSettings settings_;
   Picture picture_;
   MayWrite may_write_;
+  std::shared_ptr<RepairProber> prober_;
   std::shared_ptr<KeyRegistry> registry_;
   StoreSet stores_;
   AddressCache addresses_;
@@ -109,7 +108,7 @@ std::shared_ptr<StoreReconciler> Publishing::Impl::make_reconciler(const StoreSe
                                           .timeout_per_cluster = std::chrono::milliseconds(10)};
   StoreReconciler::Ports ports;
   ports.wanted = [this, place = member.place] { return wanted(shared_from_this(), place); };
-  ports.check = [this](StoreRepair repair) { return check(shared_from_this(), std::move(repair)); };
+  ports.check = [this](StoreRepair repair) { return RepairProber::check(prober_, std::move(repair)); };
   ports.is_former = [this, prefix = member.place.prefix](const kvstore::ClusterMaster& master) {
     const auto picture = picture_();
     const auto* cluster = cluster_with(*picture, {master.hostname, master.port});
@@ -150,6 +149,7 @@ void Publishing::Impl::stop() {
   timer_.cancel();
   datacenter_timer_.cancel();
   stores_.stop();
+  prober_->stop();
   registry_->stop();
 }
 
@@ -230,41 +230,6 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::publishable(Self se
     return self->stopped_ || self->settings_.is_replaced({master.hostname, master.port});
   });
   co_return masters;
-}
-
-// Null when there is no result in time.
-asio::awaitable<Publishing::Impl::ObservationPtr> Publishing::Impl::probe(topology::InstanceKey key) {
-  std::vector<asio::awaitable<ObservationPtr>> calls;
-  if (!stopped_) {
-    calls.push_back(settings_.inspect(std::move(key)));
-  }
-  const GatherLimits<ObservationPtr> limits{.deadline = steady_clock::now() + repair_probe_timeout};
-  const auto seen = co_await gather(std::move(calls), limits);
-  co_return seen.empty() ? nullptr : seen.front().value_or(nullptr);
-}
-
-// The master is probed last, so that the write follows at once.
-asio::awaitable<RepairVerdict> Publishing::Impl::check(Self self, StoreRepair repair) {
-  if (!self->settings_.inspect) {
-    co_return RepairVerdict::write;
-  }
-  ObservationPtr rival;
-  if (auto key = possible_rival(repair); key && !self->stopped_ && !self->settings_.is_replaced(*key)) {
-    auto named = std::move(*key);
-    rival = co_await self->probe(std::move(named));
-  }
-  topology::InstanceKey key{repair.master.hostname, repair.master.port};
-  const auto master = co_await self->probe(std::move(key));
-  if (self->stopped_) {
-    co_return RepairVerdict::master_unconfirmed;
-  }
-  const auto picture = self->picture_();
-  const auto verdict = judge_repair(repair, {master.get(), rival.get()}, *picture);
-  if (const auto* cluster =
-          verdict == RepairVerdict::rival ? rightful_cluster(repair, rival->key, *picture) : nullptr) {
-    self->settings_.grant_claimed_alias(*cluster);
-  }
-  co_return verdict;
 }
 
 // ---- Requests ------------------------------------------------------------------------------------------------------

@@ -62,6 +62,18 @@ RepairVerdict judge_repair(const StoreRepair& repair, const RepairProbes& probes
   return has_rival ? RepairVerdict::rival : RepairVerdict::write;
 }
 
+std::string rival_text(const StoreRepair& repair, const std::string& prefix) {
+  if (repair.is_former_key) {
+    const auto key = prefix + repair.master.alias;
+    return "another writer has published " + repair.stored + " in the former key " + key +
+           "; it is left alone; run retire-kv-key --key " + key + ", or delete the key to have it written again";
+  }
+  const topology::InstanceKey master{repair.master.hostname, repair.master.port};
+  return "another writer has published " + repair.stored + ", which may accept writes too; not replacing it with " +
+         master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores -alias " +
+         repair.master.alias + " is run";
+}
+
 const topology::Cluster* rightful_cluster(const StoreRepair& repair, const topology::InstanceKey& rival,
                                           const topology::Topology& topology) {
   const auto* holder = cluster_with(topology, {repair.master.hostname, repair.master.port});

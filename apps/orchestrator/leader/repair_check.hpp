@@ -37,6 +37,9 @@ struct RepairProbes {
 [[nodiscard]] RepairVerdict judge_repair(const StoreRepair& repair, const RepairProbes& probes,
                                          const topology::Topology& topology);
 
+// Why a rival stays in the store, and the remedy.
+[[nodiscard]] std::string rival_text(const StoreRepair& repair, const std::string& prefix);
+
 // The cluster of a rival that should get the alias: it claims it and has replicas, while the master that has the alias
 // has none and was never published. So it is after the state was lost and a deposed master was discovered first. Null
 // otherwise. Pure.

@@ -54,18 +54,6 @@ bool needs_retry(const kvstore::ClusterReport& cluster) {
   return !cluster.kept_value && !is_in_store(cluster);
 }
 
-std::string rival_text(const StoreRepair& repair, const std::string& prefix) {
-  if (repair.is_former_key) {
-    const auto key = prefix + repair.master.alias;
-    return "another writer has published " + repair.stored + " in the former key " + key +
-           "; it is left alone; run retire-kv-key --key " + key + ", or delete the key to have it written again";
-  }
-  const topology::InstanceKey master{repair.master.hostname, repair.master.port};
-  return "another writer has published " + repair.stored + ", which may accept writes too; not replacing it with " +
-         master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores -alias " +
-         repair.master.alias + " is run";
-}
-
 kvstore::PublisherOptions with_may_write(kvstore::PublisherOptions options,
                                          std::function<asio::awaitable<bool>()> may_write) {
   options.may_write = std::move(may_write);

@@ -1,0 +1,53 @@
+// Probes the server that the store names, and then the master.
+#include "leader/repair_prober.hpp"
+
+#include "leader/gather.hpp"
+
+namespace orchestrator {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+using ObservationPtr = std::shared_ptr<const topology::Observation>;
+
+namespace {
+
+constexpr std::chrono::seconds repair_probe_timeout{3};
+
+}  // namespace
+
+// Null when there is no result in time.
+asio::awaitable<ObservationPtr> RepairProber::probe(topology::InstanceKey key) {
+  std::vector<asio::awaitable<ObservationPtr>> calls;
+  if (!stopped_) {
+    calls.push_back(settings_.inspect(std::move(key)));
+  }
+  const GatherLimits<ObservationPtr> limits{.deadline = steady_clock::now() + repair_probe_timeout};
+  const auto seen = co_await gather(std::move(calls), limits);
+  co_return seen.empty() ? nullptr : seen.front().value_or(nullptr);
+}
+
+// The master is probed last, so that the write follows at once.
+asio::awaitable<RepairVerdict> RepairProber::check(std::shared_ptr<RepairProber> self, StoreRepair repair) {
+  if (!self->settings_.inspect) {
+    co_return RepairVerdict::write;
+  }
+  ObservationPtr rival;
+  if (auto key = possible_rival(repair); key && !self->stopped_ && !self->settings_.is_replaced(*key)) {
+    auto named = std::move(*key);
+    rival = co_await self->probe(std::move(named));
+  }
+  topology::InstanceKey key{repair.master.hostname, repair.master.port};
+  const auto master = co_await self->probe(std::move(key));
+  if (self->stopped_) {
+    co_return RepairVerdict::master_unconfirmed;
+  }
+  const auto picture = self->picture_();
+  const auto verdict = judge_repair(repair, {master.get(), rival.get()}, *picture);
+  if (const auto* cluster =
+          verdict == RepairVerdict::rival ? rightful_cluster(repair, rival->key, *picture) : nullptr) {
+    self->settings_.grant_claimed_alias(*cluster);
+  }
+  co_return verdict;
+}
+
+}  // namespace orchestrator
