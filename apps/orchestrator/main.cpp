@@ -91,6 +91,25 @@ int execute(const DoctorCommand& command) {
   return doctor::is_well(findings) ? 0 : 1;
 }
 
+int execute(const CheckStartCommand& command) {
+  const auto outcome = load_for_this_machine(files_of(command.config_file));
+  say(stderr, to_lines(outcome.diagnostics));
+  if (!outcome.configuration) {
+    return 1;
+  }
+  const auto findings = doctor::examine_start(*outcome.configuration);
+  say(stdout, doctor::report_of(findings));
+  return doctor::is_well(findings) ? 0 : 1;
+}
+
+int execute(const ReloadCommand& command) {
+  const auto error = reload_running_server(files_of(command.config_file));
+  if (!error.empty()) {
+    say(stderr, fmt::format("orchestrator: {}\n", error));
+  }
+  return error.empty() ? 0 : 1;
+}
+
 std::string user_name() {
   passwd entry{};
   passwd* found = nullptr;

@@ -44,8 +44,14 @@ constexpr std::array commands{
                        "say what is wrong with the configuration; exit status 1 if it cannot be used. Warnings name "
                        "what else keeps a server from starting here"},
     CommandDescription{"[-config FILE] doctor", "doctor",
-                       "say what keeps this node from doing its work: disks, certificates, backend, peers, quorum, "
-                       "clock, versions; exit status 1 if anything does"},
+                       "say what keeps this node from doing its work: disks, certificates, backend, peers, group, "
+                       "clock, versions, stores, clusters; exit status 1 if anything does"},
+    CommandDescription{"[-config FILE] check-start", "check-start",
+                       "check the configuration, the directories, the certificates and the state as the calling user; "
+                       "exit status 1 if a server could not start. Another server may still be running"},
+    CommandDescription{"[-config FILE] reload", "reload",
+                       "have the running server read its configuration again; exit status 1 if it refuses the file, or "
+                       "if a changed key needs a restart"},
     CommandDescription{"[-config FILE] restore BACKUP", "restore",
                        "after all nodes are lost: make this stopped node, which has no log, the first of a new group "
                        "with the state from a file that orchestrator-client -c backup wrote"},
@@ -273,6 +279,12 @@ CommandLine command_of(const Parsed& parsed) {
   }
   if (parsed.words.front() == "refound") {
     return RefoundCommand{parsed.serve.config_file};
+  }
+  if (parsed.words.front() == "check-start") {
+    return CheckStartCommand{parsed.serve.config_file};
+  }
+  if (parsed.words.front() == "reload") {
+    return ReloadCommand{parsed.serve.config_file};
   }
   if (parsed.words.front() == "doctor") {
     return DoctorCommand{parsed.serve.config_file};

@@ -32,6 +32,16 @@ struct DoctorCommand {
   std::string config_file;
 };
 
+// orchestrator [-config FILE] check-start: says what would keep a server from starting here; exit status 1 if anything.
+struct CheckStartCommand {
+  std::string config_file;
+};
+
+// orchestrator [-config FILE] reload: has the running server read its configuration again, and waits for its answer.
+struct ReloadCommand {
+  std::string config_file;
+};
+
 // orchestrator [-config FILE] -c access-token [-owner NAME]: has the server of this configuration, which runs on this
 // machine, generate an access token, and prints the public one.
 struct AccessTokenCommand {
@@ -66,9 +76,9 @@ struct UsageError {
   std::string message;
 };
 
-using CommandLine =
-    std::variant<ServeCommand, CheckConfigurationCommand, DoctorCommand, AccessTokenCommand, RestoreCommand,
-                 RefoundCommand, VersionCommand, HelpCommand, CompletionCommand, ManualCommand, UsageError>;
+using CommandLine = std::variant<ServeCommand, CheckConfigurationCommand, DoctorCommand, CheckStartCommand,
+                                 ReloadCommand, AccessTokenCommand, RestoreCommand, RefoundCommand, VersionCommand,
+                                 HelpCommand, CompletionCommand, ManualCommand, UsageError>;
 
 // Flags take one or two dashes, "-x value" or "-x=value", and come before the word, as the legacy program has it.
 // Arguments without the program's name. Pure.

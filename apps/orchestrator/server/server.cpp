@@ -125,6 +125,7 @@ class Server {
   ServeCommand command_;
   Configuration configuration_;  // what the parts have of it is this, and changes with it
   ConfigurationFiles files_;
+  std::string restart_keys_;  // changed in the files, but read only at start
   std::string hostname_;
   StateAccess::Attempt attempt_;
   int exit_status_ = 0;
@@ -311,10 +312,10 @@ asio::awaitable<bool> Server::serve() {
   } else {
     co_await controller_->look_at_state();
   }
-  http_.emplace(
-      context_.get_executor(),
-      HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
-                         [this](const std::string& file) { return reload_as_asked(file); }, *state_client_, metrics_});
+  http_.emplace(context_.get_executor(),
+                HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
+                                   [this](const std::string& file) { return reload_as_asked(file); }, *state_client_,
+                                   metrics_, [this] { return restart_keys_; }});
   const auto serves = http_->start();
   if (!serves) {
     fail(serves.error().message());
@@ -349,6 +350,7 @@ std::string Server::take_configuration() {
     return errors_of(outcome.diagnostics);
   }
   configuration_ = *outcome.configuration;
+  restart_keys_ = outcome.restart_keys;
   operators_->reconfigure(configuration_.general);
   housekeeping_->reconfigure(configuration_);
   controller_->reconfigure();
