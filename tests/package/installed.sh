@@ -4,6 +4,8 @@
 # nothing of it is left. No systemd may run.
 set -euo pipefail
 directory=$(cd "$1" && pwd)
+# shellcheck source=tests/package/checks.sh
+source "$directory/checks.sh"
 work=$(mktemp -d)
 chmod 0755 "$work"
 log=$work/notified
@@ -28,37 +30,8 @@ finish() {
   exit "$status"
 }
 
-fail() {
-  echo "FAILED: $1"
-  exit 1
-}
-
-# wait_for SECONDS COMMAND…
-wait_for() {
-  local end=$((SECONDS + $1))
-  shift
-  until "$@"; do
-    ((SECONDS <= end)) || return 1
-    sleep 0.1
-  done
-}
-
-# expect DESCRIPTION COMMAND…
-expect() {
-  local what=$1
-  shift
-  "$@" || fail "$what"
-  echo "ok: $what"
-}
-
 heard() { grep -qE -- "$1" "$log"; }
-says() { [[ $(eval "$1") == "$2" ]]; }
 as_service() { runuser -u orchestrator -- "$@"; }
-
-# dpkg_does ARGUMENT…
-dpkg_does() {
-  dpkg "$@" >"$work/dpkg" 2>&1 </dev/null || fail "dpkg $1"
-}
 
 check_files() {
   expect "the configuration is for the service's user only" says "stat -c '%U:%G %a' $configuration" "root:orchestrator 640"
@@ -77,24 +50,6 @@ check_files() {
     expect "systemd accepts the strict one" says "systemd-analyze verify $unit 2>&1 | grep -F orchestrator" ""
     rm -r "$unit.d"
   fi
-}
-
-# An installation of the Go program, whose package has a unit and no configuration, goes on with its own configuration.
-check_succession() {
-  local old=$work/old
-  mkdir -p "$old/DEBIAN" "$old/etc/systemd/system"
-  printf '%s\n' 'Package: orchestrator' 'Version: 1:3.2.6' 'Architecture: all' 'Maintainer: nobody <nobody@localhost>' \
-    'Description: stands for the Go program' >"$old/DEBIAN/control"
-  printf '[Service]\nExecStart=/usr/local/orchestrator/orchestrator http\n' >"$old/etc/systemd/system/orchestrator.service"
-  dpkg-deb -b "$old" "$old.deb" >/dev/null
-  dpkg_does --install "$old.deb"
-  printf '{"MySQLTopologyUser": "kept"}' >"$configuration"
-  dpkg_does --force-confold --install "$directory"/orchestrator_*.deb
-  expect "the Go program's package is succeeded" test ! -e /etc/systemd/system/orchestrator.service
-  expect "its configuration is kept" grep -q kept "$configuration"
-  expect "and read by the service only" says "stat -c '%U:%G %a' $configuration" "root:orchestrator 640"
-  dpkg_does --purge orchestrator
-  rm -f "$configuration"*
 }
 
 check_libraries() {
@@ -133,8 +88,30 @@ configure_service() {
       PostMasterFailoverProcesses: ["echo \"$(id -un): {successorPort}\" >>/tmp/orchestrator-hook"]
     }' "$configuration" >"$work/configuration"
   cat "$work/configuration" >"$configuration"
+  expect "a reload succeeds" says reload 0
+}
+
+# Prints the wait status of ExecReload=.
+reload() {
+  : >"$log"
   kill -HUP "$service"
-  wait_for 60 heard '^RELOADING=1$' || fail "the configuration is not read again"
+  wait_for 60 heard '^ExecReload ended' && sed -n 's/^ExecReload ended with //p' "$log"
+}
+
+# refuses_reload DESCRIPTION JSON TEXT
+refuses_reload() {
+  jq ". + $2" "$work/configuration" >"$configuration"
+  expect "a reload fails $1" says reload 256
+  expect "and says why" grep -q "^orchestrator: .*$3" "$work/service"
+}
+
+check_reload() {
+  echo NEW_PASSWORD=secret >/etc/default/orchestrator
+  # shellcheck disable=SC2016
+  refuses_reload "for a variable that the server lacks" '{MySQLTopologyPassword: "${NEW_PASSWORD}"}' 'refuses.*NEW_PASSWORD'
+  refuses_reload "for a key that needs a restart" '{SQLite3DataFile: "/var/lib/orchestrator/other"}' 'restarted.*SQLite3DataFile'
+  cat "$work/configuration" >"$configuration"
+  expect "and succeeds again with the old file" says reload 0
 }
 
 new_master() {
@@ -159,7 +136,6 @@ check_work() {
 [[ ! -d /run/systemd/system ]] || fail "systemd runs here, and would start the service itself"
 [[ ! -e $configuration && ! -e $state ]] || fail "there is an orchestrator on this machine already"
 trap finish EXIT
-check_succession
 apt-get install -y --no-install-recommends "$directory"/*.deb >"$work/apt" 2>&1 || fail "the packages cannot be installed"
 check_files
 check_libraries
@@ -167,6 +143,7 @@ start_service
 expect "the role is named" heard '^STATUS=leader; serves on http://127.0.0.1:3000$'
 start_databases
 configure_service
+check_reload
 check_work
 : >"$log"
 expect "the watchdog is fed" wait_for 60 heard '^WATCHDOG=1$'

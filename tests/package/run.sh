@@ -16,7 +16,11 @@ if ! have dh; then
 fi
 export DPKG_DEB_COMPRESSOR_LEVEL=1
 make_packages "$build" "$directory/packages"
-cp "$build/bin/orchestrator-sandbox" "$ROOT"/tests/package/{start_unit.pl,installed.sh} "$directory/packages/"
+cp "$build/bin/orchestrator-sandbox" "$ROOT"/tests/package/{start_unit.pl,checks.sh,installed.sh,succession.sh} "$directory/packages/"
 alone=("$ROOT/tests/package/in_private_root.sh" "$ROOT")
-if [[ $place == here ]]; then alone=(); fi
+if [[ $place == here ]]; then
+  alone=()
+else
+  "${alone[@]}" env IN_PRIVATE_ROOT=yes "$directory/packages/succession.sh" "$directory/packages"
+fi
 "${alone[@]}" "$directory/packages/installed.sh" "$directory/packages"

@@ -34,6 +34,8 @@ my $user = only('User', 'root');
 my (undef, undef, $uid, $gid, undef, undef, undef, $home) = getpwnam $user or die "there is no user $user\n";
 my $state = '/var/lib/' . only('StateDirectory', '');
 mkdir $state, oct only('StateDirectoryMode', '0755') and chown $uid, $gid, $state;
+my $runtime = '/run/' . only('RuntimeDirectory', '');
+mkdir $runtime, oct only('RuntimeDirectoryMode', '0755') and chown $uid, $gid, $runtime;
 
 my $address = "$log_file.socket";
 unlink $address;
@@ -45,8 +47,11 @@ my %environment = (
   PATH => '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', LANG => 'C.UTF-8',
   HOME => $home, USER => $user, LOGNAME => $user, STATE_DIRECTORY => $state,
 );
-for my $file (@{$setting{EnvironmentFile} || []}) {
-  for (read_lines($file =~ s/^-//r)) { $environment{$1} = $2 if /^(\w+)="?(.*?)"?$/; }
+%environment = (%environment, map { /^(\w+)=(.*)/ } @{$setting{Environment} || []});
+
+# The files are read for each command, so that of a reload may have another environment than the service.
+sub environment_files {
+  return map { /^(\w+)="?(.*?)"?$/ } map { read_lines(s/^-//r) } @{$setting{EnvironmentFile} || []};
 }
 
 # Begins a command of the unit and returns its process. Its words are separated by blanks, or in single quotes.
@@ -54,8 +59,7 @@ sub begin {
   my ($command, %more) = @_;
   my $process = fork // die "fork: $!\n";
   return $process if $process;
-  %ENV = (%environment, %more, exists $more{MAINPID} ? () : (WATCHDOG_PID => $$));
-  $command =~ s/\$MAINPID/$more{MAINPID}/g if exists $more{MAINPID};
+  %ENV = (%environment, environment_files(), %more, exists $more{MAINPID} ? () : (WATCHDOG_PID => $$));
   my @words = map { s/^'(.*)'$/$1/r } $command =~ /('[^']*'|\S+)/g;
   chdir only('WorkingDirectory', '/') or die "WorkingDirectory: $!\n";
   my @privileges = only('NoNewPrivileges', 'no') eq 'yes' ? '--no-new-privs' : ();
@@ -94,4 +98,5 @@ while (1) {
 }
 print $log "the service ended with $ended\n";
 unlink $address;
+rmdir $runtime;
 exit($ended == 0 ? 0 : 1);
