@@ -104,6 +104,31 @@ void GroupOfServers::move(std::size_t number) {
   nodes_[number].server->configure({{"RaftBind", quoted(raft_address(number))}, {"RaftNodes", "[]"}});
 }
 
+void GroupOfServers::move_all() {
+  std::vector<sandbox::PortLease> ports(size());  // taken while the old ones are held
+  std::vector<std::string> addresses;
+  for (std::size_t number = 0; number < size(); ++number) {
+    nodes_[number].raft_port = std::make_unique<sandbox::PortLease>(std::move(ports[number]));
+    addresses.push_back(raft_address(number));
+  }
+  for (std::size_t number = 0; number < size(); ++number) {
+    configure(number, addresses, {});
+  }
+}
+
+void GroupOfServers::kill_all() {
+  for (auto& node : nodes_) {
+    if (node.server->running()) node.server->kill();
+  }
+}
+
+ProgramRun GroupOfServers::command(std::size_t number, const std::vector<std::string>& arguments) const {
+  ProgramCall call;
+  call.command = {program("orchestrator"), "-config", nodes_.at(number).server->configuration_file().string()};
+  call.command.insert(call.command.end(), arguments.begin(), arguments.end());
+  return run(call);
+}
+
 void GroupOfServers::wipe(std::size_t number) {
   std::filesystem::remove_all(raft_directory(number));
   const auto state = nodes_[number].server->state_file().string();

@@ -30,6 +30,12 @@ class GroupOfServers {
   std::size_t add(const Settings& settings = {});
   // The node answers at another address from its next start on.
   void move(std::size_t number);
+  // The same for all, whose RaftNodes then lists the new addresses.
+  void move_all();
+  // Kills those that run.
+  void kill_all();
+  // Runs the program orchestrator with the node's configuration and these arguments.
+  [[nodiscard]] ProgramRun command(std::size_t number, const std::vector<std::string>& arguments) const;
   // Removes everything that the stopped node has on disk.
   void wipe(std::size_t number);
 
