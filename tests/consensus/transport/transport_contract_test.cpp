@@ -387,7 +387,7 @@ TEMPLATE_TEST_CASE("a request that nobody received failed; one that nobody answe
   CHECK(refused.error().code == Errc::connection_failed);
 
   REQUIRE(pair.loop.run(pair.a->transport->request(pair.b->address, "x", 5s)).has_value());
-  pair.b->recorder->answer = [](NodeId, std::string) { return never(); };
+  pair.b->recorder->answer = [](const NodeId&, const std::string&) { return never(); };
   const auto late = pair.loop.run(pair.a->transport->request(pair.b->address, "x", 500ms));
   REQUIRE_FALSE(late.has_value());
   CHECK(late.error().code == Errc::outcome_unknown);
@@ -404,7 +404,7 @@ TEMPLATE_TEST_CASE("stop ends all that is under way, here and in the handler, an
                    TcpWorld, MemoryWorld) {
   Pair<TestType> pair;
   pair.connect();
-  pair.b->recorder->answer = [](NodeId, std::string) { return never(); };
+  pair.b->recorder->answer = [](const NodeId&, const std::string&) { return never(); };
   pair.a->recorder->answer = pair.b->recorder->answer;
   pair.b->recorder->install = []() -> asio::awaitable<Result<void>> {
     auto waiting = never();
