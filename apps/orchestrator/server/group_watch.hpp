@@ -21,8 +21,8 @@ namespace orchestrator {
 // it.
 class GroupWatch {
  public:
-  GroupWatch(boost::asio::any_io_executor executor, const Configuration& configuration, NodeHealth& health)
-      : configuration_(configuration), health_(health), timer_(std::move(executor)) {}
+  GroupWatch(const boost::asio::any_io_executor& executor, const Configuration& configuration, NodeHealth& health)
+      : configuration_(configuration), health_(health), timer_(executor) {}
   GroupWatch(const GroupWatch&) = delete;
   GroupWatch& operator=(const GroupWatch&) = delete;
 

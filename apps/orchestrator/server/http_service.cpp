@@ -28,7 +28,7 @@ namespace orchestrator {
 namespace asio = boost::asio;
 
 HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
-    : executor_(executor),
+    : executor_(std::move(executor)),
       parts_(parts),
       settings_(api_settings(parts.configuration, parts.hostname)),
       fleet_([this] { return parts_.controller.leader_services(); }, [this] { return parts_.controller.standby(); }),
@@ -38,11 +38,11 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       rejoining_([this] { return parts_.controller.leader_services(); }, parts.configuration),
       control_(parts.group, parts.configuration.raft.default_port),
       queue_(static_cast<std::size_t>(parts.configuration.discovery.queue_max_statistics_size)),
-      tick_(executor),
-      backend_(executor, parts.state, parts.metrics),
-      group_watch_(executor, parts.configuration, parts.health),
+      tick_(executor_),
+      backend_(executor_, parts.state, parts.metrics),
+      group_watch_(executor_, parts.configuration, parts.health),
       recovery_watch_(
-          std::move(executor), [this] { return parts_.controller.leader_services(); }, parts.operators),
+          executor_, [this] { return parts_.controller.leader_services(); }, parts.operators),
       node_{parts.configuration, parts.group, parts.controller, parts.health, backend_, recovery_watch_} {}
 
 std::shared_ptr<const api::ApiServices> HttpService::make_services() {

@@ -16,8 +16,9 @@ namespace orchestrator {
 // refers to outlives it.
 class RecoveryWatch {
  public:
-  RecoveryWatch(boost::asio::any_io_executor executor, LeaderServicesNow leader_services, api::OperatorStore& operators)
-      : leader_services_(std::move(leader_services)), operators_(operators), timer_(std::move(executor)) {}
+  RecoveryWatch(const boost::asio::any_io_executor& executor, LeaderServicesNow leader_services,
+                api::OperatorStore& operators)
+      : leader_services_(std::move(leader_services)), operators_(operators), timer_(executor) {}
   RecoveryWatch(const RecoveryWatch&) = delete;
   RecoveryWatch& operator=(const RecoveryWatch&) = delete;
 
