@@ -118,7 +118,7 @@ test('the drawer changes what operators say of an instance, and the palette find
   await carryOut(page, 'Add a tag', { Tag: 'role=backup' });
   await fact('role=backup').waitFor();
   await page.keyboard.type('gk');
-  await page.getByRole('row').filter({ hasText: alias }).getByText('in step', { exact: true }).waitFor();
+  await page.getByRole('row').filter({ hasText: alias, hasNotText: '(former)' }).getByText('in step', { exact: true }).waitFor();
   await page.keyboard.press('Control+k');
   await page.getByRole('combobox').fill('backup');
   await page.getByRole('option', { name: 'role=backup' }).waitFor();
