@@ -87,6 +87,7 @@ Result<std::string> run(const Options& options, const std::function<void(const s
     const auto& answer = std::get<HttpAnswer>(outcome);
     auto result = render(*command, options, answer);
     if (const auto warning = warning_in(*command, answer); result && warn && !warning.empty()) warn(warning);
+    if (command->output == Output::backup && answer.status == 200) return result;  // the file failed, not the server
     if (result || result.error().speaker == Speaker::server) return result;
     return answer.status == 404 ? no_such_path(*leader, *path) : cannot_access(*leader, result.error().message);
   }
