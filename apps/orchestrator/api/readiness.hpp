@@ -46,6 +46,7 @@ struct ReadinessPoint {
     optional_grants,  // privileges that would improve a failover
     state_on_master,  // the orchestrator's own state is stored on the master
     old_master,       // the master has already been replaced
+    store,            // a key-value store cannot be reached
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

@@ -64,6 +64,7 @@ class Assessment {
     }
     add_decisions();
     add_dependencies();
+    add_stores();
     add_successor();
     for (const auto index : cluster_.members) {
       add_server(topology_.node(index));
@@ -134,6 +135,19 @@ class Assessment {
       add(Severity::weakens, Kind::outside_source, master_.key(),
           "it replicates from " + sources + ", outside this cluster; its successor would not",
           "set that replication up on the successor, for example in PostMasterFailoverProcesses");
+    }
+  }
+
+  void add_stores() {
+    std::string errors;
+    for (const auto& store : facts_.stores) {
+      if (!store.is_reachable) {
+        errors += (errors.empty() ? "" : "; ") + store.store + " (" + store.error + ")";
+      }
+    }
+    if (!errors.empty()) {
+      add(Severity::weakens, Kind::store, {}, "a new master could not be published to " + errors,
+          "repair the store; kv-status shows its state");
     }
   }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "api/readiness.hpp"
+#include "api/store_status.hpp"
 #include "configuration/configuration.hpp"
 #include "recovery/failure_scope.hpp"
 #include "recovery/obstacles.hpp"
@@ -27,6 +28,7 @@ struct ReadinessFacts {
   const std::vector<state::Recovery>& recent_recoveries;
   const SettingsByServer& settings;  // a server that is not in it was not asked, and is judged by the picture alone
   std::optional<topology::ServerIdentity> state_server{};  // that holds this node's state, with BackendDB "mysql"
+  std::vector<api::StoreHealth> stores{};
 };
 
 // A server by itself that is downtimed or does not answer, such as a master that was replaced: nothing that anybody

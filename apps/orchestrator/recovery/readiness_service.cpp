@@ -243,8 +243,9 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(
 api::FailoverReadiness::Clusters ReadinessService::Impl::judge(const Picture& picture,
                                                                const Decisions& decisions) const {
   const FleetView view{picture.topology, parts_.operators.annotations(), std::chrono::system_clock::now()};
-  const ReadinessFacts facts{view,      configuration_, policy_, decisions.recoveries, decisions.recent_recoveries,
-                             settings_, state_server_};
+  const ReadinessFacts facts{
+      view,      configuration_, policy_,        decisions.recoveries, decisions.recent_recoveries,
+      settings_, state_server_,  parts_.stores()};
   api::FailoverReadiness::Clusters found;
   for (const auto* cluster : picture.clusters) {
     found.push_back(readiness_of(*cluster, facts));

@@ -9,6 +9,7 @@
 
 #include "api/readiness.hpp"
 #include "api/services.hpp"
+#include "api/store_status.hpp"
 #include "configuration/configuration.hpp"
 #include "topology/discovery.hpp"
 
@@ -20,6 +21,7 @@ struct ReadinessParts {
   api::OperatorStore& operators;
   // Keeps all of this alive for as long as the result is held: a check may outlast this node's leadership.
   std::function<std::shared_ptr<const void>()> hold = [] { return nullptr; };
+  std::function<std::vector<api::StoreHealth>()> stores = [] { return std::vector<api::StoreHealth>(); };
 };
 
 // Confined to one executor, which must run one handler at a time. Servers are asked by one check after the other, so

@@ -69,7 +69,8 @@ struct World {
     const FleetView view{std::make_shared<const topology::Topology>(fleet.build()),
                          std::make_shared<const state::Annotations>(annotations), topology_test::now};
     const auto policy = analysis_policy(configuration);
-    const ReadinessFacts facts{view, configuration, policy, recoveries, recent_recoveries, settings, state_server};
+    const ReadinessFacts facts{view,     configuration, policy, recoveries, recent_recoveries,
+                               settings, state_server,  stores};
     return readiness_of(view.topology->cluster_of(topology_test::node(*view.topology, "db1")), facts);
   }
 
@@ -80,6 +81,7 @@ struct World {
   std::vector<state::Recovery> recent_recoveries;
   SettingsByServer settings;
   std::optional<topology::ServerIdentity> state_server;
+  std::vector<api::StoreHealth> stores;
 };
 
 // "ready db2", then "; severity kind host" for each point.
@@ -303,6 +305,10 @@ TEST_CASE("What a failover depends on or leaves behind is named") {
       {"the state is on the master", [](World& world) { world.state_server = identity_of(world.fleet["db1"]); },
        "not ready db2; prevents state-on-master db1"},
       {"the state is on a replica", [](World& world) { world.state_server = identity_of(world.fleet["db3"]); },
+       "ready db2"},
+      {"a store is down", [](World& world) { world.stores = {{.store = "consul", .is_reachable = false}}; },
+       "ready db2; weakens store"},
+      {"a store is being repaired", [](World& world) { world.stores = {{.store = "consul", .is_in_sync = false}}; },
        "ready db2"},
       {"the binary log is not synced", [](World& world) { world.said_by("db1").sync_binlog = 0; },
        "ready db2; weakens sync-binlog db1"},
