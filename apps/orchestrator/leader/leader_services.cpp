@@ -103,7 +103,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_
   }
   leader_services->publishing_ = std::move(*publishing);
   const ReadinessParts readiness{*self->discovery_, ports.operators,
-                                 [weak = self->weak_from_this()] { return weak.lock(); }};
+                                 [weak = self->weak_from_this()] { return weak.lock(); },
+                                 [self] { return self->publishing_->health(); }};
   leader_services->readiness_ = std::make_unique<ReadinessService>(executor, configuration, readiness);
   leader_services->recoveries_ =
       std::make_unique<RecoveryService>(std::move(executor), configuration, self->recovery_parts(ports));
