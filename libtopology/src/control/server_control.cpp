@@ -99,6 +99,9 @@ class ServerControl::Impl {
   asio::awaitable<Result<void>> kill(const std::vector<std::uint64_t>& sessions, Deadline deadline);
 
   std::unique_ptr<ControlSession> session_;
+  // Sessions that were ended beside one that could not be. MySQL does not list one as killed while its commit waits for
+  // a semi-sync replica (seen on 9.7).
+  std::vector<std::uint64_t> killed_;
 };
 
 asio::awaitable<Result<ResultSet>> ServerControl::Impl::ask(ControlStatement statement, Deadline deadline) {
@@ -284,7 +287,17 @@ asio::awaitable<Result<std::size_t>> ServerControl::Impl::end_client_sessions(De
   }
   const auto ids = session_ids(*sessions);
   const auto ended = co_await kill(ids, deadline);
-  co_return ended ? Result<std::size_t>(ids.size()) : Result<std::size_t>(ended.error());
+  if (ended) {
+    co_return ids.size();
+  }
+  for (const auto id : ids) {
+    const std::vector<std::uint64_t> one(1, id);
+    const auto killed = co_await kill(one, deadline);
+    if (killed) {
+      killed_.push_back(id);
+    }
+  }
+  co_return ended.error();
 }
 
 asio::awaitable<Result<std::vector<std::string>>> ServerControl::Impl::busy_client_sessions(Deadline deadline) {
@@ -293,9 +306,10 @@ asio::awaitable<Result<std::vector<std::string>>> ServerControl::Impl::busy_clie
     co_return sessions.error();
   }
   std::vector<std::string> busy;
+  const auto ids = session_ids(*sessions);
   for (std::size_t i = 0; i < sessions->size(); ++i) {
     const auto column = [row = sessions->row(i)](std::string_view name) { return std::string(row.text(name)); };
-    if (column("COMMAND") != "Sleep" && column("COMMAND") != "Killed") {
+    if (column("COMMAND") != "Sleep" && column("COMMAND") != "Killed" && std::ranges::count(killed_, ids[i]) == 0) {
       busy.push_back("session " + column("ID") + " of " + column("USER") + "@" + column("HOST") + " (" +
                      column("COMMAND") + ", " + column("TIME") + " s)");
     }

@@ -55,8 +55,11 @@ TEST_CASE("a commit that waits for a semi-synchronous replica neither holds fenc
   WriteLoad load(servers[0]);
   const auto waiting = "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_" + source_word + "_wait_sessions'";
   REQUIRE(support::wait_until([&] { return servers[0].query(waiting).text("Value") == "1"; }, 20s));
-  Controlled control(servers[0]);
-  const auto report = control.run(fence(*control, test::control_options(servers[0])));
+  // On MySQL the recovery account cannot end the idle session of root.
+  const auto account = GENERATE(sandbox::root_account(), sandbox::recovery_account());
+  CAPTURE(account.name);
+  Controlled control(servers[0], account);
+  const auto report = control.run(fence(*control, test::control_options(servers[0], account)));
   INFO(report);
   REQUIRE(report);
   load.wait_until_refused();
