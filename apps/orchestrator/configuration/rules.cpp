@@ -299,7 +299,8 @@ class Rules {
     const auto has = [path = "/" + bare](std::string_view part) { return path.find(part) != std::string::npos; };
     const auto is_control = [](unsigned char letter) { return letter < ' ' || letter == 0x7f; };
     if (has("//") || has("/./") || has("/../") || std::ranges::any_of(bare, is_control)) {
-      error("KVClusterMasterPrefix", R"(cannot have an empty part, a part "." or "..", or a control character)");
+      warning("KVClusterMasterPrefix",
+              R"(has an empty part, a part "." or "..", or a control character, so no master can be published)");
     } else if (bare != prefix && !kv.etcd_addresses.empty()) {
       warning("KVClusterMasterPrefix",
               fmt::format("begins with a slash, but the keys in etcd do not: clients must read {}ALIAS", bare));

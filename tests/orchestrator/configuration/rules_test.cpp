@@ -30,13 +30,13 @@ TEST_CASE("The defaults break no rule") {
         "warning: MySQLTopologyUser: is not set: no instance can be probed before it is\n");
 }
 
-TEST_CASE("A prefix that no store takes is an error, and a leading slash is a warning for etcd") {
+TEST_CASE("A prefix that no store takes gives a warning, and so does a leading slash with etcd") {
   using Catch::Matchers::Contains;
   const auto lines_for = [](const std::string& prefix) {
     return apply(R"({"EtcdAddresses": ["etcd"], "KVClusterMasterPrefix": ")" + prefix + "\"}").lines;
   };
   for (const auto* prefix : {"a//b", "../a", "a/.", "a\\tb"}) {
-    CHECK_THAT(lines_for(prefix), Contains("error: KVClusterMasterPrefix"));
+    CHECK_THAT(lines_for(prefix), Contains("no master can be published"));
   }
   CHECK_THAT(lines_for("/a"), Contains("warning: KVClusterMasterPrefix") && Contains("must read a/ALIAS"));
   CHECK(lines_for("a.b/c").empty());
