@@ -1,8 +1,6 @@
 # What README and docs tell people to type works.
 add_test(NAME docs_links COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/links.sh" "${PROJECT_SOURCE_DIR}")
 set_tests_properties(docs_links PROPERTIES LABELS docs TIMEOUT 60)
-add_test(NAME docs_alerts COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/alerts.sh" "${PROJECT_SOURCE_DIR}")
-set_tests_properties(docs_alerts PROPERTIES LABELS docs TIMEOUT 60 SKIP_RETURN_CODE 77)
 if(ORCHESTRATOR_BUILD_APPS)
   add_test(NAME docs_configurations COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/configurations.sh"
     "${PROJECT_SOURCE_DIR}" "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")

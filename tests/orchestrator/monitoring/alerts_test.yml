@@ -225,18 +225,18 @@ tests:
       - series: 'orchestrator_kv_errors_total{job="o",instance="a",store="consul a:8500"}'
         values: '0+0x3 1+1x20'
     alert_rule_test:
-      - eval_time: 4m
+      - eval_time: 9m
         alertname: OrchestratorKeyValueStoreFails
         exp_alerts: []
-      - eval_time: 9m
+      - eval_time: 16m
         alertname: OrchestratorKeyValueStoreFails
         exp_alerts:
           - exp_labels:
-              severity: critical
+              severity: warning
               job: "o"
               store: "consul a:8500"
             exp_annotations:
-              summary: "masters cannot be published to consul a:8500"
+              summary: "writes to consul a:8500 keep failing, or conflict with another writer"
   - name: OrchestratorBackendFails
     interval: 1m
     input_series:

@@ -8,15 +8,15 @@ if ! command -v promtool >/dev/null; then
   exit 77
 fi
 rules=$1/docs/monitoring/alerts.yml
-tests=$1/tests/orchestrator/monitoring/alerts_test.yml
+tests=("$1"/tests/orchestrator/monitoring/*_test.yml)
 promtool check rules "$rules"
 
 while read -r alert; do
-  grep -q "alertname: $alert\$" "$tests" || { echo "$alert has no test in $tests"; exit 1; }
+  grep -qE "alertname(: $alert\$|=\"$alert\")" "${tests[@]}" || { echo "$alert has no test in ${tests[*]}"; exit 1; }
 done < <(sed -n 's/^ *- alert: //p' "$rules")
 
 # The tests name their rules by a path beside them.
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-cp "$rules" "$tests" "$folder"
-promtool test rules "$folder/alerts_test.yml"
+cp "$rules" "${tests[@]}" "$folder"
+promtool test rules "$folder"/*_test.yml

@@ -1,5 +1,5 @@
-# Which situations page somebody. Run by alerts.sh.
-rule_files: [../../docs/monitoring/alerts.yml]
+# Which situations page somebody. Run by promtool_test.sh.
+rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
   - name: a successful failover pages no one, even after a failed first attempt
