@@ -100,7 +100,7 @@ class Node {
   }
   Router router() {
     const auto describes = SyncHandler([this](const RequestContext& context) { return describe(context); });
-    const auto waits = AsyncHandler([this](RequestContext) { return wait(); });
+    const auto waits = AsyncHandler([this](const RequestContext&) { return wait(); });
     const auto is_long = SyncHandler([](const RequestContext&) {
       Response response;
       response.body = long_text();
