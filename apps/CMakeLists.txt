@@ -1,2 +1,3 @@
+add_subdirectory(shared)
 add_subdirectory(orchestrator)
 add_subdirectory(orchestrator-client)

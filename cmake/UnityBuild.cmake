@@ -13,12 +13,12 @@ set(orchestrator_compiled_alone
   apps/orchestrator/state/tables.cpp
   apps/orchestrator/state/version.cpp
   libconsensus/src/simulator/ledger_storage.cpp
-  libtopology/src/instance_name.cpp
-  libtopology/src/problems.cpp
+  libtopology/src/core/instance_name.cpp
+  libtopology/src/core/problems.cpp
   libtopology/src/recovery/mysql_history.cpp
   libtopology/src/recovery/relocation.cpp
   libtopology/src/recovery/selection.cpp
-  libtopology/src/server_version.cpp
+  libtopology/src/core/server_version.cpp
   tests/sandbox/src/process.cpp)
 list(TRANSFORM orchestrator_compiled_alone PREPEND "${PROJECT_SOURCE_DIR}/")
 

@@ -5,29 +5,29 @@
 #   topology::recovery   who takes a lost master's place, and the steps there
 orchestrator_add_component(topology core
   SOURCES
-    src/binlog_coordinates.cpp
-    src/cluster_aliases.cpp
-    src/cluster_identity.cpp
-    src/cluster_info.cpp
-    src/errant_gtid.cpp
-    src/error.cpp
-    src/error_numbers.cpp
-    src/gtid_intervals.cpp
-    src/instance.cpp
-    src/instance_key.cpp
-    src/instance_name.cpp
-    src/mariadb_gtid.cpp
-    src/mysql_gtid_set.cpp
-    src/mysql_gtid_text.cpp
-    src/problems.cpp
-    src/search.cpp
-    src/server_identity.cpp
-    src/server_version.cpp
-    src/topology.cpp
-    src/topology_clusters.cpp
-    src/topology_edges.cpp
-    src/topology_text.cpp
-    src/transaction_set.cpp
+    src/core/binlog_coordinates.cpp
+    src/core/cluster_aliases.cpp
+    src/core/cluster_identity.cpp
+    src/core/cluster_info.cpp
+    src/core/errant_gtid.cpp
+    src/core/error.cpp
+    src/core/error_numbers.cpp
+    src/core/gtid_intervals.cpp
+    src/core/instance.cpp
+    src/core/instance_key.cpp
+    src/core/instance_name.cpp
+    src/core/mariadb_gtid.cpp
+    src/core/mysql_gtid_set.cpp
+    src/core/mysql_gtid_text.cpp
+    src/core/problems.cpp
+    src/core/search.cpp
+    src/core/server_identity.cpp
+    src/core/server_version.cpp
+    src/core/topology.cpp
+    src/core/topology_clusters.cpp
+    src/core/topology_edges.cpp
+    src/core/topology_text.cpp
+    src/core/transaction_set.cpp
   HEADERS
     topology/binlog_coordinates.hpp
     topology/check_status.hpp

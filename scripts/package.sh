@@ -26,7 +26,7 @@ make_packages() {
   cp -r "$ROOT/scripts/debian" "$stage/debian"
   mkdir "$source"
   mv "$stage/debian" "$source/debian"
-  cp "$ROOT"/apps/orchestrator/service/{orchestrator.service,strict.conf,orchestrator.conf.json} "$source/debian/"
+  cp "$ROOT"/apps/orchestrator/systemd/{orchestrator.service,strict.conf,orchestrator.conf.json} "$source/debian/"
   cp -r "$ROOT/docs" "$ROOT/CHANGELOG.md" "$source/"
   control=$(<"$source/debian/control")
   printf '%s\n' "${control/@MAINTAINER@/"$maintainer"}" >"$source/debian/control"

@@ -21,14 +21,10 @@ add_library(orchestrator_client STATIC
   src/client/shell_reader.cpp
   src/client/shell_values.cpp
   src/client/stores.cpp
-  src/client/uri.cpp
-  ../orchestrator/configuration/utf16.cpp
-  ../orchestrator/group/backup_envelope.cpp
-  ../orchestrator/group/durable_file.cpp
-  ../orchestrator/service/manual_page.cpp)
+  src/client/uri.cpp)
 orchestrator_configure_target(orchestrator_client)
-target_include_directories(orchestrator_client PUBLIC src PRIVATE ../orchestrator)
-target_link_libraries(orchestrator_client PUBLIC Boost::headers PRIVATE orchestrator::net Boost::json OpenSSL::Crypto re2::re2)
+target_include_directories(orchestrator_client PUBLIC src)
+target_link_libraries(orchestrator_client PUBLIC orchestrator_shared Boost::headers PRIVATE orchestrator::net Boost::json OpenSSL::Crypto re2::re2)
 set_source_files_properties(src/client/run.cpp PROPERTIES
   COMPILE_DEFINITIONS "ORCHESTRATOR_VERSION=\"${PROJECT_VERSION}\"")
 

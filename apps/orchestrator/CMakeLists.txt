@@ -1,5 +1,5 @@
 # The server; its parts are object libraries so that tests link them without the binary.
-foreach(part IN ITEMS configuration logging state group http api web hooks metrics doctor settings recovery leader server)
+foreach(part IN ITEMS configuration logging state group http api web api/v3 hooks metrics doctor settings recovery leader server)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
   endif()

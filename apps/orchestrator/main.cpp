@@ -17,12 +17,12 @@
 #include "server/disaster_commands.hpp"
 #include "server/local_access.hpp"
 #include "server/logging.hpp"
+#include "server/manual.hpp"
 #include "server/program_version.hpp"
 #include "server/server.hpp"
-#include "service/manual.hpp"
-#include "service/state_directories.hpp"
 #include "settings/raft_addresses.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
+#include "systemd/state_directories.hpp"
 
 namespace {
 

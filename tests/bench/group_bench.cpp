@@ -15,7 +15,7 @@
 #include "group_of_servers.hpp"
 #include "provisioning/large_state.hpp"
 #include "sandbox/topology.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "wait_until.hpp"
 
 namespace {

@@ -13,7 +13,7 @@
 #include "group_of_servers.hpp"
 #include "kept_state.hpp"
 #include "seeded_node.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "text.hpp"
 #include "wait_until.hpp"
 

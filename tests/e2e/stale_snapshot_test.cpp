@@ -15,7 +15,7 @@
 #include "sandbox/accounts.hpp"
 #include "sandbox/topology.hpp"
 #include "seeded_node.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "text.hpp"
 #include "wait_until.hpp"
 

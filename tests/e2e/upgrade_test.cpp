@@ -14,8 +14,8 @@
 #include "operator.hpp"
 #include "sandbox/topology.hpp"
 #include "seeded_node.hpp"
-#include "state/mysql_database.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/mysql/mysql_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "text.hpp"
 #include "wait_until.hpp"
 

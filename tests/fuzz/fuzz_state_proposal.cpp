@@ -1,7 +1,7 @@
 // Decoding of proposals: what is taken for commands is written in the same way again, and applied without harm.
 #include "fuzz.hpp"
 #include "state/proposal.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "state/state.hpp"
 
 int fuzz_state_proposal(const std::uint8_t* data, std::size_t size) {

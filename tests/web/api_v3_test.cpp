@@ -1,11 +1,11 @@
 // What pages may ask and do, over the real routes and a real state.
-#include "web/api_v3.hpp"
+#include "api/v3/api_v3.hpp"
 
 #include <boost/json/parse.hpp>
 #include <set>
 #include <string>
 
-#include "api/routes_events.hpp"
+#include "api/legacy/routes_events.hpp"
 #include "api_fixture.hpp"
 #include "catch.hpp"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "../orchestrator/http/running_server.hpp"
-#include "api/routes_events.hpp"
+#include "api/legacy/routes_events.hpp"
 #include "api_fixture.hpp"
 #include "catch.hpp"
 

@@ -1,8 +1,3 @@
-# JSON text by itself; the log needs no more.
-add_library(orchestrator_json_writer STATIC json_writer.cpp)
-orchestrator_configure_target(orchestrator_json_writer)
-target_include_directories(orchestrator_json_writer PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
-
 # The legacy JSON forms, without any I/O.
 add_library(orchestrator_json STATIC
   analysis_json.cpp
@@ -19,50 +14,50 @@ add_library(orchestrator_json STATIC
   timestamps.cpp)
 orchestrator_configure_target(orchestrator_json)
 target_include_directories(orchestrator_json PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
-target_link_libraries(orchestrator_json PUBLIC orchestrator_json_writer orchestrator_state topology::core topology::recovery
+target_link_libraries(orchestrator_json PUBLIC orchestrator_shared orchestrator_state topology::core topology::recovery
   PRIVATE orchestrator_logging Boost::json fmt::fmt)
 
 # The routes.
 add_library(orchestrator_api STATIC
   access_token.cpp
   addressing.cpp
-  api.cpp
+  legacy/api.cpp
   audit_line.cpp
   change_feed.cpp
   envelope.cpp
   forget_audit.cpp
-  master_view.cpp
-  missing_routes.cpp
+  legacy/master_view.cpp
+  legacy/missing_routes.cpp
   named_instances.cpp
   plan_json.cpp
-  probe_routes.cpp
+  legacy/probe_routes.cpp
   reachability.cpp
   readiness.cpp
   readiness_json.cpp
   recorded_cluster.cpp
   recoveries.cpp
-  reload_route.cpp
+  legacy/reload_route.cpp
   rejoin.cpp
   request_values.cpp
-  routes_access.cpp
-  routes_acknowledgement.cpp
-  routes_analysis.cpp
-  routes_annotation.cpp
-  routes_cluster.cpp
-  routes_discovery.cpp
-  routes_events.cpp
-  routes_group.cpp
-  routes_health.cpp
-  routes_instance.cpp
-  routes_metrics.cpp
-  routes_pool.cpp
-  routes_readiness.cpp
-  routes_record.cpp
-  routes_recovery.cpp
-  routes_recovery_record.cpp
-  routes_rejoin.cpp
-  routes_stores.cpp
-  routes_tag.cpp
+  legacy/routes_access.cpp
+  legacy/routes_acknowledgement.cpp
+  legacy/routes_analysis.cpp
+  legacy/routes_annotation.cpp
+  legacy/routes_cluster.cpp
+  legacy/routes_discovery.cpp
+  legacy/routes_events.cpp
+  legacy/routes_group.cpp
+  legacy/routes_health.cpp
+  legacy/routes_instance.cpp
+  legacy/routes_metrics.cpp
+  legacy/routes_pool.cpp
+  legacy/routes_readiness.cpp
+  legacy/routes_record.cpp
+  legacy/routes_recovery.cpp
+  legacy/routes_recovery_record.cpp
+  legacy/routes_rejoin.cpp
+  legacy/routes_stores.cpp
+  legacy/routes_tag.cpp
   simple_duration.cpp
   tag_expression.cpp)
 orchestrator_configure_target(orchestrator_api)

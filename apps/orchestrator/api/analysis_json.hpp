@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "api/json_writer.hpp"
 #include "api/objects.hpp"
+#include "shared/json_writer.hpp"
 #include "topology/analysis.hpp"
 
 namespace orchestrator::api {

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "api/instance_document.hpp"
-#include "api/json_writer.hpp"
 #include "api/timestamps.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator {
 namespace {

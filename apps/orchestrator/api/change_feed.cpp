@@ -6,8 +6,8 @@
 
 #include "api/certificate_json.hpp"
 #include "api/group_json.hpp"
-#include "api/json_writer.hpp"
 #include "api/objects.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
 namespace {

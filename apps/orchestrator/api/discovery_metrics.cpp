@@ -7,8 +7,8 @@
 #include <set>
 #include <string_view>
 
-#include "api/json_writer.hpp"
 #include "api/timestamps.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
 namespace {

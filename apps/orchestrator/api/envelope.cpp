@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "api/json_writer.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
 namespace {

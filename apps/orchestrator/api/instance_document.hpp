@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "api/json_writer.hpp"
+#include "shared/json_writer.hpp"
 #include "topology/binlog_coordinates.hpp"
 #include "topology/instance_key.hpp"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "api/json_writer.hpp"
+#include "shared/json_writer.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/observation.hpp"
 

@@ -2,8 +2,8 @@
 #include "api/readiness_json.hpp"
 
 #include "api/instance_document.hpp"
-#include "api/json_writer.hpp"
 #include "api/objects.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
 namespace {

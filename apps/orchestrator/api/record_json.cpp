@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "api/instance_document.hpp"
-#include "api/json_writer.hpp"
 #include "api/timestamps.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
 

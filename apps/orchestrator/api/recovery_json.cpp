@@ -4,9 +4,9 @@
 #include "api/analysis_json.hpp"
 #include "api/certificate_json.hpp"
 #include "api/instance_document.hpp"
-#include "api/json_writer.hpp"
 #include "api/objects.hpp"
 #include "api/timestamps.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
 namespace {

@@ -19,8 +19,7 @@ add_library(orchestrator_configuration STATIC
   reference.cpp
   rules.cpp
   text_file.cpp
-  utf16.cpp
   utf8.cpp)
 orchestrator_configure_target(orchestrator_configuration)
 target_include_directories(orchestrator_configuration PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
-target_link_libraries(orchestrator_configuration PUBLIC Boost::headers orchestrator::net PRIVATE Boost::json fmt::fmt re2::re2)
+target_link_libraries(orchestrator_configuration PUBLIC orchestrator_shared Boost::headers orchestrator::net PRIVATE Boost::json fmt::fmt re2::re2)

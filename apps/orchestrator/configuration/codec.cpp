@@ -7,6 +7,7 @@
 #include <cctype>
 
 #include "configuration/field.hpp"
+#include "shared/ascii.hpp"
 
 namespace orchestrator {
 namespace {
@@ -81,12 +82,6 @@ std::string read_narrow(const json::value& value, const Limits& limits, T& targe
   auto problem = read_integer(value, limits, number);
   if (problem.empty()) target = static_cast<T>(number);
   return problem;
-}
-
-bool equal_without_case(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](char x, char y) {
-    return std::tolower(static_cast<unsigned char>(x)) == std::tolower(static_cast<unsigned char>(y));
-  });
 }
 
 // A value of an enumeration and one text it may be written as; the first text of a value is the one printed.

@@ -3,7 +3,8 @@
 
 #include <algorithm>
 
-#include "configuration/utf16.hpp"
+#include "shared/ascii.hpp"
+#include "shared/utf16.hpp"
 
 namespace orchestrator {
 namespace {
@@ -14,13 +15,6 @@ std::string_view trim(std::string_view text) {
   const auto first = text.find_first_not_of(blanks);
   if (first == std::string_view::npos) return {};
   return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
-
-std::string lower(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return result;
 }
 
 std::optional<char> escaped(char c) {
@@ -95,7 +89,7 @@ class OptionFile {
     if (line.starts_with('[')) {
       const auto close = line.find(']');
       if (close == std::string_view::npos) return report(Severity::error, {}, "expected [SECTION]");
-      in_client_ = lower(trim(line.substr(1, close - 1))) == "client";
+      in_client_ = lower_case(trim(line.substr(1, close - 1))) == "client";
       return;
     }
     if (in_client_) read_option(line);
@@ -103,7 +97,7 @@ class OptionFile {
 
   void read_option(std::string_view line) {
     const auto equals = line.find('=');
-    const auto name = lower(trim(line.substr(0, equals)));
+    const auto name = lower_case(trim(line.substr(0, equals)));
     if (name != "user" && name != "password") return;
     if (equals == std::string_view::npos) return report(Severity::error, name, "has no value");
     auto value = read_value(trim(line.substr(equals + 1)));

@@ -10,8 +10,8 @@
 
 #include "configuration/json_places.hpp"
 #include "configuration/key.hpp"
-#include "configuration/utf16.hpp"
 #include "configuration/utf8.hpp"
+#include "shared/utf16.hpp"
 
 namespace orchestrator {
 namespace {

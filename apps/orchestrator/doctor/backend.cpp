@@ -3,9 +3,9 @@
 
 #include "doctor/examination.hpp"
 #include "state/command.hpp"
-#include "state/mysql_examination.hpp"
-#include "state/mysql_settings.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/mysql/mysql_examination.hpp"
+#include "state/mysql/mysql_settings.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "state/state.hpp"
 
 namespace orchestrator::doctor {

@@ -9,7 +9,7 @@
 #include <system_error>
 
 #include "doctor/examination.hpp"
-#include "service/state_directories.hpp"
+#include "systemd/state_directories.hpp"
 
 namespace orchestrator::doctor {
 namespace {

@@ -1,9 +1,7 @@
 # This node's part in the group that replicates the state.
 add_library(orchestrator_group STATIC
-  backup_envelope.cpp
   backup_file.cpp
   damaged_log.cpp
-  durable_file.cpp
   founding.cpp
   group.cpp
   group_record.cpp
@@ -20,5 +18,5 @@ add_library(orchestrator_group STATIC
 orchestrator_configure_target(orchestrator_group)
 target_include_directories(orchestrator_group PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_group
-  PUBLIC consensus::node consensus::storage consensus::transport orchestrator::boost orchestrator_state
+  PUBLIC orchestrator_shared consensus::node consensus::storage consensus::transport orchestrator::boost orchestrator_state
   PRIVATE fmt::fmt OpenSSL::Crypto)

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "group/backup_envelope.hpp"
+#include "shared/backup_envelope.hpp"
 #include "state/bytes.hpp"
 
 namespace orchestrator::group {

@@ -7,8 +7,8 @@
 #include <system_error>
 #include <vector>
 
-#include "group/durable_file.hpp"
 #include "group/group_record.hpp"
+#include "shared/durable_file.hpp"
 
 namespace orchestrator::group {
 namespace {

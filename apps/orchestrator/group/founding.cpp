@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "group/damaged_log.hpp"
-#include "group/durable_file.hpp"
 #include "group/node_ports.hpp"
+#include "shared/durable_file.hpp"
 
 namespace orchestrator::group {
 

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "group/durable_file.hpp"
+#include "shared/durable_file.hpp"
 #include "state/bytes.hpp"
 
 namespace orchestrator::group {

@@ -7,7 +7,7 @@
 #include <iterator>
 #include <system_error>
 
-#include "group/durable_file.hpp"
+#include "shared/durable_file.hpp"
 
 namespace orchestrator::group {
 namespace {

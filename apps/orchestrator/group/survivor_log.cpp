@@ -13,7 +13,7 @@
 #include "group/backup_file.hpp"
 #include "group/node_ports.hpp"
 #include "state/replicated_state.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 
 namespace orchestrator::group {
 

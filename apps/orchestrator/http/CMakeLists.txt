@@ -18,4 +18,4 @@ add_library(orchestrator_http STATIC
   url_prefix.cpp)
 orchestrator_configure_target(orchestrator_http)
 target_include_directories(orchestrator_http PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
-target_link_libraries(orchestrator_http PUBLIC orchestrator::boost PRIVATE orchestrator_json_writer orchestrator::net OpenSSL::SSL ZLIB::ZLIB)
+target_link_libraries(orchestrator_http PUBLIC orchestrator::boost orchestrator_shared PRIVATE orchestrator::net OpenSSL::SSL ZLIB::ZLIB)

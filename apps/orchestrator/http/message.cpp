@@ -10,21 +10,12 @@
 namespace orchestrator::http {
 namespace {
 
-char lower(char letter) noexcept {
-  return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
-}
-
 void replace_controls(std::string& text) {
   const auto is_control = [](char letter) { return static_cast<unsigned char>(letter) < 0x20 || letter == 0x7f; };
   std::replace_if(text.begin(), text.end(), is_control, ' ');
 }
 
 }  // namespace
-
-bool equal_without_case(std::string_view left, std::string_view right) noexcept {
-  return std::equal(left.begin(), left.end(), right.begin(), right.end(),
-                    [](char a, char b) { return lower(a) == lower(b); });
-}
 
 void Headers::add(std::string name, std::string value) {
   replace_controls(name);

@@ -1,7 +1,7 @@
 // Problem details.
 #include "http/problem.hpp"
 
-#include "api/json_writer.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::http {
 

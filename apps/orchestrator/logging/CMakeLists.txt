@@ -8,4 +8,4 @@ orchestrator_configure_target(orchestrator_logging)
 target_include_directories(orchestrator_logging PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_logging
   PUBLIC orchestrator_configuration spdlog::spdlog fmt::fmt
-  PRIVATE orchestrator_json_writer)
+  PRIVATE orchestrator_shared)

@@ -3,8 +3,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "api/json_writer.hpp"
 #include "logging/log_line.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator {
 namespace {

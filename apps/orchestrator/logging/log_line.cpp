@@ -8,8 +8,8 @@
 
 #include <utility>
 
-#include "api/json_writer.hpp"
 #include "logging/log_text.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator {
 

@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "settings/recovery_policies.hpp"
-#include "state/mysql_settings.hpp"
+#include "state/mysql/mysql_settings.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/mysql/session.hpp"
 

@@ -12,6 +12,7 @@ add_library(orchestrator_server STATIC
   leadership_controller.cpp
   local_access.cpp
   logging.cpp
+  manual.cpp
   node_health.cpp
   node_metrics.cpp
   node_registry.cpp

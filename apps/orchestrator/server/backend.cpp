@@ -15,8 +15,8 @@
 #include "group/node_ports.hpp"
 #include "server/state_access.hpp"
 #include "settings/group_settings.hpp"
-#include "state/mysql_settings.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/mysql/mysql_settings.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 
 namespace orchestrator {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "configuration/configuration.hpp"
 #include "state/error.hpp"
-#include "state/mysql_database.hpp"
+#include "state/mysql/mysql_database.hpp"
 #include "state/state.hpp"
 
 namespace orchestrator {

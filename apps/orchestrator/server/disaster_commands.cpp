@@ -8,13 +8,13 @@
 #include <fstream>
 #include <utility>
 
-#include "group/backup_envelope.hpp"
 #include "group/founding.hpp"
 #include "group/node_ports.hpp"
 #include "group/old_group_check.hpp"
 #include "group/survivor_log.hpp"
 #include "server/backend.hpp"
 #include "settings/group_settings.hpp"
+#include "shared/backup_envelope.hpp"
 
 namespace orchestrator {
 namespace {

@@ -11,16 +11,16 @@
 #include <utility>
 
 #include "api/access_token.hpp"
-#include "api/api.hpp"
-#include "api/master_view.hpp"
-#include "api/missing_routes.hpp"
-#include "api/probe_routes.hpp"
-#include "api/routes_events.hpp"
+#include "api/legacy/api.hpp"
+#include "api/legacy/master_view.hpp"
+#include "api/legacy/missing_routes.hpp"
+#include "api/legacy/probe_routes.hpp"
+#include "api/legacy/routes_events.hpp"
+#include "api/v3/api_v3.hpp"
 #include "server/backend.hpp"
 #include "server/program_version.hpp"
 #include "server/state_access.hpp"
 #include "settings/api_settings.hpp"
-#include "web/api_v3.hpp"
 #include "web/web_pages.hpp"
 
 namespace orchestrator {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "api/discovery_metrics.hpp"
-#include "api/reload_route.hpp"
+#include "api/legacy/reload_route.hpp"
 #include "api/services.hpp"
 #include "configuration/configuration.hpp"
 #include "group/group.hpp"

@@ -20,7 +20,7 @@
 #include <chrono>
 #include <utility>
 
-#include "api/api.hpp"
+#include "api/legacy/api.hpp"
 #include "settings/group_settings.hpp"
 
 namespace orchestrator {

@@ -1,7 +1,7 @@
 // Reads this node's figures off the parts that have them.
 #pragma once
 
-#include "api/probe_routes.hpp"
+#include "api/legacy/probe_routes.hpp"
 #include "configuration/configuration.hpp"
 #include "group/group.hpp"
 #include "metrics/node_figures.hpp"

@@ -32,13 +32,13 @@
 #include "server/state_access.hpp"
 #include "server/timed_state_machine.hpp"
 #include "server/voter_views.hpp"
-#include "service/service_notifier.hpp"
-#include "service/service_status.hpp"
-#include "service/state_directories.hpp"
 #include "settings/group_settings.hpp"
 #include "settings/raft_addresses.hpp"
 #include "state/replicated_state.hpp"
 #include "state/state_service.hpp"
+#include "systemd/service_notifier.hpp"
+#include "systemd/service_status.hpp"
+#include "systemd/state_directories.hpp"
 
 namespace orchestrator {
 

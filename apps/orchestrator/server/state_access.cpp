@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "server/backend.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 
 namespace orchestrator {
 

@@ -10,7 +10,7 @@
 #include "configuration/configuration.hpp"
 #include "group/group.hpp"
 #include "state/lease_status.hpp"
-#include "state/mysql_owner_watch.hpp"
+#include "state/mysql/mysql_owner_watch.hpp"
 #include "state/state.hpp"
 
 namespace orchestrator {

@@ -11,7 +11,7 @@
 #include <utility>
 #include <variant>
 
-#include "api/master_view.hpp"
+#include "api/legacy/master_view.hpp"
 #include "http/url_prefix.hpp"
 #include "settings/api_settings.hpp"
 

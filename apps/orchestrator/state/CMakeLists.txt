@@ -10,14 +10,14 @@ add_library(orchestrator_state STATIC
   error.cpp
   layout.cpp
   lease_status.cpp
-  mysql_connection.cpp
-  mysql_database.cpp
-  mysql_examination.cpp
-  mysql_lease.cpp
-  mysql_owner.cpp
-  mysql_owner_watch.cpp
-  mysql_schema.cpp
-  mysql_settings.cpp
+  mysql/mysql_connection.cpp
+  mysql/mysql_database.cpp
+  mysql/mysql_examination.cpp
+  mysql/mysql_lease.cpp
+  mysql/mysql_owner.cpp
+  mysql/mysql_owner_watch.cpp
+  mysql/mysql_schema.cpp
+  mysql/mysql_settings.cpp
   owned_file.cpp
   process_mark.cpp
   proposal.cpp
@@ -25,8 +25,8 @@ add_library(orchestrator_state STATIC
   records_layout.cpp
   replicated_state.cpp
   snapshot.cpp
-  sqlite_database.cpp
-  sqlite_replacement.cpp
+  sqlite/sqlite_database.cpp
+  sqlite/sqlite_replacement.cpp
   staged_tables.cpp
   state.cpp
   state_service.cpp

@@ -29,7 +29,7 @@ foreach(file IN LISTS asset_files)
 endforeach()
 configure_file(embedded_assets.cpp.in embedded_assets.cpp @ONLY)
 
-add_library(orchestrator_web STATIC action.cpp adapted_routes.cpp api_v3.cpp login_routes.cpp web_pages.cpp
+add_library(orchestrator_web STATIC web_pages.cpp
   "${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cpp")
 # The compiler does not tell what the assembler includes.
 set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cpp" PROPERTIES

@@ -9,7 +9,7 @@
 #include "analysis/name_list.hpp"
 #include "analysis/replica_word.hpp"
 #include "analysis/structure_text.hpp"
-#include "error_numbers.hpp"
+#include "core/error_numbers.hpp"
 #include "topology/replication_links.hpp"
 
 namespace topology {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "analysis/replica_word.hpp"
-#include "error_numbers.hpp"
+#include "core/error_numbers.hpp"
 #include "topology/replication_links.hpp"
 
 namespace topology {

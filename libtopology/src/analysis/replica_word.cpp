@@ -1,7 +1,7 @@
 // Decided from the states of the threads and the number of the IO thread's last error.
 #include "analysis/replica_word.hpp"
 
-#include "error_numbers.hpp"
+#include "core/error_numbers.hpp"
 
 namespace topology {
 

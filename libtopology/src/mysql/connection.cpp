@@ -12,7 +12,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
-#include "error_numbers.hpp"
+#include "core/error_numbers.hpp"
 #include "mysql/blocking_calls.hpp"
 #include "mysql/server_error.hpp"
 

@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "error_numbers.hpp"
+#include "core/error_numbers.hpp"
 #include "mysql/decode.hpp"
 #include "mysql/dialect.hpp"
 #include "mysql/part_schedule.hpp"

@@ -4,21 +4,13 @@
 #include <algorithm>
 #include <limits>
 
+#include "core/ascii.hpp"
 #include "mysql/server_text.hpp"
 
 namespace topology::mysql {
 namespace {
 
 constexpr std::uint32_t null_offset = std::numeric_limits<std::uint32_t>::max();
-
-constexpr char to_lower(char letter) noexcept {
-  return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
-}
-
-bool equal_without_case(std::string_view left, std::string_view right) noexcept {
-  return left.size() == right.size() &&
-         std::equal(left.begin(), left.end(), right.begin(), [](char a, char b) { return to_lower(a) == to_lower(b); });
-}
 
 }  // namespace
 

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <utility>
 
+#include "core/ascii.hpp"
 #include "semi_sync_proof.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
@@ -30,13 +31,6 @@ std::optional<TransactionSet> set_of(const MasterLastSeen& ping, const LostMaste
   // Without a binary log the set is empty, whatever is there; with one, nothing has been written yet.
   const bool is_told = set && (!set->empty() || lost.instance->log_bin);
   return is_told ? std::optional(std::move(*set)) : std::nullopt;
-}
-
-// GTID sets have UUIDs in lower case, whatever the server's own file says.
-std::string lower_case(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char letter) { return static_cast<char>(std::tolower(letter)); });
-  return text;
 }
 
 // Without what a replica wrote itself, or received from another source: the master has told nobody of that.

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/ascii.hpp"
 #include "following.hpp"
 #include "master_history.hpp"
 #include "topology/instance.hpp"
@@ -10,12 +11,6 @@
 
 namespace topology::recovery {
 namespace {
-
-std::string lower_case(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](char letter) { return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter + 32) : letter; });
-  return text;
-}
 
 MysqlGtidSet only_uuid(const MysqlGtidSet& set, const std::string& uuid) {
   return set.subtracted(set.without_uuids(std::span(&uuid, 1)));

@@ -23,7 +23,7 @@
 #include "byte_copy.hpp"
 #include "group_of_servers.hpp"
 #include "large_state.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "state/tables.hpp"
 #include "wait_until.hpp"
 

@@ -13,9 +13,9 @@ trap 'rm -rf "$directory"' EXIT
 
 boost=${BOOST_ROOT:-/usr}
 flags=(-std=c++20 -O1 -DBOOST_ASIO_NO_DEPRECATED -DBOOST_ASIO_SEPARATE_COMPILATION -DBOOST_BEAST_SEPARATE_COMPILATION
-  "-I$library/include" "-I$library/src" "-I$root/cmake" "-I$boost/include")
+  "-I$library/include" "-I$library/src" "-I$root/libnet" "-I$boost/include")
 mapfile -t sources < <(find "$library/src" -name '*.cpp' | sort)
-sources+=("$root"/cmake/boost_compiled/*.cpp "$root"/cmake/net/*.cpp "$root/tests/consensus/simulation/raft_simulate.cpp"
+sources+=("$root"/libnet/boost_compiled/*.cpp "$root"/libnet/net/*.cpp "$root/tests/consensus/simulation/raft_simulate.cpp"
   "$root/tests/consensus/simulation/whole_nodes.cpp")
 number=0
 # shellcheck disable=SC2016 # the inner shell expands it

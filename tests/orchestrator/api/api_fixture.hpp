@@ -10,12 +10,12 @@
 #include <utility>
 #include <vector>
 
-#include "api/api.hpp"
+#include "api/legacy/api.hpp"
 #include "http/target.hpp"
 #include "sample_fleet.hpp"
 #include "state/annotations_query.hpp"
 #include "state/proposal.hpp"
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "state/state.hpp"
 
 // Knows a topology, notes what is asked of it, and answers probes with what the test put in.

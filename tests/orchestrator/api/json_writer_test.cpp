@@ -1,5 +1,5 @@
 // JSON text byte for byte as Go writes it.
-#include "api/json_writer.hpp"
+#include "shared/json_writer.hpp"
 
 #include <cstdint>
 #include <limits>

@@ -1,5 +1,5 @@
 // What one node answers is what the other one reads.
-#include "api/master_view.hpp"
+#include "api/legacy/master_view.hpp"
 
 #include <variant>
 

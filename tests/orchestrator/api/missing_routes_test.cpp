@@ -1,5 +1,5 @@
 // What this release cannot answer yet says so, rather than that it is not there.
-#include "api/missing_routes.hpp"
+#include "api/legacy/missing_routes.hpp"
 
 #include "catch.hpp"
 #include "routed_answer.hpp"

@@ -1,5 +1,5 @@
 // Routes for probes and for monitoring.
-#include "api/probe_routes.hpp"
+#include "api/legacy/probe_routes.hpp"
 
 #include "catch.hpp"
 #include "routed_answer.hpp"

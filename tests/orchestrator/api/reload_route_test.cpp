@@ -1,5 +1,5 @@
 // Reading the configuration again over HTTP.
-#include "api/reload_route.hpp"
+#include "api/legacy/reload_route.hpp"
 
 #include "catch.hpp"
 #include "routed_answer.hpp"

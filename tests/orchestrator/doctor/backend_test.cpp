@@ -8,8 +8,8 @@
 #include "sandbox/server.hpp"
 #include "sandbox/temporary_directory.hpp"
 #include "state/command.hpp"
-#include "state/mysql_database.hpp"
-#include "state/mysql_settings.hpp"
+#include "state/mysql/mysql_database.hpp"
+#include "state/mysql/mysql_settings.hpp"
 #include "state/state.hpp"
 
 namespace {

@@ -1,8 +1,8 @@
 // Manual pages: what stands in the tables is what man shows.
-#include "service/manual_page.hpp"
+#include "shared/manual_page.hpp"
 
 #include "catch.hpp"
-#include "service/manual.hpp"
+#include "server/manual.hpp"
 
 using namespace orchestrator;
 

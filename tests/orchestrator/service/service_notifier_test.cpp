@@ -1,5 +1,5 @@
 // What the service manager is told, on a real socket.
-#include "service/service_notifier.hpp"
+#include "systemd/service_notifier.hpp"
 
 #include <unistd.h>
 

@@ -1,5 +1,5 @@
 // The line that systemctl status shows.
-#include "service/service_status.hpp"
+#include "systemd/service_status.hpp"
 
 #include "catch.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sandbox/server.hpp"
-#include "state/mysql_database.hpp"
+#include "state/mysql/mysql_database.hpp"
 #include "state_fixture.hpp"
 
 namespace orchestrator::state {

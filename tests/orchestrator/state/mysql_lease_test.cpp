@@ -8,7 +8,7 @@
 
 #include "catch.hpp"
 #include "mysql_fixture.hpp"
-#include "state/mysql_owner_watch.hpp"
+#include "state/mysql/mysql_owner_watch.hpp"
 #include "state/process_mark.hpp"
 #include "wait_until.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "catch.hpp"
 #include "mysql_fixture.hpp"
-#include "state/mysql_connection.hpp"
+#include "state/mysql/mysql_connection.hpp"
 #include "state/replicated_state.hpp"
 #include "version_2.hpp"
 #include "wait_until.hpp"

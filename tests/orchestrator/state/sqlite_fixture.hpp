@@ -1,7 +1,7 @@
 // States in SQLite databases, for tests that are about those.
 #pragma once
 
-#include "state/sqlite_database.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 #include "state_fixture.hpp"
 
 namespace orchestrator::state {

@@ -1,5 +1,5 @@
 // Database files that are made beside the present one: what SQLite thinks of them, and what a crash leaves.
-#include "state/sqlite_replacement.hpp"
+#include "state/sqlite/sqlite_replacement.hpp"
 
 #include <SQLiteCpp/Database.h>
 #include <fcntl.h>

@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
-#include "group/backup_envelope.hpp"
-#include "group/durable_file.hpp"
+#include "shared/backup_envelope.hpp"
+#include "shared/durable_file.hpp"
 
 namespace orchestrator::client {
 

@@ -5,6 +5,7 @@
 
 #include "client/uri.hpp"
 #include "net/host_port.hpp"
+#include "shared/ascii.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -18,14 +19,6 @@ Failure invalid(std::string_view url, std::string_view reason) {
   const auto at = url.rfind('@');
   const std::string shown(at == std::string_view::npos ? url : url.substr(at + 1));
   return Failure{"Invalid API URL '" + shown + "': " + std::string(reason)};
-}
-
-std::string lower(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(), [](char character) {
-    return character >= 'A' && character <= 'Z' ? char(character + 32) : character;
-  });
-  return result;
 }
 
 std::string normal_base_path(std::string_view path) {
@@ -52,7 +45,7 @@ Result<Endpoint> parse_endpoint(std::string_view url) {
   Endpoint endpoint;
   std::string_view rest = url;
   if (const auto colon = rest.find("://"); colon != std::string_view::npos) {
-    const std::string scheme = lower(rest.substr(0, colon));
+    const std::string scheme = lower_case(rest.substr(0, colon));
     if (scheme != "http" && scheme != "https") return invalid(url, "the scheme must be http or https");
     endpoint.scheme = scheme == "https" ? Scheme::https : Scheme::http;
     rest.remove_prefix(colon + 3);

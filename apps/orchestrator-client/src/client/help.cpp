@@ -9,7 +9,7 @@
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
 #include "client/options.hpp"
-#include "service/manual_page.hpp"
+#include "shared/manual_page.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "configuration/utf16.hpp"
+#include "shared/utf16.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -1,0 +1,186 @@
+// One table says which legacy route does what; openapi.json describes the result.
+#include "api/v3/adapted_routes.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <stdexcept>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "api/envelope.hpp"
+#include "api/v3/action.hpp"
+#include "http/problem.hpp"
+
+namespace orchestrator::web {
+namespace {
+
+namespace asio = boost::asio;
+namespace json = boost::json;
+using http::problem;
+using http::RequestContext;
+using http::Response;
+
+// The values that the legacy route takes from its path and query come from the body of an action, where all are
+// required, and from the query of a route that reads, where none is.
+struct Adapter {
+  std::string_view pattern;
+  std::string_view carried_out_by;
+  std::vector<std::string> in_path{};
+  std::vector<std::string> in_query{};
+  std::vector<std::string> flags{};  // optional booleans in the body of an action
+};
+
+const std::vector<Adapter>& adapters() {
+  static const std::vector<std::string> recovery_flags{"dryRun", "acceptDataLoss", "force"};
+  static const std::vector<Adapter> all = {
+      {"automation", "check-global-recoveries"},
+      {"automation/disable", "disable-global-recoveries"},
+      {"automation/enable", "enable-global-recoveries"},
+      {"blocked-recoveries", "blocked-recoveries"},
+      {"clusters", "clusters-info"},
+      {"clusters/:clusterHint", "cluster-info/:clusterHint"},
+      {"clusters/:clusterHint/explanation", "explain/:clusterHint"},
+      {"clusters/:clusterHint/fail-over", "force-master-failover/:clusterHint", {}, {}, recovery_flags},
+      {"clusters/:clusterHint/instances", "cluster/:clusterHint"},
+      {"clusters/:clusterHint/take-over",
+       "force-master-takeover/:clusterHint/:designatedHost/:designatedPort",
+       {"designatedHost", "designatedPort"},
+       {},
+       recovery_flags},
+      {"clusters/:clusterName/set-alias", "set-cluster-alias/:clusterName", {}, {"alias"}},
+      {"detections", "audit-failure-detection", {"id", "clusterAlias", "page"}},
+      {"discover", "discover/:host/:port", {"host", "port"}},
+      {"findings", "replication-analysis"},
+      {"group/members/:addr/remove", "raft-remove-peer/:addr"},
+      {"group/members/:node/lead", "raft-yield/:node"},
+      {"instances", "search"},
+      {"instances/:host/:port/begin-downtime",
+       "begin-downtime/:host/:port/:owner/:reason/:duration",
+       {"owner", "reason", "duration"}},
+      {"instances/:host/:port/begin-maintenance", "begin-maintenance/:host/:port/:owner/:reason", {"owner", "reason"}},
+      {"instances/:host/:port/end-downtime", "end-downtime/:host/:port"},
+      {"instances/:host/:port/end-maintenance", "end-maintenance/:host/:port"},
+      {"instances/:host/:port/forget", "forget/:host/:port"},
+      {"instances/:host/:port/recover", "recover/:host/:port", {}, {}, recovery_flags},
+      {"instances/:host/:port/rejoin", "rejoin/:host/:port", {}, {}, {"dryRun", "force"}},
+      {"instances/:host/:port/set-promotion-rule", "register-candidate/:host/:port/:promotionRule", {"promotionRule"}},
+      {"instances/:host/:port/tag", "tag/:host/:port", {}, {"tag"}},
+      {"instances/:host/:port/untag", "untag/:host/:port/:tagName", {"tagName"}},
+      {"problems", "problems"},
+      {"recoveries", "audit-recovery", {"uid", "id", "clusterName", "clusterAlias", "page"}},
+      {"recoveries/:uid/acknowledge", "ack-recovery/uid/:uid", {}, {"comment"}},
+      {"stores", "kv-status"},
+      {"stores/publish", "submit-masters-to-kv-stores"},
+  };
+  return all;
+}
+
+std::string missing(const Adapter& action) {
+  std::string names;
+  for (const auto* list : {&action.in_path, &action.in_query}) {
+    for (const auto& name : *list) {
+      names += (names.empty() ? "" : ", ") + name;
+    }
+  }
+  return names.empty() ? "The body must be a JSON object" : "The body must be a JSON object with the texts " + names;
+}
+
+asio::awaitable<Response> ask(const http::Handler& handler, RequestContext context) {
+  if (const auto* immediate = std::get_if<http::SyncHandler>(&handler)) {
+    co_return (*immediate)(context);
+  }
+  const auto& suspending = std::get<http::AsyncHandler>(handler);
+  auto response = co_await suspending(std::move(context));
+  co_return response;
+}
+
+struct Unwrapped {
+  std::string message;
+  std::string details;  // JSON
+};
+
+// Bare answers, which may be megabytes, are not parsed.
+Unwrapped unwrap(std::string body) {
+  if (!body.starts_with(R"({"Code":)")) {
+    return {"Done", std::move(body)};
+  }
+  const auto envelope = json::parse(body);
+  return {std::string(envelope.at("Message").as_string()), json::serialize(envelope.at("Details"))};
+}
+
+// Legacy errors have no kinds. Where the path names something, they are that it is not known.
+asio::awaitable<Response> read(const Adapter& adapter, const http::Handler& handler, RequestContext context) {
+  for (const auto& name : adapter.in_path) {
+    if (const auto given = context.request.query.find(name); given != context.request.query.end()) {
+      context.parameters.add(name, given->second);
+    }
+  }
+  auto response = co_await ask(handler, std::move(context));
+  auto answer = unwrap(std::move(response.body));
+  if (response.status != 200) {
+    co_return problem(adapter.pattern.find(':') == std::string_view::npos ? 500 : 404, answer.message);
+  }
+  co_return api::json_response(answer.details == "null" ? "[]" : std::move(answer.details));
+}
+
+asio::awaitable<Response> carry_out(const Adapter& action, const http::Handler& handler, RequestContext context) {
+  if (auto refused = refusal_of_action(context.request)) {
+    co_return std::move(*refused);
+  }
+  const auto in_path = texts_of(context.request.body, action.in_path);
+  const auto in_query = texts_of(context.request.body, action.in_query);
+  if (!in_path || !in_query) {
+    co_return problem(400, missing(action));
+  }
+  for (std::size_t at = 0; at < in_path->size(); ++at) {
+    context.parameters.add(action.in_path[at], (*in_path)[at]);
+  }
+  for (std::size_t at = 0; at < in_query->size(); ++at) {
+    context.request.query[action.in_query[at]] = (*in_query)[at];
+  }
+  const auto body = json::parse(context.request.body);
+  for (const auto& name : action.flags) {
+    if (const auto* const flag = body.as_object().if_contains(name)) {
+      if (!flag->is_bool()) {
+        co_return problem(400, name + " must be true or false");
+      }
+      context.request.query[name] = json::serialize(*flag);
+    }
+  }
+  auto response = co_await ask(handler, std::move(context));
+  const auto answer = unwrap(std::move(response.body));
+  if (response.status != 200) {
+    co_return problem(422, answer.message);
+  }
+  co_return action_done(answer.message);
+}
+
+const http::Route& route_of(const http::Router& router, const std::string& pattern) {
+  for (const auto& route : router.routes()) {
+    if (route.pattern == pattern) {
+      return route;
+    }
+  }
+  throw std::logic_error("there is no route " + pattern);
+}
+
+}  // namespace
+
+void add_adapted_routes(http::Router& router, const std::string& url_prefix) {
+  for (const auto& adapter : adapters()) {
+    auto route = route_of(router, url_prefix + "/api/" + std::string(adapter.carried_out_by));
+    const bool is_action = route.effect == http::Effect::writes;
+    route.pattern = url_prefix + "/api/v3/" + std::string(adapter.pattern);
+    if (is_action) {
+      route.access = http::Access::authorized;  // some legacy routes let anybody
+    }
+    route.handler = http::AsyncHandler([&adapter, is_action, legacy = route.handler](RequestContext context) {
+      return (is_action ? carry_out : read)(adapter, legacy, std::move(context));
+    });
+    router.add(std::move(route));
+  }
+}
+
+}  // namespace orchestrator::web

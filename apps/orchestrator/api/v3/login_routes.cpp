@@ -1,0 +1,106 @@
+// The routes behind the login page.
+#include "api/v3/login_routes.hpp"
+
+#include <functional>
+#include <utility>
+
+#include "api/access_token.hpp"
+#include "api/route_table.hpp"
+#include "api/v3/action.hpp"
+#include "http/problem.hpp"
+
+namespace orchestrator::web {
+namespace {
+
+using http::AuthenticationMethod;
+using Transport = http::Peer::Transport;
+using Services = std::shared_ptr<const api::ApiServices>;
+
+std::string_view name_of(AuthenticationMethod method) {
+  switch (method) {
+    case AuthenticationMethod::none:
+      return "none";
+    case AuthenticationMethod::basic:
+      return "basic";
+    case AuthenticationMethod::multi:
+      return "multi";
+    case AuthenticationMethod::proxy:
+      return "proxy";
+    case AuthenticationMethod::token:
+      return "token";
+    case AuthenticationMethod::oauth:
+      return "oauth";
+  }
+  return "";
+}
+
+http::Response caller(const Services& services, const http::RequestContext& context) {
+  const auto settings = services->settings();
+  api::JsonWriter out;
+  out.begin_object().key("user").text(context.user).key("mayChange").boolean(context.may_change);
+  out.key("method").text(name_of(settings->authentication));
+  out.key("isServerReadOnly").boolean(settings->mutations == http::Mutations::refused);
+  return api::json_response(out.end_object().take());
+}
+
+http::Response with_cookie(http::Response response, std::string cookie) {
+  response.headers.add("Set-Cookie", std::move(cookie));
+  response.headers.add("Cache-Control", "no-store");
+  return response;
+}
+
+boost::asio::awaitable<http::Response> log_in(Transport transport, const api::ApiServices& services,
+                                              http::RequestContext context) {
+  if (auto refused = refusal_of_action(context.request)) {
+    co_return std::move(*refused);
+  }
+  const auto texts = texts_of(context.request.body, {"publicToken"});
+  if (!texts) {
+    co_return http::problem(400, "The body must be a JSON object with the text publicToken");
+  }
+  const auto& public_token = texts->front();
+  const auto token = co_await api::acquire_token(services, public_token);
+  if (!token.error.empty()) {
+    co_return http::problem(422, "Cannot acquire access token: " + token.error);
+  }
+  co_return with_cookie(action_done("Logged in"), api::token_cookie(token.cookie_value, transport));
+}
+
+http::Response log_out(Transport transport, const http::RequestContext& context) {
+  return refusal_of_action(context.request)
+      .value_or(with_cookie(action_done("Logged out"), api::token_cookie("", transport)));
+}
+
+// A browser sends the same user and password until they are refused (seen in Chromium), so refusing `readonly` is the
+// only way to have it ask again.
+http::Response switch_user(const Services& services, const http::RequestContext& context) {
+  const auto settings = services->settings();
+  const bool could_do_more = settings->authentication == AuthenticationMethod::multi &&
+                             settings->mutations == http::Mutations::allowed && !context.may_change;
+  if (could_do_more) {
+    return http::basic_challenge();
+  }
+  auto response = http::text_response(302, "Back to the login page");
+  response.headers.add("Location", "login");
+  return response;
+}
+
+}  // namespace
+
+void add_login_routes(http::Router& router, const std::shared_ptr<const api::ApiServices>& services,
+                      const api::ApiPaths& paths) {
+  using http::Access;
+  using http::Effect;
+  const auto base = paths.url_prefix + "/api/v3/";
+  // The leader decides who may act.
+  router.add(
+      {base + "caller", Access::identified, Effect::reads, http::SyncHandler(std::bind_front(caller, services))});
+  api::RouteTable(router, services, base)
+      .add_async("login", Access::anyone, Effect::writes, std::bind_front(log_in, paths.transport));
+  router.add({base + "logout", Access::anyone, Effect::writes,
+              http::SyncHandler(std::bind_front(log_out, paths.transport)), http::Answers::here});
+  router.add({paths.url_prefix + "/web/switch-user", Access::identified, Effect::reads,
+              http::SyncHandler(std::bind_front(switch_user, services)), http::Answers::here});
+}
+
+}  // namespace orchestrator::web

@@ -1,0 +1,31 @@
+// Deploys and upgrades the schema of the state on a server, and says which privileges are missing.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "state/mysql/mysql_connection.hpp"
+
+namespace orchestrator::state {
+
+// Uses the database, creates it when it is missing, and makes the tables that say whose it is. Throws DatabaseFailure.
+void prepare_mysql(MysqlConnection& connection, const std::string& database);
+// Then, by its owner only: brings its tables to the present version.
+void upgrade_mysql(MysqlConnection& connection, const std::string& database);
+// Only uses it.
+void use_mysql_database(MysqlConnection& connection, const std::string& database);
+
+// Puts the prefix before the names of those of the state's tables that are there. Throws DatabaseFailure.
+void rename_state_tables(MysqlConnection& connection, const std::string& database, std::string_view prefix);
+
+// Privileges on the database, which need not exist, that the account has not and the state needs. Changes nothing.
+[[nodiscard]] std::vector<std::string_view> missing_privileges(MysqlConnection& connection,
+                                                               const std::string& database);
+// The statement that gives them.
+[[nodiscard]] std::string grant_text(MysqlConnection& connection, const std::string& database,
+                                     const std::vector<std::string_view>& missing);
+// Whether the database has tables that the account sees, and ours is not one of them.
+[[nodiscard]] bool is_foreign(MysqlConnection& connection, const std::string& database);
+
+}  // namespace orchestrator::state

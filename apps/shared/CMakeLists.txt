@@ -1,0 +1,11 @@
+# What the server and the client both use.
+add_library(orchestrator_shared STATIC
+  backup_envelope.cpp
+  durable_file.cpp
+  edit_distance.cpp
+  json_writer.cpp
+  manual_page.cpp
+  utf16.cpp)
+orchestrator_configure_target(orchestrator_shared)
+target_include_directories(orchestrator_shared PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+target_link_libraries(orchestrator_shared PRIVATE OpenSSL::Crypto)
