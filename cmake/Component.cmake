@@ -72,3 +72,9 @@ function(orchestrator_add_component library name)
     ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT ${install_component} ${only_when_asked}
     FILE_SET HEADERS DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT ${install_component} ${only_when_asked})
 endfunction()
+
+# orchestrator_add_headers(LIBRARY NAME HEADER…): further public headers of a component, relative to include/LIBRARY.
+function(orchestrator_add_headers library name)
+  list(TRANSFORM ARGN PREPEND "${PROJECT_SOURCE_DIR}/lib${library}/include/${library}/")
+  target_sources(${library}_${name} PUBLIC FILE_SET HEADERS FILES ${ARGN})
+endfunction()

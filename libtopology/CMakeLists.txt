@@ -33,12 +33,14 @@ orchestrator_add_component(topology core
     topology/check_status.hpp
     topology/cluster_info.hpp
     topology/error.hpp
+    topology/hook_moment.hpp
     topology/instance.hpp
     topology/instance_key.hpp
     topology/instance_name.hpp
     topology/mariadb_gtid.hpp
     topology/mysql_gtid_set.hpp
     topology/observation.hpp
+    topology/operations/table.hpp
     topology/problems.hpp
     topology/promotion_rule.hpp
     topology/replication_channel.hpp
@@ -102,9 +104,10 @@ orchestrator_add_component(topology discovery
   DEPENDS topology::core topology::mysql orchestrator::boost)
 
 orchestrator_add_component(topology recovery
-  DEPENDS topology::core topology::mysql orchestrator::boost)
+  DEPENDS topology::core topology::mysql orchestrator::boost
+  PRIVATE_DEPENDS Boost::json)
 
 # Parts with a folder of their own add their files to the components above.
-foreach(part IN ITEMS analysis control detection recovery rejoin workflow)
+foreach(part IN ITEMS analysis control detection engine model operations recovery)
   add_subdirectory(src/${part})
 endforeach()

@@ -68,6 +68,7 @@ struct ReplicationChannel {
   [[nodiscard]] bool uses_mariadb_gtid() const noexcept {
     return !mariadb_using_gtid.empty() && mariadb_using_gtid != "No";
   }
+  [[nodiscard]] bool uses_gtid() const noexcept { return auto_position || uses_mariadb_gtid(); }
   [[nodiscard]] bool is_replicating() const noexcept {
     return io_thread == ThreadState::running && sql_thread == ThreadState::running;
   }

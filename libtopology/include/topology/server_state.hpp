@@ -1,9 +1,11 @@
 // What a recovery must know of one server at one moment: read in one round trip, just before a decision.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "topology/instance_key.hpp"
@@ -41,7 +43,13 @@ struct ServerState {
   bool semi_sync_waits_without_replicas = false;
   // MySQL: the sessions that have begun a transaction with a GTID and not ended it (@@gtid_owned).
   std::vector<std::uint64_t> gtid_owners{};
+  bool event_scheduler = false;
 
+  // Null when there is none of that name.
+  [[nodiscard]] const ReplicationChannel* channel(std::string_view name) const noexcept {
+    const auto found = std::ranges::find(channels, name, &ReplicationChannel::name);
+    return found == channels.end() ? nullptr : &*found;
+  }
   friend bool operator==(const ServerState&, const ServerState&) = default;
 };
 

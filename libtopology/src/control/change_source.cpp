@@ -69,6 +69,10 @@ void add_source(ChangeOptions& options, const SourceChange& change, std::string_
   if (!heartbeat.empty()) {
     options.add("HEARTBEAT_PERIOD", std::string(heartbeat));
   }
+  if (change.positioning == Positioning::coordinates) {
+    options.add("LOG_FILE", quoted(change.coordinates.file));
+    options.add("LOG_POS", std::to_string(change.coordinates.position));
+  }
   if (change.credentials) {
     options.add("USER", quoted(change.credentials->user));
     options.add_secret("PASSWORD", quoted(change.credentials->password));
@@ -93,7 +97,9 @@ ControlStatement mariadb_change(const ServerVersion& version, const SourceChange
   ChangeOptions options("MASTER_");
   add_source(options, change, heartbeat);
   const bool demoted = change.positioning == Positioning::former_primary;
-  if (demoted && version.number < first_with_demotion) {
+  if (change.positioning == Positioning::coordinates) {
+    options.add("USE_GTID", "no");
+  } else if (demoted && version.number < first_with_demotion) {
     options.add("USE_GTID", "current_pos");
   } else if (demoted) {
     options.add("USE_GTID", "slave_pos");
@@ -124,7 +130,9 @@ ControlStatement mysql_change(const ServerVersion& version, const SourceChange& 
   const bool new_words = version.has_replica_words();
   ChangeOptions options(new_words ? "SOURCE_" : "MASTER_");
   add_source(options, change, heartbeat);
-  if (before == nullptr || !keeps_applier(version, *before)) {
+  if (change.positioning == Positioning::coordinates) {
+    options.add("AUTO_POSITION", "0");
+  } else if (before == nullptr || !keeps_applier(version, *before, change)) {
     options.add("AUTO_POSITION", "1");  // not accepted, even unchanged, while the applier runs
   }
   if (change.tls) {
@@ -139,8 +147,10 @@ ControlStatement mysql_change(const ServerVersion& version, const SourceChange& 
 
 }  // namespace
 
-bool keeps_applier(const ServerVersion& version, const ReplicationChannel& before) noexcept {
-  return !version.is_mariadb() && before.auto_position && before.sql_thread == ThreadState::running;
+bool keeps_applier(const ServerVersion& version, const ReplicationChannel& before,
+                   const SourceChange& change) noexcept {
+  return !version.is_mariadb() && change.positioning != Positioning::coordinates && before.auto_position &&
+         before.sql_thread == ThreadState::running;
 }
 
 ControlStatement change_source_statement(const ServerVersion& version, const SourceChange& change,

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "control/decode_state.hpp"
 #include "mysql/decode.hpp"
 #include "mysql/dialect.hpp"
 #include "mysql/server_error.hpp"
@@ -23,10 +24,6 @@ std::string joined(const ControlStatements& statements, std::size_t first) {
   return text;
 }
 
-const std::string& shown(const ControlStatement& statement) noexcept {
-  return statement.shown.empty() ? statement.text : statement.shown;
-}
-
 // Which statement of several was under way is unknown: names the one that the caller wanted.
 Error session_error(const Error& error, const ControlStatements& statements) {
   const auto wanted = std::ranges::find(statements, Purpose::change, &ControlStatement::purpose);
@@ -35,7 +32,7 @@ Error session_error(const Error& error, const ControlStatements& statements) {
 
 }  // namespace
 
-asio::awaitable<Result<std::unique_ptr<ControlSession>>> ControlSession::connect(asio::any_io_executor executor,
+asio::awaitable<Result<std::unique_ptr<ControlBackend>>> ControlSession::connect(asio::any_io_executor executor,
                                                                                  ConnectOptions options,
                                                                                  Deadline deadline) {
   auto key = options.server;
@@ -44,29 +41,31 @@ asio::awaitable<Result<std::unique_ptr<ControlSession>>> ControlSession::connect
   if (!session) {
     co_return session.error();
   }
-  std::unique_ptr<ControlSession> control(new ControlSession(std::move(*session), std::move(key)));
+  std::unique_ptr<ControlSession> control(new ControlSession(std::move(*session)));
+  control->server.key = std::move(key);
+  control->server.connection_id = control->session_->connection_id();
   const auto learned = co_await control->learn_server(deadline);
   if (!learned) {
     co_return learned.error();
   }
-  if (expected && !is_same_server(*expected, control->identity_)) {
-    co_return make_error(Errc::wrong_server, control->key_.to_string() + ": expected " + to_string(*expected) +
-                                                 ", found " + to_string(control->identity_));
+  if (expected && !is_same_server(*expected, control->server.identity)) {
+    co_return make_error(Errc::wrong_server, control->server.key.to_string() + ": expected " + to_string(*expected) +
+                                                 ", found " + to_string(control->server.identity));
   }
-  co_return std::move(control);
+  co_return std::unique_ptr<ControlBackend>(std::move(control));
 }
 
 Error ControlSession::refused(const StatementError& failure, const ControlStatement& statement) const {
   auto error = failure.error;
-  const auto server = key_.to_string() + ": ";
-  auto reason = error.context.starts_with(server) ? error.context.substr(server.size()) : error.context;
+  const auto name = server.key.to_string() + ": ";
+  auto reason = error.context.starts_with(name) ? error.context.substr(name.size()) : error.context;
   if (!statement.shown.empty()) {
     reason = "error " + std::to_string(failure.number) + " (its text is left out, since it may quote the password)";
   }
-  error.context = server + shown(statement) + ": " + reason;
-  const auto privilege = privilege_for(statement.need, version_);
+  error.context = name + shown(statement) + ": " + reason;
+  const auto privilege = privilege_for(statement.need, server.version);
   if (error.code == Errc::access_denied && !privilege.empty()) {
-    error.context += "; needed: " + grant_text(privilege, account_);
+    error.context += "; needed: " + grant_text(privilege, server.account);
   }
   return error;
 }
@@ -113,7 +112,7 @@ asio::awaitable<Result<void>> ControlSession::run(ControlStatements statements, 
 asio::awaitable<Result<void>> ControlSession::learn_server(Deadline deadline) {
   const auto greeting = parse_server_version(session_->server_version(), "");
   if (greeting.is_binlog_server()) {
-    co_return make_error(Errc::unsupported, key_.to_string() + ": a MaxScale binlog server cannot be changed");
+    co_return make_error(Errc::unsupported, server.key.to_string() + ": a MaxScale binlog server cannot be changed");
   }
   ControlStatements statements;
   statements.push_back({.text = std::string(control_session_settings(greeting))});
@@ -127,15 +126,63 @@ asio::awaitable<Result<void>> ControlSession::learn_server(Deadline deadline) {
   const auto& version = (*answers)[1];
   const auto& account = (*answers)[3];
   if (version.empty() || account.empty()) {
-    co_return make_error(Errc::unsupported, key_.to_string() + ": the server does not tell its version");
+    co_return make_error(Errc::unsupported, server.key.to_string() + ": the server does not tell its version");
   }
-  version_ = parse_server_version(version.row(0).text("version"), version.row(0).text("version_comment"));
-  variables_ = decode_names((*answers)[2]);
+  server.version = parse_server_version(version.row(0).text("version"), version.row(0).text("version_comment"));
+  server.variables = decode_names((*answers)[2]);
   const auto& variables = (*answers)[2];
-  identity_ = decode_identity(variables);
-  has_performance_schema_ = value_of(variables, "performance_schema") == "ON";
-  account_ = account.row(0).text(std::size_t{0});
+  server.identity = decode_identity(variables);
+  server.has_performance_schema = value_of(variables, "performance_schema") == "ON";
+  server.account = account.row(0).text(std::size_t{0});
   co_return Result<void>();
+}
+
+asio::awaitable<Result<ServerState>> ControlSession::read_state(Deadline deadline) {
+  ControlStatements statements;
+  statements.push_back({.text = state_variables_statement(server.variables)});
+  statements.push_back({.text = std::string(dialect_for(server.version).channels), .need = Need::replication_status});
+  statements.push_back({.text = std::string(status_statement())});
+  const auto answers = co_await ask(std::move(statements), deadline);
+  if (!answers) {
+    co_return answers.error();
+  }
+  const StateRows rows{(*answers)[0], (*answers)[1], (*answers)[2]};
+  co_return decode_state(server.key, server.version, rows);
+}
+
+asio::awaitable<Result<BinlogCoordinates>> ControlSession::read_log_position(Deadline deadline) {
+  ControlStatement question{.text = std::string(dialect_for(server.version).binlog_position)};
+  const auto rows = co_await ask_one(*this, std::move(question), deadline);
+  if (!rows) {
+    co_return rows.error();
+  }
+  co_return rows->empty() ? BinlogCoordinates() : decode_log_position(rows->row(0));
+}
+
+asio::awaitable<Result<bool>> ControlSession::is_commit_blocked(Deadline deadline) {
+  constexpr unsigned lock_wait_timeout = 1205;
+  auto statements = commit_probe_statements(server.version);
+  const auto probed = co_await run(std::move(statements), deadline);
+  if (probed) {
+    co_return false;
+  }
+  co_await session_->close(deadline);  // it is left in the XA transaction
+  co_return probed.error().number == lock_wait_timeout ? Result<bool>(true) : Result<bool>(probed.error());
+}
+
+// A wait for a position gives the number of events, -1 after its limit, and NULL while the applier is stopped.
+asio::awaitable<Result<bool>> ControlSession::wait(Applied wanted, Deadline deadline) {
+  const auto limit = server_limit(deadline);
+  const bool by_gtid = wanted.coordinates.empty();
+  ControlStatement question{
+      .text = by_gtid ? wait_statement(server.version, wanted.transactions, limit)
+                      : position_wait_statement(server.version, wanted.channel, wanted.coordinates, limit)};
+  const auto rows = co_await ask_one(*this, std::move(question), deadline);
+  if (!rows) {
+    co_return rows.error();
+  }
+  const auto answer = rows->empty() ? std::string_view() : rows->row(0).text(std::size_t{0});
+  co_return by_gtid ? answer == "0" : !answer.empty() && answer != "-1";
 }
 
 }  // namespace topology::mysql

@@ -16,11 +16,6 @@ namespace {
 // What servers say of a channel that they do not have: MariaDB and MySQL.
 const std::vector<unsigned> no_such_channel{1617, 3074};
 
-// MySQL took the new words in between 8.0.22 and 8.0.26, and dropped the old ones in 8.4.
-std::string_view replica_word(const ServerVersion& version) noexcept {
-  return !version.is_mariadb() && version.has_replica_words() ? " REPLICA" : " SLAVE";
-}
-
 std::string_view thread_word(ReplicationThreads threads) noexcept {
   switch (threads) {
     case ReplicationThreads::receiver:
@@ -49,13 +44,6 @@ void append(ControlStatements& statements, ControlStatements more) {
   std::ranges::move(more, std::back_inserter(statements));
 }
 
-std::string seconds_text(std::chrono::milliseconds time) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%lld.%03d", static_cast<long long>(time.count() / 1000),
-                static_cast<int>(time.count() % 1000));
-  return text.data();
-}
-
 std::string set_global(std::string_view variable, std::string_view value) {
   return "SET GLOBAL " + std::string(variable) + " = " + std::string(value);
 }
@@ -67,6 +55,18 @@ std::string_view existing(const VariableNames& variables, std::initializer_list<
 }
 
 }  // namespace
+
+// MySQL took the new words in between 8.0.22 and 8.0.26, and dropped the old ones in 8.4.
+std::string_view replica_word(const ServerVersion& version) noexcept {
+  return !version.is_mariadb() && version.has_replica_words() ? " REPLICA" : " SLAVE";
+}
+
+std::string seconds_text(std::chrono::milliseconds time) {
+  std::array<char, 32> text{};
+  std::snprintf(text.data(), text.size(), "%lld.%03d", static_cast<long long>(time.count() / 1000),
+                static_cast<int>(time.count() % 1000));
+  return text.data();
+}
 
 std::string quoted(std::string_view text) {
   std::string result = "'";
@@ -128,7 +128,8 @@ ControlStatements change_source_statements(const ServerVersion& version, const S
                                            const ReplicationChannel* before, std::string_view heartbeat) {
   ControlStatements statements;
   if (before != nullptr) {
-    const auto threads = keeps_applier(version, *before) ? ReplicationThreads::receiver : ReplicationThreads::both;
+    const auto threads =
+        keeps_applier(version, *before, change) ? ReplicationThreads::receiver : ReplicationThreads::both;
     statements = stop_statements(version, change.channel, threads);
   }
   statements.push_back(change_source_statement(version, change, before, heartbeat));
@@ -271,16 +272,23 @@ std::string wait_statement(const ServerVersion& version, const TransactionSet& t
          quoted(transactions.to_string()) + ", " + seconds_text(limit) + ")";
 }
 
+std::string position_wait_statement(const ServerVersion& version, std::string_view channel,
+                                    const BinlogCoordinates& coordinates, std::chrono::milliseconds limit) {
+  const bool new_words = !version.is_mariadb() && version.has_replica_words();
+  return std::string("SELECT ") + (new_words ? "SOURCE_POS_WAIT(" : "MASTER_POS_WAIT(") + quoted(coordinates.file) +
+         ", " + std::to_string(coordinates.position) + ", " + seconds_text(limit) + ", " + quoted(channel) + ")";
+}
+
 std::string state_variable_names_statement() {
   return std::string(variable_names_statement()) +
-         " OR Variable_name IN ('gtid_slave_pos', 'gtid_binlog_pos', 'gtid_owned', "
+         " OR Variable_name IN ('gtid_slave_pos', 'gtid_binlog_pos', 'gtid_owned', 'event_scheduler', "
          "'rpl_semi_sync_master_wait_no_slave', "
          "'rpl_semi_sync_source_wait_no_replica')";
 }
 
 std::string state_variables_statement(const VariableNames& existing) {
   auto statement = variables_statement(existing);
-  for (const std::string_view name : {"gtid_slave_pos", "gtid_binlog_pos", "gtid_owned",
+  for (const std::string_view name : {"gtid_slave_pos", "gtid_binlog_pos", "gtid_owned", "event_scheduler",
                                       "rpl_semi_sync_master_wait_no_slave", "rpl_semi_sync_source_wait_no_replica"}) {
     if (existing.contains(name)) {
       statement.append(", @@GLOBAL.").append(name).append(" AS ").append(name);

@@ -30,10 +30,12 @@ struct ControlStatement {
   // For errors, when the text holds a password; the server's own text is then left out, since it may quote it.
   std::string shown = {};
 };
+[[nodiscard]] inline const std::string& shown(const ControlStatement& statement) noexcept {
+  return statement.shown.empty() ? statement.text : statement.shown;
+}
+
 // Sent together, in one round trip.
 using ControlStatements = std::vector<ControlStatement>;
-
-enum class ReplicationThreads { receiver, applier, both };
 
 // A string literal; the session's sql_mode must be empty and its character set utf8mb4.
 [[nodiscard]] std::string quoted(std::string_view text);
@@ -42,6 +44,11 @@ enum class ReplicationThreads { receiver, applier, both };
 [[nodiscard]] std::string mariadb_connection(std::string_view channel);
 // Ends MySQL's statements, which mean every channel without it.
 [[nodiscard]] std::string mysql_channel(std::string_view channel);
+
+// " REPLICA" or " SLAVE".
+[[nodiscard]] std::string_view replica_word(const ServerVersion& version) noexcept;
+// "1.500".
+[[nodiscard]] std::string seconds_text(std::chrono::milliseconds time);
 
 // Makes the session fit for changes: nothing but its deadlines ends a statement, and string literals mean what they
 // say.
@@ -73,7 +80,7 @@ using VariableNames = std::set<std::string, std::less<>>;
 enum class SessionList { information_schema, performance_schema };
 // Rows of ID, USER, HOST, COMMAND and TIME: of clients that are no replicas and not of the own account.
 [[nodiscard]] ControlStatement client_sessions_statement(const ServerVersion& version, SessionList list);
-// MariaDB: the ID of each SQL thread.
+// The ID of each thread that may be an applier.
 [[nodiscard]] ControlStatement applier_sessions_statement(const ServerVersion& version);
 
 // Fail with error 1205 while a lock holds up commits, and change nothing.
@@ -88,6 +95,10 @@ enum class SessionList { information_schema, performance_schema };
 // One row of one column: 0 when the transactions are applied within the limit.
 [[nodiscard]] std::string wait_statement(const ServerVersion& version, const TransactionSet& transactions,
                                          std::chrono::milliseconds limit);
+
+[[nodiscard]] std::string position_wait_statement(const ServerVersion& version, std::string_view channel,
+                                                  const BinlogCoordinates& coordinates,
+                                                  std::chrono::milliseconds limit);
 
 // The variables that read_state needs beside the probe's, and the statement that says which the server has.
 [[nodiscard]] std::string state_variable_names_statement();

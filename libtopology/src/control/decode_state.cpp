@@ -72,6 +72,7 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   state.log_replica_updates = server.log_replica_updates;
   state.channels = decode_channels(rows.channels);
   state.gtid_owners = owners_in(variables.text("gtid_owned"));
+  state.event_scheduler = variables.flag("event_scheduler");
   state.semi_sync = decode_semi_sync(rows.variables, rows.status);
   state.semi_sync_waits_without_replicas =
       variables.flag("rpl_semi_sync_master_wait_no_slave") || variables.flag("rpl_semi_sync_source_wait_no_replica");

@@ -36,11 +36,19 @@ std::string_view mariadb_privilege(Need need) noexcept {
       return "PROCESS";
     case Need::end_sessions:
       return "CONNECTION ADMIN";
+    case Need::variables:
+      return super;
+    case Need::purge_logs:
+      return "BINLOG ADMIN";
+    case Need::read_logs:
+      return "BINLOG MONITOR";
+    case Need::events:
+      return "EVENT, SET USER";
   }
   return "";
 }
 
-std::string_view mysql_privilege(Need need) noexcept {
+std::string_view mysql_privilege(Need need, const ServerVersion& version) noexcept {
   switch (need) {
     case Need::nothing:
       return "";
@@ -53,7 +61,14 @@ std::string_view mysql_privilege(Need need) noexcept {
     case Need::read_only:
     case Need::semi_sync_source:
     case Need::semi_sync_replica:
+    case Need::variables:
       return "SYSTEM_VARIABLES_ADMIN";
+    case Need::purge_logs:
+      return "BINLOG_ADMIN";
+    case Need::read_logs:
+      return "REPLICATION SLAVE";
+    case Need::events:
+      return version.number < VersionNumber{8, 2, 0} ? "EVENT, SET_USER_ID" : "EVENT, SET_ANY_DEFINER";
     case Need::see_sessions:
       return "PROCESS";
     case Need::end_sessions:
@@ -78,7 +93,13 @@ std::string_view coarse_privilege(Need need) noexcept {
     case Need::semi_sync_source:
     case Need::semi_sync_replica:
     case Need::end_sessions:
+    case Need::variables:
+    case Need::purge_logs:
       return super;
+    case Need::read_logs:
+      return "REPLICATION SLAVE";
+    case Need::events:
+      return "EVENT, SUPER";
   }
   return "";
 }
@@ -121,7 +142,7 @@ std::string_view privilege_for(Need need, const ServerVersion& version) noexcept
     const auto since_10_5 = need == Need::replication_status && !has_monitor ? Need::replication_threads : need;
     return version.number < VersionNumber{10, 5, 0} ? coarse_privilege(need) : mariadb_privilege(since_10_5);
   }
-  return version.number < VersionNumber{8, 0, 0} ? coarse_privilege(need) : mysql_privilege(need);
+  return version.number < VersionNumber{8, 0, 0} ? coarse_privilege(need) : mysql_privilege(need, version);
 }
 
 std::string grant_text(std::string_view privilege, std::string_view account, std::string_view object) {

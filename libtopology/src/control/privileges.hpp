@@ -22,6 +22,11 @@ enum class Need {
   semi_sync_replica,
   see_sessions,
   end_sessions,  // of other accounts
+  // Only planned operations need these.
+  variables,  // global ones without a privilege of their own, and gtid_next
+  purge_logs,
+  read_logs,
+  events,
 };
 
 // The name of the least privilege, as GRANT takes it; "" for nothing.

@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +20,7 @@ using Deadline = std::chrono::steady_clock::time_point;
 
 struct CredentialsView;
 struct TlsOptionsView;
+class ServerModel;
 
 // An account of a server. The password appears in no error and no log.
 struct Credentials {
@@ -55,6 +58,10 @@ struct ConnectOptions {
   std::string program_name = "orchestrator";  // shown by the server as a connection attribute
   // ServerControl::connect() fails with Errc::wrong_server when another server answers. Plain sessions do not check.
   std::optional<ServerIdentity> expected_identity = std::nullopt;
+  // For ServerControl only. With a model, changes go to it and the server is only read.
+  std::shared_ptr<ServerModel> model{};
+  // Told of each changing statement before it is sent, without passwords. May be empty.
+  std::function<void(const InstanceKey&, const std::string& statement)> on_statement{};
 };
 
 // What braces become in a call: see topology/views.hpp.

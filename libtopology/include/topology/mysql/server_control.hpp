@@ -15,53 +15,17 @@
 
 #include "topology/binlog_coordinates.hpp"
 #include "topology/error.hpp"
+#include "topology/mysql/change.hpp"
 #include "topology/mysql/connect_options.hpp"
 #include "topology/mysql/failover_settings.hpp"
+#include "topology/mysql/log_event.hpp"
+#include "topology/mysql/result_set.hpp"
 #include "topology/server_state.hpp"
 #include "topology/views.hpp"
 
 namespace topology::mysql {
 
-// Where a replica finds its place in its new source's log.
-enum class Positioning {
-  automatic,       // by GTID, as the replica did before: MySQL SOURCE_AUTO_POSITION = 1, MariaDB slave_pos
-  former_primary,  // by GTID, for a server that had transactions of its own: MariaDB MASTER_DEMOTE_TO_SLAVE where it
-                   // exists
-};
-
-// Which threads run once a replica has its new source: a backup or a person may have stopped one on purpose.
-enum class ThreadsAfterChange { both, receiver, applier, none };
-
-// What a replica is told of its new source. What is not said stays as the server has it, the password included.
-struct SourceChange {
-  std::string channel;  // "" is the default one
-  InstanceKey source;
-  Positioning positioning = Positioning::automatic;
-  std::optional<Credentials> credentials;  // must be there for a channel that the server does not have yet
-  // How the connection is encrypted: as on a sibling, for a channel that the server does not have yet.
-  std::optional<ReplicationTls> tls = std::nullopt;
-  ThreadsAfterChange threads = ThreadsAfterChange::both;
-};
-
-// What braces become in a call: see topology/views.hpp.
-struct SourceChangeView {
-  std::string_view channel{};
-  MemberKey source{};
-  Positioning positioning = Positioning::automatic;
-  std::optional<CredentialsView> credentials{};
-  Borrowed<std::optional<ReplicationTls>> tls{};
-  ThreadsAfterChange threads = ThreadsAfterChange::both;
-
-  operator SourceChange() const {
-    return {std::string(channel), source, positioning, credentials, tls.value_or(std::nullopt), threads};
-  }
-};
-
-// How many acknowledgements a semi-synchronous source waits for.
-struct SemiSyncSource {
-  bool enabled = false;
-  std::uint32_t wait_for_replica_count = 0;  // MySQL only; MariaDB always waits for one
-};
+class ControlBackend;
 
 // One session for changes, apart from the probe's: the limits of that one (max_statement_time, lock_wait_timeout) do
 // not apply here. Statements follow the server's version; nothing is decided from the text of a server's message.
@@ -98,6 +62,10 @@ class ServerControl {
   // takes a second. The session ends unless the answer is no.
   [[nodiscard]] boost::asio::awaitable<Result<bool>> is_commit_blocked(Deadline deadline);
 
+  // The only way in which a server is changed; the named calls below are short for it. A change that waits for a lock
+  // gives up on the server's side before the deadline.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> apply(Change change, Deadline deadline);
+
   // The thread that receives from the source, and the one that applies. Starting one that runs, and stopping one that
   // does not, succeeds. MariaDB deletes what is not applied yet when a thread starts while both are stopped: there a
   // stopped applier is started before the receiver is stopped.
@@ -115,7 +83,7 @@ class ServerControl {
   // server the channel stays stopped.
   template <std::convertible_to<SourceChange> Change = SourceChangeView>
   [[nodiscard]] boost::asio::awaitable<Result<void>> change_source(Change change, Deadline deadline) {
-    return apply_source(std::move(change), deadline);
+    return apply(SourceChange(std::move(change)), deadline);
   }
   // Stops replication of the channel; its settings stay.
   [[nodiscard]] boost::asio::awaitable<Result<void>> stop_replication(const std::string& channel, Deadline deadline);
@@ -151,14 +119,36 @@ class ServerControl {
   // These and the settings that may spoil a failover; for a check while all is well.
   [[nodiscard]] boost::asio::awaitable<Result<FailoverSettings>> read_failover_settings(Deadline deadline);
 
+  // Like wait_until_applied(), for coordinates in the binary log of the channel's source.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> wait_for_position(std::string channel,
+                                                                       BinlogCoordinates coordinates,
+                                                                       Deadline deadline);
+  // Whether a session that was ended is still listed, so that its statement may yet take effect.
+  [[nodiscard]] boost::asio::awaitable<Result<bool>> has_session(std::uint64_t connection_id, Deadline deadline);
+  // What would hold up read-only, for people: long writes, tables locked by idle sessions, prepared XA transactions.
+  // Only what the account may see.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> find_write_blockers(Deadline deadline);
+  // Whether a client has prepared an XA transaction since the server started.
+  [[nodiscard]] boost::asio::awaitable<Result<bool>> uses_xa(Deadline deadline);
+  // Errc::access_denied without the EVENT privilege, with which a server would show none and no error.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<ScheduledEvent>>> read_enabled_events(Deadline deadline);
+  // Oldest first.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> read_binary_logs(Deadline deadline);
+  // MariaDB holds up commits while it answers, so ask for some thousands at a time.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<LogEvent>>> read_log_events(LogRange range,
+                                                                                      Deadline deadline);
+  [[nodiscard]] boost::asio::awaitable<Result<std::string>> read_variable(std::string name, Deadline deadline);
+  // The rows of a query that changes nothing and may hold a secret: errors call it by `name`, without the server's
+  // text.
+  [[nodiscard]] boost::asio::awaitable<Result<ResultSet>> select(std::string query, std::string name,
+                                                                 Deadline deadline);
+
  private:
   static boost::asio::awaitable<Result<std::unique_ptr<ServerControl>>> open(boost::asio::any_io_executor executor,
                                                                              ConnectOptions options, Deadline deadline);
-  boost::asio::awaitable<Result<void>> apply_source(SourceChange change, Deadline deadline);
+  explicit ServerControl(std::unique_ptr<ControlBackend> backend);
 
-  class Impl;
-  explicit ServerControl(std::unique_ptr<Impl> impl);
-  std::unique_ptr<Impl> impl_;
+  std::unique_ptr<ControlBackend> backend_;
 };
 
 }  // namespace topology::mysql

@@ -1,0 +1,183 @@
+// The changes that can be made to a server, as data.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "topology/binlog_coordinates.hpp"
+#include "topology/mysql/connect_options.hpp"
+#include "topology/server_state.hpp"
+#include "topology/views.hpp"
+
+namespace topology::mysql {
+
+// Where a replica finds its place in its new source's log.
+enum class Positioning {
+  automatic,       // by GTID, as the replica did before: MySQL SOURCE_AUTO_POSITION = 1, MariaDB slave_pos
+  former_primary,  // by GTID, for a server that had transactions of its own: MariaDB MASTER_DEMOTE_TO_SLAVE where it
+                   // exists
+  coordinates,     // by file and position: SourceChange::coordinates
+};
+
+// Which threads run once a replica has its new source: a backup or a person may have stopped one on purpose.
+enum class ThreadsAfterChange { both, receiver, applier, none };
+
+// What a replica is told of its new source. What is not said stays as the server has it, the password included.
+struct SourceChange {
+  std::string channel;  // "" is the default one
+  InstanceKey source;
+  Positioning positioning = Positioning::automatic;
+  std::optional<Credentials> credentials;  // must be there for a channel that the server does not have yet
+  // How the connection is encrypted: as on a sibling, for a channel that the server does not have yet.
+  std::optional<ReplicationTls> tls = std::nullopt;
+  ThreadsAfterChange threads = ThreadsAfterChange::both;
+  BinlogCoordinates coordinates{};  // in the new source's binary log
+};
+
+// What braces become in a call: see topology/views.hpp.
+struct SourceChangeView {
+  std::string_view channel{};
+  MemberKey source{};
+  Positioning positioning = Positioning::automatic;
+  std::optional<CredentialsView> credentials{};
+  Borrowed<std::optional<ReplicationTls>> tls{};
+  ThreadsAfterChange threads = ThreadsAfterChange::both;
+
+  operator SourceChange() const {
+    return {std::string(channel), source, positioning, credentials, tls.value_or(std::nullopt), threads};
+  }
+};
+
+// How many acknowledgements a semi-synchronous source waits for.
+struct SemiSyncSource {
+  bool enabled = false;
+  std::uint32_t wait_for_replica_count = 0;  // MySQL only; MariaDB always waits for one
+};
+
+struct SemiSyncReplica {
+  bool enabled = false;  // takes effect when the receiver starts next
+};
+
+enum class ReplicationThreads { receiver, applier, both };
+
+struct StartThreads {
+  std::string channel;
+  ReplicationThreads threads = ReplicationThreads::both;
+};
+
+struct StopThreads {
+  std::string channel;
+  ReplicationThreads threads = ReplicationThreads::both;
+};
+
+// Starts the applier, which stops by itself at these coordinates of its source's binary log.
+struct ApplyUntil {
+  std::string channel;
+  BinlogCoordinates coordinates;
+};
+
+// Removes the channel with its account and relay logs.
+struct ForgetSource {
+  std::string channel;
+};
+
+// Both threads must be stopped.
+struct SetDelay {
+  std::string channel;
+  std::chrono::seconds delay{0};
+};
+
+// Skips the transaction at which the applier has stopped, by sql_slave_skip_counter, and starts the applier.
+struct SkipTransaction {
+  std::string channel;
+  BinlogCoordinates stopped_at;  // so that a repetition skips no second one
+};
+
+// MariaDB has no super_read_only, and takes it for read_only.
+enum class WriteAccess { writable, read_only, super_read_only };
+
+struct SetWriteAccess {
+  WriteAccess access = WriteAccess::writable;
+};
+
+// See ServerControl::persist_role().
+struct PersistRole {};
+
+// FLUSH TABLES WITH READ LOCK, which also holds up privileged writers and XA commits. It ends with the session.
+struct LockCommits {};
+
+// A session of the own account.
+struct EndSession {
+  std::uint64_t id = 0;
+};
+struct EndClientSessions {};
+struct KillApplier {};
+struct KillQuery {
+  std::uint64_t id = 0;
+};
+
+struct ScheduledEvent {
+  std::string schema;
+  std::string name;
+  std::string definer;  // "user@host"
+};
+
+// An event that is not enabled is disabled as on a replica. It keeps its definer.
+struct SetEvent {
+  ScheduledEvent event;
+  bool enabled = false;
+};
+
+struct SetEventScheduler {
+  bool enabled = false;
+};
+
+struct FlushLogs {};
+
+// Deletes the binary logs before this one.
+struct PurgeLogs {
+  std::string file;
+};
+
+// MySQL: commits an empty transaction for each GTID.
+struct InjectEmpty {
+  TransactionSet transactions;
+};
+
+// MySQL: deletes all binary logs, and declares exactly these transactions as executed.
+struct ResetGtids {
+  TransactionSet executed;
+};
+
+// Logs a Pseudo-GTID marker: a statement without effect that drops the view of this name.
+struct WriteMarker {
+  std::string name;
+};
+
+using Change = std::variant<StartThreads, StopThreads, ApplyUntil, SourceChange, ForgetSource, SetDelay,
+                            SkipTransaction, SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica,
+                            EndSession, EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler,
+                            FlushLogs, PurgeLogs, InjectEmpty, ResetGtids, WriteMarker>;
+using Changes = std::vector<Change>;
+
+// The functions below are pure.
+
+// Nothing for a change whose effect a ServerState does not show.
+[[nodiscard]] std::optional<bool> is_in_effect(const Change& change, const ServerState& state);
+
+// What brings a server back to `before`, in order; empty when nothing is needed. Nothing for a change that cannot be
+// undone.
+[[nodiscard]] std::optional<Changes> inverse(const Change& change, const ServerState& before);
+
+// The channel whose unapplied relay log the change would delete; null when it deletes none.
+[[nodiscard]] const ReplicationChannel* discarded_relay_log(const Change& change, const ServerState& state);
+
+// Starts the threads that run in this state of a channel, and a receiver that has given up on an error.
+[[nodiscard]] Changes start_as_before(const ReplicationChannel& channel);
+
+}  // namespace topology::mysql

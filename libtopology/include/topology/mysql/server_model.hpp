@@ -1,0 +1,55 @@
+// A model of replicating servers, for dry runs and tests.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "topology/mysql/change.hpp"
+#include "topology/mysql/result_set.hpp"
+
+namespace topology::mysql {
+
+// Put it into ConnectOptions::model, and a ServerControl changes it instead of the server. A server that it does not
+// have yet is read when it is first connected to, and keeps answering the questions that changes do not affect.
+// Replication takes no time, and no client writes. Confined to one executor.
+class ServerModel {
+ public:
+  struct Server {
+    ServerState state{};
+    BinlogCoordinates log_position{};
+    bool is_real = false;
+    // Refuses connections. Receivers that were running get all that it has, as those of a healthy cluster would.
+    bool is_dead = false;
+    std::map<std::string, ResultSet> answers{};  // unless it is real: the rows of statements; others give none
+    std::set<std::uint64_t> sessions{};
+    std::uint64_t lock_holder = 0;  // the session of LockCommits
+  };
+
+  enum class Fault {
+    none,
+    refused,      // the server answers with an error
+    not_arrived,  // the session ends before the change
+    reply_lost,   // the session ends after it
+  };
+
+  std::map<InstanceKey, Server> servers;
+  std::set<InstanceKey> assumed_dead;  // real servers that count as dead once they have been read
+  // Asked before each change. May be empty.
+  std::function<Fault(const InstanceKey&, const Change&)> before_change;
+
+  void apply(Server& server, const Change& change);
+  // Lets every running thread catch up.
+  void replicate();
+  // Adds a server that has been read, possibly later than its sources.
+  void add(Server server);
+
+ private:
+  [[nodiscard]] Server* source_of(const ReplicationChannel& channel);
+  void replicate(Server& replica, ReplicationChannel& channel);
+};
+
+}  // namespace topology::mysql

@@ -1,0 +1,84 @@
+// What an operator asks of the servers, and what came of it.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "topology/binlog_coordinates.hpp"
+#include "topology/recovery/report.hpp"
+#include "topology/server_identity.hpp"
+
+namespace topology::operations {
+
+// Has a constructor, so that g++ 12 compiles it correctly inside co_await.
+struct Request {
+  Request() = default;
+  Request(std::string_view name, InstanceKey of, std::optional<InstanceKey> to = std::nullopt)
+      : operation(name), instance(std::move(of)), destination(std::move(to)) {}
+
+  std::string operation;  // a name in operations::table
+  InstanceKey instance;   // of a takeover: the master that the caller expects
+  std::optional<InstanceKey> destination;
+  std::string value;                   // see OperationRow::value_kind
+  std::optional<std::string> channel;  // needed only on a replica that has several and no default one
+  bool force = false;                  // overrides refusals that lose no transaction
+  bool accept_data_loss = false;       // a relay log may be deleted although no other server has its transactions
+  std::string tag;                     // the caller's name for it in Supervisor::running()
+  // Restricts an operation on the replicas of a server. May be empty.
+  std::function<bool(const InstanceKey&)> selects;
+  // Of a rejoin, which Supervisor fills in: see recovery::RejoinRequest.
+  std::vector<InstanceKey> siblings;
+  std::optional<ReplicationTls> tls;
+};
+
+enum class End {
+  done,
+  refused,     // nothing was changed
+  undone,      // it failed, and the servers are as before
+  partial,     // see Report::errors and Report::replicas
+  unfinished,  // the journal says what is left to do or undo
+};
+
+[[nodiscard]] std::string_view to_string(End end) noexcept;
+
+struct Statement {
+  InstanceKey server;
+  std::string text;  // without passwords
+
+  friend bool operator==(const Statement&, const Statement&) = default;
+};
+
+struct ReplicaResult {
+  InstanceKey key;
+  InstanceKey source;   // at the end
+  std::string method;   // for people: "by GTID, because …"
+  std::string error{};  // "" when it was moved
+};
+
+struct Report {
+  End end = End::refused;
+  std::string message{};  // for people
+  Error error{};          // why it failed; empty for End::done
+  // Who was promoted or chosen; of a rejoin or a move of replicas, their new source.
+  std::optional<InstanceKey> successor{};
+  BinlogCoordinates coordinates{};  // of a takeover: the successor's, before its first write
+  std::vector<ReplicaResult> replicas{};
+  std::vector<std::string> lines{};      // the answer to a question; the extra transactions that refuse a rejoin
+  std::uint64_t extra_transactions = 0;  // how many those are
+  std::vector<std::string> warnings{};
+  std::vector<std::string> errors{};  // of parts that failed
+  std::vector<Statement> statements{};
+  std::vector<recovery::StepReport> steps{};
+  std::string tree{};  // of a dry run: the cluster afterwards
+
+  // Of a takeover, for the fence list.
+  bool is_promoted = false;
+  std::vector<InstanceKey> may_be_writable{};
+  std::optional<ReplicationTls> tls{};  // that the successor had as a replica
+};
+
+}  // namespace topology::operations

@@ -1,0 +1,84 @@
+// Carries out a planned operation: a takeover, a rejoin, a move, or a change of one server.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "topology/hook_moment.hpp"
+#include "topology/operations/request.hpp"
+#include "topology/operations/table.hpp"
+#include "topology/recovery/pseudo_gtid.hpp"
+#include "topology/recovery/rejoin.hpp"
+#include "topology/topology.hpp"
+
+namespace topology::operations {
+
+// No function may block or throw.
+struct Options : recovery::RejoinOptions {
+  // For a replica to catch up with another server (ReasonableMaintenanceReplicationLagSeconds).
+  std::chrono::milliseconds catch_up_timeout{20'000};
+  std::chrono::milliseconds window_timeout{5000};  // for which a takeover may keep the master read-only
+  bool use_super_read_only = false;                // for set-read-only
+  std::size_t max_parallel_moves = 32;             // MaxConcurrentReplicaOperations
+  recovery::PseudoGtid pseudo_gtid{};
+  // From the name that a replica has for its source to the name in the topology, and back.
+  std::function<InstanceKey(const InstanceKey&)> resolve = std::identity();
+  std::function<InstanceKey(const InstanceKey&)> unresolve = std::identity();
+  // Fills in what operators have said of a server: promotion rule, veto, second choice.
+  std::function<void(recovery::Contender&)> describe = [](recovery::Contender&) {};
+};
+
+// Shared between an operation and whoever started it, on one executor.
+struct Handle {
+  bool is_canceled = false;                   // it undoes its changes as soon as it can, unless it is committed
+  bool is_committed = false;                  // a takeover has passed its point of no return
+  std::vector<recovery::StepReport> steps{};  // so far
+};
+
+// Each may be empty.
+struct Ports {
+  // Returns when the journal survives this program. "" ends it. After an error nothing more is changed.
+  std::function<boost::asio::awaitable<Result<void>>(std::string journal)> save{};
+  // Asked before each change. After a "no" nothing more is changed or undone.
+  std::function<boost::asio::awaitable<bool>()> may_act{};
+  // True when commands ran. An error of a hook before the window refuses the takeover.
+  std::function<boost::asio::awaitable<Result<bool>>(HookMoment, const Report&)> run_hooks{};
+  std::function<boost::asio::awaitable<Result<void>>(InstanceKey master)> publish{};
+  // A takeover has replaced the master, or gives up a candidate that may be writable. Returns when that is stored.
+  std::function<boost::asio::awaitable<Result<void>>(const Report&)> record{};
+  std::shared_ptr<Handle> handle = std::make_shared<Handle>();
+};
+
+// Each change is journaled with its inverse before it is made, sent only to the server that the topology knows at that
+// address, and read back. A failure undoes what can be undone. The topology says which servers there are; what they
+// do is read from them.
+//
+// These run on the caller's executor, which must run one handler at a time; the caller must not be cancelled.
+[[nodiscard]] boost::asio::awaitable<Report> run(Request request, std::shared_ptr<const Topology> topology,
+                                                 Options options, Ports ports);
+
+// The same operation on a model of the servers, which are only read.
+[[nodiscard]] boost::asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology> topology,
+                                                     Options options);
+
+// Ends the sessions of an interrupted operation, then undoes it or, if it was committed, finishes it.
+[[nodiscard]] boost::asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topology> topology,
+                                                    Options options, Ports ports);
+
+struct JournalSummary {
+  Request request;
+  std::vector<InstanceKey> servers;
+};
+// Errors: Errc::parse_error.
+[[nodiscard]] Result<JournalSummary> summarize(std::string_view journal);
+
+// The cluster of a server as the model has it, one server a line.
+[[nodiscard]] std::string modeled_tree(const Topology& topology, const InstanceKey& member,
+                                       const mysql::ServerModel& model);
+
+}  // namespace topology::operations

@@ -1,0 +1,272 @@
+// Sources: MySQL Reference Manual 5.7 to 9.x, "Replication Statements", "ALTER EVENT Statement", "Skipping
+// Transactions"; MariaDB Knowledge Base, "Replication Statements", "ALTER EVENT", "SET GLOBAL SQL_SLAVE_SKIP_COUNTER".
+#include "control/change_statements.hpp"
+
+#include "control/failover_settings.hpp"
+#include "core/format.hpp"
+#include "core/overloaded.hpp"
+
+namespace topology::mysql {
+
+namespace {
+
+using Planned = ControlBackend::Answer<ControlStatements>;
+
+std::string identifier(std::string_view name) {
+  std::string text = "`";
+  for (const char letter : name) {
+    text.append(letter == '`' ? 2 : 1, letter);
+  }
+  return text + "`";
+}
+
+bool has_new_words(const ServerVersion& version) noexcept {
+  return !version.is_mariadb() && version.has_replica_words();
+}
+
+bool is_one_line(std::string_view text) noexcept {
+  return text.find_first_of(std::string_view("\0\r\n", 3)) == std::string_view::npos;
+}
+
+// "" when it is not there, or no number.
+std::string_view heartbeat_of(const ResultSet& periods, std::string_view channel) noexcept {
+  for (std::size_t i = 0; i < periods.size(); ++i) {
+    const auto period = periods.row(i).text("Slave_heartbeat_period");
+    if (periods.row(i).text("Connection_name") == channel &&
+        period.find_first_not_of("0123456789.") == std::string_view::npos) {
+      return period;
+    }
+  }
+  return {};
+}
+
+// Looked for before replication is stopped for the change; "" when it can succeed.
+std::string why_impossible(const SourceChange& change, const ReplicationChannel* before) {
+  // "//" before a host name detaches the replica from it, which is wanted.
+  if (!change.source.reattached().is_valid() || !is_one_line(change.source.hostname)) {
+    return "'" + change.source.to_string() + "' is no replication source";
+  }
+  if (change.credentials && !(is_one_line(change.credentials->user) && is_one_line(change.credentials->password))) {
+    return "replication credentials with a line break";  // MariaDB stores lines
+  }
+  if (!change.credentials && (before == nullptr || before->user.empty())) {
+    return "the server has no replication credentials for channel '" + change.channel + "'";
+  }
+  if (change.positioning == Positioning::coordinates && change.coordinates.empty()) {
+    return "its position in the binary log of " + change.source.to_string() + " is not known";
+  }
+  return {};
+}
+
+Planned source_statements(ControlBackend& backend, SourceChange change, Deadline deadline) {
+  const auto state = co_await backend.read_state(deadline);
+  if (!state) {
+    co_return state.error();
+  }
+  const auto* const before = state->channel(change.channel);
+  if (const auto reason = why_impossible(change, before); !reason.empty()) {
+    co_return make_error(Errc::invalid_argument, format("{}: {}", backend.server.key, reason));
+  }
+  if (before != nullptr && before->source == change.source && before->is_replicating() && !change.credentials &&
+      change.positioning != Positioning::coordinates) {
+    co_return ControlStatements();
+  }
+  if (before != nullptr && before->tls.allowed && !change.tls) {
+    change.tls = before->tls;
+  }
+  const auto periods = co_await read_heartbeat_periods(backend, deadline);
+  const auto heartbeat = periods ? heartbeat_of(*periods, change.channel) : std::string_view();
+  co_return change_source_statements(state->version, change, before, heartbeat);
+}
+
+Planned kill_applier_statements(ControlBackend& backend, Deadline deadline) {
+  const auto state = co_await backend.read_state(deadline);
+  if (!state) {
+    co_return state.error();
+  }
+  if (state->channels.size() != 1) {
+    co_return make_error(Errc::unsupported, backend.server.key.to_string() + ": it has several appliers");
+  }
+  auto question = applier_sessions_statement(state->version);
+  const auto rows = co_await ask_one(backend, std::move(question), deadline);
+  if (!rows) {
+    co_return rows.error();
+  }
+  auto sessions = session_ids(*rows);
+  if (!state->version.is_mariadb()) {
+    // A client of a writable co-master owns a GTID, too, while it commits.
+    std::erase_if(sessions, [&](std::uint64_t id) { return std::ranges::count(state->gtid_owners, id) == 0; });
+  }
+  co_return kill_statements(sessions);
+}
+
+Planned persist_statements(ControlBackend& backend, Deadline deadline) {
+  auto statements = role_origin_statements(backend.server.version);
+  if (statements.empty()) {
+    co_return statements;
+  }
+  const auto origins = co_await backend.ask(std::move(statements), deadline);
+  if (!origins) {
+    co_return origins.error();
+  }
+  if (!must_persist_role(origins->front())) {
+    co_return ControlStatements();
+  }
+  const auto state = co_await backend.read_state(deadline);
+  if (!state) {
+    co_return state.error();
+  }
+  co_return persist_role_statements(backend.server.variables, *state);
+}
+
+Planned at_once(ControlStatements statements) {
+  co_return statements;
+}
+
+Planned one(std::string text, Need need) {
+  return at_once({{.text = std::move(text), .need = need}});
+}
+
+ControlStatements access_statements(const ServerVersion& version, WriteAccess access, std::chrono::milliseconds limit) {
+  if (access == WriteAccess::writable) {
+    return writable_statements(version);
+  }
+  auto statements = read_only_statements(version, limit);
+  if (access == WriteAccess::read_only && !version.is_mariadb()) {
+    statements.back().text = "SET GLOBAL read_only = 1";
+    statements.push_back({.text = "SET GLOBAL super_read_only = 0", .need = Need::read_only});
+  }
+  return statements;
+}
+
+ControlStatements lock_statements(const ServerVersion& version, std::chrono::milliseconds limit) {
+  const auto seconds = std::max<std::int64_t>(limit / std::chrono::seconds(1), 1);
+  const auto wait =
+      version.is_mariadb() ? "max_statement_time = " + seconds_text(limit) : format("lock_wait_timeout = {}", seconds);
+  return {{.text = "SET SESSION " + wait, .purpose = Purpose::prepare},
+          {.text = "FLUSH TABLES WITH READ LOCK", .need = Need::replication_reset}};
+}
+
+std::string until_text(const ServerVersion& version, const ApplyUntil& until) {
+  const auto* const prefix = has_new_words(version) ? "SOURCE" : "MASTER";
+  const auto condition = format(" SQL_THREAD UNTIL {}_LOG_FILE = {}, {}_LOG_POS = {}", prefix,
+                                mysql::quoted(until.coordinates.file), prefix, until.coordinates.position);
+  return version.is_mariadb() ? "START SLAVE" + mariadb_connection(until.channel) + condition
+                              : format("START{}{}{}", replica_word(version), condition, mysql_channel(until.channel));
+}
+
+std::string delay_text(const ServerVersion& version, const SetDelay& set) {
+  if (version.is_mariadb()) {
+    return format("CHANGE MASTER{} TO MASTER_DELAY = {}", mariadb_connection(set.channel), set.delay.count());
+  }
+  return format("CHANGE {}_DELAY = {}{}", has_new_words(version) ? "REPLICATION SOURCE TO SOURCE" : "MASTER TO MASTER",
+                set.delay.count(), mysql_channel(set.channel));
+}
+
+ControlStatements skip_statements(const ServerVersion& version, const std::string& channel) {
+  ControlStatements statements;
+  if (version.is_mariadb()) {
+    statements.push_back(
+        {.text = "SET SESSION default_master_connection = " + mysql::quoted(channel), .purpose = Purpose::prepare});
+  }
+  statements.push_back(
+      {.text = format("SET GLOBAL sql_{}_skip_counter = 1", has_new_words(version) ? "replica" : "slave"),
+       .need = version.is_mariadb() ? Need::replication_threads : Need::variables});
+  statements.push_back(start_statements(version, channel, ReplicationThreads::applier).front());
+  return statements;
+}
+
+// Without DEFINER the account that alters an event becomes its definer.
+std::string event_text(const ServerVersion& version, const SetEvent& set) {
+  const std::string_view definer = set.event.definer;
+  const auto at = std::min(definer.rfind('@'), definer.size());
+  const auto host = definer.substr(std::min(at + 1, definer.size()));
+  const bool new_words = !version.is_mariadb() && version.number >= VersionNumber{8, 2, 0};
+  return format("ALTER DEFINER = {}{} EVENT {}.{} {}", identifier(definer.substr(0, at)),
+                host.empty() ? "" : "@" + identifier(host), identifier(set.event.schema), identifier(set.event.name),
+                set.enabled ? "ENABLE"
+                : new_words ? "DISABLE ON REPLICA"
+                            : "DISABLE ON SLAVE");
+}
+
+ControlStatements inject_statements(const MysqlGtidSet& gtids) {
+  ControlStatements statements;
+  for (const auto& [source, intervals] : gtids.sources()) {
+    const auto name = source.uuid + ":" + (source.tag.empty() ? "" : source.tag + ":");
+    for (const auto& interval : intervals) {
+      for (auto sequence = interval.first; sequence <= interval.last; ++sequence) {
+        statements.push_back(
+            {.text = format("SET SESSION gtid_next = '{}{}'", name, sequence), .need = Need::variables});
+        statements.push_back({.text = "BEGIN"});
+        statements.push_back({.text = "COMMIT"});
+      }
+    }
+  }
+  statements.push_back(
+      {.text = "SET SESSION gtid_next = 'AUTOMATIC'", .need = Need::variables, .purpose = Purpose::restore});
+  return statements;
+}
+
+ControlStatements reset_statements(const ServerVersion& version, const TransactionSet& executed) {
+  return {{.text = version.has_binary_log_status() ? "RESET BINARY LOGS AND GTIDS" : "RESET MASTER",
+           .need = Need::replication_reset},
+          {.text = "SET GLOBAL gtid_purged = " + mysql::quoted(executed.to_string()), .need = Need::variables}};
+}
+
+}  // namespace
+
+ControlStatements kill_statements(const std::vector<std::uint64_t>& sessions) {
+  ControlStatements statements;
+  for (const auto id : sessions) {
+    statements.push_back(end_session_statement(id, Need::end_sessions));
+    statements.back().purpose = Purpose::restore;
+  }
+  return statements;
+}
+
+Planned statements_for(ControlBackend& backend, const Change& change, Deadline deadline) {
+  const auto& version = backend.server.version;
+  const auto& variables = backend.server.variables;
+  return std::visit(
+      Overloaded{
+          [&](const StartThreads& start) { return at_once(start_statements(version, start.channel, start.threads)); },
+          [&](const StopThreads& stop) { return at_once(stop_statements(version, stop.channel, stop.threads)); },
+          [&](const ApplyUntil& until) { return one(until_text(version, until), Need::replication_threads); },
+          [&](const SourceChange& source) { return source_statements(backend, source, deadline); },
+          [&](const ForgetSource& forget) { return at_once(forget_source_statements(version, forget.channel)); },
+          [&](const SetDelay& set) { return one(delay_text(version, set), Need::replication_threads); },
+          [&](const SkipTransaction& skip) { return at_once(skip_statements(version, skip.channel)); },
+          [&](const SetWriteAccess& set) {
+            return at_once(access_statements(version, set.access, server_limit(deadline)));
+          },
+          [&](const PersistRole&) { return persist_statements(backend, deadline); },
+          [&](const LockCommits&) { return at_once(lock_statements(version, server_limit(deadline))); },
+          [&](const SemiSyncSource& source) { return at_once(semi_sync_source_statements(variables, source)); },
+          [&](const SemiSyncReplica& replica) {
+            return at_once(semi_sync_replica_statements(variables, replica.enabled));
+          },
+          [](const EndSession& end) { return at_once({end_session_statement(end.id, Need::nothing)}); },
+          [](const EndClientSessions&) { return at_once({}); },  // see ServerControl::end_client_sessions()
+          [&](const KillApplier&) { return kill_applier_statements(backend, deadline); },
+          [](const KillQuery& kill) { return one(format("KILL QUERY {}", kill.id), Need::end_sessions); },
+          [&](const SetEvent& set) { return one(event_text(version, set), Need::events); },
+          [](const SetEventScheduler& set) {
+            return one(format("SET GLOBAL event_scheduler = {}", set.enabled ? "ON" : "OFF"), Need::variables);
+          },
+          [](const FlushLogs&) { return one("FLUSH BINARY LOGS", Need::replication_reset); },
+          [](const PurgeLogs& purge) {
+            return one("PURGE BINARY LOGS TO " + mysql::quoted(purge.file), Need::purge_logs);
+          },
+          [](const InjectEmpty& inject) {
+            const auto* gtids = inject.transactions.mysql();
+            return at_once(gtids == nullptr ? ControlStatements() : inject_statements(*gtids));
+          },
+          [&](const ResetGtids& reset) { return at_once(reset_statements(version, reset.executed)); },
+          // In the spelling that PseudoGTIDPattern settings for the Go program expect.
+          [](const WriteMarker& marker) {
+            return one("drop view if exists `_pseudo_gtid_`." + identifier(marker.name), Need::nothing);
+          }},
+      change);
+}
+
+}  // namespace topology::mysql

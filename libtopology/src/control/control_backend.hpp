@@ -1,0 +1,74 @@
+// What ServerControl needs of a server: a real one or its model.
+#pragma once
+
+#include <algorithm>
+#include <boost/asio/awaitable.hpp>
+#include <chrono>
+#include <vector>
+
+#include "control/control_statements.hpp"
+#include "topology/mysql/result_set.hpp"
+
+namespace topology::mysql {
+
+// Learned when the session is opened.
+struct ConnectedServer {
+  InstanceKey key;
+  ServerVersion version;
+  VariableNames variables;  // those that matter here and that the server has
+  std::string account;      // CURRENT_USER()
+  ServerIdentity identity;
+  std::uint64_t connection_id = 0;
+  bool has_performance_schema = false;
+};
+
+// Transactions, or coordinates in the binary log of a channel's source.
+struct Applied {
+  TransactionSet transactions{};
+  std::string channel{};
+  BinlogCoordinates coordinates{};
+};
+
+// One call at a time; the terms are those of ServerControl.
+class ControlBackend {
+ public:
+  template <class Value>
+  using Answer = boost::asio::awaitable<Result<Value>>;
+
+  virtual ~ControlBackend() = default;
+
+  [[nodiscard]] virtual bool is_alive() const noexcept = 0;
+  virtual void set_liveness_interval(std::chrono::milliseconds interval) noexcept = 0;
+  // The rows of statements that change nothing, in one round trip.
+  virtual Answer<std::vector<ResultSet>> ask(ControlStatements statements, Deadline deadline) = 0;
+  virtual Answer<ServerState> read_state(Deadline deadline) = 0;
+  virtual Answer<BinlogCoordinates> read_log_position(Deadline deadline) = 0;
+  virtual Answer<bool> is_commit_blocked(Deadline deadline) = 0;
+  // False when it is not applied shortly before the deadline.
+  virtual Answer<bool> wait(Applied wanted, Deadline deadline) = 0;
+  // A server executes the statements; a model takes the effect of the change, which outlives the call.
+  virtual Answer<void> execute(const Change& change, ControlStatements statements, Deadline deadline) = 0;
+
+  ConnectedServer server;
+  decltype(ConnectOptions::on_statement) on_statement;
+  // Client sessions that were ended beside one that could not be. MySQL does not list one as killed while its commit
+  // waits for a semi-sync replica (seen on 9.7).
+  std::vector<std::uint64_t> killed;
+};
+
+[[nodiscard]] ControlBackend::Answer<ResultSet> ask_one(ControlBackend& backend, ControlStatement statement,
+                                                        Deadline deadline);
+// Rows of client_sessions_statement().
+[[nodiscard]] ControlBackend::Answer<ResultSet> read_client_sessions(ControlBackend& backend, Deadline deadline);
+// Rows of heartbeat_statements().
+[[nodiscard]] ControlBackend::Answer<ResultSet> read_heartbeat_periods(ControlBackend& backend, Deadline deadline);
+[[nodiscard]] std::vector<std::uint64_t> session_ids(const ResultSet& sessions);
+
+// How long the server may wait so that its answer arrives before the deadline.
+[[nodiscard]] inline std::chrono::milliseconds server_limit(Deadline deadline) {
+  using std::chrono::milliseconds;
+  const auto left = std::chrono::duration_cast<milliseconds>(deadline - std::chrono::steady_clock::now());
+  return std::max(left - std::clamp(left / 10, milliseconds(50), milliseconds(1000)), milliseconds(10));
+}
+
+}  // namespace topology::mysql

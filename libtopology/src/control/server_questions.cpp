@@ -1,0 +1,306 @@
+// The calls of ServerControl that only read.
+#include <utility>
+
+#include "control/control_backend.hpp"
+#include "control/failover_settings.hpp"
+#include "core/format.hpp"
+#include "mysql/without_throwing.hpp"
+#include "topology/mysql/server_control.hpp"
+
+namespace topology::mysql {
+
+namespace {
+
+template <class Value>
+using Answer = ControlBackend::Answer<Value>;
+using Texts = std::vector<std::string>;
+
+// Asks one statement, and gives what `decode` makes of its rows.
+template <class Value>
+Answer<Value> decoded(ControlBackend& backend, ControlStatement statement, Deadline deadline,
+                      std::function<Value(const ResultSet&)> decode) {
+  auto asking = ask_one(backend, std::move(statement), deadline);
+  const auto rows = co_await without_throwing(std::move(asking));
+  if (!rows) {
+    co_return rows.error();
+  }
+  co_return decode(*rows);
+}
+
+Texts first_column(const ResultSet& rows) {
+  Texts texts;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    texts.emplace_back(rows.row(i).text(std::size_t{0}));
+  }
+  return texts;
+}
+
+bool has_rows(const ResultSet& rows) {
+  return !rows.empty();
+}
+
+std::string describe_session(const Row& row) {
+  return format("session {} of {}@{} ({}, {} s)", row.text("ID"), row.text("USER"), row.text("HOST"),
+                row.text("COMMAND"), row.text("TIME"));
+}
+
+Answer<TransactionSet> purged_of(ControlBackend& backend, Deadline deadline) {
+  auto question = binary_logs_statement();
+  auto rows = co_await ask_one(backend, std::move(question), deadline);
+  if (rows && !rows->empty()) {
+    question = log_start_statement(rows->row(0).text(std::size_t{0}));
+    rows = co_await ask_one(backend, std::move(question), deadline);
+  }
+  if (!rows) {
+    co_return rows.error();
+  }
+  co_return TransactionSet::parse(Flavour::mariadb, rows->empty() ? "" : rows->row(0).text(std::size_t{0}));
+}
+
+Answer<void> wait_for_applier(ControlBackend& backend, Applied wanted, Deadline deadline) {
+  // MASTER_GTID_WAIT looks at gtid_slave_pos only and would wait for ever for what was written here.
+  if (backend.server.version.is_mariadb() && wanted.coordinates.empty()) {
+    const auto state = co_await backend.read_state(deadline);
+    if (!state) {
+      co_return state.error();
+    }
+    wanted.transactions = wanted.transactions.subtracted(state->executed);
+  }
+  if (wanted.transactions.empty() && wanted.coordinates.empty()) {
+    co_return Result<void>();
+  }
+  const auto limit = server_limit(deadline);
+  const auto applied = co_await backend.wait(wanted, deadline);
+  if (!applied || *applied) {
+    co_return applied ? Result<void>() : Result<void>(applied.error());
+  }
+  const auto what = wanted.coordinates.empty() ? wanted.transactions.to_string() : wanted.coordinates.to_string();
+  co_return make_error(Errc::timeout,
+                       format("{}: not applied within {} ms: {}", backend.server.key, limit.count(), what));
+}
+
+Answer<Texts> busy_sessions(ControlBackend& backend, Deadline deadline) {
+  const auto sessions = co_await read_client_sessions(backend, deadline);
+  if (!sessions) {
+    co_return sessions.error();
+  }
+  Texts busy;
+  const auto ids = session_ids(*sessions);
+  for (std::size_t i = 0; i < sessions->size(); ++i) {
+    const auto command = sessions->row(i).text("COMMAND");
+    if (command != "Sleep" && command != "Killed" && std::ranges::count(backend.killed, ids[i]) == 0) {
+      busy.push_back(describe_session(sessions->row(i)));
+    }
+  }
+  co_return busy;
+}
+
+Answer<FailoverSettings> failover_settings_of(ControlBackend& backend, Deadline deadline) {
+  const auto& server = backend.server;
+  auto statements = failover_settings_statements(server.version, server.variables);
+  const auto answers = co_await backend.ask(std::move(statements), deadline);
+  if (!answers) {
+    co_return answers.error();
+  }
+  auto settings = decode_failover_settings(*answers, server.version, server.account);
+  const auto periods = co_await read_heartbeat_periods(backend, deadline);
+  if (!periods && periods.error().code == Errc::access_denied && !server.version.is_mariadb()) {
+    settings.optional_grants.push_back(
+        {grant_text("SELECT", server.account, "performance_schema.replication_connection_configuration"),
+         "a replica keeps its heartbeat period when its source changes"});
+  }
+  co_return settings;
+}
+
+// A statement that has run for a second and is no plain SELECT holds up read-only, and so does a rollback.
+ControlStatement long_writes_statement() {
+  return {.text =
+              "SELECT ID, USER, HOST, COMMAND, TIME FROM information_schema.processlist "
+              "WHERE USER NOT IN ('system user', 'event_scheduler') AND TIME >= 1 AND (COMMAND = 'Killed' OR "
+              "(COMMAND IN ('Query', 'Execute') AND (INFO LIKE '%FOR UPDATE%' OR "
+              "INFO REGEXP '^[[:space:]]*(/[*].*[*]/)?[[:space:]]*(INSERT|UPDATE|DELETE|REPLACE|LOAD|ALTER|CREATE|DROP|"
+              "RENAME|TRUNCATE|OPTIMIZE|REPAIR|CALL|COMMIT|FLUSH|LOCK)')))",
+          .need = Need::see_sessions};
+}
+
+// XA RECOVER needs XA_RECOVER_ADMIN on MySQL 8, and SHOW OPEN TABLES lists only tables that the account may read.
+Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
+  auto question = long_writes_statement();
+  const auto writes = co_await ask_one(backend, std::move(question), deadline);
+  if (!writes) {
+    co_return writes.error();
+  }
+  Texts blockers;
+  for (std::size_t i = 0; i < writes->size(); ++i) {
+    blockers.push_back("a long write in " + describe_session(writes->row(i)));
+  }
+  question = {.text = "XA RECOVER"};
+  const auto prepared = co_await ask_one(backend, std::move(question), deadline);
+  if (prepared && !prepared->empty()) {
+    blockers.push_back(format("{} prepared XA transactions (XA RECOVER lists them)", prepared->size()));
+  }
+  question = {.text = "SHOW OPEN TABLES WHERE In_use > 0"};
+  const auto tables = co_await ask_one(backend, std::move(question), deadline);
+  const auto busy = co_await busy_sessions(backend, deadline);
+  for (std::size_t i = 0; tables && busy && busy->empty() && i < tables->size(); ++i) {
+    blockers.push_back(format("LOCK TABLES on {}.{}", tables->row(i).text("Database"), tables->row(i).text("Table")));
+  }
+  co_return blockers;
+}
+
+Answer<std::vector<ScheduledEvent>> enabled_events(ControlBackend& backend, Deadline deadline) {
+  ControlStatements statements;
+  statements.push_back({.text = "SHOW GRANTS"});
+  statements.push_back(
+      {.text = "SELECT EVENT_SCHEMA, EVENT_NAME, DEFINER FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"});
+  const auto answers = co_await backend.ask(std::move(statements), deadline);
+  if (!answers) {
+    co_return answers.error();
+  }
+  const auto& rows = answers->back();
+  if (rows.empty() && !has_privilege(answers->front(), "EVENT") && !has_privilege(answers->front(), "ALL PRIVILEGES")) {
+    co_return make_error(Errc::access_denied,
+                         grant_text(privilege_for(Need::events, backend.server.version), backend.server.account));
+  }
+  std::vector<ScheduledEvent> events;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const auto column = [row = rows.row(i)](std::size_t index) { return std::string(row.text(index)); };
+    events.push_back({column(0), column(1), column(2)});
+  }
+  co_return events;
+}
+
+std::vector<LogEvent> decode_events(const ResultSet& rows) {
+  std::vector<LogEvent> events;
+  events.reserve(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const auto row = rows.row(i);
+    auto& event = events.emplace_back();
+    event.position = row.number<std::uint64_t>("Pos").value_or(0);
+    event.type = row.text("Event_type");
+    event.server_id = row.number<std::uint32_t>("Server_id").value_or(0);
+    event.end = row.number<std::uint64_t>("End_log_pos").value_or(0);
+    event.info = row.text("Info");
+  }
+  return events;
+}
+
+}  // namespace
+
+std::vector<std::uint64_t> session_ids(const ResultSet& sessions) {
+  std::vector<std::uint64_t> ids;
+  for (std::size_t i = 0; i < sessions.size(); ++i) {
+    ids.push_back(sessions.row(i).number<std::uint64_t>("ID").value_or(0));
+  }
+  return ids;
+}
+
+Answer<ResultSet> ask_one(ControlBackend& backend, ControlStatement statement, Deadline deadline) {
+  ControlStatements statements;
+  statements.push_back(std::move(statement));
+  auto answers = co_await backend.ask(std::move(statements), deadline);
+  if (!answers) {
+    co_return answers.error();
+  }
+  co_return std::move(answers->front());
+}
+
+// performance_schema.processlist is there but empty while performance_schema is off.
+Answer<ResultSet> read_client_sessions(ControlBackend& backend, Deadline deadline) {
+  const auto& server = backend.server;
+  const bool is_filled = server.version.has_performance_schema_processlist() && server.has_performance_schema;
+  const auto list = is_filled ? SessionList::performance_schema : SessionList::information_schema;
+  return ask_one(backend, client_sessions_statement(server.version, list), deadline);
+}
+
+Answer<ResultSet> read_heartbeat_periods(ControlBackend& backend, Deadline deadline) {
+  auto rows = Result<ResultSet>();
+  auto statements = heartbeat_statements(backend.server.version);
+  for (auto& statement : statements) {
+    rows = co_await ask_one(backend, std::move(statement), deadline);
+    if (rows || !backend.is_alive()) {
+      break;
+    }
+  }
+  co_return rows;
+}
+
+Answer<ServerState> ServerControl::read_state(Deadline deadline) {
+  return without_throwing(backend_->read_state(deadline));
+}
+Answer<BinlogCoordinates> ServerControl::read_log_position(Deadline deadline) {
+  return without_throwing(backend_->read_log_position(deadline));
+}
+Answer<TransactionSet> ServerControl::read_purged(Deadline deadline) {
+  return without_throwing(purged_of(*backend_, deadline));
+}
+Answer<bool> ServerControl::is_commit_blocked(Deadline deadline) {
+  return without_throwing(backend_->is_commit_blocked(deadline));
+}
+Answer<void> ServerControl::wait_until_applied(TransactionSet transactions, Deadline deadline) {
+  return without_throwing(wait_for_applier(*backend_, {.transactions = std::move(transactions)}, deadline));
+}
+Answer<void> ServerControl::wait_for_position(std::string channel, BinlogCoordinates coordinates, Deadline deadline) {
+  return without_throwing(
+      wait_for_applier(*backend_, {.channel = std::move(channel), .coordinates = std::move(coordinates)}, deadline));
+}
+Answer<Texts> ServerControl::busy_client_sessions(Deadline deadline) {
+  return without_throwing(busy_sessions(*backend_, deadline));
+}
+Answer<FailoverSettings> ServerControl::read_failover_settings(Deadline deadline) {
+  return without_throwing(failover_settings_of(*backend_, deadline));
+}
+Answer<Texts> ServerControl::find_write_blockers(Deadline deadline) {
+  return without_throwing(write_blockers(*backend_, deadline));
+}
+Answer<std::vector<ScheduledEvent>> ServerControl::read_enabled_events(Deadline deadline) {
+  return without_throwing(enabled_events(*backend_, deadline));
+}
+
+Answer<Texts> ServerControl::missing_grants(Deadline deadline) {
+  return decoded<Texts>(*backend_, {.text = "SHOW GRANTS"}, deadline, [this](const ResultSet& rows) {
+    Texts grants;
+    for (const auto privilege : missing_privileges(rows, version())) {
+      grants.push_back(grant_text(privilege, backend_->server.account));
+    }
+    return grants;
+  });
+}
+
+Answer<bool> ServerControl::has_session(std::uint64_t connection_id, Deadline deadline) {
+  auto text = format("SELECT ID FROM information_schema.processlist WHERE ID = {}", connection_id);
+  return decoded<bool>(*backend_, {.text = std::move(text)}, deadline, has_rows);
+}
+
+Answer<bool> ServerControl::uses_xa(Deadline deadline) {
+  return decoded<bool>(
+      *backend_,
+      {.text = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_xa_prepare', 'Com_xa_commit') AND Value <> '0'"},
+      deadline, has_rows);
+}
+
+Answer<Texts> ServerControl::read_binary_logs(Deadline deadline) {
+  return decoded<Texts>(*backend_, binary_logs_statement(), deadline, first_column);
+}
+
+Answer<std::vector<LogEvent>> ServerControl::read_log_events(LogRange range, Deadline deadline) {
+  const bool is_relay = range.from.type == LogType::relay;
+  const bool is_mariadb = version().is_mariadb();
+  auto text = format("SHOW {} EVENTS IN {} FROM {} LIMIT {}{}",
+                     is_relay ? "RELAYLOG" + (is_mariadb ? mariadb_connection(range.channel) : "") : "BINLOG",
+                     mysql::quoted(range.from.file), range.from.position, range.events,
+                     is_relay && !is_mariadb ? mysql_channel(range.channel) : "");
+  const auto need = is_relay && is_mariadb ? Need::replication_status : Need::read_logs;
+  return decoded<std::vector<LogEvent>>(*backend_, {.text = std::move(text), .need = need}, deadline, decode_events);
+}
+
+Answer<std::string> ServerControl::read_variable(std::string name, Deadline deadline) {
+  return decoded<std::string>(*backend_, {.text = "SELECT @@GLOBAL." + std::move(name)}, deadline,
+                              [](const ResultSet& rows) { return join(first_column(rows), ""); });
+}
+
+Answer<ResultSet> ServerControl::select(std::string query, std::string name, Deadline deadline) {
+  return without_throwing(ask_one(*backend_, {.text = std::move(query), .shown = std::move(name)}, deadline));
+}
+
+}  // namespace topology::mysql

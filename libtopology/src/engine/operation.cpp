@@ -1,0 +1,404 @@
+// The journal holds, for each server, the changes that an interruption would leave to be made.
+#include "engine/operation.hpp"
+
+#include "core/pause.hpp"
+#include "engine/run_all.hpp"
+#include "topology/recovery/fence.hpp"
+
+namespace topology::operations {
+
+using Task = boost::asio::awaitable<void>;
+
+std::string text_of(const Error& error) {
+  const bool says_all = error.code == Errc::unsupported || error.code == Errc::invalid_argument ||
+                        error.code == Errc::canceled || error.code == Errc::query_failed ||
+                        error.code == Errc::access_denied;
+  return says_all ? error.context : error.message();
+}
+
+std::string_view to_string(End end) noexcept {
+  constexpr std::array<std::string_view, 5> names{"done", "refused", "undone", "partial", "unfinished"};
+  return names.at(static_cast<std::size_t>(end));
+}
+
+Operation::Operation(const boost::asio::any_io_executor& executor, Request asked, std::shared_ptr<const Topology> fleet,
+                     Options with, Ports from)
+    : request(std::move(asked)),
+      row(find_operation(request.operation)),
+      topology(std::move(fleet)),
+      options(std::move(with)),
+      ports(std::move(from)),
+      saved_(executor, Clock::time_point::max()) {}
+
+// ---- Servers -------------------------------------------------------------------------------------------------------
+
+Server& Operation::server(const InstanceKey& key) {
+  if (const auto known = servers_.find(key); known != servers_.end()) {
+    return known->second;
+  }
+  const auto index = topology->find(key);
+  const auto instance = index ? topology->node(*index).observation->instance : nullptr;
+  auto connect = options.connect_options(key);
+  if (!connect.expected_identity && instance != nullptr && instance->server_id != 0) {
+    connect.expected_identity = identity_of(*instance);
+  }
+  connect.on_statement = [this](const InstanceKey& to, const std::string& text) {
+    report.statements.push_back({to, text});
+  };
+  auto& added = servers_.try_emplace(key, saved_.get_executor(), std::move(connect), options).first->second;
+  added.instance = instance;
+  return added;
+}
+
+std::vector<Server*> Operation::replicas_of(const InstanceKey& master) {
+  std::vector<Server*> replicas;
+  if (const auto index = topology->find(master)) {
+    const auto& node = topology->node(*index);
+    for (const auto* list : {&node.replicas, &node.extra_replicas}) {
+      for (const auto replica : *list) {
+        replicas.push_back(&server(topology->node(replica).key()));
+      }
+    }
+  }
+  return replicas;
+}
+
+Task Operation::read_all(std::vector<Server*> servers) {
+  const auto read = [](Server& server) -> Task { [[maybe_unused]] const auto done = co_await server.read(); };
+  std::vector<Task> tasks;
+  for (auto* each : servers) {
+    tasks.push_back(read(*each));
+  }
+  return recovery::run_all(std::move(tasks));
+}
+
+// ---- One change ----------------------------------------------------------------------------------------------------
+
+Result<void> Operation::check_canceled() const {
+  if (ports.handle->is_canceled && !ports.handle->is_committed) {
+    return make_error(Errc::canceled, "canceled, because the cluster is being recovered or this program is stopping");
+  }
+  return {};
+}
+
+Done Operation::check_lease() {
+  if (!is_left && ports.may_act) {
+    const bool allowed = co_await ports.may_act();
+    is_left = is_left || !allowed;
+  }
+  co_return is_left ? Result<void>(make_error(Errc::canceled, "this program may no longer change the cluster"))
+                    : Result<void>();
+}
+
+// Rule 3: a relay log is deleted only if the old or the new source can send it again.
+Done Operation::check_relay_log(Server& server, const mysql::Change& change) {
+  const auto* discarded = discarded_relay_log(change, server.state);
+  if (discarded == nullptr || request.accept_data_loss) {
+    co_return Result<void>();
+  }
+  const auto unapplied = server.state.received.subtracted(server.state.executed);
+  std::vector<Server*> holders{&this->server(options.resolve(discarded->source.reattached()))};
+  const auto* next = std::get_if<mysql::SourceChange>(&change);
+  if (next != nullptr && next->source.is_valid() && (!unapplied.empty() || !next->coordinates.empty())) {
+    holders.insert(holders.begin(), &this->server(options.resolve(next->source)));
+  }
+  const auto has_them = [&](const Server* holder) {
+    return holder->is_read() && holder->state.received.contains(unapplied);
+  };
+  for (auto* holder : holders) {
+    if (!has_them(holder) && holder != &server) {
+      [[maybe_unused]] const auto read = co_await holder->read();
+    }
+    if (has_them(holder)) {
+      co_return Result<void>();
+    }
+  }
+  co_return refusal(
+      "{} would delete its relay log, whose transactions {} cannot send again; let it apply them first, or use "
+      "--accept-data-loss",
+      server.key(), holders.back()->key());
+}
+
+Done Operation::change(Server& server, mysql::Change change, Repetition repetition,
+                       std::optional<Clock::time_point> deadline) {
+  // Coordinates and credentials of a source cannot be compared.
+  const bool is_comparable = repetition == Repetition::again || !std::holds_alternative<mysql::SourceChange>(change);
+  if (is_comparable && is_in_effect(change, server.state) == true) {
+    co_return Result<void>();
+  }
+  auto done = co_await check_relay_log(server, change);
+  if (done) {
+    const auto turn = co_await server.take_turn();
+    done = turn ? Result<void>() : Result<void>(turn.error());
+    if (done) {
+      done = co_await check_lease();
+    }
+    if (!done) {
+      co_return done;
+    }
+    auto* const control = std::holds_alternative<mysql::LockCommits>(change) ? server.lock_session() : turn->get();
+    const auto limit = deadline.value_or(Clock::now() + options.statement_timeout);
+    has_changed_ = true;
+    done = co_await control->apply(change, limit);
+  }
+  if ((!done && !is_outcome_unknown(done.error())) || !is_in_effect(change, server.state)) {
+    co_return done;
+  }
+  // After a lost reply this also ends the session that may still be executing the change.
+  const auto read = co_await server.read();
+  if (!read) {
+    co_return done ? read : done;
+  }
+  if (is_in_effect(change, server.state) == true && (done || is_comparable)) {
+    co_return Result<void>();
+  }
+  std::string reasons;
+  for (const auto& channel : server.state.channels) {
+    reasons += channel.last_io_error.empty() ? "" : ": " + channel.last_io_error;
+    reasons += channel.last_sql_error.empty() ? "" : ": " + channel.last_sql_error;
+  }
+  co_return !done ? done
+                  : make_error(Errc::query_failed,
+                               format("{} accepted a statement that has had no effect{}", server.key(), reasons));
+}
+
+// ---- Phases --------------------------------------------------------------------------------------------------------
+
+Task Operation::change_all(Server& server, Changes changes, std::optional<Clock::time_point> deadline,
+                           Result<void>& outcome) {
+  for (auto& each : changes) {
+    const auto done = co_await change(server, std::move(each), Repetition::first, deadline);
+    if (!done) {
+      outcome = outcome ? done : outcome;
+      break;
+    }
+  }
+}
+
+Done Operation::apply(Phase phase, std::optional<Clock::time_point> deadline) {
+  auto outcome = check_canceled();
+  std::erase_if(phase, [](const auto& part) { return part.second.empty(); });
+  if (!outcome || phase.empty()) {
+    co_return outcome;
+  }
+  for (const auto& [server, changes] : phase) {
+    auto& pending = server->journaled.pending;
+    for (const auto& each : changes) {
+      const auto back = inverse(each, server->state).value();  // what has none must be committed
+      pending.insert(pending.begin(), back.begin(), back.end());
+    }
+  }
+  outcome = co_await save();
+  std::vector<Task> tasks;
+  for (auto& [server, changes] : phase) {
+    if (outcome) {
+      tasks.push_back(change_all(*server, std::move(changes), deadline, outcome));
+    }
+  }
+  co_await recovery::run_all(std::move(tasks));
+  co_return outcome;
+}
+
+Done Operation::apply(Server& server, Changes changes, std::optional<Clock::time_point> deadline) {
+  return apply({{&server, std::move(changes)}}, deadline);
+}
+
+Done Operation::commit(Server& server, Changes changes) {
+  auto done = check_canceled();
+  if (!done) {
+    co_return done;
+  }
+  auto& pending = server.journaled.pending;
+  auto undo = std::exchange(pending, changes);
+  done = co_await save();
+  for (std::size_t at = 0; done && at < changes.size(); ++at) {
+    done = co_await change(server, changes[at], Repetition::first, std::nullopt);
+    if (done) {
+      pending.erase(pending.begin());
+      undo.clear();
+      has_committed_ = true;
+    }
+  }
+  if (!done && !is_retryable(done.error()) && !is_left) {
+    pending = std::move(undo);
+  }
+  co_return done;
+}
+
+Done Operation::attempt(Server& server, mysql::Change change) {
+  auto done = co_await save();
+  if (done) {
+    done = co_await this->change(server, std::move(change), Repetition::first, std::nullopt);
+  }
+  co_return done;
+}
+
+Done Operation::fence(Server& server) {
+  const auto allowed = co_await check_lease();
+  const auto turn = co_await server.take_turn();
+  if (!allowed || !turn) {
+    co_return allowed ? turn.error() : allowed.error();
+  }
+  has_changed_ = has_committed_ = true;
+  auto connect = server.connect_options();
+  const auto fenced = co_await recovery::fence(**turn, std::move(connect));
+  co_return fenced ? Result<void>() : Result<void>(fenced.error());
+}
+
+// ---- Undo and resume -----------------------------------------------------------------------------------------------
+
+void Operation::keep(Server& server) {
+  has_committed_ = true;
+  server.journaled.pending.clear();
+}
+
+void Operation::keep_all() {
+  for (auto& [key, each] : servers_) {
+    keep(each);
+  }
+}
+
+// Goes on after a refusal, so that one missing privilege does not leave threads stopped.
+Done Operation::settle(Server& server) {
+  server.unlock();
+  auto& pending = server.journaled.pending;
+  auto outcome = Result<void>();
+  if (!pending.empty()) {
+    outcome = co_await server.read();
+  }
+  if (!outcome && outcome.error().code == Errc::wrong_server) {
+    pending.clear();
+  }
+  while (!pending.empty() && server.is_read()) {
+    // A master that has restarted may have lost commits: whether it takes writes is for a recovery to decide.
+    const auto* access = std::get_if<mysql::SetWriteAccess>(&pending.front());
+    const bool is_doubtful =
+        access != nullptr && access->access == mysql::WriteAccess::writable && server.has_restarted();
+    auto done = Result<void>();
+    if (!is_doubtful) {
+      done = co_await change(server, pending.front(), Repetition::again, std::nullopt);
+    }
+    outcome = outcome ? done : outcome;
+    if (!done && (is_left || is_retryable(done.error()))) {
+      break;
+    }
+    // The applier must not start on a server whose executed GTIDs are incomplete.
+    const bool is_essential = !done && std::holds_alternative<mysql::ResetGtids>(pending.front());
+    pending.erase(pending.begin(), is_essential ? pending.end() : pending.begin() + 1);
+  }
+  co_return outcome;
+}
+
+Task Operation::settle_and_report(Server& server) {
+  const auto begun = Clock::now();
+  auto settled = co_await settle(server);
+  // Once more, over a new session.
+  if (!settled && settled.error().code == Errc::connection_lost && !server.journaled.pending.empty()) {
+    settled = co_await settle(server);
+  }
+  if (!settled) {
+    failed(recovery::Step::thaw, begun, server.key(), settled.error());
+  }
+}
+
+Task Operation::settle_all() {
+  std::vector<Task> tasks;
+  for (auto& [key, each] : servers_) {
+    tasks.push_back(settle_and_report(each));
+  }
+  return recovery::run_all(std::move(tasks));
+}
+
+void Operation::load(OperationJournal journal) {
+  takeover = std::move(journal.takeover);
+  for (auto& journaled : journal.servers) {
+    server(journaled.key).journaled = std::move(journaled);
+  }
+  journal_ = "loaded";
+  has_changed_ = true;
+}
+
+// Coroutines that wait for one write share the next.
+Done Operation::save() {
+  while (is_saving_) {
+    co_await wait_on(saved_);
+  }
+  if (!ports.save) {
+    co_return Result<void>();
+  }
+  OperationJournal journal{request, {}, takeover};
+  for (const auto& [key, each] : servers_) {
+    if (!each.journaled.pending.empty() || (takeover && !each.journaled.sessions.empty()) ||
+        each.lock_session() != nullptr) {
+      journal.servers.push_back(each.journaled);
+    }
+  }
+  auto text = journal.servers.empty() && !takeover ? std::string() : encode(journal);
+  auto done = Result<void>();
+  if (text != journal_) {
+    is_saving_ = true;
+    journal_ = "unknown";
+    done = co_await ports.save(text);
+    journal_ = done ? std::move(text) : journal_;
+    is_saving_ = false;
+    saved_.cancel();
+  }
+  co_return done ? done : Error{done.error().code, "the journal cannot be written: " + done.error().context};
+}
+
+boost::asio::awaitable<Report> Operation::end(Result<void> outcome) {
+  if (outcome && report.errors.empty()) {
+    keep_all();
+  }
+  const auto failed_parts = report.errors.size();
+  if (!is_left) {
+    co_await settle_all();
+  }
+  bool is_unfinished =
+      is_left || std::ranges::any_of(servers_, [](const auto& each) { return !each.second.journaled.pending.empty(); });
+  if (!is_left) {
+    takeover.reset();
+    const auto saved = co_await save();
+    is_unfinished = is_unfinished || !saved;
+  }
+  report.end = is_unfinished ? End::unfinished
+               : outcome     ? (report.errors.empty() ? End::done : End::partial)
+               : has_committed_ || report.errors.size() > failed_parts ? End::partial
+               : has_changed_                                          ? End::undone
+                                                                       : End::refused;
+  if (!outcome) {
+    report.error = outcome.error();
+    report.message = text_of(outcome.error()) + (report.end == End::undone ? "; all changes were undone" : "");
+  }
+  report.message += report.errors.empty() ? "" : ", with errors: " + join(report.errors, "; ");
+  report.message += is_unfinished ? "; what is left of the operation is finished or undone as soon as possible" : "";
+  co_return std::move(report);
+}
+
+// ---- Report --------------------------------------------------------------------------------------------------------
+
+void Operation::step(recovery::Step step, Clock::time_point begun, const InstanceKey& server, std::string message) {
+  using std::chrono::duration_cast;
+  using std::chrono::microseconds;
+  report.steps.push_back({step, server, duration_cast<microseconds>(begun - start_),
+                          duration_cast<microseconds>(Clock::now() - begun), std::move(message)});
+  ports.handle->steps.push_back(report.steps.back());
+}
+
+void Operation::failed(recovery::Step step, Clock::time_point begun, const InstanceKey& server, const Error& error) {
+  const auto text = text_of(error);
+  const auto name = server.to_string();
+  this->step(step, begun, server, text);
+  report.steps.back().failed = ports.handle->steps.back().failed = true;
+  report.errors.push_back(text.starts_with(name) || !server.is_valid() ? text : name + ": " + text);
+}
+
+boost::asio::awaitable<Result<bool>> Operation::run_hooks(HookMoment moment) {
+  if (!ports.run_hooks) {
+    co_return false;
+  }
+  const auto ran = co_await ports.run_hooks(moment, report);
+  co_return ran;
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,98 @@
+// An operation's only way to change servers: journal, lease, identity check, read-back, undo and resume.
+#pragma once
+
+#include <map>
+
+#include "core/format.hpp"
+#include "engine/server.hpp"
+
+namespace topology::operations {
+
+using mysql::Changes;
+
+// Servers are changed in parallel, each in the order of its changes.
+using Phase = std::vector<std::pair<Server*, Changes>>;
+
+// Why an operation cannot be done, in a sentence that is complete without the error's category.
+template <class... Values>
+[[nodiscard]] Error refusal(std::string_view pattern, const Values&... values) {
+  return make_error(Errc::unsupported, topology::format(pattern, values...));
+}
+[[nodiscard]] std::string text_of(const Error& error);
+
+// Confined to one executor. Its calls may run side by side for different servers.
+class Operation {
+ public:
+  Operation(const boost::asio::any_io_executor& executor, Request asked, std::shared_ptr<const Topology> fleet,
+            Options with, Ports from);
+
+  // Not read yet unless is_read(). Lives as long as the operation.
+  [[nodiscard]] Server& server(const InstanceKey& key);
+  [[nodiscard]] Server& source_of(const ReplicationChannel& channel) { return server(options.resolve(channel.source)); }
+  // The direct replicas that the topology knows.
+  [[nodiscard]] std::vector<Server*> replicas_of(const InstanceKey& master);
+  // In parallel; see Server::is_read().
+  [[nodiscard]] boost::asio::awaitable<void> read_all(std::vector<Server*> servers);
+
+  // Changes that can be undone. Their inverses are made from the state that was last read, and journaled in one write.
+  [[nodiscard]] Done apply(Phase phase, std::optional<Clock::time_point> deadline = std::nullopt);
+  [[nodiscard]] Done apply(Server& server, Changes changes, std::optional<Clock::time_point> deadline = std::nullopt);
+  // The point of no return for this server: its earlier changes stay, and these are finished even after a crash. If the
+  // server refuses the first one, nothing is committed.
+  [[nodiscard]] Done commit(Server& server, Changes changes);
+  // Journals, then makes one change that has no inverse; what can be undone stays so.
+  [[nodiscard]] Done attempt(Server& server, mysql::Change change);
+  // See recovery::fence().
+  [[nodiscard]] Done fence(Server& server);
+
+  // The changes of the server stay, whatever becomes of the operation.
+  void keep(Server& server);
+  void keep_all();
+  // Undoes the changes of one server, or finishes those that are committed.
+  [[nodiscard]] Done settle(Server& server);
+  [[nodiscard]] boost::asio::awaitable<void> settle_all();
+
+  // An error when the operation is to be given up.
+  [[nodiscard]] Result<void> check_canceled() const;
+  // Adds a step that began at that time to the report.
+  void step(recovery::Step step, Clock::time_point begun, const InstanceKey& server, std::string message);
+  void failed(recovery::Step step, Clock::time_point begun, const InstanceKey& server, const Error& error);
+  [[nodiscard]] boost::asio::awaitable<Result<bool>> run_hooks(HookMoment moment);
+
+  // Takes over the servers of an interrupted operation.
+  void load(OperationJournal journal);
+  [[nodiscard]] Done save();
+  // Keeps the changes of an operation that succeeded in all parts, else settles them, and ends the journal if nothing
+  // is left.
+  [[nodiscard]] boost::asio::awaitable<Report> end(Result<void> outcome);
+
+  const Request request;
+  const OperationRow* const row;  // null for an unknown operation
+  const std::shared_ptr<const Topology> topology;
+  const Options options;
+  const Ports ports;
+  Report report;
+  std::optional<TakeoverPlan> takeover;
+  bool is_left = false;  // nothing more is changed or undone here: the journal says how to go on
+
+ private:
+  enum class Repetition { first, again };
+  [[nodiscard]] Done change(Server& server, mysql::Change change, Repetition repetition,
+                            std::optional<Clock::time_point> deadline);
+  [[nodiscard]] Done check_relay_log(Server& server, const mysql::Change& change);
+  [[nodiscard]] Done check_lease();
+  [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,
+                                                        std::optional<Clock::time_point> deadline,
+                                                        Result<void>& outcome);
+  [[nodiscard]] boost::asio::awaitable<void> settle_and_report(Server& server);
+
+  std::map<InstanceKey, Server> servers_;
+  boost::asio::steady_timer saved_;
+  Clock::time_point start_ = Clock::now();
+  std::string journal_;  // as it was last saved
+  bool is_saving_ = false;
+  bool has_changed_ = false;
+  bool has_committed_ = false;
+};
+
+}  // namespace topology::operations

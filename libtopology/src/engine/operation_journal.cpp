@@ -1,0 +1,45 @@
+// The stored form of an operation's journal.
+#include "engine/operation_journal.hpp"
+
+#include "core/stored_json.hpp"
+
+namespace topology::mysql {
+BOOST_DESCRIBE_STRUCT(StartThreads, (), (channel, threads))
+BOOST_DESCRIBE_STRUCT(StopThreads, (), (channel, threads))
+BOOST_DESCRIBE_STRUCT(ApplyUntil, (), (channel, coordinates))
+BOOST_DESCRIBE_STRUCT(SourceChange, (), (channel, source, positioning, tls, threads, coordinates))  // no credentials
+BOOST_DESCRIBE_STRUCT(ForgetSource, (), (channel))
+BOOST_DESCRIBE_STRUCT(SetDelay, (), (channel, delay))
+BOOST_DESCRIBE_STRUCT(SkipTransaction, (), (channel, stopped_at))
+BOOST_DESCRIBE_STRUCT(SetWriteAccess, (), (access))
+BOOST_DESCRIBE_STRUCT(SemiSyncSource, (), (enabled, wait_for_replica_count))
+BOOST_DESCRIBE_STRUCT(SemiSyncReplica, (), (enabled))
+BOOST_DESCRIBE_STRUCT(EndSession, (), (id))
+BOOST_DESCRIBE_STRUCT(KillQuery, (), (id))
+BOOST_DESCRIBE_STRUCT(ScheduledEvent, (), (schema, name, definer))
+BOOST_DESCRIBE_STRUCT(SetEvent, (), (event, enabled))
+BOOST_DESCRIBE_STRUCT(SetEventScheduler, (), (enabled))
+BOOST_DESCRIBE_STRUCT(PurgeLogs, (), (file))
+BOOST_DESCRIBE_STRUCT(InjectEmpty, (), (transactions))
+BOOST_DESCRIBE_STRUCT(ResetGtids, (), (executed))
+BOOST_DESCRIBE_STRUCT(WriteMarker, (), (name))
+}  // namespace topology::mysql
+
+namespace topology::operations {
+
+BOOST_DESCRIBE_STRUCT(Request, (), (operation, instance, destination, value, channel, force, accept_data_loss))
+BOOST_DESCRIBE_STRUCT(JournaledServer, (), (key, identity, sessions, started, pending))
+BOOST_DESCRIBE_STRUCT(TakeoverPlan, (),
+                      (candidate, channel, tls, by_gtid, siblings, final_transactions, final_position, start_position,
+                       events, moves_scheduler, starts_old_master, is_open))
+BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover))
+
+std::string encode(const OperationJournal& journal) {
+  return stored::to_text(journal);
+}
+
+Result<OperationJournal> decode_journal(std::string_view text) {
+  return stored::from_text<OperationJournal>(text);
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,49 @@
+// What must be done if an operation is interrupted now.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "topology/mysql/change.hpp"
+#include "topology/operations/request.hpp"
+
+namespace topology::operations {
+
+struct JournaledServer {
+  InstanceKey key{};
+  std::optional<ServerIdentity> identity{};
+  std::vector<std::uint64_t> sessions{};
+  std::chrono::sys_seconds started{};  // the server; after a restart the session numbers belong to others
+  // In order. Before a commit these are the inverses of its changes; after it, the changes that are left.
+  mysql::Changes pending{};
+};
+
+// Journaled when the candidate is about to be made writable.
+struct TakeoverPlan {
+  InstanceKey candidate{};
+  std::string channel{};  // on which the candidate replicated
+  std::optional<ReplicationTls> tls{};
+  bool by_gtid = true;
+  std::vector<InstanceKey> siblings{};
+  TransactionSet final_transactions{};  // of the old master
+  BinlogCoordinates final_position{};
+  BinlogCoordinates start_position{};  // of the candidate
+  std::vector<mysql::ScheduledEvent> events{};
+  bool moves_scheduler = false;
+  bool starts_old_master = false;
+  bool is_open = false;  // the candidate has been seen writable
+};
+
+struct OperationJournal {
+  Request request{};
+  std::vector<JournaledServer> servers{};
+  std::optional<TakeoverPlan> takeover{};
+};
+
+// Passwords are left out.
+[[nodiscard]] std::string encode(const OperationJournal& journal);
+[[nodiscard]] Result<OperationJournal> decode_journal(std::string_view text);
+
+}  // namespace topology::operations

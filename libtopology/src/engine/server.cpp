@@ -1,0 +1,108 @@
+// Keeps one session with a server.
+#include "engine/server.hpp"
+
+#include "core/format.hpp"
+#include "core/pause.hpp"
+
+namespace topology::operations {
+
+using namespace std::chrono_literals;
+
+Server::Server(const boost::asio::any_io_executor& executor, mysql::ConnectOptions connect, const Options& options)
+    : connect_(std::move(connect)), options_(options), turn_ended_(executor, Clock::time_point::max()) {
+  state.key = journaled.key = connect_.server;
+  journaled.identity = connect_.expected_identity;
+}
+
+void Server::EndTurn::operator()(mysql::ServerControl* /*control*/) const {
+  server->is_taken_ = false;
+  server->turn_ended_.cancel();
+}
+
+boost::asio::awaitable<Result<Server::Turn>> Server::take_turn() {
+  while (is_taken_) {
+    co_await wait_on(turn_ended_);
+  }
+  is_taken_ = true;
+  const EndTurn end{this};
+  if (control_ == nullptr || !control_->is_alive()) {
+    const auto connected = co_await connect();
+    if (!connected) {
+      end(nullptr);
+      co_return connected.error();
+    }
+  }
+  co_return Turn(control_.get(), end);
+}
+
+Done Server::connect() {
+  const auto deadline = Clock::now() + options_.connect_timeout;
+  auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
+  if (!connected) {
+    co_return connected.error();
+  }
+  (*connected)->set_liveness_interval(options_.connect_timeout);
+  const auto ended = co_await end_earlier_sessions(**connected);
+  if (ended) {
+    control_ = std::move(*connected);
+    journaled.sessions.assign(1, control_->connection_id());
+  }
+  co_return ended;
+}
+
+Done Server::end_earlier_sessions(mysql::ServerControl& control) {
+  if (journaled.sessions.empty()) {
+    co_return Result<void>();
+  }
+  const auto deadline = Clock::now() + options_.statement_timeout;
+  const auto now = co_await control.read_state(deadline);
+  if (!now) {
+    co_return now.error();
+  }
+  const auto started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - now->uptime;
+  const bool is_new_process = journaled.started != std::chrono::sys_seconds() && started > journaled.started + 2s;
+  has_restarted_ = has_restarted_ || is_new_process;
+  journaled.started = started;
+  for (const auto session : journaled.sessions) {
+    if (is_new_process || session == control.connection_id()) {
+      continue;
+    }
+    const auto ended = co_await control.end_session(session, deadline);
+    auto is_there = ended ? Result<bool>(true) : Result<bool>(ended.error());
+    while (is_there && *is_there) {
+      co_await pause_for(2ms);
+      is_there = co_await control.has_session(session, deadline);
+    }
+    if (!is_there) {
+      co_return Error{is_there.error().code,
+                      format("{}; session {} may still change it", is_there.error().context, session)};
+    }
+  }
+  co_return Result<void>();
+}
+
+Done Server::read() {
+  auto now = co_await ask(&mysql::ServerControl::read_state);
+  is_read_ = now.has_value();
+  if (!now) {
+    co_return now.error();
+  }
+  state = std::move(*now);
+  if (journaled.started == std::chrono::sys_seconds()) {
+    journaled.started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - state.uptime;
+  }
+  co_return Result<void>();
+}
+
+Done Server::open_lock_session() {
+  const auto deadline = Clock::now() + options_.connect_timeout;
+  auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
+  if (!connected) {
+    co_return connected.error();
+  }
+  lock_ = std::move(*connected);
+  journaled.sessions.push_back(lock_->connection_id());
+  co_return Result<void>();
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,74 @@
+// One server during an operation: its session, and its state as last read.
+#pragma once
+
+#include <boost/asio/steady_timer.hpp>
+#include <memory>
+
+#include "engine/operation_journal.hpp"
+#include "topology/instance.hpp"
+#include "topology/mysql/server_control.hpp"
+#include "topology/operations/run.hpp"
+
+namespace topology::operations {
+
+using Done = boost::asio::awaitable<Result<void>>;
+using Clock = std::chrono::steady_clock;
+
+// Calls of several coroutines take turns. One that finds the session lost connects again, checks the identity, and ends
+// the earlier sessions first: until they are gone, a statement of theirs may still take effect.
+class Server {
+ public:
+  Server(const boost::asio::any_io_executor& executor, mysql::ConnectOptions connect, const Options& options);
+
+  [[nodiscard]] const InstanceKey& key() const noexcept { return connect_.server; }
+  [[nodiscard]] const mysql::ConnectOptions& connect_options() const noexcept { return connect_; }
+  // The latest attempt to read it succeeded.
+  [[nodiscard]] bool is_read() const noexcept { return is_read_; }
+  [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
+  [[nodiscard]] Done read();
+
+  struct EndTurn {
+    Server* server;
+    void operator()(mysql::ServerControl* /*control*/) const;
+  };
+  // The connected session, for as long as it is held.
+  using Turn = std::unique_ptr<mysql::ServerControl, EndTurn>;
+  [[nodiscard]] boost::asio::awaitable<Result<Turn>> take_turn();
+
+  // Calls a member of ServerControl that only reads.
+  template <class Answer, class... Parameters, class... Arguments>
+  [[nodiscard]] boost::asio::awaitable<Result<Answer>> ask(
+      boost::asio::awaitable<Result<Answer>> (mysql::ServerControl::*question)(Parameters...), Arguments... arguments) {
+    const auto turn = co_await take_turn();
+    if (!turn) {
+      co_return turn.error();
+    }
+    const auto deadline = Clock::now() + options_.statement_timeout;
+    auto answer = co_await (turn->get()->*question)(std::move(arguments)..., deadline);
+    co_return answer;
+  }
+
+  // LockCommits gets a session of its own, so that the server can be changed while it is held.
+  [[nodiscard]] Done open_lock_session();
+  [[nodiscard]] mysql::ServerControl* lock_session() const noexcept { return lock_.get(); }
+  void unlock() noexcept { lock_.reset(); }
+
+  ServerState state;
+  std::shared_ptr<const Instance> instance;  // from the topology; null when it has none
+  JournaledServer journaled;
+
+ private:
+  [[nodiscard]] Done connect();
+  [[nodiscard]] Done end_earlier_sessions(mysql::ServerControl& control);
+
+  mysql::ConnectOptions connect_;
+  const Options& options_;
+  std::unique_ptr<mysql::ServerControl> control_;
+  std::unique_ptr<mysql::ServerControl> lock_;
+  boost::asio::steady_timer turn_ended_;
+  bool is_taken_ = false;
+  bool is_read_ = false;
+  bool has_restarted_ = false;
+};
+
+}  // namespace topology::operations

@@ -1,0 +1,158 @@
+// Nothing here sends a change to a real server.
+#include "model/model_session.hpp"
+
+#include <atomic>
+#include <boost/asio/this_coro.hpp>
+
+#include "control/control_session.hpp"
+#include "core/pause.hpp"
+
+namespace topology::mysql {
+
+namespace {
+
+// Beyond the numbers of real sessions.
+std::uint64_t next_model_session() {
+  static std::atomic<std::uint64_t> next = std::uint64_t{1} << 40U;
+  return ++next;
+}
+
+VariableNames semi_sync_variables(const ServerState& state) {
+  if (!state.semi_sync.available) {
+    return {};
+  }
+  VariableNames names{"rpl_semi_sync_master_enabled", "rpl_semi_sync_slave_enabled"};
+  if (!state.version.is_mariadb()) {
+    names.insert("rpl_semi_sync_master_wait_for_slave_count");
+  }
+  return names;
+}
+
+ControlBackend::Answer<void> read_into(ServerModel& model, ControlBackend& real, Deadline deadline) {
+  auto state = co_await real.read_state(deadline);
+  if (!state) {
+    co_return state.error();
+  }
+  const auto position = co_await real.read_log_position(deadline);
+  if (!model.servers.contains(state->key)) {
+    const bool is_dead = model.assumed_dead.contains(state->key);
+    model.add({std::move(*state), position ? *position : BinlogCoordinates(), true, is_dead});
+  }
+  co_return Result<void>();
+}
+
+}  // namespace
+
+ModelSession::ModelSession(std::shared_ptr<ServerModel> model, ServerModel::Server& modeled,
+                           std::unique_ptr<ControlBackend> real)
+    : model_(std::move(model)), modeled_(modeled), real_(std::move(real)) {
+  const auto& state = modeled.state;
+  server = real_ ? real_->server : ConnectedServer{state.key, state.version, semi_sync_variables(state), "model@%", {}};
+  server.connection_id = next_model_session();
+  modeled.sessions.insert(server.connection_id);
+}
+
+ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boost::asio::any_io_executor executor,
+                                                                            ConnectOptions options, Deadline deadline) {
+  auto model = std::move(options.model);
+  const auto key = options.server;
+  std::unique_ptr<ControlBackend> real;
+  if (const auto known = model->servers.find(key); known == model->servers.end() || known->second.is_real) {
+    auto connected = co_await ControlSession::connect(std::move(executor), std::move(options), deadline);
+    if (!connected) {
+      co_return connected;
+    }
+    real = std::move(*connected);
+    const auto read = co_await read_into(*model, *real, deadline);
+    if (!read) {
+      co_return read.error();
+    }
+  }
+  auto& modeled = model->servers.at(key);
+  if (modeled.is_dead) {
+    co_return make_error(Errc::connection_failed, key.to_string() + ": assumed to be dead");
+  }
+  co_return std::unique_ptr<ControlBackend>(new ModelSession(std::move(model), modeled, std::move(real)));
+}
+
+void ModelSession::end(std::uint64_t session) noexcept {
+  modeled_.sessions.erase(session);
+  modeled_.lock_holder = modeled_.lock_holder == session ? 0 : modeled_.lock_holder;
+}
+
+bool ModelSession::is_alive() const noexcept {
+  return !modeled_.is_dead && modeled_.sessions.contains(server.connection_id) && (!real_ || real_->is_alive());
+}
+
+Error ModelSession::lost() const {
+  return make_error(Errc::connection_lost, server.key.to_string());
+}
+
+ModelSession::Answer<std::vector<ResultSet>> ModelSession::ask(ControlStatements statements, Deadline deadline) {
+  if (!is_alive()) {
+    co_return lost();
+  }
+  if (real_) {
+    auto answers = co_await real_->ask(std::move(statements), deadline);
+    co_return answers;
+  }
+  std::vector<ResultSet> answers;
+  for (const auto& statement : statements) {
+    const auto known = modeled_.answers.find(statement.text);
+    answers.push_back(known == modeled_.answers.end() ? ResultSet() : known->second);
+  }
+  co_return answers;
+}
+
+ModelSession::Answer<ServerState> ModelSession::read_state(Deadline /*deadline*/) {
+  co_return is_alive() ? Result<ServerState>(modeled_.state) : Result<ServerState>(lost());
+}
+
+ModelSession::Answer<BinlogCoordinates> ModelSession::read_log_position(Deadline /*deadline*/) {
+  co_return is_alive() ? Result<BinlogCoordinates>(modeled_.log_position) : Result<BinlogCoordinates>(lost());
+}
+
+ModelSession::Answer<bool> ModelSession::is_commit_blocked(Deadline deadline) {
+  if (!real_) {
+    co_return modeled_.lock_holder != 0;
+  }
+  const auto is_blocked = co_await real_->is_commit_blocked(deadline);
+  co_return is_blocked;
+}
+
+ModelSession::Answer<bool> ModelSession::wait(Applied wanted, Deadline deadline) {
+  if (!is_alive()) {
+    co_return lost();
+  }
+  const auto* channel = modeled_.state.channel(wanted.channel);
+  if (wanted.coordinates.empty() ? modeled_.state.executed.contains(wanted.transactions)
+                                 : channel != nullptr && channel->exec_coordinates >= wanted.coordinates) {
+    co_return true;
+  }
+  co_await pause_for(server_limit(deadline));
+  co_return false;
+}
+
+ModelSession::Answer<void> ModelSession::execute(const Change& change, ControlStatements statements,
+                                                 Deadline /*deadline*/) {
+  using Fault = ServerModel::Fault;
+  const auto fault = is_alive() && model_->before_change ? model_->before_change(server.key, change) : Fault::none;
+  if (fault == Fault::refused) {
+    co_return make_error(Errc::query_failed,
+                         server.key.to_string() + ": refused " + (statements.empty() ? "" : shown(statements.back())));
+  }
+  if (is_alive() && fault != Fault::not_arrived) {
+    model_->apply(modeled_, change);
+    if (const auto* ended = std::get_if<EndSession>(&change)) {
+      end(ended->id);
+    } else if (std::holds_alternative<LockCommits>(change)) {
+      modeled_.lock_holder = server.connection_id;
+    }
+  }
+  if (fault != Fault::none) {
+    end(server.connection_id);
+  }
+  co_return is_alive() ? Result<void>() : Result<void>(lost());
+}
+
+}  // namespace topology::mysql

@@ -1,0 +1,197 @@
+// The effect of each change, and of replication, on a ServerState.
+#include "topology/mysql/server_model.hpp"
+
+#include <algorithm>
+
+#include "control/change_source.hpp"
+#include "core/overloaded.hpp"
+
+namespace topology::mysql {
+
+namespace {
+
+constexpr std::uint32_t cannot_connect = 2003;
+
+TransactionSet retrieved_by(const ServerState& state, const ReplicationChannel& channel) {
+  auto set = TransactionSet::parse(state.version.flavour, channel.retrieved_gtid_set);
+  return set ? std::move(*set) : TransactionSet();
+}
+
+void add_executed(ServerState& state, const TransactionSet& transactions) {
+  state.executed = state.executed.united(transactions);
+  state.received = state.received.united(transactions);
+  const auto* position = transactions.mariadb();
+  if (position != nullptr && (state.log_replica_updates || state.channels.empty())) {
+    const auto text = state.binlog_state.to_string();
+    if (auto both =
+            MariadbGtidPosition::parse(text + (text.empty() || position->empty() ? "" : ",") + position->to_string())) {
+      state.binlog_state = std::move(*both);
+    }
+  }
+}
+
+void discard_relay_log(ServerState& state, ReplicationChannel& channel) {
+  state.received = state.executed;
+  channel.retrieved_gtid_set.clear();
+  channel.read_coordinates = channel.exec_coordinates;
+}
+
+void switch_threads(ReplicationChannel& channel, ReplicationThreads threads, bool started) {
+  if (threads != ReplicationThreads::applier && is_started(channel.io_thread) != started) {
+    channel.io_thread = started ? ThreadState::other : ThreadState::stopped;
+    channel.last_io_errno = started ? 0 : channel.last_io_errno;
+  }
+  // An applier that stopped on an error meets it again.
+  if (threads != ReplicationThreads::receiver) {
+    channel.sql_thread = started && channel.last_sql_errno == 0 ? ThreadState::running : ThreadState::stopped;
+  }
+}
+
+void change_source(ServerState& state, ReplicationChannel& channel, const SourceChange& change) {
+  const bool keeps = keeps_applier(state.version, channel, change);
+  const bool by_gtid = change.positioning != Positioning::coordinates;
+  switch_threads(channel, keeps ? ReplicationThreads::receiver : ReplicationThreads::both, false);
+  channel.exec_coordinates = channel.read_coordinates = change.coordinates;
+  if (!keeps) {
+    discard_relay_log(state, channel);
+  }
+  channel.source = change.source;
+  channel.source_server_id = 0;
+  channel.source_uuid.clear();
+  channel.user = change.credentials ? change.credentials->user : channel.user;
+  channel.tls = change.tls.value_or(channel.tls);
+  channel.auto_position = by_gtid && !state.version.is_mariadb();
+  channel.mariadb_using_gtid = !state.version.is_mariadb() ? "" : by_gtid ? "Slave_Pos" : "No";
+  if (change.threads == ThreadsAfterChange::both || change.threads == ThreadsAfterChange::receiver) {
+    switch_threads(channel, ReplicationThreads::receiver, true);
+  }
+  if (change.threads == ThreadsAfterChange::both || change.threads == ThreadsAfterChange::applier) {
+    switch_threads(channel, ReplicationThreads::applier, true);
+  }
+}
+
+}  // namespace
+
+ServerModel::Server* ServerModel::source_of(const ReplicationChannel& channel) {
+  auto found = servers.find(channel.source);
+  if (found == servers.end() && channel.source_server_id != 0) {
+    found = std::ranges::find_if(
+        servers, [&](const auto& each) { return each.second.state.server_id == channel.source_server_id; });
+  }
+  return found == servers.end() ? nullptr : &found->second;
+}
+
+void ServerModel::apply(Server& server, const Change& change) {
+  auto& state = server.state;
+  const auto named = [&](const std::string& name) -> ReplicationChannel& {
+    const auto found = std::ranges::find(state.channels, name, &ReplicationChannel::name);
+    if (found != state.channels.end()) {
+      return *found;
+    }
+    auto& added = state.channels.emplace_back();
+    added.name = name;
+    added.io_thread = added.sql_thread = ThreadState::stopped;
+    return added;
+  };
+  if (const auto* discarded = discarded_relay_log(change, state)) {
+    discard_relay_log(state, named(discarded->name));
+  }
+  std::visit(
+      Overloaded{[&](const StartThreads& start) { switch_threads(named(start.channel), start.threads, true); },
+                 [&](const StopThreads& stop) {
+                   if (state.channel(stop.channel) != nullptr) {
+                     switch_threads(named(stop.channel), stop.threads, false);
+                   }
+                 },
+                 [&](const ApplyUntil& until) { named(until.channel).exec_coordinates = until.coordinates; },
+                 [&](const SourceChange& source) { change_source(state, named(source.channel), source); },
+                 [&](const ForgetSource& forget) {
+                   std::erase_if(state.channels, [&](const auto& each) { return each.name == forget.channel; });
+                 },
+                 [&](const SetDelay& set) { named(set.channel).sql_delay = set.delay; },
+                 [&](const SkipTransaction& skip) {
+                   named(skip.channel).last_sql_errno = 0;
+                   switch_threads(named(skip.channel), ReplicationThreads::applier, true);
+                 },
+                 [&](const SetWriteAccess& set) {
+                   state.read_only = set.access != WriteAccess::writable;
+                   state.super_read_only = set.access == WriteAccess::super_read_only && !state.version.is_mariadb();
+                 },
+                 [&](const SemiSyncSource& source) {
+                   auto& role = state.semi_sync;
+                   role.master_enabled = role.master_status = source.enabled;
+                   if (source.wait_for_replica_count > 0 && !state.version.is_mariadb()) {
+                     role.master_wait_for_replica_count = source.wait_for_replica_count;
+                   }
+                 },
+                 [&](const SemiSyncReplica& replica) { state.semi_sync.replica_enabled = replica.enabled; },
+                 [&](const SetEventScheduler& set) { state.event_scheduler = set.enabled; },
+                 [&](const InjectEmpty& inject) {
+                   add_executed(state, inject.transactions);
+                   std::ranges::for_each(state.channels, [](auto& each) { each.last_sql_errno = 0; });
+                 },
+                 [&](const ResetGtids& reset) { state.executed = state.received = state.purged = reset.executed; },
+                 [](const auto&) {}},
+      change);
+  replicate();
+}
+
+void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
+  auto& state = replica.state;
+  auto* const source = is_started(channel.io_thread) ? source_of(channel) : nullptr;
+  if (source != nullptr && source->is_dead && channel.io_thread != ThreadState::running) {
+    channel.last_io_errno = cannot_connect;
+  } else if (source != nullptr) {
+    const auto& sent = source->state.executed;
+    channel.io_thread = ThreadState::running;
+    channel.source_server_id = source->state.server_id;
+    channel.source_uuid = source->state.server_uuid;
+    channel.read_coordinates = source->log_position;
+    channel.retrieved_gtid_set = sent.to_string();
+    state.received = state.received.united(sent);
+    state.semi_sync.replica_status = state.semi_sync.replica_enabled;
+    source->state.semi_sync.master_clients += state.semi_sync.replica_status ? 1 : 0;
+  } else if (!is_started(channel.io_thread)) {
+    state.semi_sync.replica_status = false;
+  }
+  if (channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0) {
+    channel.exec_coordinates = channel.read_coordinates;
+    add_executed(state, TransactionSet(state.received));
+  }
+}
+
+// One pass for each server is enough for the longest chain.
+void ServerModel::replicate() {
+  for (std::size_t pass = 0; pass < std::min<std::size_t>(servers.size(), 8); ++pass) {
+    for (auto& [key, server] : servers) {
+      server.state.semi_sync.master_clients = 0;
+    }
+    for (auto& [key, server] : servers) {
+      for (auto& channel : server.state.channels) {
+        if (!server.is_dead) {
+          replicate(server, channel);
+        }
+      }
+    }
+  }
+}
+
+// What a replica has retrieved, its sources have by now, although they were read earlier.
+void ServerModel::add(Server server) {
+  const auto key = server.state.key;
+  const auto& added = servers.insert_or_assign(key, std::move(server)).first->second.state;
+  for (const auto& channel : added.channels) {
+    const auto retrieved = retrieved_by(added, channel);
+    auto* source = channel.io_thread == ThreadState::running ? source_of(channel) : nullptr;
+    if (source != nullptr && source->log_position < channel.read_coordinates) {
+      source->log_position = channel.read_coordinates;
+    }
+    for (auto hops = servers.size(); source != nullptr && hops > 0; --hops) {
+      add_executed(source->state, retrieved);
+      source = source->state.channels.empty() ? nullptr : source_of(source->state.channels.front());
+    }
+  }
+  replicate();
+}
+
+}  // namespace topology::mysql

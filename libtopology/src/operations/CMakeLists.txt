@@ -1,0 +1,17 @@
+# What changes servers: a part of topology::recovery.
+target_sources(topology_recovery PRIVATE
+  accounts.cpp
+  checks.cpp
+  errant_gtids.cpp
+  moves.cpp
+  placements.cpp
+  pseudo_gtid.cpp
+  questions.cpp
+  run.cpp
+  switches.cpp
+  takeover.cpp
+  takeover_checks.cpp
+  takeover_handover.cpp)
+orchestrator_add_headers(topology recovery operations/request.hpp operations/run.hpp recovery/pseudo_gtid.hpp)
+add_subdirectory(failover)
+add_subdirectory(rejoin)

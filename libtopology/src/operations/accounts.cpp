@@ -1,0 +1,112 @@
+// Source of the table: MySQL Reference Manual, "Replication Metadata Repositories"; that it shows the password was
+// tried on MySQL 9.7. MariaDB shows it nowhere.
+#include "operations/accounts.hpp"
+
+#include "operations/rejoin/comparison.hpp"
+
+namespace topology::operations {
+
+namespace {
+
+using mysql::ServerControl;
+
+boost::asio::awaitable<Result<mysql::ResultSet>> rows_of(Server& server, std::string query, std::string name) {
+  auto rows = co_await server.ask(&ServerControl::select, std::move(query), name);
+  if (!rows && rows.error().number != 0) {
+    co_return Error{rows.error().code, format("{}: {} fails with error {}", server.key(), name, rows.error().number),
+                    rows.error().number};
+  }
+  co_return rows;
+}
+
+Done read_stored_account(Server& replica, mysql::SourceChange& change) {
+  const auto rows =
+      co_await rows_of(replica, "SELECT Channel_name, User_name, User_password FROM mysql.slave_master_info",
+                       "reading mysql.slave_master_info");
+  if (!rows) {
+    co_return rows.error();
+  }
+  for (std::size_t index = 0; index < rows->size(); ++index) {
+    if (const auto row = rows->row(index);
+        row.text("Channel_name") == change.channel && !row.text("User_name").empty()) {
+      change.credentials = {std::string(row.text("User_name")), std::string(row.text("User_password"))};
+      co_return Result<void>();
+    }
+  }
+  // The default of MySQL 5.7; the variable was removed in 8.3.
+  const auto repository = co_await replica.ask(&ServerControl::read_variable, "master_info_repository");
+  co_return repository && *repository == "FILE"
+      ? refusal("{} keeps its account in a file that cannot be read (master_info_repository=FILE)", replica.key())
+      : refusal("{}: mysql.slave_master_info has no account of the channel", replica.key());
+}
+
+// A replica's status does not show the TLS 1.3 cipher suites. Tried on MySQL 9.7.
+boost::asio::awaitable<void> add_ciphersuites(Server& replica, mysql::SourceChange& change) {
+  const auto rows = co_await rows_of(
+      replica, "SELECT CHANNEL_NAME, TLS_CIPHERSUITES FROM performance_schema.replication_connection_configuration",
+      "reading the cipher suites");
+  for (std::size_t index = 0; rows && index < rows->size(); ++index) {
+    if (rows->row(index).text("CHANNEL_NAME") == change.channel) {
+      change.tls->ciphersuites = rows->row(index).text("TLS_CIPHERSUITES");
+    }
+  }
+}
+
+}  // namespace
+
+Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& change) {
+  const auto rows = co_await rows_of(server, operation.options.credentials_query, "ReplicationCredentialsQuery");
+  if (!rows) {
+    co_return rows.error();
+  }
+  const auto column = [&](std::size_t index) {
+    return rows->empty() ? std::string() : std::string(rows->row(0).text(index));
+  };
+  if (column(0).empty()) {
+    co_return refusal("{}: ReplicationCredentialsQuery gives no {}", server.key(), rows->empty() ? "row" : "user");
+  }
+  change.credentials = {column(0), column(1)};
+  if (!(column(2) + column(3) + column(4)).empty()) {
+    auto& tls = change.tls ? *change.tls : change.tls.emplace();
+    tls.allowed = true;
+    tls.ca_file = column(2);
+    tls.certificate = column(3);
+    tls.key = column(4);
+  }
+  co_return Result<void>();
+}
+
+Done find_account(Operation& operation, Server& server, Server& source, Server* example, mysql::SourceChange& change) {
+  const auto* working = example == nullptr ? nullptr : example->state.channel(change.channel);
+  const auto* own = server.state.channel(change.channel);
+  const bool has_own = own != nullptr && !own->user.empty();
+  const bool is_own_known_to_work = has_own && (working == nullptr || working->user == own->user);
+  change.tls = working != nullptr ? std::optional(working->tls) : change.tls;
+  // A channel without TLS may be left from an earlier attempt, or from the operator who supplied the account.
+  if (own != nullptr && (own->tls.allowed || !change.tls || !change.tls->allowed)) {
+    change.tls.reset();
+  }
+  const bool has_table = working != nullptr && !server.state.version.is_mariadb();
+  std::string errors;
+  if (!operation.options.credentials_query.empty()) {
+    const auto found = co_await ask_for_account(operation, source, change);
+    errors += found ? "" : "; " + text_of(found.error());
+  }
+  if (!change.credentials && has_table) {
+    const auto found = co_await read_stored_account(*example, change);
+    errors += found ? "" : "; " + text_of(found.error());
+  }
+  if (change.tls && change.tls->allowed && has_table) {
+    co_await add_ciphersuites(*example, change);
+  }
+  if (change.credentials || is_own_known_to_work) {
+    co_return Result<void>();
+  }
+  co_return make_error(Errc::invalid_argument,
+                       format("{} has no account to replicate from {}{}. Set ReplicationCredentialsQuery, or give it "
+                              "one by hand and try again: {}",
+                              server.key(), source.key(), errors,
+                              recovery::statement_with_account(server.state.version, change.source)));
+}
+
+}  // namespace topology::operations

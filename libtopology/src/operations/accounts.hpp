@@ -1,0 +1,18 @@
+// Finds the account and TLS settings with which a server that is no replica can become one.
+#pragma once
+
+#include "engine/operation.hpp"
+
+namespace topology::operations {
+
+// What Options::credentials_query gives on the server: credentials, and TLS files if it names any. The query may hold a
+// password, so errors give the server's number, never its text.
+[[nodiscard]] Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& change);
+
+// Fills in credentials and TLS of a change that gives `server` this source. `change.tls` may hold settings to fall back
+// on. The account comes from the query; else it is the server's own, if `example` uses the same; else on MySQL what the
+// example has stored. The example, which may be null, is a replica whose channel of the same name works.
+[[nodiscard]] Done find_account(Operation& operation, Server& server, Server& source, Server* example,
+                                mysql::SourceChange& change);
+
+}  // namespace topology::operations

@@ -1,0 +1,25 @@
+# The steps of a recovery on real servers: a part of topology::recovery.
+target_sources(topology_recovery PRIVATE
+  intermediate_master_recovery.cpp
+  journal.cpp
+  living_master.cpp
+  master_recovery.cpp
+  progress.cpp
+  promotion.cpp
+  read_only_master.cpp
+  recovery_context.cpp
+  replica_role.cpp
+  replica_session.cpp
+  replica_sessions.cpp
+  replica_threads.cpp
+  replica_waits.cpp
+  report.cpp
+  succession.cpp unread_replicas.cpp)
+target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/intermediate_master_recovery.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/journal.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/master_recovery.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/ports.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/progress.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/read_only_master.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/report.hpp")

@@ -1,0 +1,254 @@
+// Every replica is moved by itself: one that fails holds up no other.
+#include "topology/recovery/intermediate_master_recovery.hpp"
+
+#include <algorithm>
+#include <boost/asio/this_coro.hpp>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "engine/run_all.hpp"
+#include "operations/failover/recovery_context.hpp"
+#include "operations/failover/replica_sessions.hpp"
+#include "topology/recovery/journal.hpp"
+
+namespace topology::recovery {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+namespace {
+
+using Task = asio::awaitable<void>;
+
+constexpr auto keep_waiting = ReplicaSession::OnStall::keep_waiting;
+
+class IntermediateMasterRecovery {
+ public:
+  IntermediateMasterRecovery(const asio::any_io_executor& executor, IntermediateMasterFailure failure,
+                             RecoveryOptions options, Ports ports);
+
+  asio::awaitable<RecoveryReport> run();
+
+ private:
+  // A replica on its way.
+  struct Move {
+    ReplicaSession* replica = nullptr;
+    InstanceKey source;
+    TransactionSet needed;  // of the source, before the replica can follow it
+  };
+
+  asio::awaitable<bool> claim();
+  Task open();
+  asio::awaitable<bool> save_evidence();
+  asio::awaitable<bool> ask_hooks();
+  asio::awaitable<bool> choose_sources();
+  Task wait_for_source(ReplicaSession& source, TransactionSet transactions);
+  Task move(const Move& move);
+  Task move_all();
+  void sum_up();
+
+  IntermediateMasterFailure failure_;
+  RecoveryOptions options_;
+  InterruptedRecovery interrupted_;
+  RecoveryContext context_;
+  RecoveryReport& report_;
+  ReplicaSessions replicas_;
+  ReplicaSessions servers_;
+  std::vector<Move> moves_;
+};
+
+IntermediateMasterRecovery::IntermediateMasterRecovery(const asio::any_io_executor& executor,
+                                                       IntermediateMasterFailure failure, RecoveryOptions options,
+                                                       Ports ports)
+    : failure_(std::move(failure)),
+      options_(std::move(options)),
+      interrupted_(read_journal(failure_.journal)),
+      context_(ports, failure_.uid, failure_.lost.key, options_.look_timeout),
+      report_(context_.report),
+      replicas_(executor, std::move(failure_.replicas), failure_.lost, options_, context_),
+      servers_(executor, std::move(failure_.servers), failure_.lost, options_, context_) {
+  replicas_.resume(interrupted_.replicas);
+}
+
+asio::awaitable<void> IntermediateMasterRecovery::open() {
+  std::vector<Task> tasks;
+  tasks.push_back(replicas_.open());
+  tasks.push_back(servers_.open());
+  co_await run_all(std::move(tasks));
+}
+
+asio::awaitable<bool> IntermediateMasterRecovery::claim() {
+  using Start = RecoveryContext::Start;
+  return context_.claim(failure_.journal.empty() ? Start::anew : Start::resumed, [this] { return open(); });
+}
+
+asio::awaitable<bool> IntermediateMasterRecovery::save_evidence() {
+  if (replicas_.refuse_interference()) {
+    co_return false;
+  }
+  JournalEntry entry{.step = Step::save_evidence,
+                     .instance = failure_.lost.key,
+                     .message = failure_.evidence,
+                     .facts = replicas_.facts()};
+  const bool saved = co_await context_.begin(std::move(entry));
+  co_return saved;
+}
+
+asio::awaitable<bool> IntermediateMasterRecovery::ask_hooks() {
+  for (const auto step : {Step::detection_hooks, Step::pre_hooks}) {
+    const auto consent = co_await context_.ask_hooks(step);
+    if (consent == RecoveryContext::Consent::refused) {
+      co_return false;
+    }
+    if (consent == RecoveryContext::Consent::given_after_a_while) {
+      co_await open();
+      const bool saved = co_await save_evidence();
+      if (!saved) {
+        co_return false;
+      }
+    }
+  }
+  const bool is_dead = co_await context_.is_still_dead();
+  co_return is_dead;
+}
+
+asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
+  const auto begun = steady_clock::now();
+  const auto servers = servers_.contenders();
+  std::string moves;
+  for (const auto& replica : replicas_.all()) {
+    const auto given = replica->given_source();
+    if (servers_.find(given) != nullptr) {
+      moves_.push_back({replica.get(), *given, {}});
+      continue;
+    }
+    const auto choice = choose_new_source(failure_.lost, replica->contender(), servers);
+    if (!choice.source) {
+      report_.lost.push_back(replica->key());
+      context_.failed(Step::choose, begun, replica->key(), choice.refusal);
+      continue;
+    }
+    context_.done(Step::choose, begun, replica->key(), "goes to " + choice.source->to_string());
+    moves += (moves.empty() ? "" : ", ") + replica->key().to_string() + " to " + choice.source->to_string();
+    moves_.push_back({replica.get(), *choice.source, choice.needed});
+  }
+  if (moves_.empty()) {
+    report_.end = RecoveryEnd::no_successor;
+    co_return false;
+  }
+  JournalEntry entry{.step = Step::repoint, .message = "moving " + (moves.empty() ? "nobody more" : moves)};
+  const bool recorded = co_await context_.begin(std::move(entry));
+  co_return recorded;
+}
+
+// On MariaDB a source turns a replica away that is ahead of what it has applied itself.
+asio::awaitable<void> IntermediateMasterRecovery::wait_for_source(ReplicaSession& source, TransactionSet transactions) {
+  const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::apply, source.key(), "applying what its new replicas have");
+  const auto applied = co_await source.wait_until_applied(std::move(transactions), keep_waiting);
+  if (!applied) {
+    context_.failed(Step::apply, begun, source.key(), applied.error().message());
+    source.exclude(applied.error().message());
+  }
+}
+
+asio::awaitable<void> IntermediateMasterRecovery::move(const Move& move) {
+  const auto begun = steady_clock::now();
+  auto& replica = *move.replica;
+  const auto running =
+      context_.show_running(Step::repoint, replica.key(), "moving it below " + move.source.to_string());
+  auto done = servers_.find(move.source)->is_usable()
+                  ? Result<void>()
+                  : Result<void>(make_error(Errc::timeout, move.source.to_string() + " has not applied enough"));
+  if (done && !replica.names_source(move.source) && replica.is_applying()) {
+    done = co_await replica.apply_received(keep_waiting);
+  }
+  if (done) {
+    done = co_await replica.follow(move.source);
+  }
+  if (done) {
+    replicas_.report_follower(replica, move.source, begun);
+    co_return;
+  }
+  report_.lost.push_back(replica.key());
+  context_.failed(Step::repoint, begun, replica.key(), done.error().message());
+  if (replica.is_changed()) {
+    const auto thawed = co_await replica.thaw();
+    if (!thawed) {
+      context_.failed(Step::thaw, begun, replica.key(), thawed.error().message());
+    }
+  }
+}
+
+asio::awaitable<void> IntermediateMasterRecovery::move_all() {
+  std::map<InstanceKey, TransactionSet> needed;
+  for (const auto& move : moves_) {
+    auto& all = needed[move.source];
+    all = all.united(move.needed);
+  }
+  std::vector<Task> waits;
+  for (const auto& server : servers_.all()) {
+    const auto found = needed.find(server->key());
+    if (found != needed.end()) {
+      waits.push_back(wait_for_source(*server, found->second));
+    }
+  }
+  co_await run_all(std::move(waits));
+  std::vector<Task> moving;
+  for (const auto& each : moves_) {
+    moving.push_back(move(each));
+  }
+  co_await run_all(std::move(moving));
+}
+
+void IntermediateMasterRecovery::sum_up() {
+  std::sort(report_.followers.begin(), report_.followers.end());
+  std::sort(report_.lost.begin(), report_.lost.end());
+  std::map<InstanceKey, std::size_t> followers;
+  for (const auto& move : moves_) {
+    if (std::binary_search(report_.followers.begin(), report_.followers.end(), move.replica->key())) {
+      ++followers[move.source];
+    }
+  }
+  const auto most = std::max_element(followers.begin(), followers.end(),
+                                     [](const auto& left, const auto& right) { return left.second < right.second; });
+  if (most != followers.end()) {
+    report_.successor = most->first;
+  }
+  if (report_.end != RecoveryEnd::unfinished) {
+    report_.end = report_.lost.empty() ? RecoveryEnd::recovered : RecoveryEnd::failed;
+  }
+}
+
+asio::awaitable<RecoveryReport> IntermediateMasterRecovery::run() {
+  const bool claimed = co_await claim();
+  if (!claimed) {
+    co_return std::move(report_);
+  }
+  bool goes_on = co_await save_evidence();
+  if (goes_on && !interrupted_.has_begun) {
+    goes_on = co_await ask_hooks();
+  }
+  if (goes_on) {
+    goes_on = co_await choose_sources();
+  }
+  if (goes_on) {
+    co_await move_all();
+    sum_up();
+  }
+  co_await context_.finish();
+  co_return std::move(report_);
+}
+
+}  // namespace
+
+asio::awaitable<RecoveryReport> detail::recover_intermediate_master(IntermediateMasterFailure failure,
+                                                                    RecoveryOptions options, Ports ports) {
+  const auto executor = co_await asio::this_coro::executor;
+  IntermediateMasterRecovery recovery(executor, std::move(failure), std::move(options), ports);
+  auto report = co_await recovery.run();
+  co_return report;
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,130 @@
+// Closing is a step of the journal, so that whoever goes on with the recovery can undo it.
+#include "operations/failover/living_master.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "topology/instance.hpp"
+#include "topology/recovery/fence.hpp"
+
+namespace topology::recovery {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+using namespace std::chrono_literals;
+
+namespace {
+
+bool has_just_answered(const MasterPings& pings) {
+  constexpr std::chrono::milliseconds recent{1500};
+  return !pings.answered.empty() && std::chrono::system_clock::now() - pings.answered.back().at < recent;
+}
+
+}  // namespace
+
+LivingMaster::LivingMaster(asio::any_io_executor executor, const MasterFailure& failure, const RecoveryOptions& options,
+                           RecoveryContext& context, bool is_closed)
+    : executor_(std::move(executor)),
+      failure_(failure),
+      key_(failure.lost.key),
+      options_(options),
+      context_(context),
+      is_closed_(is_closed),
+      answers_pings_(has_just_answered(failure.lost.pings)) {}
+
+asio::awaitable<Result<LivingMaster::Control>> LivingMaster::connect() {
+  auto connect = options_.connect_options(key_);
+  if (const auto& measured = failure_.lost.instance; measured != nullptr && measured->server_id != 0) {
+    connect.expected_identity = identity_of(*measured);
+  }
+  const bool lives = answers_pings_ || is_closed_;
+  const auto deadline = steady_clock::now() + std::max(options_.connect_timeout, lives ? slow_login_timeout : 0ms);
+  auto connected = co_await mysql::ServerControl::connect(executor_, std::move(connect), deadline);
+  co_return connected;
+}
+
+bool LivingMaster::tolerate(steady_clock::time_point begun, const Error& error) {
+  const bool is_forced = failure_.policy.force;
+  context_.failed(Step::fence, begun, key_,
+                  "cannot be fenced and may go on taking writes: " + error.message() +
+                      (is_forced ? "" : "; --force replaces it all the same"));
+  return is_forced;
+}
+
+asio::awaitable<bool> LivingMaster::close() {
+  const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::fence, key_, "closing it for writes");
+  const auto control = co_await connect();
+  if (!control && (is_from_server(control.error()) || control.error().code == Errc::tls_failed ||
+                   (answers_pings_ && control.error().code == Errc::timeout))) {
+    co_return tolerate(begun, control.error());
+  }
+  if (!control) {
+    context_.done(Step::fence, begun, key_, "does not answer");
+    co_return true;
+  }
+  const auto deadline = steady_clock::now() + options_.statement_timeout;
+  const auto before = co_await (*control)->read_state(deadline);
+  if (before && refuses_writes(*before)) {
+    end_ = ended_master(*before, std::chrono::system_clock::now());
+    context_.done(Step::fence, begun, key_, "takes no writes");
+    co_return true;
+  }
+  if (const auto& reused = failure_.lost.pings.lost_commits; !reused.empty() && !failure_.policy.accept_any_loss) {
+    context_.failed(Step::fence, begun, key_,
+                    "has lost " + reused.to_string() +
+                        " and is writable; what it has written since may have the same GTIDs and be on no replica; "
+                        "--accept-data-loss gives that up");
+    co_return false;
+  }
+  JournalEntry entry{.step = Step::fence, .instance = key_, .message = "ending its clients' sessions, then read-only"};
+  const bool recorded = co_await context_.begin(std::move(entry));
+  if (!recorded) {
+    co_return false;
+  }
+  is_closed_ = true;  // also after an error: read-only may have come to it late
+  auto connect = options_.connect_options(key_);
+  const auto fenced = co_await fence(**control, std::move(connect));
+  if (!fenced) {
+    co_return tolerate(begun, fenced.error());
+  }
+  end_ = ended_master(fenced->state, std::chrono::system_clock::now());
+  context_.done(Step::fence, begun, key_,
+                "takes no more writes; " + (fenced->trouble.empty()
+                                                ? std::to_string(fenced->ended_sessions) + " client sessions were ended"
+                                                : fenced->trouble));
+  co_return true;
+}
+
+asio::awaitable<void> LivingMaster::reopen() {
+  if (!is_closed_) {
+    co_return;
+  }
+  const bool allowed = co_await context_.may_act();
+  if (!allowed) {
+    co_return;
+  }
+  const auto begun = steady_clock::now();
+  if (!context_.report.may_be_writable.empty()) {
+    context_.failed(Step::thaw, begun, key_,
+                    "is left read-only: " + context_.report.may_be_writable.front().to_string() + " may take writes");
+    co_return;
+  }
+  const auto control = co_await connect();
+  auto opened = control ? Result<void>() : Result<void>(control.error());
+  if (control) {
+    const auto deadline = steady_clock::now() + options_.statement_timeout;
+    opened = co_await (*control)->make_writable(deadline);
+    if (opened) {
+      opened = co_await (*control)->persist_role(deadline);
+    }
+  }
+  if (opened) {
+    context_.done(Step::thaw, begun, key_, "takes writes again");
+  } else {
+    context_.failed(Step::thaw, begun, key_, "may be left read-only: " + opened.error().message());
+  }
+}
+
+}  // namespace topology::recovery

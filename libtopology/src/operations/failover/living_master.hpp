@@ -1,0 +1,47 @@
+// A master that is replaced although it may live: it stops taking writes before another one begins to.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+#include <optional>
+
+#include "operations/failover/recovery_context.hpp"
+#include "topology/mysql/server_control.hpp"
+#include "topology/recovery/master_recovery.hpp"
+
+namespace topology::recovery {
+
+// Confined to the recovery's executor. Failure, options and context outlive it.
+class LivingMaster {
+ public:
+  // is_closed: another program has closed it for this recovery.
+  LivingMaster(boost::asio::any_io_executor executor, const MasterFailure& failure, const RecoveryOptions& options,
+               RecoveryContext& context, bool is_closed);
+
+  // Ends its clients' sessions and makes it read-only. One that does not answer, or takes no writes, is left alone.
+  // One that has just answered a ping lives, however slow its logins are.
+  // False when it must not be replaced: it answers and cannot be fenced, or it has reused GTIDs.
+  [[nodiscard]] boost::asio::awaitable<bool> close();
+  // Undoes that.
+  [[nodiscard]] boost::asio::awaitable<void> reopen();
+  // Since when it takes no writes, and all that it has; nothing while it may take some.
+  [[nodiscard]] const std::optional<EndedMaster>& end() const noexcept { return end_; }
+
+ private:
+  using Control = std::unique_ptr<mysql::ServerControl>;
+  [[nodiscard]] boost::asio::awaitable<Result<Control>> connect();
+  // False unless an operator overrides the failure.
+  [[nodiscard]] bool tolerate(RecoveryContext::Clock::time_point begun, const Error& error);
+
+  boost::asio::any_io_executor executor_;
+  const MasterFailure& failure_;
+  InstanceKey key_;
+  const RecoveryOptions& options_;
+  RecoveryContext& context_;
+  bool is_closed_;
+  bool answers_pings_;  // when the recovery began
+  std::optional<EndedMaster> end_;
+};
+
+}  // namespace topology::recovery

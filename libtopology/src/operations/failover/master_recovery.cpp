@@ -1,0 +1,391 @@
+// The order of steps and its reasons: docs/explanation/failover.md.
+#include "topology/recovery/master_recovery.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <iterator>
+#include <utility>
+
+#include "engine/run_all.hpp"
+#include "operations/failover/living_master.hpp"
+#include "operations/failover/recovery_context.hpp"
+#include "operations/failover/replica_sessions.hpp"
+#include "operations/failover/succession.hpp"
+#include "topology/recovery/journal.hpp"
+
+namespace topology::recovery {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+namespace {
+
+using Task = asio::awaitable<void>;
+using Consent = RecoveryContext::Consent;
+
+// How long the clients of the new master wait for a semi-sync replica that is slow to follow.
+constexpr std::chrono::seconds acker_limit{2};
+
+// A resumed recovery does what was asked of the one that it continues.
+MasterFailure with_journaled_request(MasterFailure failure) {
+  const auto request = read_journal(failure.journal).request;
+  auto& policy = failure.policy;
+  policy.requested = request.candidate ? request.candidate : policy.requested;
+  policy.accept_any_loss = policy.accept_any_loss || request.accept_any_loss;
+  policy.force = policy.force || request.force;
+  failure.may_live = failure.may_live || request.may_live;
+  return failure;
+}
+
+class MasterRecovery {
+ public:
+  MasterRecovery(const asio::any_io_executor& executor, MasterFailure failure, RecoveryOptions options, Ports ports);
+
+  asio::awaitable<RecoveryReport> run();
+
+ private:
+  asio::awaitable<bool> claim();
+  asio::awaitable<bool> prepare();
+  asio::awaitable<bool> ask_hooks();
+  asio::awaitable<bool> fence();
+  asio::awaitable<bool> freeze();
+  asio::awaitable<bool> find_successor();
+  Task hand_over();
+  Task publish();
+  Task repoint(ReplicaSession& replica);
+  Task repoint_all();
+  Task lose(ReplicaSession& replica, steady_clock::time_point begun, std::string reason);
+  Task settle_successor();
+  Task forget_source();
+
+  [[nodiscard]] JournalEntry evidence() const;
+  void draw_certificate();
+
+  MasterFailure failure_;
+  RecoveryOptions options_;
+  Ports ports_;
+  InterruptedRecovery interrupted_;
+  RecoveryContext context_;
+  RecoveryReport& report_;
+  ReplicaSessions replicas_;
+  Succession succession_;
+  LivingMaster master_;
+  CertificateEvidence certified_;
+  asio::steady_timer repointed_;  // expires when all replicas are moved, or have had their time
+};
+
+MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFailure failure, RecoveryOptions options,
+                               Ports ports)
+    : failure_(with_journaled_request(std::move(failure))),
+      options_(std::move(options)),
+      ports_(ports),
+      interrupted_(read_journal(failure_.journal)),
+      context_(ports, failure_.uid, failure_.lost.key, options_.look_timeout),
+      report_(context_.report),
+      replicas_(executor, std::move(failure_.replicas), failure_.lost, options_, context_),
+      succession_(failure_, options_, replicas_, context_),
+      master_(executor, failure_, options_, context_, interrupted_.has_closed_master),
+      repointed_(executor) {
+  replicas_.resume(interrupted_.replicas);
+  certified_.judged_at = std::chrono::system_clock::now();
+}
+
+// ---- Before anything is changed ------------------------------------------------------------------------------------
+
+// What the next steps destroy: the status of semi-sync goes off with the receivers.
+JournalEntry MasterRecovery::evidence() const {
+  JournalEntry entry{.step = Step::save_evidence, .instance = failure_.lost.key, .message = failure_.evidence};
+  auto& facts = entry.facts;
+  facts.emplace_back("last_seen", failure_.lost.last_seen.to_string());
+  if (const auto& master = failure_.lost.instance) {
+    const auto& semi_sync = master->semi_sync;
+    facts.emplace_back("server_uuid", master->server_uuid);
+    facts.emplace_back("semi_sync.enabled", semi_sync.master_enabled ? "1" : "0");
+    facts.emplace_back("semi_sync.status", semi_sync.master_status ? "1" : "0");
+    facts.emplace_back("semi_sync.clients", std::to_string(semi_sync.master_clients));
+    facts.emplace_back("semi_sync.wait_count", std::to_string(semi_sync.master_wait_for_replica_count));
+    facts.emplace_back("semi_sync.timeout_ms", std::to_string(semi_sync.master_timeout.count()));
+    facts.emplace_back("semi_sync.wait_point", semi_sync.wait_point);
+    std::ranges::move(journal_facts(identity_of(*master)), std::back_inserter(facts));
+  }
+  const auto& policy = failure_.policy;
+  const JournaledRequest request{policy.requested, policy.accept_any_loss, policy.force, failure_.may_live};
+  std::ranges::move(journal_facts(request), std::back_inserter(facts));
+  std::ranges::move(replicas_.facts(), std::back_inserter(facts));
+  return entry;
+}
+
+asio::awaitable<bool> MasterRecovery::prepare() {
+  if (replicas_.refuse_interference()) {
+    co_return false;
+  }
+  auto entry = evidence();
+  const bool saved = co_await context_.begin(std::move(entry));
+  if (!saved || interrupted_.has_begun) {
+    co_return saved;
+  }
+  const bool agreed = co_await ask_hooks();
+  co_return agreed;
+}
+
+// A hook may take an hour, after which the master may be back and the replicas may be others.
+asio::awaitable<bool> MasterRecovery::ask_hooks() {
+  for (const auto step : {Step::detection_hooks, Step::pre_hooks}) {
+    const auto consent = co_await context_.ask_hooks(step);
+    if (consent == Consent::refused) {
+      co_return false;
+    }
+    if (consent != Consent::given_after_a_while) {
+      continue;
+    }
+    co_await replicas_.open();
+    replicas_.renew(options_.renew);
+    const bool is_dead = co_await context_.is_still_dead();
+    if (!is_dead || replicas_.refuse_interference()) {
+      co_return false;
+    }
+    auto entry = evidence();  // with the new sessions
+    const bool saved = co_await context_.begin(std::move(entry));
+    if (!saved) {
+      co_return false;
+    }
+  }
+  co_return true;
+}
+
+// ---- Until there is no way back ------------------------------------------------------------------------------------
+
+asio::awaitable<bool> MasterRecovery::fence() {
+  const bool allowed = co_await master_.close();
+  if (allowed && master_.end()) {
+    const auto deadline = steady_clock::now() + options_.apply_timeout;
+    const auto running =
+        context_.show_running(Step::fence, {}, "waiting for a replica to receive the last transactions");
+    co_await replicas_.receive(master_.end()->transactions, deadline);
+    succession_.keep_all(master_.end()->transactions);
+  }
+  co_return allowed;
+}
+
+asio::awaitable<bool> MasterRecovery::freeze() {
+  JournalEntry entry{.step = Step::freeze, .message = "stopping the receivers of the replicas"};
+  const bool recorded = co_await context_.begin(std::move(entry));
+  if (!recorded) {
+    co_return false;
+  }
+  certified_.before = replicas_.contenders();
+  co_await replicas_.freeze();
+  certified_.after = replicas_.contenders();
+  certified_.after_at = std::chrono::system_clock::now();
+  for (const auto& replica : replicas_.all()) {
+    if (replica->is_frozen()) {
+      certified_.frozen.push_back(replica->key());
+    }
+  }
+  co_return true;
+}
+
+asio::awaitable<bool> MasterRecovery::find_successor() {
+  if (!interrupted_.promoted.empty()) {
+    const bool resumed = co_await succession_.resume(interrupted_.promoted);
+    co_return resumed;
+  }
+  if (failure_.may_live) {
+    const bool closed = co_await fence();
+    if (!closed) {
+      co_return false;
+    }
+  }
+  const bool frozen = co_await freeze();
+  if (!frozen) {
+    co_return false;
+  }
+  const bool found = co_await succession_.run();
+  co_return found;
+}
+
+// ---- After it ------------------------------------------------------------------------------------------------------
+
+asio::awaitable<void> MasterRecovery::publish() {
+  const auto begun = steady_clock::now();
+  const auto successor = succession_.successor().key();
+  const auto running = context_.show_running(Step::publish, successor, "writing it to the key-value stores");
+  const auto published = co_await ports_.publication.publish(successor, report_.epoch);
+  if (published) {
+    context_.done(Step::publish, begun, successor, "is published");
+  } else {
+    context_.failed(Step::publish, begun, successor, published.error().message());
+  }
+}
+
+asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
+  const auto begun = steady_clock::now();
+  const auto successor = succession_.successor().key();
+  const auto running = context_.show_running(Step::repoint, replica.key(), "moving it below " + successor.to_string());
+  if (replica.is_usable() && !replica.is_frozen()) {
+    co_await replica.refresh();  // what it had received was not final
+  }
+  const bool must_move = replica.is_usable() && !replica.names_source(successor);
+  auto obstacle = must_move ? succession_.obstacle_to(replica) : "";
+  auto moved = Result<void>();
+  // The move deletes the relay log, except that of a running applier with auto-positioning.
+  if (must_move && obstacle.empty() && replica.is_applying() && !replica.channel()->auto_position &&
+      !succession_.can_continue(replica.contender().state.executed)) {
+    moved = co_await replica.apply_received(ReplicaSession::OnStall::give_way);
+    obstacle =
+        moved ? "" : successor.to_string() + " does not have what it has yet to apply: " + moved.error().message();
+  }
+  if (!obstacle.empty()) {
+    co_await lose(replica, begun, std::move(obstacle));
+    co_return;
+  }
+  moved = co_await replica.follow(successor);
+  if (moved) {
+    replicas_.report_follower(replica, successor, begun);
+  } else {
+    auto reason = moved.error().message();
+    co_await lose(replica, begun, std::move(reason));
+  }
+}
+
+asio::awaitable<void> MasterRecovery::repoint_all() {
+  std::vector<Task> tasks;
+  for (const auto& replica : replicas_.all()) {
+    if (replica.get() != &succession_.successor()) {
+      tasks.push_back(repoint(*replica));
+    }
+  }
+  co_await run_all(std::move(tasks));
+  repointed_.expires_at(steady_clock::time_point::min());
+}
+
+asio::awaitable<void> MasterRecovery::lose(ReplicaSession& replica, steady_clock::time_point begun,
+                                           std::string reason) {
+  report_.lost.push_back(replica.key());
+  context_.failed(Step::repoint, begun, replica.key(), std::move(reason));
+  const auto* channel = replica.channel();
+  const bool names_lost_master =
+      replica.is_usable() && channel != nullptr && !replica.names_source(succession_.successor().key());
+  if (options_.lost_replicas != LostReplicas::detach || !names_lost_master ||
+      !(channel->auto_position || channel->uses_mariadb_gtid())) {
+    co_return;  // without GTIDs it would lose its position
+  }
+  const auto detached = co_await replica.detach();
+  if (detached) {
+    context_.done(Step::repoint, begun, replica.key(), "is detached: it will not follow the old master");
+  } else {
+    context_.failed(Step::repoint, begun, replica.key(), "is not detached: " + detached.error().message());
+  }
+}
+
+asio::awaitable<void> MasterRecovery::forget_source() {
+  const auto begun = steady_clock::now();
+  auto& successor = succession_.successor();
+  const bool opened = options_.promotion == Promotion::writable;
+  if (!opened && !options_.detach_successor) {
+    co_return;
+  }
+  const auto running =
+      context_.show_running(Step::forget_source, successor.key(), "disconnecting it from the old master");
+  auto forgotten = Result<void>();
+  if (opened) {
+    forgotten = co_await successor.forget_source();
+  } else {
+    forgotten = co_await successor.detach();
+  }
+  const auto lost = failure_.lost.key.to_string();
+  if (forgotten) {
+    context_.done(Step::forget_source, begun, successor.key(),
+                  (opened ? "has forgotten " : "is detached from ") + lost);
+  } else if (successor.applier_lingers()) {
+    context_.failed(
+        Step::forget_source, begun, successor.key(),
+        "its applier waits up to a minute for the rest of a transaction; it forgets " + lost + " after that");
+  } else {
+    context_.failed(Step::forget_source, begun, successor.key(), forgotten.error().message());
+  }
+}
+
+void MasterRecovery::draw_certificate() {
+  certified_.lost = failure_.lost;
+  certified_.successor = succession_.successor().key();
+  certified_.successor_set = succession_.transactions();
+  certified_.ended = master_.end();
+  report_.certificate = certify(certified_);
+}
+
+// The successor's session does one thing at a time.
+asio::awaitable<void> MasterRecovery::settle_successor() {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  co_await forget_source();
+  if (options_.promotion != Promotion::writable) {
+    co_return;
+  }
+  const auto begun = steady_clock::now();
+  const auto persisted = co_await succession_.successor().persist_role();
+  if (!persisted) {
+    context_.failed(Step::promote, begun, succession_.successor().key(),
+                    "may be read-only after a restart: " + persisted.error().message());
+  }
+  [[maybe_unused]] const auto [code] = co_await repointed_.async_wait(token);
+  co_await succession_.match_semi_sync_to_followers();
+}
+
+asio::awaitable<void> MasterRecovery::hand_over() {
+  const bool is_writable = options_.promotion == Promotion::writable;
+  repointed_.expires_after(acker_limit);
+  std::vector<Task> tasks;
+  if (is_writable) {
+    tasks.push_back(publish());
+  }
+  tasks.push_back(settle_successor());
+  tasks.push_back(repoint_all());
+  co_await run_all(std::move(tasks));
+  if (is_writable) {
+    co_await succession_.match_semi_sync_to_followers();
+  }
+  std::ranges::sort(report_.followers);
+  std::ranges::sort(report_.lost);
+}
+
+asio::awaitable<bool> MasterRecovery::claim() {
+  using Start = RecoveryContext::Start;
+  return context_.claim(failure_.journal.empty() ? Start::anew : Start::resumed, [this] { return replicas_.open(); });
+}
+
+asio::awaitable<RecoveryReport> MasterRecovery::run() {
+  const bool claimed = co_await claim();
+  if (!claimed) {
+    co_return std::move(report_);
+  }
+  bool goes_on = co_await prepare();
+  if (goes_on) {
+    goes_on = co_await find_successor();
+  }
+  if (goes_on) {
+    if (options_.on_promoted) {
+      options_.on_promoted(report_);
+    }
+    co_await hand_over();
+    draw_certificate();
+  } else {
+    co_await replicas_.thaw();
+    co_await master_.reopen();
+  }
+  co_await context_.finish();
+  co_return std::move(report_);
+}
+
+}  // namespace
+
+asio::awaitable<RecoveryReport> detail::recover_master(MasterFailure failure, RecoveryOptions options, Ports ports) {
+  const auto executor = co_await asio::this_coro::executor;
+  MasterRecovery recovery(executor, std::move(failure), std::move(options), ports);
+  auto report = co_await recovery.run();
+  co_return report;
+}
+
+}  // namespace topology::recovery

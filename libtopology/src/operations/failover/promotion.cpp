@@ -1,0 +1,248 @@
+// The part of a succession that makes the chosen replica the master, also after another program began to.
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <utility>
+
+#include "operations/failover/succession.hpp"
+#include "recovery/following.hpp"
+#include "recovery/master_history.hpp"
+#include "recovery/semi_sync.hpp"
+#include "topology/instance.hpp"
+
+namespace topology::recovery {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+namespace {
+
+// How long a server that was being opened for writes may be away before another one is.
+constexpr std::chrono::seconds absence_limit{3};
+constexpr std::chrono::milliseconds retry_pause{250};
+
+}  // namespace
+
+// ---- Opening -------------------------------------------------------------------------------------------------------
+
+asio::awaitable<Succession::Attempt> Succession::open() {
+  promoted_ = successor_->contender();
+  JournalEntry entry{.step = Step::promote, .instance = successor_->key(), .message = "opening it for writes"};
+  entry.facts.emplace_back("received", has_.to_string());
+  const bool recorded = co_await context_.begin(std::move(entry));
+  if (!recorded) {
+    co_return Attempt::give_up;
+  }
+  const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::promote, successor_->key(), "making it the master");
+  auto attempt = Attempt::try_another;
+  const auto done = co_await stop_and_open(attempt);
+  if (!done) {
+    auto reason = done.error().message();
+    context_.failed(Step::promote, begun, successor_->key(), reason);
+    tried_.push_back(successor_->key());
+    co_await successor_->fail(std::move(reason));
+  } else if (attempt == Attempt::succeeded) {
+    succeed(begun, options_.promotion == Promotion::writable ? "takes writes" : "is left read-only");
+  }
+  co_return attempt;
+}
+
+void Succession::succeed(RecoveryContext::Clock::time_point begun, std::string message) {
+  report_.successor = successor_->key();
+  report_.end = RecoveryEnd::recovered;
+  context_.done(Step::promote, begun, successor_->key(), std::move(message));
+}
+
+asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
+  auto done = co_await successor_->stop_replication();
+  if (!done) {
+    co_return done;
+  }
+  if (options_.promotion == Promotion::chosen) {
+    attempt = Attempt::succeeded;
+    co_return done;
+  }
+  const auto ackers = std::ranges::count_if(replicas_.all(), [this](const auto& replica) {
+    return replica.get() != successor_ && replica->is_usable() && replica->will_receive() &&
+           replica->contender().state.semi_sync.replica_enabled && obstacle_to(*replica).empty();
+  });
+  const auto count = static_cast<std::uint32_t>(ackers);
+  ackers_.reset();
+  co_await set_semi_sync(count);
+  const auto position = co_await successor_->log_position();
+  report_.successor_coordinates = position.empty() ? "" : position.to_string();
+  done = co_await make_writable();
+  if (done) {
+    attempt = Attempt::succeeded;
+  } else if (!context_.is_left()) {
+    co_await confirm_read_only(*successor_);
+  }
+  co_return done;
+}
+
+// The server itself tells whether it takes writes, also when the answer is lost.
+asio::awaitable<Result<void>> Succession::make_writable() {
+  auto done = co_await successor_->make_writable();
+  if (!done && !is_outcome_unknown(done.error())) {
+    co_return done;
+  }
+  co_await successor_->refresh();
+  co_await wait_for(*successor_);
+  if (successor_->is_usable() && !successor_->contender().state.read_only) {
+    co_return Result<void>();
+  }
+  const auto& trouble = successor_->contender().trouble;
+  co_return !done ? done : make_error(Errc::query_failed, trouble.empty() ? "is still read-only" : trouble);
+}
+
+// The first write must be protected already, and must not wait for replicas that are not there.
+asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
+  const auto& state = successor_->contender().state;
+  const auto plan = plan_semi_sync(lost_, state, ackers);
+  const auto earlier = std::exchange(ackers_, ackers);
+  const auto before = plan_semi_sync(lost_, state, earlier.value_or(0)).wanted;
+  const bool is_in_effect =
+      earlier && (!before || before->wait_for_replica_count == plan.wanted->wait_for_replica_count);
+  if (plan.reason.empty() || is_in_effect) {
+    co_return;
+  }
+  const auto begun = steady_clock::now();
+  auto set = Result<void>();
+  if (plan.wanted) {
+    const auto wanted = *plan.wanted;
+    set = co_await successor_->set_semi_sync(wanted);
+  }
+  if (!set) {
+    context_.failed(Step::promote, begun, successor_->key(), set.error().message());
+  } else if (earlier > ackers) {
+    context_.failed(Step::promote, begun, successor_->key(),
+                    "a semi-sync replica does not receive, so it " + plan.reason);
+  } else {
+    context_.done(Step::promote, begun, successor_->key(), plan.reason);
+  }
+}
+
+asio::awaitable<void> Succession::match_semi_sync_to_followers() {
+  const auto ackers = std::ranges::count_if(replicas_.all(), [](const auto& replica) {
+    return replica->is_following() && replica->contender().state.semi_sync.replica_status;
+  });
+  return set_semi_sync(static_cast<std::uint32_t>(ackers));
+}
+
+// Before another one is opened: nobody may write to two servers.
+asio::awaitable<void> Succession::confirm_read_only(ReplicaSession& server) {
+  const auto begun = steady_clock::now();
+  const auto closed = co_await server.make_read_only();
+  if (!closed) {
+    report_.may_be_writable.push_back(server.key());
+    context_.failed(Step::promote, begun, server.key(), "may take writes when it is back: " + closed.error().message());
+  }
+}
+
+bool Succession::can_continue(const TransactionSet& position) const {
+  return find_gap_in_log(promoted_.state, position).empty();
+}
+
+// Own writes of a replica, and what it has from other sources, are no obstacle.
+std::string Succession::obstacle_to(const ReplicaSession& replica) const {
+  const auto all = replicas_.contenders();
+  std::vector<const Contender*> readable;
+  for (const auto& each : all) {
+    if (each.trouble.empty()) {
+      readable.push_back(&each);
+    }
+  }
+  const auto history = MasterHistory::make(lost_, readable);
+  const auto& state = replica.contender().state;
+  const auto own = history->part_of(state.received, replica.contender()).subtracted(has_);
+  const auto successor = successor_->key().to_string();
+  if (!own.empty()) {
+    return "has transactions that " + successor + " lacks: " + own.to_string();
+  }
+  if (has_uncounted_relay_log(state, lost_) && !why_cannot_apply(replica.contender(), lost_).empty()) {
+    return "its relay log may hold transactions that " + successor + " lacks";
+  }
+  return why_cannot_follow(replica.contender(), promoted_, lost_);
+}
+
+// ---- After another program -----------------------------------------------------------------------------------------
+
+asio::awaitable<void> Succession::wait_for(ReplicaSession& server) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  const auto executor = co_await asio::this_coro::executor;
+  const auto running = context_.show_running(Step::promote, server.key(), "waiting for it to answer");
+  const auto deadline = steady_clock::now() + absence_limit;
+  while (!server.is_usable() && steady_clock::now() < deadline) {
+    asio::steady_timer pause(executor, retry_pause);
+    [[maybe_unused]] const auto [code] = co_await pause.async_wait(token);
+    co_await server.open();
+  }
+}
+
+const ReplicaSession* Succession::follower_of(const InstanceKey& source) const {
+  for (const auto& replica : replicas_.all()) {
+    const auto& channels = replica->contender().state.channels;
+    const bool follows = std::ranges::any_of(channels, [&](const ReplicationChannel& channel) {
+      return channel.source == source && channel.io_thread == ThreadState::running;
+    });
+    if (replica->is_usable() && follows) {
+      return replica.get();
+    }
+  }
+  return nullptr;
+}
+
+// It may have taken writes, which some of the replicas have: they are no reproach to these.
+asio::awaitable<bool> Succession::replace_lost_successor() {
+  const auto gone = successor_->key();
+  if (const auto* follower = follower_of(gone)) {
+    context_.leave_unfinished(gone.to_string() + " was being opened for writes and cannot be reached, but " +
+                              follower->key().to_string() + " replicates from it");
+    co_return false;
+  }
+  context_.failed(Step::promote, steady_clock::now(), gone,
+                  "was being opened for writes, and is gone: another one takes its place");
+  lost_.former_master_uuids.push_back(successor_->contender().instance->server_uuid);
+  report_.may_be_writable.push_back(gone);
+  const bool replaced = co_await run();
+  co_return replaced;
+}
+
+asio::awaitable<bool> Succession::resume(const std::vector<InstanceKey>& promoted) {
+  const auto begun = steady_clock::now();
+  for (const auto& key : promoted) {
+    successor_ = replicas_.find(key);
+    if (successor_ != nullptr && key != promoted.back()) {
+      co_await confirm_read_only(*successor_);  // the other program had given it up
+    }
+  }
+  if (successor_ == nullptr) {
+    context_.leave_unfinished(promoted.back().to_string() + " was being opened for writes, and is not known any more");
+    co_return false;
+  }
+  co_await wait_for(*successor_);
+  if (!successor_->is_usable()) {
+    const bool replaced = co_await replace_lost_successor();
+    co_return replaced;
+  }
+  has_ = successor_->contender().state.received;
+  promoted_ = successor_->contender();
+  if (successor_->is_opened()) {
+    succeed(begun, "takes writes already");
+    co_return true;
+  }
+  co_await look_again();
+  if (!is_dead_) {
+    co_return false;
+  }
+  const auto attempt = co_await open();
+  if (attempt != Attempt::try_another) {
+    co_return attempt == Attempt::succeeded;
+  }
+  const bool replaced = co_await run();
+  co_return replaced;
+}
+
+}  // namespace topology::recovery

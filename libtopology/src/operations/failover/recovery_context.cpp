@@ -1,0 +1,192 @@
+// Asks the ports and writes down what they say.
+#include "operations/failover/recovery_context.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <utility>
+#include <vector>
+
+#include "engine/run_all.hpp"
+
+namespace topology::recovery {
+
+namespace asio = boost::asio;
+using std::chrono::duration_cast;
+using std::chrono::microseconds;
+
+RecoveryContext::RecoveryContext(Ports ports, std::string uid, InstanceKey failed,
+                                 std::chrono::milliseconds look_timeout)
+    : ports_(ports), look_timeout_(look_timeout) {
+  report.uid = std::move(uid);
+  report.failed = std::move(failed);
+}
+
+asio::awaitable<bool> RecoveryContext::claim(Start start, Open open) {
+  std::vector<asio::awaitable<void>> tasks;
+  tasks.push_back(claim_cluster());
+  if (start == Start::anew) {
+    tasks.push_back(open());
+  }
+  co_await run_all(std::move(tasks));
+  if (report.epoch != 0 && start == Start::resumed) {
+    co_await open();
+  }
+  co_return report.epoch != 0;
+}
+
+asio::awaitable<void> RecoveryContext::claim_cluster() {
+  const auto begun = Clock::now();
+  const auto epoch = co_await ports_.journal.claim();
+  if (epoch) {
+    report.epoch = *epoch;
+    done(Step::claim, begun, {}, "epoch " + std::to_string(*epoch));
+    co_return;
+  }
+  failed(Step::claim, begun, {}, epoch.error().message());
+  // Anything but a refusal may have claimed the cluster all the same.
+  report.end = epoch.error().code == Errc::canceled ? RecoveryEnd::refused : RecoveryEnd::unfinished;
+}
+
+asio::awaitable<bool> RecoveryContext::begin(JournalEntry entry) {
+  const auto step = entry.step;
+  const auto instance = entry.instance;
+  const auto begun = Clock::now();
+  const auto recorded = co_await ports_.journal.record(std::move(entry));
+  if (!recorded) {
+    failed(step, begun, instance, "cannot be recorded: " + recorded.error().message());
+    co_return false;
+  }
+  const bool allowed = co_await may_act();
+  co_return allowed;
+}
+
+asio::awaitable<bool> RecoveryContext::may_act() {
+  if (is_left_) {
+    co_return false;
+  }
+  const bool allowed = co_await ports_.journal.may_act();
+  if (!allowed) {
+    leave_unfinished("this program may not act for the cluster any more");
+  }
+  co_return allowed;
+}
+
+void RecoveryContext::leave_unfinished(std::string reason) {
+  if (!std::exchange(is_left_, true)) {
+    report.end = RecoveryEnd::unfinished;
+    failed(Step::finish, Clock::now(), {}, std::move(reason));
+  }
+}
+
+asio::awaitable<RecoveryContext::Consent> RecoveryContext::ask_hooks(Step step) {
+  const auto begun = Clock::now();
+  const auto ran = co_await ports_.hooks.run(step, report);
+  if (!ran) {
+    failed(step, begun, {}, ran.error().message());
+    report.end = RecoveryEnd::refused;
+    co_return Consent::refused;
+  }
+  if (!*ran) {
+    co_return Consent::given;
+  }
+  done(step, begun, {}, "done");
+  co_return Consent::given_after_a_while;
+}
+
+asio::awaitable<bool> RecoveryContext::is_still_dead() {
+  const auto begun = Clock::now();
+  const auto deadline = begun + look_timeout_;
+  const auto running = show_running(Step::look_again, report.failed, "checking that it is still dead");
+  const auto judgement = co_await ports_.witness.look(deadline);
+  answering_ = judgement.answering_replicas;
+  if (judgement.verdict == FailureVerdict::dead) {
+    done(Step::look_again, begun, report.failed, judgement.reason);
+    co_return true;
+  }
+  failed(Step::look_again, begun, report.failed, judgement.reason);
+  report.end = RecoveryEnd::master_is_alive;
+  co_return false;
+}
+
+bool RecoveryContext::is_answering(const InstanceKey& replica) const noexcept {
+  return std::ranges::find(answering_, replica) != answering_.end();
+}
+
+// A claim that nobody ends would keep every other recovery of the cluster from starting.
+asio::awaitable<bool> RecoveryContext::end_claim() {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  constexpr int attempts = 8;
+  std::chrono::milliseconds pause{50};
+  for (int attempt = 1;; ++attempt) {
+    const auto begun = Clock::now();
+    const auto finished = co_await ports_.journal.finish(report);
+    if (finished) {
+      co_return true;
+    }
+    const bool allowed = co_await may_act();
+    if (!allowed || attempt == attempts) {
+      failed(Step::finish, begun, {}, finished.error().message());
+      leave_unfinished("the end of the recovery could not be recorded");
+      co_return false;
+    }
+    const auto executor = co_await asio::this_coro::executor;
+    asio::steady_timer timer(executor, pause);
+    [[maybe_unused]] const auto [code] = co_await timer.async_wait(token);
+    pause *= 2;
+  }
+}
+
+asio::awaitable<void> RecoveryContext::finish() {
+  if (is_left_) {
+    co_return;
+  }
+  const bool ended = co_await end_claim();
+  if (!ended) {
+    co_return;
+  }
+  const auto begun = Clock::now();
+  const auto told = co_await ports_.hooks.run(Step::post_hooks, report);
+  if (!told) {
+    failed(Step::post_hooks, begun, {}, told.error().message());
+  } else if (*told) {
+    done(Step::post_hooks, begun, {}, "done");
+  }
+}
+
+Progress::Running RecoveryContext::show_running(Step step, const InstanceKey& instance, std::string message) const {
+  if (ports_.progress == nullptr) {
+    return nullptr;
+  }
+  return ports_.progress->begin({.step = step,
+                                 .instance = instance,
+                                 .begun_after = duration_cast<microseconds>(Clock::now() - start_),
+                                 .message = std::move(message)});
+}
+
+void RecoveryContext::add(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message,
+                          bool failed) {
+  report.steps.push_back({.step = step,
+                          .instance = instance,
+                          .begun_after = duration_cast<microseconds>(begun - start_),
+                          .lasted = duration_cast<microseconds>(Clock::now() - begun),
+                          .message = std::move(message),
+                          .failed = failed});
+  if (ports_.progress != nullptr) {
+    ports_.progress->add_outcome(report.steps.back());
+  }
+}
+
+void RecoveryContext::done(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message) {
+  add(step, begun, instance, std::move(message), false);
+}
+
+void RecoveryContext::failed(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message) {
+  const auto where = instance.hostname.empty() ? std::string() : instance.to_string() + ": ";
+  report.errors.push_back(std::string(to_string(step)) + ": " + (message.starts_with(where) ? "" : where) + message);
+  add(step, begun, instance, std::move(message), true);
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,145 @@
+// What makes a replica the master, or the replica of another one.
+#include <chrono>
+#include <utility>
+
+#include "operations/failover/replica_session.hpp"
+
+namespace topology::recovery {
+
+ReplicaSession::Done ReplicaSession::make_writable() {
+  return change(mysql::SetWriteAccess{mysql::WriteAccess::writable});
+}
+
+ReplicaSession::Done ReplicaSession::make_read_only() {
+  return change(mysql::SetWriteAccess{mysql::WriteAccess::super_read_only});
+}
+
+ReplicaSession::Done ReplicaSession::persist_role() {
+  return change(mysql::PersistRole());
+}
+
+boost::asio::awaitable<BinlogCoordinates> ReplicaSession::log_position() {
+  const auto deadline = statement_deadline();
+  const auto position = co_await control_->read_log_position(deadline);
+  co_return position ? *position : BinlogCoordinates();
+}
+
+boost::asio::awaitable<void> ReplicaSession::check_locks() {
+  const auto deadline = statement_deadline();
+  const auto is_blocked = co_await control_->is_commit_blocked(deadline);
+  if (is_blocked && *is_blocked) {
+    contender_.blocked_by = "a global lock, such as that of a backup, blocks its commits";
+  }
+}
+
+ReplicaSession::Done ReplicaSession::set_semi_sync(mysql::SemiSyncSource source) {
+  semi_sync_changed_ = true;  // also when the answer does not come
+  return change(source);
+}
+
+ReplicaSession::Done ReplicaSession::suspend_semi_sync() {
+  const auto& role = contender_.state.semi_sync;
+  if (semi_sync_changed_ || !role.master_enabled || !role.master_status) {
+    co_return Result<void>();
+  }
+  const mysql::SemiSyncSource off{.enabled = false, .wait_for_replica_count = 0};
+  const auto done = co_await set_semi_sync(off);
+  semi_sync_changed_ = done || is_outcome_unknown(done.error());
+  co_return done;
+}
+
+ReplicaSession::Done ReplicaSession::restore_semi_sync() {
+  const mysql::SemiSyncSource as_before{before_.semi_sync_source.value_or(false), wait_count_before_};
+  auto done = Result<void>();
+  if (semi_sync_changed_) {
+    done = co_await set_semi_sync(as_before);
+  }
+  semi_sync_changed_ = !done;
+  co_return done;
+}
+
+// The server goes on with the statements when the session ends first.
+ReplicaSession::Done ReplicaSession::forget_source() {
+  constexpr std::chrono::milliseconds lingering_limit{200};
+  return change(mysql::ForgetSource{before_.channel}, applier_lingers_ ? lingering_limit : options_.statement_timeout);
+}
+
+// A source names its binary log only after it has accepted the replica's position; before that it answers error 1236.
+// Starting the receiver clears its last error.
+ReplicaSession::Done ReplicaSession::verify_following(const InstanceKey& source) {
+  const Condition is_decided = [](const ReplicationChannel& now) {
+    return !is_started(now.io_thread) || now.last_io_errno != 0 ||
+           (now.io_thread == ThreadState::running && !now.read_coordinates.file.empty());
+  };
+  const Condition has_passed_fragment = [](const ReplicationChannel& now) {
+    return now.sql_thread != ThreadState::running || now.exec_coordinates == now.read_coordinates;
+  };
+  const auto& state = contender_.state;
+  const bool has_fragment = !state.gtid_owners.empty() && state.executed.contains(state.received);
+  const bool decided = co_await await_channel(is_decided, options_.statement_timeout);
+  if (decided && has_fragment && will_receive()) {
+    // The applier stops when it cannot roll a half-received transaction back (tried with MyISAM on MySQL 8.4.2).
+    constexpr std::chrono::milliseconds rollback_limit{1000};
+    [[maybe_unused]] const bool passed = co_await await_channel(has_passed_fragment, rollback_limit);
+  }
+  const auto* now = channel();
+  const auto fault = [&](const std::string& what) {
+    return make_error(Errc::query_failed, key().to_string() + ": " + what);
+  };
+  if (!is_usable() || !names_source(source)) {
+    co_return fault(is_usable() ? "does not name " + source.to_string() + " as its source" : contender_.trouble);
+  }
+  if (will_receive() && (!decided || now->io_thread != ThreadState::running)) {
+    co_return fault("does not receive from " + source.to_string() + ": " +
+                    (now->last_io_error.empty() ? "it is still connecting" : now->last_io_error));
+  }
+  if (before_.sql_thread == ThreadState::running && now->sql_thread != ThreadState::running) {
+    co_return fault("its SQL thread has stopped: " + now->last_sql_error);
+  }
+  is_following_ = will_receive();
+  co_return Result<void>();
+}
+
+ReplicaSession::Done ReplicaSession::follow(InstanceKey source) {
+  if (!is_usable()) {
+    co_return make_error(Errc::connection_failed, contender_.trouble);
+  }
+  // Without it the change may have to wait, which is no reason not to try.
+  [[maybe_unused]] const auto suspended = co_await suspend_semi_sync();
+  moved_ = true;
+  auto next = change_to(source);
+  auto done = co_await change(std::move(next));
+  // MySQL changes the source while the applier runs, which somebody had stopped before the recovery.
+  if (done && applier_ == Applier::started && !contender_.state.version.is_mariadb()) {
+    done = co_await stop_applier();
+  }
+  // Whether or not it gets its role as a source back, it follows.
+  const auto restored = co_await restore_semi_sync();
+  semi_sync_trouble_ = restored ? "" : restored.error().message();
+  if (done) {
+    done = co_await verify_following(source);
+  }
+  co_return done;
+}
+
+ReplicaSession::Done ReplicaSession::detach() {
+  const auto* now = channel();
+  if (!is_usable() || now == nullptr || now->source.is_detached()) {
+    co_return Result<void>();
+  }
+  auto nowhere = change_to({"//" + now->source.hostname, now->source.port});
+  nowhere.threads = mysql::ThreadsAfterChange::none;
+  const auto received = contender_.state.received;
+  const bool is_drained = contender_.state.executed.contains(received);
+  if (!frozen_ || (!is_applying() && !is_drained)) {
+    co_return make_error(Errc::canceled, key().to_string() + ": what it has received is not being applied");
+  }
+  const auto deadline = statement_deadline();
+  auto done = co_await control_->wait_until_applied(received, deadline);
+  if (done) {
+    done = co_await change(std::move(nowhere));
+  }
+  co_return done;
+}
+
+}  // namespace topology::recovery

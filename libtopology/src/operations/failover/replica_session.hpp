@@ -1,0 +1,183 @@
+// One replica of a lost master during a recovery: its session, its state, and what has to be undone.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "operations/failover/recovery_context.hpp"
+#include "topology/instance.hpp"
+#include "topology/mysql/server_control.hpp"
+#include "topology/recovery/journal.hpp"
+#include "topology/recovery/master_recovery.hpp"
+
+namespace topology::recovery {
+
+// Confined to one executor; one call at a time. A call that loses its session connects anew for the next one. Every
+// session checks the server's identity, and every change the lease.
+class ReplicaSession {
+ public:
+  using Done = boost::asio::awaitable<Result<void>>;
+
+  // Lost master, options and context outlive it.
+  ReplicaSession(boost::asio::any_io_executor executor, Contender contender, const LostMaster& lost,
+                 const RecoveryOptions& options, RecoveryContext& context);
+  // Another program has begun to recover: its sessions are ended first, and thaw() undoes what it did, too.
+  void resume(JournaledReplica before);
+
+  [[nodiscard]] const InstanceKey& key() const noexcept { return contender_.instance->key; }
+  // With the state as it was last read; its trouble says why it could not be.
+  [[nodiscard]] const Contender& contender() const noexcept { return contender_; }
+  [[nodiscard]] bool is_usable() const noexcept { return contender_.trouble.empty(); }
+  // Why it cannot be read.
+  enum class Unread {
+    gone,
+    silent,  // it is frozen or cut off, or its logins are slow
+    alive,   // it refuses the session or a statement, or accepts logins while a statement hangs
+  };
+  [[nodiscard]] bool is_unread(Unread reason) const noexcept { return !is_usable() && unread_ == reason; }
+  // It counts as unreadable from now on.
+  void exclude(std::string reason) { contender_.trouble = std::move(reason); }
+  // It is not to be chosen any more. If it still answers, what it has received counts, and it may follow.
+  boost::asio::awaitable<void> fail(std::string reason);
+  void renew(const std::function<void(Contender&)>& renew) { renew(contender_); }
+  [[nodiscard]] std::chrono::sys_seconds server_start() const;
+
+  [[nodiscard]] bool is_frozen() const noexcept { return frozen_; }
+  [[nodiscard]] bool is_changed() const noexcept {
+    return frozen_ || applier_ != Applier::as_before || moved_ || semi_sync_changed_;
+  }
+  // Whom it replicates from, when that is neither the lost master nor who it was when the replica was measured.
+  // Somebody else has moved it since; the key is empty when it replicates from nowhere.
+  [[nodiscard]] const std::optional<InstanceKey>& other_source() const noexcept { return other_source_; }
+  [[nodiscard]] bool names_source(const InstanceKey& source) const noexcept;
+  // Which source another program has given it already; nothing when it has the one from before.
+  [[nodiscard]] std::optional<InstanceKey> given_source() const;
+  // Its SQL thread runs, and is not delayed on purpose.
+  [[nodiscard]] bool is_applying() const noexcept;
+  // Its receiver ran before the recovery, or had stopped on an error, so it is started for a new source.
+  [[nodiscard]] bool will_receive() const noexcept { return is_started(before_.io_thread); }
+  // follow() has seen it receive from its new source.
+  [[nodiscard]] bool is_following() const noexcept { return is_following_; }
+  // Null when it has none from the lost master.
+  [[nodiscard]] const ReplicationChannel* channel() const noexcept;
+  // It takes writes, and replicates from nowhere.
+  [[nodiscard]] bool is_opened() const noexcept;
+
+  // Connects, ends earlier sessions of this recovery, and reads the state; also again.
+  boost::asio::awaitable<void> open();
+  // The same for a silent one that is known to live. Its logins may take slow_login_timeout from now on.
+  boost::asio::awaitable<void> open_slowly();
+  boost::asio::awaitable<void> refresh();
+  // Stops the receiver, so that what the replica has received is final, and reads the state again. One whose SQL thread
+  // is stopped or delayed is left alone: on MariaDB its receiver could not be started again without losing the relay
+  // logs.
+  boost::asio::awaitable<void> freeze();
+  // Undoes all of this: source and threads are as they were, unless that would delete what is not applied yet.
+  [[nodiscard]] Done thaw();
+
+  // A wait that gives way returns after three seconds without progress, with is_stalled() true. Called again, it goes
+  // on until the first call's deadline.
+  enum class OnStall { keep_waiting, give_way };
+  // Applies what was received, and begins to if the SQL thread is stopped.
+  [[nodiscard]] Done apply_received(OnStall on_stall);
+  [[nodiscard]] Done wait_until_applied(TransactionSet transactions, OnStall on_stall);
+  // Replicates from the source until it has the transactions.
+  [[nodiscard]] Done catch_up(InstanceKey source, TransactionSet transactions);
+  [[nodiscard]] bool is_stalled() const noexcept { return stalled_at_.has_value(); }
+  // Ends the waits of the three above within a second or so.
+  void stop_waiting() noexcept { is_waiting_ = false; }
+
+  // Sets Contender::blocked_by when a lock holds up its commits.
+  boost::asio::awaitable<void> check_locks();
+  // All whole transactions are applied. Whether its applier may be in the middle of one whose rest never came.
+  [[nodiscard]] boost::asio::awaitable<bool> has_partial_transaction();
+  // Rolls that one back. The helper is a living server with nothing that this one lacks; invalid when there is none.
+  // After an error the applier lingers.
+  [[nodiscard]] Done roll_back_partial_transaction(InstanceKey helper);
+  // Its applier has nothing left that it could commit, and needs up to a minute to stop.
+  [[nodiscard]] bool applier_lingers() const noexcept { return applier_lingers_; }
+
+  [[nodiscard]] Done stop_replication();
+  [[nodiscard]] Done persist_role();
+  // See ServerControl::read_log_position(); empty also when it cannot be read.
+  [[nodiscard]] boost::asio::awaitable<BinlogCoordinates> log_position();
+  [[nodiscard]] Done make_writable();
+  [[nodiscard]] Done make_read_only();
+  [[nodiscard]] Done set_semi_sync(mysql::SemiSyncSource source);
+  [[nodiscard]] Done forget_source();
+  // Changes the source, and reads back that the threads which ran before run again and that the source accepts it.
+  [[nodiscard]] Done follow(InstanceKey source);
+  // Why it has lost its role as a semi-sync source, though it follows; "" when it has not.
+  [[nodiscard]] const std::string& semi_sync_trouble() const noexcept { return semi_sync_trouble_; }
+  // Names a source that does not exist. Not before it has applied what it received, which the change would delete.
+  [[nodiscard]] Done detach();
+
+  // For the journal: what an abort must restore.
+  [[nodiscard]] std::vector<std::pair<std::string, std::string>> facts() const;
+
+ private:
+  enum class Applier { as_before, started, stopped };
+
+  using Condition = std::function<bool(const ReplicationChannel&)>;
+
+  [[nodiscard]] mysql::Deadline statement_deadline() const;
+  [[nodiscard]] std::chrono::milliseconds stop_timeout() const;
+  // The only way in which the server is changed.
+  [[nodiscard]] Done change(mysql::Change change, std::optional<std::chrono::milliseconds> timeout = std::nullopt);
+
+  [[nodiscard]] Done stop_applier();
+  // Reads the state until the condition holds or the limit has passed; says whether it holds.
+  [[nodiscard]] boost::asio::awaitable<bool> await_channel(const Condition& condition, std::chrono::milliseconds limit);
+  [[nodiscard]] Done verify_following(const InstanceKey& source);
+  [[nodiscard]] Done wait(std::optional<TransactionSet> transactions, OnStall on_stall);
+  [[nodiscard]] mysql::SourceChange change_to(InstanceKey source) const;
+  [[nodiscard]] Done connect();
+  [[nodiscard]] Done reconnect();
+  [[nodiscard]] Done end_earlier_sessions();
+  // A replica that is a semi-sync source, too, waits for acknowledgements of what it applies, and has nobody to give
+  // them: its applier then stands still, and cannot be stopped, until the wait times out.
+  [[nodiscard]] Done suspend_semi_sync();
+  [[nodiscard]] Done restore_semi_sync();
+  [[nodiscard]] Done start_applier();
+  [[nodiscard]] Done stop_receiver();
+  [[nodiscard]] Done start_receiver();
+  void set_trouble(const Error& error);
+  void end_stall() noexcept;
+  void remember_state();
+  void find_changes();
+  [[nodiscard]] std::optional<InstanceKey> find_other_source() const;
+  [[nodiscard]] Result<void> may_start_thread() const;
+
+  boost::asio::any_io_executor executor_;
+  Contender contender_;
+  const LostMaster& lost_;
+  const RecoveryOptions& options_;
+  RecoveryContext& context_;
+  std::unique_ptr<mysql::ServerControl> control_;
+  JournaledReplica before_;  // the recovery
+  bool is_resumed_ = false;
+  bool is_following_ = false;
+  Unread unread_ = Unread::gone;
+  std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
+  bool applier_lingers_ = false;
+  TransactionSet purged_;  // MariaDB, whose state does not tell
+  std::optional<mysql::Deadline> apply_deadline_;
+  std::optional<BinlogCoordinates> stalled_at_;
+  bool is_waiting_ = true;
+  std::optional<InstanceKey> other_source_;
+  bool frozen_ = false;             // the receiver, which ran, is stopped
+  bool semi_sync_changed_ = false;  // its role as a source; the state goes on showing the one from before
+  std::uint32_t wait_count_before_ = 0;
+  std::string semi_sync_trouble_;
+  Applier applier_ = Applier::as_before;
+  bool moved_ = false;  // replicates from another source than the lost master
+};
+
+}  // namespace topology::recovery

@@ -1,0 +1,172 @@
+// Nobody waits for another one.
+#include "operations/failover/replica_sessions.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <chrono>
+#include <iterator>
+
+#include "engine/run_all.hpp"
+
+namespace topology::recovery {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vector<Contender> replicas,
+                                 const LostMaster& lost, const RecoveryOptions& options, RecoveryContext& context)
+    : context_(context) {
+  for (auto& replica : replicas) {
+    all_.push_back(std::make_unique<ReplicaSession>(executor, std::move(replica), lost, options, context));
+  }
+}
+
+void ReplicaSessions::resume(const std::vector<JournaledReplica>& before) {
+  for (const auto& each : before) {
+    if (auto* const replica = find(each.key)) {
+      replica->resume(each);
+    }
+  }
+}
+
+void ReplicaSessions::renew(const std::function<void(Contender&)>& renew) {
+  for (const auto& replica : all_) {
+    replica->renew(renew);
+  }
+}
+
+ReplicaSession* ReplicaSessions::find(const std::optional<InstanceKey>& key) const {
+  const auto found = std::ranges::find_if(all_, [&](const auto& each) { return key && each->key() == *key; });
+  return found == all_.end() ? nullptr : found->get();
+}
+
+std::vector<Contender> ReplicaSessions::contenders() const {
+  std::vector<Contender> contenders;
+  contenders.reserve(all_.size());
+  for (const auto& replica : all_) {
+    contenders.push_back(replica->contender());
+  }
+  return contenders;
+}
+
+std::vector<std::pair<std::string, std::string>> ReplicaSessions::facts() const {
+  std::vector<std::pair<std::string, std::string>> facts;
+  for (const auto& replica : all_) {
+    std::ranges::move(replica->facts(), std::back_inserter(facts));
+  }
+  return facts;
+}
+
+// "db3:3306 replicates from db2:3306 now"
+std::string ReplicaSessions::interference() const {
+  for (const auto& replica : all_) {
+    const auto& source = replica->other_source();
+    if (replica->is_usable() && source) {
+      return replica->key().to_string() + " replicates from " +
+             (source->hostname.empty() ? "nobody" : source->to_string()) + " now";
+    }
+  }
+  return {};
+}
+
+bool ReplicaSessions::refuse_interference() {
+  const auto moved = interference();
+  if (moved.empty()) {
+    return false;
+  }
+  context_.failed(Step::save_evidence, steady_clock::now(), {}, "somebody else is at work here: " + moved);
+  context_.report.end = RecoveryEnd::outdated;
+  return true;
+}
+
+asio::awaitable<void> ReplicaSessions::open() {
+  const auto running = context_.show_running(Step::save_evidence, {}, "connecting to the servers");
+  co_await for_all(all_, &ReplicaSession::open);
+}
+
+asio::awaitable<void> ReplicaSessions::refresh() {
+  std::vector<Task> tasks;
+  for (const auto& replica : all_) {
+    if (replica->is_usable()) {
+      tasks.push_back(replica->refresh());
+    }
+  }
+  return run_all(std::move(tasks));
+}
+
+asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted, steady_clock::time_point deadline) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  constexpr std::chrono::milliseconds look_interval{20};  // no server tells when something is received
+  constexpr std::chrono::seconds stall_limit{2};
+  const auto has_all = [&](const auto& replica) {
+    return replica->is_usable() && replica->contender().state.received.contains(wanted);
+  };
+  const auto executor = co_await asio::this_coro::executor;
+  asio::steady_timer pause(executor);
+  BinlogCoordinates farthest;
+  auto progressed_at = steady_clock::now();
+  while (std::ranges::none_of(all_, has_all) && steady_clock::now() < std::min(deadline, progressed_at + stall_limit)) {
+    pause.expires_after(look_interval);
+    [[maybe_unused]] const auto [code] = co_await pause.async_wait(token);
+    co_await refresh();
+    for (const auto& replica : all_) {
+      if (const auto* channel = replica->channel(); channel != nullptr && farthest < channel->read_coordinates) {
+        farthest = channel->read_coordinates;
+        progressed_at = steady_clock::now();
+      }
+    }
+  }
+}
+
+asio::awaitable<void> ReplicaSessions::freeze() {
+  const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::freeze, {}, "stopping the receivers of the replicas");
+  co_await for_all(all_, &ReplicaSession::freeze);
+  const auto frozen = std::ranges::count_if(all_, [](const auto& each) { return each->is_frozen(); });
+  context_.done(Step::freeze, begun, {},
+                std::to_string(frozen) + " of " + std::to_string(all_.size()) + " receivers are stopped");
+}
+
+void ReplicaSessions::report_follower(const ReplicaSession& replica, const InstanceKey& source,
+                                      steady_clock::time_point begun) {
+  context_.report.followers.push_back(replica.key());
+  context_.done(Step::repoint, begun, replica.key(),
+                !replica.is_following() ? "has " + source.to_string() + " as its source; its receiver stays stopped"
+                : replica.channel()->is_replicating()
+                    ? "follows " + source.to_string()
+                    : "receives from " + source.to_string() + "; its SQL thread stays stopped");
+  if (const auto& trouble = replica.semi_sync_trouble(); !trouble.empty()) {
+    context_.failed(Step::repoint, begun, replica.key(),
+                    "is no semi-sync source any more; switch it on again by hand: " + trouble);
+  }
+}
+
+asio::awaitable<void> ReplicaSessions::thaw(ReplicaSession& replica) {
+  const auto begun = steady_clock::now();
+  const auto running = context_.show_running(Step::thaw, replica.key(), "starting its replication again");
+  const auto thawed = co_await replica.thaw();
+  if (thawed) {
+    context_.done(Step::thaw, begun, replica.key(), "replicates as before");
+  } else {
+    context_.failed(Step::thaw, begun, replica.key(), "does not replicate as before: " + thawed.error().message());
+  }
+}
+
+asio::awaitable<void> ReplicaSessions::thaw() {
+  const bool allowed = co_await context_.may_act();
+  if (!allowed) {
+    co_return;
+  }
+  std::vector<Task> tasks;
+  for (const auto& replica : all_) {
+    if (replica->is_changed()) {
+      tasks.push_back(thaw(*replica));
+    }
+  }
+  co_await run_all(std::move(tasks));
+}
+
+}  // namespace topology::recovery

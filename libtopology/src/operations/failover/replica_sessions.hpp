@@ -1,0 +1,60 @@
+// The replicas of a lost master: what a recovery does with all of them at the same time.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "operations/failover/recovery_context.hpp"
+#include "operations/failover/replica_session.hpp"
+
+namespace topology::recovery {
+
+// Confined to the recovery's executor. Lost master, options and context outlive it.
+class ReplicaSessions {
+ public:
+  using Task = boost::asio::awaitable<void>;
+
+  ReplicaSessions(const boost::asio::any_io_executor& executor, std::vector<Contender> replicas, const LostMaster& lost,
+                  const RecoveryOptions& options, RecoveryContext& context);
+  // See ReplicaSession::resume().
+  void resume(const std::vector<JournaledReplica>& before);
+
+  Task open();
+  // Reads the state of those that answer.
+  Task refresh();
+  // Until one of them has received it all, none makes progress any more, or the deadline.
+  Task receive(TransactionSet wanted, RecoveryContext::Clock::time_point deadline);
+  Task freeze();
+  // Undoes what was changed, unless another program goes on with it.
+  Task thaw();
+
+  // A replica that follows its new source, with what could not be put back on it.
+  void report_follower(const ReplicaSession& replica, const InstanceKey& source,
+                       RecoveryContext::Clock::time_point begun);
+
+  // See RecoveryOptions::renew.
+  void renew(const std::function<void(Contender&)>& renew);
+
+  [[nodiscard]] const std::vector<std::unique_ptr<ReplicaSession>>& all() const noexcept { return all_; }
+  [[nodiscard]] ReplicaSession* find(const std::optional<InstanceKey>& key) const;
+  [[nodiscard]] std::vector<Contender> contenders() const;
+  // For the journal.
+  [[nodiscard]] std::vector<std::pair<std::string, std::string>> facts() const;
+  // When somebody else has moved a replica: the picture that this recovery was started on is old, or people are at
+  // work, and it would make a second master. The report says so then.
+  [[nodiscard]] bool refuse_interference();
+
+ private:
+  [[nodiscard]] std::string interference() const;
+  Task thaw(ReplicaSession& replica);
+
+  RecoveryContext& context_;
+  std::vector<std::unique_ptr<ReplicaSession>> all_;
+};
+
+}  // namespace topology::recovery

@@ -1,0 +1,184 @@
+// Starts and stops a replica's threads in the order that keeps its relay log: see docs/explanation/failover.md.
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "operations/failover/replica_session.hpp"
+
+namespace topology::recovery {
+
+// MariaDB deletes unapplied relay logs when a thread starts while both are stopped.
+Result<void> ReplicaSession::may_start_thread() const {
+  const auto* now = channel();
+  const auto& state = contender_.state;
+  const bool both_stopped = now != nullptr && !is_started(now->io_thread) && now->sql_thread != ThreadState::running;
+  if (!state.version.is_mariadb() || !both_stopped || state.executed.contains(state.received)) {
+    return {};
+  }
+  return make_error(
+      Errc::canceled,
+      key().to_string() +
+          ": both replication threads are stopped, and starting one would delete what it has received and not applied");
+}
+
+ReplicaSession::Done ReplicaSession::start_applier() {
+  auto done = may_start_thread();
+  if (done) {
+    auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::applier});
+    done = co_await std::move(starting);
+  }
+  if (done) {
+    applier_ = before_.sql_thread == ThreadState::running ? Applier::as_before : Applier::started;
+  }
+  co_return done;
+}
+
+ReplicaSession::Done ReplicaSession::stop_applier() {
+  return change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::applier});
+}
+
+ReplicaSession::Done ReplicaSession::stop_receiver() {
+  frozen_ = will_receive();  // also when the answer does not come: the server may have stopped it
+  auto stopping = change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::receiver}, stop_timeout());
+  const auto stopped = co_await std::move(stopping);
+  if (stopped) {
+    co_await refresh();
+  }
+  co_return stopped;
+}
+
+ReplicaSession::Done ReplicaSession::start_receiver() {
+  auto done = may_start_thread();
+  if (done) {
+    auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::receiver});
+    done = co_await std::move(starting);
+  }
+  frozen_ = frozen_ && !done;
+  co_return done;
+}
+
+boost::asio::awaitable<void> ReplicaSession::freeze() {
+  if (!is_usable() || !is_applying()) {
+    co_return;
+  }
+  if (!is_started(channel()->io_thread)) {
+    frozen_ = will_receive();
+    co_return;
+  }
+  const auto deadline = std::chrono::steady_clock::now() + stop_timeout();
+  const auto stopped = co_await stop_receiver();
+  // A statement that has used all of its time was slow; on a lost or silent host it ends earlier.
+  if (!stopped && !control_->is_alive() && std::chrono::steady_clock::now() < deadline) {
+    set_trouble(stopped.error());
+  } else if (!stopped) {
+    auto reason = stopped.error().message();
+    co_await fail(std::move(reason));
+  }
+}
+
+ReplicaSession::Done ReplicaSession::thaw() {
+  auto done = co_await reconnect();
+  if (!done) {
+    co_return done;
+  }
+  co_await refresh();
+  const auto restored = co_await restore_semi_sync();
+  if (moved_) {
+    auto back = change_to(before_.source);
+    done = co_await change(std::move(back));
+    moved_ = moved_ && !done;
+    frozen_ = frozen_ && !done;
+    co_return done ? restored : done;
+  }
+  if (applier_ == Applier::stopped) {
+    done = co_await start_applier();
+    co_await refresh();
+  }
+  if (done && frozen_) {
+    done = co_await start_receiver();
+  }
+  if (done && applier_ == Applier::started) {
+    done = co_await stop_applier();
+    applier_ = done ? Applier::as_before : applier_;
+  }
+  co_return done ? restored : done;
+}
+
+// An applier that has nothing whole left and does not stop waits for the rest of a transaction. It can commit nothing
+// more, so nobody waits for it.
+ReplicaSession::Done ReplicaSession::stop_replication() {
+  constexpr std::chrono::milliseconds drained_limit{1000};
+  if (applier_lingers_) {
+    co_return Result<void>();
+  }
+  const auto* now = channel();
+  const auto& state = contender_.state;
+  const bool is_drained = now != nullptr && !is_started(now->io_thread) && state.executed.contains(state.received) &&
+                          (now->auto_position || now->uses_mariadb_gtid());
+  frozen_ = will_receive();
+  applier_ = before_.sql_thread == ThreadState::running ? Applier::stopped : Applier::as_before;
+  auto stopping = change(mysql::StopThreads{before_.channel},
+                         is_drained ? std::min(drained_limit, stop_timeout()) : stop_timeout());
+  const auto stopped = co_await std::move(stopping);
+  if (stopped || !is_drained || stopped.error().code != Errc::timeout) {
+    co_return stopped;
+  }
+  co_await refresh();
+  applier_lingers_ = is_usable();
+  co_return applier_lingers_ ? Result<void>() : stopped;
+}
+
+// The position of a parallel applier of MySQL lags behind, but its worker owns the GTID. The coordinator gets a moment
+// to hand it over.
+boost::asio::awaitable<bool> ReplicaSession::has_partial_transaction() {
+  constexpr std::chrono::milliseconds hand_over{2};
+  const Condition is_at_end = [](const ReplicationChannel& now) {
+    return now.read_coordinates == now.exec_coordinates;
+  };
+  const bool is_mariadb = contender_.state.version.is_mariadb();
+  const auto limit = is_mariadb ? std::chrono::milliseconds(0) : hand_over;
+  const bool has_ended = co_await await_channel(is_at_end, limit);
+  co_return !has_ended && is_usable() && is_applying() && (is_mariadb || !contender_.state.gtid_owners.empty());
+}
+
+// STOP REPLICA waits a minute for the rest of the transaction when the applier is parallel (MySQL bug 96400) or has
+// changed a non-transactional table. Killing the applier takes SYSTEM_USER on MySQL 8. Without it, any new connection
+// of the receiver does: the source's first event makes the applier roll back (tried on 8.0.33 and 8.4.2).
+ReplicaSession::Done ReplicaSession::roll_back_partial_transaction(InstanceKey helper) {
+  applier_ = before_.sql_thread == ThreadState::running ? Applier::stopped : applier_;
+  auto killing = change(mysql::KillApplier());
+  auto done = co_await std::move(killing);
+  const auto* now = channel();
+  // On MariaDB a stop that overtakes the kill would begin the wait.
+  const Condition is_rolled_back = [this](const ReplicationChannel& each) {
+    const auto& state = contender_.state;
+    return state.version.is_mariadb() ? each.sql_thread != ThreadState::running : state.gtid_owners.empty();
+  };
+  if (done) {
+    const bool has_ended = co_await await_channel(is_rolled_back, options_.statement_timeout);
+    co_return has_ended ? done : make_error(Errc::timeout, "its applier was killed and has not ended yet");
+  }
+  if (now == nullptr || !now->auto_position) {
+    co_return done;
+  }
+  moved_ = true;
+  if (helper.is_valid()) {
+    auto detour = change_to(std::move(helper));
+    detour.threads = mysql::ThreadsAfterChange::receiver;
+    const auto changed = co_await change(std::move(detour));
+    const auto limit = changed ? options_.connect_timeout : std::chrono::milliseconds(0);
+    const bool has_ended = co_await await_channel(is_rolled_back, limit);
+    if (changed && has_ended) {
+      co_return changed;
+    }
+  }
+  // While the applier lingers the server must not follow the lost master, nor be taken for its replica.
+  auto nowhere = change_to({"//" + before_.source.reattached().hostname, before_.source.port});
+  nowhere.threads = mysql::ThreadsAfterChange::none;
+  const auto detached = co_await change(std::move(nowhere));
+  co_await refresh();
+  applier_lingers_ = detached.has_value();
+  co_return done;
+}
+
+}  // namespace topology::recovery

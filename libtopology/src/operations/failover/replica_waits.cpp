@@ -1,0 +1,142 @@
+// What a replica must have applied before it is promoted or moved. The waits look up at least once a second: the
+// applier may have stopped on an error, or the result may not be wanted any more.
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <chrono>
+#include <utility>
+
+#include "operations/failover/replica_session.hpp"
+
+namespace topology::recovery {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+namespace {
+
+constexpr std::chrono::milliseconds first_look{125};
+constexpr std::chrono::milliseconds longest_pause{1000};
+constexpr std::chrono::seconds stall_limit{3};
+
+bool uses_gtids(const ReplicationChannel& channel) noexcept {
+  return channel.auto_position || channel.uses_mariadb_gtid() ||
+         (channel.mariadb_using_gtid.empty() && !channel.retrieved_gtid_set.empty());
+}
+
+bool has_applied_all(const ReplicationChannel& channel) {
+  return channel.exec_coordinates == channel.read_coordinates;
+}
+
+}  // namespace
+
+// No server tells when a channel changes.
+asio::awaitable<bool> ReplicaSession::await_channel(const Condition& condition, std::chrono::milliseconds limit) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  constexpr std::chrono::milliseconds longest_interval{50};
+  const auto deadline = steady_clock::now() + limit;
+  asio::steady_timer timer(executor_);
+  for (std::chrono::milliseconds pause{2};; pause = std::min(2 * pause, longest_interval)) {
+    const bool is_last = steady_clock::now() >= deadline;
+    co_await refresh();
+    const auto* now = is_usable() ? channel() : nullptr;
+    if (now == nullptr || condition(*now) || is_last) {
+      co_return now != nullptr&& condition(*now);
+    }
+    timer.expires_after(pause);
+    [[maybe_unused]] const auto [code] = co_await timer.async_wait(token);
+  }
+}
+
+// Without transactions: by the position in the lost master's binary log.
+ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transactions, OnStall on_stall) {
+  const auto fault = [this](Errc code, const std::string& what) {
+    return make_error(code, key().to_string() + ": " + what);
+  };
+  apply_deadline_ = apply_deadline_.value_or(steady_clock::now() + options_.apply_timeout);
+  auto progressed_at = steady_clock::now();
+  auto position = channel() == nullptr ? BinlogCoordinates() : channel()->exec_coordinates;
+  auto done = co_await reconnect();
+  for (auto pause = first_look; done; pause = std::min(2 * pause, longest_pause)) {
+    if (transactions) {
+      const auto next_look =
+          std::max(std::min(*apply_deadline_, steady_clock::now() + pause), steady_clock::now() + first_look);
+      const auto& wanted = *transactions;
+      done = co_await control_->wait_until_applied(wanted, next_look);
+    } else {
+      const Condition is_applied = has_applied_all;
+      const bool applied = co_await await_channel(is_applied, pause);
+      done = applied ? Result<void>() : fault(Errc::timeout, "has not applied all that it received");
+    }
+    if (done || done.error().code != Errc::timeout || !control_->is_alive() ||
+        steady_clock::now() >= *apply_deadline_) {
+      break;
+    }
+    if (!is_waiting_) {
+      done = fault(Errc::canceled, "not waited for any longer");
+      break;
+    }
+    co_await refresh();
+    const auto* now = channel();
+    if (now != nullptr && now->sql_thread != ThreadState::running) {
+      done = fault(Errc::query_failed, "the SQL thread has stopped: " + now->last_sql_error);
+      break;
+    }
+    if (now != nullptr && std::exchange(position, now->exec_coordinates) != now->exec_coordinates) {
+      progressed_at = steady_clock::now();
+    } else if (on_stall == OnStall::give_way && steady_clock::now() - progressed_at >= stall_limit) {
+      stalled_at_ = position;
+      contender_.blocked_by = "its SQL thread makes no progress";
+      co_return done;
+    }
+    done = Result<void>();
+  }
+  end_stall();
+  co_return done;
+}
+
+ReplicaSession::Done ReplicaSession::wait_until_applied(TransactionSet transactions, OnStall on_stall) {
+  return wait(std::move(transactions), on_stall);
+}
+
+ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
+  const auto* now = channel();
+  if (now == nullptr) {
+    co_return Result<void>();
+  }
+  const bool applies = now->sql_thread == ThreadState::running;
+  const bool receives = is_started(now->io_thread);
+  const bool by_gtids = uses_gtids(*now);
+  auto done = co_await suspend_semi_sync();
+  if (done && !applies) {
+    done = co_await start_applier();
+  }
+  if (done && receives) {
+    done = co_await stop_receiver();
+  }
+  if (!done) {
+    end_stall();
+    co_return done;
+  }
+  auto received = by_gtids ? std::optional(contender_.state.received) : std::nullopt;
+  done = co_await wait(std::move(received), on_stall);
+  co_return done;
+}
+
+ReplicaSession::Done ReplicaSession::catch_up(InstanceKey source, TransactionSet transactions) {
+  if (!std::exchange(moved_, true)) {
+    apply_deadline_.reset();
+  }
+  auto next = change_to(std::move(source));
+  next.threads = mysql::ThreadsAfterChange::both;
+  auto done = co_await change(std::move(next));
+  if (done) {
+    done = co_await wait_until_applied(std::move(transactions), OnStall::give_way);
+  } else {
+    end_stall();
+  }
+  co_return done;
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,277 @@
+// Chooses the successor and brings it up to date. The order of steps and its reasons: docs/explanation/failover.md.
+#include "operations/failover/succession.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <utility>
+
+#include "engine/run_all.hpp"
+#include "recovery/following.hpp"
+#include "topology/instance.hpp"
+
+namespace topology::recovery {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+namespace {
+
+// How old the last look at the master may be when another server is opened.
+constexpr std::chrono::seconds look_interval{1};
+constexpr auto give_way = ReplicaSession::OnStall::give_way;
+
+// What the replica has once Succession::apply() is done with it.
+const TransactionSet& applied_by(const ReplicaSession& replica, const LostMaster& lost) {
+  const auto& contender = replica.contender();
+  return why_cannot_apply(contender, lost).empty() ? contender.state.received : contender.state.executed;
+}
+
+}  // namespace
+
+asio::awaitable<void> Succession::look_again() {
+  is_dead_ = co_await context_.is_still_dead();
+  looked_at_ = steady_clock::now();
+}
+
+// Relay logs may take long, and the master may be back meanwhile.
+asio::awaitable<void> Succession::keep_looking() {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  const auto executor = co_await asio::this_coro::executor;
+  asio::steady_timer applied(executor);
+  applied_ = &applied;
+  do {
+    co_await look_again();
+    if (is_dead_ && applying_ > 0) {
+      applied.expires_after(look_interval);
+      [[maybe_unused]] const auto [code] = co_await applied.async_wait(token);
+    }
+  } while (is_dead_ && applying_ > 0);
+  applied_ = nullptr;
+  if (!is_dead_) {
+    for (const auto& replica : replicas_.all()) {
+      replica->stop_waiting();
+    }
+  }
+}
+
+void Succession::keep_all(TransactionSet transactions) {
+  lost_.last_seen = std::move(transactions);
+  policy_.acceptable_loss = 0;
+  master_lives_ = true;
+}
+
+// One that cannot apply its relay log was chosen for what it has applied.
+asio::awaitable<void> Succession::apply(ReplicaSession& replica) {
+  const auto begun = steady_clock::now();
+  if (why_cannot_apply(replica.contender(), lost_).empty()) {
+    const auto running = context_.show_running(Step::apply, replica.key(), "applying its relay log");
+    const auto applied = co_await replica.apply_received(give_way);
+    if (applied) {
+      context_.done(Step::apply, begun, replica.key(), "all that was received is applied");
+    } else if (is_dead_ && !replica.is_stalled()) {
+      auto reason = applied.error().message();
+      context_.failed(Step::apply, begun, replica.key(), reason);
+      co_await replica.fail(std::move(reason));
+    }
+  }
+  if (--applying_ == 0 && applied_ != nullptr) {
+    applied_->cancel();
+  }
+}
+
+// What a replica without a GTID position has received can be compared only once it is applied.
+asio::awaitable<void> Succession::apply_uncounted() {
+  const auto is_ahead = [this](const ReplicaSession& replica) {
+    return std::ranges::none_of(replicas_.all(), [&](const auto& other) {
+      const auto& state = other->contender().state;
+      return other->is_usable() && other->channel() != nullptr && !has_uncounted_relay_log(state, lost_) &&
+             other->channel()->read_coordinates >= replica.channel()->read_coordinates;
+    });
+  };
+  for (const auto& replica : replicas_.all()) {
+    const auto& contender = replica->contender();
+    while (is_dead_ && replica->is_usable() && has_uncounted_relay_log(contender.state, lost_) &&
+           why_cannot_apply(contender, lost_).empty() && is_ahead(*replica)) {
+      applying_ = 1;
+      std::vector<Task> tasks;
+      tasks.push_back(keep_looking());
+      tasks.push_back(apply(*replica));
+      co_await run_all(std::move(tasks));
+    }
+  }
+}
+
+asio::awaitable<bool> Succession::catch_up(ReplicaSession& source) {
+  const auto from = source.key();
+  JournalEntry entry{
+      .step = Step::catch_up, .instance = successor_->key(), .message = "replicating from " + from.to_string()};
+  const auto running = context_.show_running(Step::catch_up, entry.instance, entry.message);
+  if (!successor_->names_source(from)) {
+    const bool recorded = co_await context_.begin(std::move(entry));
+    if (!recorded) {
+      tried_.push_back(successor_->key());
+      co_return false;
+    }
+  }
+  const auto begun = steady_clock::now();
+  const auto wanted = has_.united(applied_by(source, lost_));
+  const auto done = co_await successor_->catch_up(from, wanted);
+  if (!done && !successor_->is_stalled()) {
+    auto reason = done.error().message();
+    context_.failed(Step::catch_up, begun, successor_->key(), reason);
+    co_await source.refresh();  // it may be the source that is gone
+    if (source.is_usable()) {
+      co_await successor_->fail(std::move(reason));
+    }
+  }
+  if (!done) {
+    co_return false;
+  }
+  has_ = wanted;
+  context_.done(Step::catch_up, begun, successor_->key(), "has what only " + from.to_string() + " had");
+  co_return true;
+}
+
+asio::awaitable<void> Succession::roll_back_partial_transaction() {
+  const auto begun = steady_clock::now();
+  const bool is_partial = co_await successor_->has_partial_transaction();
+  const auto& state = successor_->contender().state;
+  if (!is_partial || !state.executed.contains(state.received) ||
+      successor_->names_source(report_.choice.catch_up_from.value_or(InstanceKey()))) {
+    co_return;
+  }
+  InstanceKey helper;
+  for (const auto& replica : replicas_.all()) {
+    const auto& other = replica->contender().state;
+    if (replica.get() != successor_ && replica->is_usable() && other.log_bin && other.channels.size() == 1 &&
+        state.executed.contains(other.received)) {
+      helper = replica->key();
+    }
+  }
+  const auto running =
+      context_.show_running(Step::apply, successor_->key(), "rolling back a half-received transaction");
+  const auto rolled_back = co_await successor_->roll_back_partial_transaction(helper);
+  constexpr std::uint32_t fatal_error = 1593;  // with which an applier says that it could not roll back
+  const auto* channel = successor_->channel();
+  if (!rolled_back) {
+    context_.failed(Step::apply, begun, successor_->key(),
+                    "the rows of a half-received transaction stay locked for up to a minute: " +
+                        (rolled_back.error().code == Errc::access_denied && !state.version.is_mariadb()
+                             ? "with the SYSTEM_USER privilege it would be rolled back at once"
+                             : rolled_back.error().message()));
+  } else if (channel != nullptr && channel->last_sql_errno == fatal_error) {
+    context_.failed(Step::apply, begun, successor_->key(),
+                    "a half-received transaction has changed non-transactional tables; check them on all servers");
+  } else if (!state.version.is_mariadb()) {
+    context_.done(Step::apply, begun, successor_->key(),
+                  "a half-received transaction is rolled back, except for changes to non-transactional tables");
+  }
+}
+
+// The successor and whoever has what it lacks apply their relay logs while the master is looked at. False when the
+// choice must be made again.
+asio::awaitable<bool> Succession::bring_up_to_date() {
+  auto* const source = replicas_.find(report_.choice.catch_up_from);
+  const auto failure_of = [](const ReplicaSession* replica) {
+    return replica == nullptr ? "" : replica->contender().failure;
+  };
+  const auto earlier = std::pair(failure_of(successor_), failure_of(source));
+  applying_ = source == nullptr ? 1 : 2;
+  std::vector<Task> tasks;
+  tasks.push_back(keep_looking());
+  tasks.push_back(apply(*successor_));
+  if (source != nullptr) {
+    tasks.push_back(apply(*source));
+  }
+  co_await run_all(std::move(tasks));
+  const auto is_ready = [](const ReplicaSession* replica) {
+    return replica == nullptr || (replica->is_usable() && !replica->is_stalled());
+  };
+  if (!is_dead_ || !is_ready(successor_) || !is_ready(source) ||
+      earlier != std::pair(failure_of(successor_), failure_of(source))) {
+    co_return false;
+  }
+  has_ = applied_by(*successor_, lost_);
+  if (source != nullptr) {
+    const bool done = co_await catch_up(*source);
+    if (!done) {
+      co_return false;
+    }
+  }
+  co_await roll_back_partial_transaction();
+  if (steady_clock::now() - looked_at_ > look_interval) {
+    co_await look_again();
+  }
+  co_return is_dead_ && successor_->is_usable();
+}
+
+asio::awaitable<bool> Succession::choose() {
+  const auto begun = steady_clock::now();
+  const auto* const earlier = successor_;
+  for (;;) {
+    auto known = replicas_.contenders();
+    for (auto& contender : known) {
+      contender.staleness = master_lives_ ? "" : contender.staleness;
+    }
+    report_.choice = choose_successor(lost_, known, policy_);
+    successor_ = replicas_.find(report_.choice.successor);
+    if (successor_ == nullptr || std::ranges::count(checked_, successor_->key()) > 0 || known.size() == 1) {
+      break;
+    }
+    checked_.push_back(successor_->key());
+    co_await successor_->check_locks();
+  }
+  if (successor_ == nullptr || std::ranges::count(tried_, successor_->key()) > 0) {
+    const auto reason = successor_ == nullptr ? report_.choice.refusal : "no other replica can take its place";
+    context_.failed(Step::choose, begun, successor_ == nullptr ? InstanceKey() : successor_->key(), reason);
+    report_.end = RecoveryEnd::no_successor;
+    co_return false;
+  }
+  if (successor_ != earlier) {
+    context_.done(Step::choose, begun, successor_->key(), "takes the master's place");
+  }
+  co_return true;
+}
+
+// Ends, because a round that leads nowhere either rules a replica out or brings one closer to its deadline.
+asio::awaitable<bool> Succession::run() {
+  // A replica that has restarted has lost its relay log, so the others may hold what only it had acknowledged.
+  auto& pings = lost_.pings.answered;
+  for (const auto& replica : replicas_.all()) {
+    if (!pings.empty() && replica->is_usable() && replica->server_start() + std::chrono::seconds(1) > pings.back().at) {
+      pings.back().semi_sync.master_status = false;
+    }
+  }
+  const auto is_newly_silent = [](const auto& replica) {
+    return replica->is_unread(ReplicaSession::Unread::silent) && !replica->contender().is_silent;
+  };
+  if (std::ranges::any_of(replicas_.all(), is_newly_silent)) {
+    co_await look_again();
+  }
+  co_await apply_uncounted();
+  while (is_dead_ && !context_.is_left()) {
+    const bool are_read = co_await read_slow_replicas();
+    if (!are_read || refuse_for_unread_replica()) {
+      break;
+    }
+    const bool chosen = co_await choose();
+    if (!chosen) {
+      break;
+    }
+    const bool ready = co_await bring_up_to_date();
+    auto attempt = Attempt::try_another;
+    const auto is_unread = [this](const auto& replica) { return is_slow(*replica) || may_hold_more(*replica); };
+    if (ready && std::ranges::none_of(replicas_.all(), is_unread)) {
+      attempt = co_await open();
+    }
+    if (attempt != Attempt::try_another) {
+      co_return attempt == Attempt::succeeded;
+    }
+    co_await replicas_.refresh();
+  }
+  co_return false;
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,96 @@
+// Finds the successor of a lost master, brings it up to date, and opens it for writes.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "operations/failover/replica_sessions.hpp"
+
+namespace topology::recovery {
+
+// Belongs to one recovery; options, replicas and context outlive it.
+class Succession {
+ public:
+  using Done = boost::asio::awaitable<bool>;
+
+  Succession(const MasterFailure& failure, const RecoveryOptions& options, ReplicaSessions& replicas,
+             RecoveryContext& context)
+      : lost_(failure.lost),
+        policy_(failure.policy),
+        options_(options),
+        replicas_(replicas),
+        context_(context),
+        report_(context.report) {}
+
+  // The master is fenced and has these transactions. It lives, so none of them may be lost.
+  void keep_all(TransactionSet transactions);
+  // False when nobody takes the master's place, or the master is back, or another program acts now.
+  [[nodiscard]] Done run();
+  // The same after another program was about to open these servers, the latest last.
+  [[nodiscard]] Done resume(const std::vector<InstanceKey>& promoted);
+
+  // After one of them has succeeded.
+  [[nodiscard]] ReplicaSession& successor() const noexcept { return *successor_; }
+  // What it had when it was opened.
+  [[nodiscard]] const TransactionSet& transactions() const noexcept { return has_; }
+  // Whether its binary log still has what follows the position.
+  [[nodiscard]] bool can_continue(const TransactionSet& position) const;
+  // Why the replica cannot follow it without losing something; "" when it can.
+  [[nodiscard]] std::string obstacle_to(const ReplicaSession& replica) const;
+  // Makes it wait for no more replicas than have been seen to follow it, and for as many as it may.
+  [[nodiscard]] boost::asio::awaitable<void> match_semi_sync_to_followers();
+
+ private:
+  using Task = boost::asio::awaitable<void>;
+  using Change = boost::asio::awaitable<Result<void>>;
+  enum class Attempt { succeeded, try_another, give_up };
+
+  Task look_again();
+  Task keep_looking();
+  Task apply(ReplicaSession& replica);
+  Task apply_uncounted();
+  Task roll_back_partial_transaction();
+  [[nodiscard]] Done choose();
+  [[nodiscard]] Done read_slow_replicas();
+  Task read_slow_replica(ReplicaSession& replica);
+  [[nodiscard]] bool is_slow(const ReplicaSession& replica) const;
+  [[nodiscard]] bool may_hold_more(const ReplicaSession& replica) const;
+  [[nodiscard]] bool refuse_for_unread_replica();
+  [[nodiscard]] Done catch_up(ReplicaSession& source);
+  [[nodiscard]] Done bring_up_to_date();
+  [[nodiscard]] boost::asio::awaitable<Attempt> open();
+  [[nodiscard]] Change stop_and_open(Attempt& attempt);
+  [[nodiscard]] Change make_writable();
+  Task set_semi_sync(std::uint32_t ackers);
+  Task confirm_read_only(ReplicaSession& server);
+  Task wait_for(ReplicaSession& server);
+  [[nodiscard]] Done replace_lost_successor();
+  [[nodiscard]] const ReplicaSession* follower_of(const InstanceKey& source) const;
+  void succeed(RecoveryContext::Clock::time_point begun, std::string message);
+
+  LostMaster lost_;
+  ChoicePolicy policy_;
+  const RecoveryOptions& options_;
+  ReplicaSessions& replicas_;
+  RecoveryContext& context_;
+  RecoveryReport& report_;
+  ReplicaSession* successor_ = nullptr;
+  Contender promoted_;                   // the successor as a replica, just before it was opened
+  TransactionSet has_;                   // what the successor had when it was opened
+  bool master_lives_ = false;            // and is fenced
+  std::vector<InstanceKey> checked_;     // for locks
+  std::vector<InstanceKey> waited_for_;  // their logins were slow
+  std::vector<InstanceKey> tried_;       // their promotion has failed
+  std::optional<std::uint32_t> ackers_;  // that the successor was last set up for
+  bool is_dead_ = true;                  // the lost master
+  RecoveryContext::Clock::time_point looked_at_{};
+  std::size_t applying_ = 0;                      // replicas
+  boost::asio::steady_timer* applied_ = nullptr;  // cancelled when none does any more
+};
+
+}  // namespace topology::recovery

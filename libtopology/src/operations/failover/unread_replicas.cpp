@@ -1,0 +1,86 @@
+// The part of a succession that deals with replicas which live but cannot be read: they may hold the only copy of a
+// transaction.
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "engine/run_all.hpp"
+#include "operations/failover/succession.hpp"
+#include "recovery/following.hpp"
+#include "topology/instance.hpp"
+
+namespace topology::recovery {
+
+// It answers the detector, whose connection is older, and has not been waited for yet.
+bool Succession::is_slow(const ReplicaSession& replica) const {
+  return replica.is_unread(ReplicaSession::Unread::silent) && context_.is_answering(replica.key()) &&
+         std::ranges::count(waited_for_, replica.key()) == 0;
+}
+
+boost::asio::awaitable<void> Succession::read_slow_replica(ReplicaSession& replica) {
+  const auto running = context_.show_running(Step::freeze, replica.key(), "waiting for a slow login");
+  waited_for_.push_back(replica.key());
+  co_await replica.open_slowly();
+  if (!replica.is_usable() || replica.other_source()) {
+    co_return;
+  }
+  JournalEntry entry{.step = Step::save_evidence, .instance = replica.key(), .message = "its login was slow"};
+  entry.facts = replica.facts();
+  const bool recorded = co_await context_.begin(std::move(entry));
+  if (recorded) {
+    co_await replica.freeze();
+  }
+}
+
+// False when the recovery must end.
+boost::asio::awaitable<bool> Succession::read_slow_replicas() {
+  std::vector<Task> tasks;
+  for (const auto& replica : replicas_.all()) {
+    if (is_slow(*replica)) {
+      tasks.push_back(read_slow_replica(*replica));
+    }
+  }
+  if (tasks.empty()) {
+    co_return true;
+  }
+  co_await run_all(std::move(tasks));
+  co_await look_again();
+  co_await apply_uncounted();
+  co_return is_dead_ && !replicas_.refuse_interference();
+}
+
+// One that was unreadable before the failure does not count: it would prevent every failover.
+bool Succession::may_hold_more(const ReplicaSession& replica) const {
+  using Unread = ReplicaSession::Unread;
+  const bool lives =
+      replica.is_unread(Unread::alive) || (replica.is_unread(Unread::silent) && context_.is_answering(replica.key()));
+  if (!lives || !replica.contender().staleness.empty() || master_lives_ || policy_.accept_any_loss) {
+    return false;
+  }
+  // It was read once, after its receiver had lost the master.
+  const auto* channel = replica.channel();
+  const auto& state = replica.contender().state;
+  const auto has_as_much = [&](const auto& other) {
+    return other->is_usable() && other->contender().state.received.contains(state.received);
+  };
+  return channel == nullptr || channel->io_thread == ThreadState::running || has_uncounted_relay_log(state, lost_) ||
+         std::ranges::none_of(replicas_.all(), has_as_much);
+}
+
+bool Succession::refuse_for_unread_replica() {
+  const auto& all = replicas_.all();
+  const auto unread =
+      std::ranges::find_if(all, [this](const auto& replica) { return !is_slow(*replica) && may_hold_more(*replica); });
+  if (unread == all.end()) {
+    return false;
+  }
+  report_.choice = {};
+  report_.choice.refusal =
+      (*unread)->contender().trouble +
+      "; it lives and may have transactions that the others lack; --accept-data-loss gives them up";
+  context_.failed(Step::choose, RecoveryContext::Clock::now(), (*unread)->key(), report_.choice.refusal);
+  report_.end = RecoveryEnd::no_successor;
+  return true;
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,216 @@
+// The operations that rearrange a tree: which replicas go where.
+#include "engine/waits.hpp"
+#include "operations/accounts.hpp"
+#include "operations/checks.hpp"
+#include "operations/functions.hpp"
+#include "operations/moves.hpp"
+
+namespace topology::operations {
+
+namespace {
+
+// The source of a server that has been read; otherwise the one that the topology knows.
+Result<Server*> master_of(Operation& operation, const Server& server) {
+  if (server.is_read()) {
+    const auto channel = channel_of(operation, server);
+    return channel ? Result<Server*>(&operation.source_of(*channel)) : Result<Server*>(channel.error());
+  }
+  if (server.instance == nullptr || !server.instance->is_replica()) {
+    return refusal("{} does not answer, and is not known as a replica", server.key());
+  }
+  return &operation.source_of(*server.instance->primary_channel());
+}
+
+Result<Server*> grandmaster_of(Operation& operation, const Server& master) {
+  const auto above = master_of(operation, master);
+  return above ? above : refusal("{} is the top of the tree; graceful-master-takeover replaces a master", master.key());
+}
+
+std::vector<Server*> selected_replicas(Operation& operation, const Server& master) {
+  auto replicas = operation.replicas_of(master.key());
+  const auto& selects = operation.request.selects;
+  // A co-master is a replica of its partner, too.
+  std::erase_if(replicas, [&](const Server* each) {
+    const auto& node = operation.topology->node(*operation.topology->find(each->key()));
+    return node.is_co_master || (selects && !selects(each->key()));
+  });
+  return replicas;
+}
+
+Done move_alone(Operation& operation, Server& replica, Server& target) {
+  if (&replica == &target) {
+    co_return refusal("{} cannot be moved below itself", replica.key());
+  }
+  std::vector<Server*> one(1, &replica);
+  const auto done = co_await move_below(operation, std::move(one), target);
+  co_return done;
+}
+
+// The master is read if it answers.
+boost::asio::awaitable<Result<Server*>> read_master(Operation& operation, Server& replica) {
+  const auto master = master_of(operation, replica);
+  if (master) {
+    [[maybe_unused]] const auto read = co_await (*master)->read();
+  }
+  co_return master;
+}
+
+}  // namespace
+
+Done move_one(Operation& operation, Server& replica) {
+  const auto& destination = operation.request.destination;
+  const auto target = destination ? Result<Server*>(&operation.server(*destination)) : master_of(operation, replica);
+  if (!target) {
+    co_return target.error();
+  }
+  operation.report.successor = (*target)->key();
+  const auto done = co_await move_alone(operation, replica, **target);
+  co_return done;
+}
+
+Done move_replicas(Operation& operation, Server& master) {
+  auto& target = operation.server(operation.request.destination.value_or(master.key()));
+  operation.report.successor = target.key();
+  return move_below(operation, selected_replicas(operation, master), target, &master);
+}
+
+Done move_up(Operation& operation, Server& replica) {
+  const auto master = co_await read_master(operation, replica);
+  const auto target = master ? grandmaster_of(operation, **master) : master;
+  if (!target) {
+    co_return target.error();
+  }
+  const auto done = co_await move_alone(operation, replica, **target);
+  co_return done;
+}
+
+Done move_up_replicas(Operation& operation, Server& master) {
+  const auto target = grandmaster_of(operation, master);
+  if (!target) {
+    co_return target.error();
+  }
+  operation.report.successor = (*target)->key();
+  const auto done = co_await move_below(operation, selected_replicas(operation, master), **target, &master);
+  co_return done;
+}
+
+Done regroup(Operation& operation, Server& master) {
+  auto& report = operation.report;
+  const auto replicas = selected_replicas(operation, master);
+  co_await operation.read_all(replicas);
+  const auto candidate = choose_candidate(operation, replicas, master, SourceRole::as_it_is);
+  if (!candidate) {
+    co_return candidate.error();
+  }
+  report.successor = (*candidate)->key();
+  auto done = Result<void>();
+  if (operation.row->kind == Kind::regroup) {
+    done = co_await move_below(operation, replicas, **candidate, &master);
+  }
+  const auto moved = std::ranges::count(report.replicas, "", &ReplicaResult::error);
+  const auto matched = std::ranges::count(report.replicas, "by Pseudo-GTID", &ReplicaResult::method);
+  report.message =
+      format("promoted replica: {}, lost: {}, ", *report.successor, std::ssize(report.replicas) - moved) +
+      (operation.row->variant == Variant::gtid ? format("moved: {}", moved)
+                                               : format("trivial: {}, pseudo-gtid: {}", moved - matched, matched));
+  co_return done;
+}
+
+Done take_siblings(Operation& operation, Server& replica) {
+  const auto master = co_await read_master(operation, replica);
+  if (!master) {
+    co_return master.error();
+  }
+  const auto done = co_await move_below(operation, selected_replicas(operation, **master), replica, *master);
+  co_return done;
+}
+
+Done make_local_master(Operation& operation, Server& replica) {
+  const auto master = co_await read_master(operation, replica);
+  const auto target = master ? grandmaster_of(operation, **master) : master;
+  if (!target) {
+    co_return target.error();
+  }
+  auto done = co_await move_below(operation, selected_replicas(operation, **master), replica, *master);
+  if (done) {
+    done = co_await move_alone(operation, replica, **target);
+  }
+  co_return done;
+}
+
+Done take_master(Operation& operation, Server& replica) {
+  const auto master = co_await read_master(operation, replica);
+  const auto target = master ? grandmaster_of(operation, **master) : master;
+  if (!target || !(*master)->is_read()) {
+    co_return !target ? target.error() : refusal("{} does not answer", (*master)->key());
+  }
+  if (channel_from(operation, **master, replica) != nullptr) {
+    co_return refusal("{} and {} are co-masters", replica.key(), (*master)->key());
+  }
+  if (const auto reason = why_cannot_replicate(operation, **master, replica); !reason.empty()) {
+    co_return refusal("{} cannot be moved below {}: {}", (*master)->key(), replica.key(), reason);
+  }
+  auto done = co_await move_alone(operation, replica, **target);
+  if (done) {
+    done = co_await move_alone(operation, **master, replica);
+  }
+  if (done) {
+    operation.report.successor = replica.key();
+    const auto begun = Clock::now();
+    const auto ran = co_await operation.run_hooks(HookMoment::post_take_master);
+    if (!ran) {
+      operation.failed(recovery::Step::post_hooks, begun, {}, ran.error());
+    }
+  }
+  co_return done;
+}
+
+Done make_co_master(Operation& operation, Server& replica) {
+  const auto channel = channel_of(operation, replica);
+  if (!channel) {
+    co_return channel.error();
+  }
+  auto& master = operation.source_of(*channel);
+  auto done = co_await master.read();
+  if (!done) {
+    co_return done;
+  }
+  auto reason = why_cannot_replicate(operation, master, replica);
+  if (const auto* own = master.state.channel(channel->name);
+      own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread))) {
+    reason = "it replicates from " + own->source.to_string();
+  } else if (!replica.state.read_only || !channel->is_replicating()) {
+    reason = replica.state.read_only ? "that one's replication is not running"
+                                     : "that one is writable; use set-read-only first";
+  }
+  if (!reason.empty()) {
+    co_return refusal("{} cannot become a replica of {}: {}", master.key(), replica.key(), reason);
+  }
+  const auto logged = co_await replica.ask(&mysql::ServerControl::read_log_position);
+  if (!logged) {
+    co_return logged.error();
+  }
+  auto change = source_change(operation, channel->name, replica, channel->uses_gtid() ? BinlogCoordinates() : *logged);
+  change.positioning = channel->uses_gtid() ? mysql::Positioning::former_primary : change.positioning;
+  done = co_await find_account(operation, master, replica, &replica, change);
+  if (done) {
+    Changes attach{std::move(change)};
+    done = co_await operation.apply(master, std::move(attach));
+  }
+  // On MariaDB the master now stands at its own latest transaction, which its new source must have.
+  if (done && channel->uses_gtid()) {
+    Target own(master.state.executed);
+    const auto deadline = Clock::now() + operation.options.catch_up_timeout;
+    done = co_await wait_until_applied(operation, replica, std::move(own), deadline);
+  }
+  if (done) {
+    Changes start{mysql::StartThreads{channel->name}};
+    done = co_await operation.apply(master, std::move(start));
+  }
+  if (done) {
+    done = co_await verify_receiving(operation, master, channel->name);
+  }
+  co_return done;
+}
+
+}  // namespace topology::operations

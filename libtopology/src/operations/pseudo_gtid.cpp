@@ -1,0 +1,193 @@
+// Events are compared by a digest that leaves out what differs between servers: table ids, XIDs, compression, and how
+// rows are split into events.
+#include "topology/recovery/pseudo_gtid.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cinttypes>
+#include <cstdio>
+#include <optional>
+
+#include "core/format.hpp"
+#include "topology/mysql/server_control.hpp"
+
+namespace topology::recovery {
+
+namespace {
+
+using mysql::LogEvent;
+using mysql::ServerControl;
+
+constexpr std::uint64_t first_event_position = 4;
+
+// Turns the events of one stream into digests.
+class EventDigests {
+ public:
+  explicit EventDigests(const PseudoGtid& settings) : settings_(settings) {}
+
+  // Nothing for an event that is not compared.
+  std::optional<std::size_t> next(const LogEvent& event) {
+    static constexpr auto ignored = std::to_array<std::string_view>(
+        {"Format_desc", "Rotate", "Stop", "Previous_gtids", "Gtid_list", "Binlog_checkpoint", "Anonymous_Gtid", "Gtid",
+         "Gtid_tagged", "Rows_query", "Annotate_rows", "Transaction_payload", "Heartbeat", "Start_encryption",
+         "Table_map"});
+    const std::string_view type = event.type;
+    std::string_view text = event.info;
+    const auto contains = [&](const std::string& part) { return text.find(part) != std::string_view::npos; };
+    if (type == "Table_map") {
+      table_ = text.substr(std::min(text.find('('), text.size()));
+    }
+    if (std::ranges::count(ignored, type) > 0 || text == "BEGIN" ||
+        std::ranges::any_of(settings_.skipped_texts, contains)) {
+      return std::nullopt;
+    }
+    const auto rows = type.find("_rows");
+    text = type == "Xid" ? "COMMIT" : rows != std::string_view::npos ? table_ : text.substr(0, text.find(" /* xid="));
+    const std::hash<std::string_view> hash;
+    const auto digest =
+        ((hash(text) * 31) + hash(type.substr(0, rows == std::string_view::npos ? 0 : rows))) * 31 + event.server_id;
+    const bool continues_rows = rows != std::string_view::npos && last_ == digest;
+    last_ = digest;
+    return continues_rows ? std::nullopt : std::optional(digest);
+  }
+
+ private:
+  const PseudoGtid& settings_;
+  std::string table_;
+  std::size_t last_ = 0;
+};
+
+// Calls `visit` for the events of one file until it returns false.
+boost::asio::awaitable<Result<void>> scan(ServerControl& server, mysql::LogRange range, const PseudoGtid& settings,
+                                          const std::function<bool(const LogEvent&)>& visit) {
+  range.from.position = first_event_position;
+  range.events = std::max<std::size_t>(settings.chunk_events, 2);
+  for (;;) {
+    const auto deadline = std::chrono::steady_clock::now() + settings.read_timeout;
+    const auto events = co_await server.read_log_events(range, deadline);
+    if (!events) {
+      co_return events.error();
+    }
+    // The events of a compressed transaction share its position, and can be read only from its start.
+    const bool is_last = events->size() < range.events;
+    auto whole = is_last ? events->size() : events->size() - 1;
+    while (!is_last && whole > 0 &&
+           ((*events)[whole].end == (*events)[whole - 1].end ||
+            (*events)[whole].position == (*events)[whole - 1].position)) {
+      --whole;
+    }
+    const auto end = events->begin() + static_cast<std::ptrdiff_t>(whole);
+    if (!std::all_of(events->begin(), end, std::cref(visit)) || is_last) {
+      co_return Result<void>();
+    }
+    range.from.position = end->position;
+    range.events *= whole == 0 ? 2 : 1;
+  }
+}
+
+// Earlier relay logs are deleted as soon as they are applied, so only the current one is searched.
+boost::asio::awaitable<Result<std::vector<std::string>>> logs_up_to(ServerControl& server, BinlogCoordinates end,
+                                                                    const PseudoGtid& settings) {
+  if (end.type == LogType::relay) {
+    co_return std::vector<std::string>(1, end.file);
+  }
+  const auto deadline = std::chrono::steady_clock::now() + settings.read_timeout;
+  auto files = co_await server.read_binary_logs(deadline);
+  if (files && !end.empty()) {
+    std::erase_if(*files, [&](const std::string& file) { return BinlogCoordinates{file} > end; });
+  }
+  co_return files;
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<Marker>> find_last_marker(ServerControl& server, LogEnd end, const PseudoGtid& settings) {
+  const auto files = co_await logs_up_to(server, end.coordinates, settings);
+  if (!files) {
+    co_return files.error();
+  }
+  std::vector<std::size_t> later;  // of the files that have no marker
+  for (auto file = files->rbegin(); file != files->rend(); ++file) {
+    Marker marker;
+    EventDigests digests(settings);
+    const std::function<bool(const LogEvent&)> visit = [&](const LogEvent& event) {
+      if (*file == end.coordinates.file && event.position >= end.coordinates.position) {
+        return false;
+      }
+      const auto digest = digests.next(event);
+      if (settings.is_marker(event.info)) {
+        marker = {{*file, event.position, end.coordinates.type}, event.info, {}};
+      } else if (digest && event.server_id != end.own_server_id) {
+        marker.following.push_back(*digest);
+      }
+      return true;
+    };
+    const mysql::LogRange range{{*file, 0, end.coordinates.type}, end.channel};
+    const auto read = co_await scan(server, range, settings, visit);
+    if (!read) {
+      co_return read.error();
+    }
+    marker.following.insert(marker.following.end(), later.begin(), later.end());
+    if (!marker.coordinates.empty()) {
+      co_return marker;
+    }
+    later = std::move(marker.following);
+  }
+  co_return make_error(Errc::unsupported,
+                       format("{} has no Pseudo-GTID marker before {}", server.key(), end.coordinates));
+}
+
+boost::asio::awaitable<Result<BinlogCoordinates>> match_marker(ServerControl& target, const Marker& marker,
+                                                               const PseudoGtid& settings) {
+  const BinlogCoordinates no_end;
+  const auto files = co_await logs_up_to(target, no_end, settings);
+  if (!files) {
+    co_return files.error();
+  }
+  const std::string_view text = std::string_view(marker.text).substr(0, marker.text.find(" /* xid="));
+  EventDigests digests(settings);
+  BinlogCoordinates reached;  // empty until the marker is found
+  std::size_t matched = 0;
+  bool differs = false;
+  auto at = std::ssize(*files) - 1;
+  const std::function<bool(const LogEvent&)> visit = [&](const LogEvent& event) {
+    const auto digest = digests.next(event);
+    if (reached.empty() ? event.info.starts_with(text) : digest.has_value()) {
+      differs = !reached.empty() && *digest != marker.following[matched++];
+      reached = {(*files)[static_cast<std::size_t>(at)], differs ? event.position : event.end};
+    }
+    return reached.empty() || (!differs && matched < marker.following.size());
+  };
+  // Backwards to the file with the marker, then forwards.
+  for (; at >= 0 && at < std::ssize(*files); at += reached.empty() ? -1 : 1) {
+    const mysql::LogRange range{{(*files)[static_cast<std::size_t>(at)]}, ""};
+    const auto read = co_await scan(target, range, settings, visit);
+    if (!read) {
+      co_return read.error();
+    }
+    if (differs) {
+      co_return make_error(Errc::unsupported,
+                           format("the event of {} at {} differs from event {} after the marker at {}", target.key(),
+                                  reached, matched, marker.coordinates));
+    }
+    if (!reached.empty() && matched == marker.following.size()) {
+      co_return reached;
+    }
+  }
+  co_return make_error(Errc::timeout,
+                       format("{} has not logged {} the marker at {}", target.key(),
+                              reached.empty() ? "or has purged" : "all that follows", marker.coordinates));
+}
+
+std::string marker_name(std::chrono::system_clock::time_point now, std::uint32_t server_id, std::uint64_t random) {
+  std::array<char, 48> name{};
+  std::snprintf(name.data(), name.size(), "_asc:%08" PRIx32 ":%08" PRIx32 ":%016" PRIx64,
+                static_cast<std::uint32_t>(std::chrono::system_clock::to_time_t(now)), server_id, random);
+  return name.data();
+}
+
+bool is_own_marker(std::string_view text) noexcept {
+  return text.find("`_pseudo_gtid_`.`_asc:") != std::string_view::npos;
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,11 @@
+# What becomes of a master whose place another server has taken: a part of topology::recovery.
+target_sources(topology_recovery PRIVATE
+  comparison.cpp
+  extra_transactions.cpp
+  fence.cpp
+  lost_replica.cpp
+  rejoin.cpp)
+target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/fence.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/lost_replica.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/rejoin.hpp")

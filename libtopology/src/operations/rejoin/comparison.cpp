@@ -1,0 +1,92 @@
+// Texts and refusals of rejoining.
+#include "operations/rejoin/comparison.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "recovery/following.hpp"
+#include "recovery/transactions.hpp"
+
+namespace topology::recovery {
+namespace {
+
+constexpr std::size_t most_ranges = 10;  // that a message names
+
+std::string listed(const ExtraTransactions& extra) {
+  std::string text;
+  for (std::size_t i = 0; i < std::min(extra.ranges.size(), most_ranges); ++i) {
+    text += (i == 0 ? "" : ", ") + extra.ranges[i];
+  }
+  return text + (extra.ranges.size() > most_ranges ? " …" : "");
+}
+
+Error refused(std::string text) {
+  return make_error(Errc::unsupported, std::move(text));
+}
+
+}  // namespace
+
+const ReplicationChannel* channel_from(const ServerState& replica, const ServerState& source) noexcept {
+  const auto found = std::ranges::find_if(replica.channels, [&](const ReplicationChannel& channel) {
+    return channel.source == source.key ||
+           (channel.source_server_id != 0 && channel.source_server_id == source.server_id);
+  });
+  return found == replica.channels.end() ? nullptr : &*found;
+}
+
+std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master,
+                                   OlderReplicas older_replicas) {
+  const auto old_name = old_master.key.to_string();
+  const auto new_name = new_master.key.to_string();
+  const auto* reverse = channel_from(new_master, old_master);
+  if (reverse != nullptr && is_started(reverse->io_thread)) {
+    return refused(new_name + " replicates from " + old_name + ", which is its master");
+  }
+  const bool is_mariadb = old_master.version.is_mariadb();
+  if (is_mariadb != new_master.version.is_mariadb()) {
+    return refused(old_name + " and " + new_name + " are of different vendors");
+  }
+  if (older_replicas == OlderReplicas::refused && !can_read_version(old_master.version, new_master.version)) {
+    return refused(old_name + " runs " + name_of(old_master.version) +
+                   " and may be unable to apply the binary log of " + new_name + ", which runs " +
+                   name_of(new_master.version) + ": upgrade it, or set LowerReplicaVersionAllowed");
+  }
+  for (const auto* state : {&old_master, &new_master}) {
+    if (is_mariadb ? state->binlog_state.empty() : state->executed.empty()) {
+      return refused(state->key.to_string() + " has no GTIDs, so that its transactions cannot be compared");
+    }
+  }
+  if (!old_master.executed.contains(new_master.purged)) {
+    return refused(new_name + " has purged " + describe_missing(new_master.purged, old_master.executed) + " that " +
+                   old_name + " would need: rebuild it from a backup");
+  }
+  return std::nullopt;
+}
+
+std::string list_extra(const ServerState& server, const ServerState& new_master, const ExtraTransactions& extra) {
+  return server.key.to_string() + " has " + count_of(extra.count, "transaction") + " that " +
+         new_master.key.to_string() + " lacks: " + listed(extra) +
+         ". Save what is needed of them, then rebuild the server from a backup";
+}
+
+// That MariaDB does this at the first start after the crash only was tried on 10.11.19; the option came with 10.6.19,
+// 10.11.9 and 11.4.3 (MDEV-33465).
+std::string describe_extra(const ServerState& old_master, const ServerState& new_master,
+                           const ExtraTransactions& extra) {
+  constexpr std::string_view truncation =
+      ". For the next time: a semi-synchronous MariaDB whose first start after a crash is with --init-rpl-role=SLAVE "
+      "drops by itself what no replica acknowledged";
+  auto text = list_extra(old_master, new_master, extra);
+  return old_master.version.is_mariadb() ? text.append(truncation) : text;
+}
+
+std::string statement_with_account(const ServerVersion& version, const InstanceKey& source) {
+  const bool new_words = !version.is_mariadb() && version.has_replica_words();
+  const std::string prefix = new_words ? "SOURCE_" : "MASTER_";
+  return std::string(new_words ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ") + prefix + "HOST = '" +
+         source.hostname + "', " + prefix + "PORT = " + std::to_string(source.port) + ", " + prefix + "USER = '…', " +
+         prefix + "PASSWORD = '…'";
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,98 @@
+// Compares twice: until its receiver is stopped, the replica may get what only the old master has.
+#include "topology/recovery/lost_replica.hpp"
+
+#include "operations/moves.hpp"
+#include "operations/rejoin/comparison.hpp"
+#include "recovery/transactions.hpp"
+
+namespace topology::recovery {
+
+namespace {
+
+using operations::Server;
+
+// A change of source deletes relay logs, so what is in them counts like what is applied.
+ServerState with_relay_logs_applied(ServerState replica) {
+  if (replica.version.is_mariadb()) {
+    for (const auto& gtid : gtids_of(mariadb_position(replica.received))) {
+      replica.binlog_state.add(gtid);
+    }
+  } else {
+    replica.executed = replica.received;
+  }
+  return replica;
+}
+
+// The replica's only channel, if it may be pointed at the master.
+Result<ReplicationChannel> movable_channel(const ServerState& replica, const ServerState& master,
+                                           const RejoinOptions& options) {
+  const auto refusal = [&](const std::string& reason) {
+    return make_error(Errc::unsupported, replica.key.to_string() + " " + reason);
+  };
+  if (replica.channels.size() != 1) {
+    return refusal("has " + count_of(replica.channels.size(), "source"));
+  }
+  const auto& channel = replica.channels.front();
+  if (!channel.auto_position && !channel.uses_mariadb_gtid()) {
+    return refusal("does not replicate by GTID");
+  }
+  if (channel.source.is_detached() || channel.sql_thread != ThreadState::running) {
+    return refusal("is detached, or its SQL thread is stopped");
+  }
+  if (master.read_only) {
+    return refusal("has no master to follow: " + master.key.to_string() + " is read-only");
+  }
+  const auto complete = with_relay_logs_applied(replica);
+  if (auto obstacle = find_obstacle(complete, master, options.older_replicas)) {
+    return std::move(*obstacle);
+  }
+  const auto extra = find_extra_transactions(complete, master);
+  if (!extra.empty()) {
+    return make_error(Errc::unsupported, list_extra(replica, master, extra));
+  }
+  return channel;
+}
+
+// The master last: the replica may be getting its writes through another server.
+boost::asio::awaitable<Result<ReplicationChannel>> read_movable_channel(Server& replica, Server& master,
+                                                                        const RejoinOptions& options) {
+  auto read = co_await replica.read();
+  if (read) {
+    read = co_await master.read();
+  }
+  co_return read ? movable_channel(replica.state, master.state, options) : read.error();
+}
+
+operations::Done follow_new_master(operations::Operation& operation, Server& replica, Server& master) {
+  auto channel = co_await read_movable_channel(replica, master, operation.options);
+  if (!channel) {
+    co_return channel.error();
+  }
+  mysql::Changes stop{mysql::StopThreads{channel->name, mysql::ReplicationThreads::receiver}};
+  auto done = co_await operation.apply(replica, std::move(stop));
+  if (done) {
+    channel = co_await read_movable_channel(replica, master, operation.options);
+  }
+  if (!done || !channel) {
+    co_return done ? channel.error() : done.error();
+  }
+  channel->io_thread = ThreadState::running;
+  auto change = source_change(operation, channel->name, master);
+  done = co_await switch_source(operation, replica, std::move(change), *channel);
+  co_return done;
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<void>> repoint_lost_replica(LostReplica replica, RejoinOptions options) {
+  const auto executor = co_await boost::asio::this_coro::executor;
+  operations::Options settings;
+  static_cast<RejoinOptions&>(settings) = std::move(options);
+  operations::Operation operation(executor, {}, std::make_shared<const Topology>(), std::move(settings), {});
+  auto done =
+      co_await follow_new_master(operation, operation.server(replica.key), operation.server(replica.new_master));
+  [[maybe_unused]] const auto report = co_await operation.end(done);
+  co_return done;
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,156 @@
+// Compares both masters, then changes the old one.
+#include "topology/recovery/rejoin.hpp"
+
+#include "engine/waits.hpp"
+#include "operations/accounts.hpp"
+#include "operations/functions.hpp"
+#include "operations/moves.hpp"
+#include "operations/rejoin/comparison.hpp"
+#include "recovery/transactions.hpp"
+#include "topology/recovery/fence.hpp"
+
+namespace topology::operations {
+
+namespace {
+
+using mysql::ServerControl;
+
+// The new master last: what it writes meanwhile would look like a loss otherwise. A MariaDB server that was made from a
+// backup names what it began with only in gtid_slave_pos.
+Done compare_masters(Operation& operation, Server& old_master, Server& new_master) {
+  auto done = co_await new_master.read();
+  if (done && new_master.state.version.is_mariadb()) {
+    const auto text = co_await new_master.ask(&ServerControl::read_variable, "gtid_slave_pos");
+    const auto position = text ? MariadbGtidPosition::parse(*text) : text.error();
+    if (!position) {
+      co_return position.error();
+    }
+    for (const auto& gtid : recovery::gtids_of(*position)) {
+      new_master.state.binlog_state.add(gtid);
+    }
+  }
+  if (!done) {
+    co_return done;
+  }
+  const auto older_replicas =
+      operation.request.force ? recovery::OlderReplicas::allowed : operation.options.older_replicas;
+  if (auto obstacle = recovery::find_obstacle(old_master.state, new_master.state, older_replicas)) {
+    co_return std::move(*obstacle);
+  }
+  const auto* present = recovery::channel_from(old_master.state, new_master.state);
+  const auto extra = recovery::find_extra_transactions(old_master.state, new_master.state);
+  if (extra.empty() || (present != nullptr && present->is_replicating())) {
+    co_return done;
+  }
+  operation.report.lines = extra.ranges;
+  operation.report.extra_transactions = extra.count;
+  co_return refusal("{}", recovery::describe_extra(old_master.state, new_master.state, extra));
+}
+
+// The first that answers and replicates from the new master; null when there is none.
+boost::asio::awaitable<Server*> find_sibling(Operation& operation, const Server& new_master) {
+  constexpr std::size_t most_siblings = 3;
+  const auto& siblings = operation.request.siblings;
+  for (std::size_t at = 0; at < std::min(siblings.size(), most_siblings); ++at) {
+    auto& sibling = operation.server(siblings[at]);
+    const auto read = co_await sibling.read();
+    if (read && recovery::channel_from(sibling.state, new_master.state) != nullptr) {
+      co_return &sibling;
+    }
+  }
+  co_return nullptr;
+}
+
+// A replica that is still a semi-sync source would wait for an acknowledgement of all that it applies, and events with
+// a privileged definer write despite MariaDB's read_only (both tried on 10.11).
+Changes replica_role(const ServerState& old_master, const ServerState& new_master, const Server* sibling) {
+  Changes changes;
+  if (old_master.version.is_mariadb() && old_master.event_scheduler) {
+    changes.emplace_back(mysql::SetEventScheduler{false});
+  }
+  if (old_master.semi_sync.available) {
+    changes.emplace_back(mysql::SemiSyncReplica{sibling != nullptr ? sibling->state.semi_sync.replica_enabled
+                                                                   : new_master.semi_sync.master_enabled});
+    changes.emplace_back(mysql::SemiSyncSource());
+  }
+  return changes;
+}
+
+}  // namespace
+
+Done rejoin(Operation& operation, Server& old_master) {
+  auto& new_master = operation.server(*operation.request.destination);
+  auto& report = operation.report;
+  report.successor = new_master.key();
+  auto done = co_await compare_masters(operation, old_master, new_master);
+  const auto* present = recovery::channel_from(old_master.state, new_master.state);
+  if (!done || (present != nullptr && present->is_replicating())) {
+    report.message = format("{} replicates from {} already", old_master.key(), new_master.key());
+    co_return done;
+  }
+  auto* const sibling = co_await find_sibling(operation, new_master);
+  auto change = source_change(
+      operation, sibling == nullptr ? "" : recovery::channel_from(sibling->state, new_master.state)->name, new_master);
+  change.positioning = mysql::Positioning::former_primary;
+  change.tls = operation.request.tls;
+  done = co_await find_account(operation, old_master, new_master, sibling, change);
+  // Nothing may be written between the last comparison and the change.
+  if (done && !recovery::refuses_writes(old_master.state)) {
+    done = co_await operation.fence(old_master);
+    if (done) {
+      done = co_await old_master.read();
+    }
+    if (done) {
+      done = co_await compare_masters(operation, old_master, new_master);
+    }
+  }
+  if (!done) {
+    co_return done;
+  }
+  const auto channel = change.channel;
+  auto changes = replica_role(old_master.state, new_master.state, sibling);
+  changes.emplace_back(std::move(change));
+  changes.emplace_back(mysql::StartThreads{channel});
+  done = co_await operation.commit(old_master, std::move(changes));
+  if (done) {
+    done = co_await verify_receiving(operation, old_master, channel);
+  }
+  // The binary log, and with it the GTIDs, may know of commits that a crashed server's tables have lost.
+  const auto flushing = co_await old_master.ask(&ServerControl::read_variable, "innodb_flush_log_at_trx_commit");
+  report.message = format("{} {} from {}", old_master.key(),
+                          old_master.connect_options().model ? "would replicate" : "replicates", new_master.key());
+  if (flushing && *flushing != "1") {
+    report.message += format(
+        "; it does not flush every commit (innodb_flush_log_at_trx_commit is {}), so if it has crashed, compare its "
+        "data or rebuild it",
+        *flushing);
+  }
+  co_return done;
+}
+
+}  // namespace topology::operations
+
+namespace topology::recovery {
+
+boost::asio::awaitable<Result<RejoinReport>> detail::rejoin(RejoinRequest request, RejoinOptions options) {
+  operations::Request wanted("rejoin", request.old_master, request.new_master);
+  wanted.siblings = std::move(request.siblings);
+  wanted.tls = std::move(request.tls);
+  operations::Options settings;
+  static_cast<RejoinOptions&>(settings) = std::move(options);
+  const auto unknown = std::make_shared<const Topology>();
+  const bool is_dry_run = request.mode == RejoinMode::dry_run;
+  auto running = is_dry_run ? operations::dry_run(std::move(wanted), unknown, std::move(settings))
+                            : operations::run(std::move(wanted), unknown, std::move(settings), {});
+  auto report = co_await std::move(running);
+  if (!report.lines.empty()) {
+    co_return RejoinReport{
+        RejoinEnd::has_extra_transactions, {std::move(report.lines), report.extra_transactions}, report.error.context};
+  }
+  if (report.error.code) {
+    co_return report.error;
+  }
+  co_return RejoinReport{is_dry_run ? RejoinEnd::possible : RejoinEnd::rejoined, {}, std::move(report.message)};
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,227 @@
+// Checks a request against its row, and calls the row's function.
+#include "topology/operations/run.hpp"
+
+#include <set>
+
+#include "operations/functions.hpp"
+#include "topology/mysql/server_model.hpp"
+
+namespace topology::operations {
+
+namespace asio = boost::asio;
+
+namespace {
+
+struct Function {
+  Done (*call)(Operation&, Server&);
+  bool needs_instance = true;  // else it also works while the request's instance does not answer
+};
+
+Function function_of(Kind kind) {
+  switch (kind) {
+    case Kind::takeover:
+      return {take_over};
+    case Kind::rejoin:
+      return {rejoin};
+    case Kind::move:
+    case Kind::repoint:
+      return {move_one};
+    case Kind::move_replicas:
+    case Kind::repoint_replicas:
+      return {move_replicas, false};
+    case Kind::move_up:
+      return {move_up};
+    case Kind::move_up_replicas:
+      return {move_up_replicas, false};
+    case Kind::regroup:
+    case Kind::best_replica:
+      return {regroup, false};
+    case Kind::take_siblings:
+      return {take_siblings};
+    case Kind::take_master:
+      return {take_master};
+    case Kind::make_local_master:
+      return {make_local_master};
+    case Kind::make_co_master:
+      return {make_co_master};
+    case Kind::start:
+    case Kind::stop:
+    case Kind::restart:
+    case Kind::reset:
+    case Kind::detach:
+    case Kind::credentials:
+    case Kind::delay:
+    case Kind::skip:
+    case Kind::gtid:
+      return {change_replication};
+    case Kind::semi_sync_source:
+    case Kind::semi_sync_replica:
+    case Kind::read_only:
+      return {change_role};
+    case Kind::flush:
+      return {flush_logs};
+    case Kind::purge:
+      return {purge_logs};
+    case Kind::kill_query:
+      return {kill_query};
+    case Kind::errant_reset:
+      return {reset_errant_gtids};
+    case Kind::errant_inject:
+      return {inject_errant_gtids};
+    case Kind::errant_locate:
+      return {locate_errant_gtids};
+    case Kind::can_replicate:
+      return {can_replicate};
+    case Kind::wait:
+      return {wait_for_position};
+    case Kind::equivalent:
+      return {find_equivalents, false};
+    case Kind::restart_statements:
+      return {list_restart_statements};
+    case Kind::last_marker:
+    case Kind::last_relay_event:
+    case Kind::find_event:
+    case Kind::correlate:
+      return {search_log};
+  }
+  return {};
+}
+
+Result<void> check_arguments(const Request& request, const OperationRow* row) {
+  if (row == nullptr) {
+    return refusal("there is no operation '{}'", request.operation);
+  }
+  // A rejoin is told its destination by the fence list.
+  const auto destination = row->kind == Kind::rejoin ? Given::required : row->destination;
+  if (destination == (request.destination ? Given::none : Given::required)) {
+    return refusal("{} {} destination", row->name, request.destination ? "takes no" : "needs a");
+  }
+  if (row->value == (request.value.empty() ? Given::required : Given::none)) {
+    return refusal("{} {} value", row->name, request.value.empty() ? "needs a" : "takes no");
+  }
+  return {};
+}
+
+Done perform(Operation& operation) {
+  const auto& request = operation.request;
+  auto done = check_arguments(request, operation.row);
+  if (!done) {
+    co_return done;
+  }
+  auto& server = operation.server(request.instance);
+  const auto function = function_of(operation.row->kind);
+  done = co_await server.read();
+  if (done || !function.needs_instance) {
+    done = co_await function.call(operation, server);
+  }
+  if (auto& report = operation.report; done && report.message.empty()) {
+    report.message = format(operation.row->done, request.instance,
+                            report.successor.value_or(request.destination.value_or(InstanceKey())));
+  }
+  co_return done;
+}
+
+void add_branch(const std::multimap<InstanceKey, std::pair<InstanceKey, std::string>>& below, const InstanceKey& source,
+                std::size_t depth, std::set<InstanceKey>& shown, std::string& text) {
+  const auto [first, last] = below.equal_range(source);
+  for (auto each = first; each != last; ++each) {
+    const auto& [key, status] = each->second;
+    if (shown.insert(key).second) {
+      text += format("{}{} [{}]\n", depth == 0 ? "" : std::string(2 * (depth - 1), ' ') + "+ ", key, status);
+      add_branch(below, key, depth + 1, shown, text);
+    }
+  }
+}
+
+}  // namespace
+
+asio::awaitable<Report> run(Request request, std::shared_ptr<const Topology> topology, Options options, Ports ports) {
+  const auto executor = co_await asio::this_coro::executor;
+  Operation operation(executor, std::move(request), std::move(topology), std::move(options), std::move(ports));
+  auto done = co_await perform(operation);
+  auto report = co_await operation.end(std::move(done));
+  co_return report;
+}
+
+asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology> topology, Options options) {
+  const auto model = std::make_shared<mysql::ServerModel>();
+  const auto member = request.instance;
+  options.connect_options = [model, real = std::move(options.connect_options)](const InstanceKey& key) {
+    auto connect = real(key);
+    connect.model = model;
+    return connect;
+  };
+  // In the model, what has not happened at once never will.
+  options.catch_up_timeout = std::min(options.catch_up_timeout, std::chrono::milliseconds(500));
+  options.start_timeout = options.catch_up_timeout;
+  Ports none;
+  auto report = co_await run(std::move(request), topology, std::move(options), std::move(none));
+  report.tree = modeled_tree(*topology, member, *model);
+  co_return report;
+}
+
+asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topology> topology, Options options,
+                               Ports ports) {
+  const auto executor = co_await asio::this_coro::executor;
+  auto loaded = decode_journal(journal);
+  Operation operation(executor, loaded ? loaded->request : Request(), std::move(topology), std::move(options),
+                      std::move(ports));
+  operation.load(loaded ? std::move(*loaded) : OperationJournal());
+  Result<void> done = loaded
+                          ? refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance)
+                          : loaded.error();
+  if (operation.takeover) {
+    done = co_await resume_takeover(operation, operation.server(operation.request.instance));
+  }
+  auto report = co_await operation.end(std::move(done));
+  co_return report;
+}
+
+Result<JournalSummary> summarize(std::string_view journal) {
+  auto loaded = decode_journal(journal);
+  if (!loaded) {
+    return loaded.error();
+  }
+  JournalSummary summary{std::move(loaded->request), {}};
+  std::ranges::transform(loaded->servers, std::back_inserter(summary.servers), &JournaledServer::key);
+  return summary;
+}
+
+std::string modeled_tree(const Topology& topology, const InstanceKey& member, const mysql::ServerModel& model) {
+  const auto index = topology.find(member);
+  if (!index) {
+    return {};
+  }
+  const auto& members = topology.cluster_of(topology.node(*index)).members;
+  std::multimap<InstanceKey, std::pair<InstanceKey, std::string>> below;  // by source
+  for (const auto at : members) {
+    const auto& node = topology.node(at);
+    const auto modeled = model.servers.find(node.key());
+    const bool is_modeled = modeled != model.servers.end();
+    if (!is_modeled && node.instance() == nullptr) {
+      continue;
+    }
+    const auto& channels = is_modeled ? modeled->second.state.channels : node.instance()->channels;
+    const bool is_read_only = is_modeled ? modeled->second.state.read_only : node.instance()->read_only;
+    const bool is_dead = is_modeled ? modeled->second.is_dead : !node.observation->check.last_check_valid;
+    const bool is_moved =
+        !channels.empty() && (node.instance() == nullptr || channels.front().source != node.instance()->master_key());
+    const auto source = channels.empty() ? std::nullopt
+                        : is_moved       ? topology.find(channels.front().source)
+                                         : node.master;
+    // One of two co-masters stands for the root.
+    const bool is_root = !source || std::ranges::count(members, *source) == 0 || (!is_read_only && node.is_co_master);
+    std::string status = is_dead ? "dead" : is_read_only ? "ro" : "rw";
+    status += is_dead || channels.empty() || is_started(channels.front().io_thread) ? "" : ",stopped";
+    below.emplace(is_root ? InstanceKey() : topology.node(*source).key(), std::pair(node.key(), std::move(status)));
+  }
+  std::string text;
+  std::set<InstanceKey> shown;
+  add_branch(below, {}, 0, shown, text);
+  for (const auto& [source, replica] : below) {  // rings
+    add_branch(below, source, 0, shown, text);
+  }
+  return text;
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,407 @@
+// A takeover up to the moment at which the candidate takes writes. Every failure before that restores the old master.
+#include "operations/takeover.hpp"
+
+#include "core/pause.hpp"
+#include "engine/run_all.hpp"
+#include "engine/waits.hpp"
+#include "operations/checks.hpp"
+#include "operations/functions.hpp"
+#include "operations/moves.hpp"
+#include "topology/recovery/fence.hpp"
+
+namespace topology::operations {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+using mysql::ReplicationThreads;
+using mysql::ServerControl;
+using mysql::SetWriteAccess;
+using mysql::WriteAccess;
+using recovery::Step;
+
+// Gives the first error.
+Done all_of(std::vector<Done> parts) {
+  const auto keep_first = [](Done part, Result<void>& outcome) -> boost::asio::awaitable<void> {
+    const auto done = co_await std::move(part);
+    outcome = outcome ? done : outcome;
+  };
+  auto outcome = Result<void>();
+  std::vector<boost::asio::awaitable<void>> tasks;
+  for (auto& part : parts) {
+    tasks.push_back(keep_first(std::move(part), outcome));
+  }
+  co_await recovery::run_all(std::move(tasks));
+  co_return outcome;
+}
+
+class Takeover {
+ public:
+  Takeover(Operation& operation, Server& master, TakeoverSetup setup)
+      : operation_(operation),
+        master_(master),
+        candidate_(*setup.candidate),
+        setup_(std::move(setup)),
+        plan_(setup_.plan) {}
+
+  Done prepare();
+  Done catch_up();
+  // From read-only on the old master until the candidate is ready for writes.
+  Done window();
+  [[nodiscard]] const TakeoverSetup& setup() const noexcept { return setup_; }
+
+ private:
+  Done read_position();
+  Done close();
+  Done attach_as_acker();
+  Done await_ackers();
+  Done confirm_closed();
+  [[nodiscard]] Target position() const {
+    return plan_.by_gtid ? Target(plan_.final_transactions) : Target(plan_.channel, plan_.final_position);
+  }
+
+  Operation& operation_;
+  Server& master_;
+  Server& candidate_;
+  TakeoverSetup setup_;
+  TakeoverPlan& plan_;
+  Clock::time_point deadline_{};  // of the window
+};
+
+// A replica that is a semi-sync source has given up waiting, and would start so as the master: its role is switched on
+// anew in the window.
+Done Takeover::prepare() {
+  Phase phase{{&master_, {}}, {&candidate_, {}}};
+  for (const auto& event : plan_.events) {
+    phase.front().second.emplace_back(mysql::SetEvent{event, false});
+  }
+  if (setup_.old_master_acknowledges) {
+    phase.front().second.emplace_back(mysql::SemiSyncReplica{true});
+  }
+  if (setup_.uses_semi_sync && candidate_.state.semi_sync.master_enabled) {
+    phase.back().second.emplace_back(mysql::SemiSyncSource());
+  }
+  auto done = co_await operation_.apply(std::move(phase));
+  if (done && setup_.needs_lock) {
+    done = co_await master_.open_lock_session();
+  }
+  std::vector<Done> moves;
+  for (const auto& acker : done ? setup_.early_ackers : std::vector<Sibling>()) {
+    moves.push_back(move_by_gtid(operation_, *acker.server, acker.channel, candidate_));
+  }
+  const auto moved = co_await all_of(std::move(moves));
+  co_return done ? moved : done;
+}
+
+Done Takeover::read_position() {
+  const auto position = co_await master_.ask(&ServerControl::read_log_position);
+  const auto read = co_await master_.read();
+  plan_.final_position = position ? *position : BinlogCoordinates();
+  plan_.final_transactions = master_.state.executed;
+  co_return position ? read : position.error();
+}
+
+// A round leaves what was written meanwhile, so rounds are repeated until one is short.
+Done Takeover::catch_up() {
+  const auto begun = Clock::now();
+  const auto deadline = begun + operation_.options.catch_up_timeout;
+  for (Clock::duration short_round = 10ms;;
+       short_round = std::min<Clock::duration>(short_round * 2, operation_.options.window_timeout / 5)) {
+    auto done = co_await read_position();
+    const auto round = Clock::now();
+    if (done) {
+      done = co_await wait_until_applied(operation_, candidate_, position(), deadline);
+    }
+    if (done && Clock::now() - round <= short_round) {
+      operation_.step(Step::catch_up, begun, candidate_.key(), "has caught up");
+      co_return done;
+    }
+    if (!done || Clock::now() >= deadline) {
+      co_return done ? refusal("{} does not keep up with the writes of {}", candidate_.key(), master_.key()) : done;
+    }
+  }
+}
+
+// Other writers queue behind a waiting read-only, so it gets about a second, the least that MySQL allows. MariaDB
+// cannot demote a master under the lock.
+Done Takeover::close() {
+  const auto begun = Clock::now();
+  const auto limit = std::min(deadline_, begun + 1200ms);
+  const bool attaches = setup_.old_master_acknowledges && plan_.by_gtid;
+  Changes changes{SetWriteAccess{WriteAccess::super_read_only}};
+  if (attaches) {
+    changes.emplace_back(setup_.attachment);
+  }
+  if (setup_.needs_lock) {
+    changes.emplace_back(mysql::LockCommits());
+  }
+  auto done = co_await operation_.apply(master_, std::move(changes), limit);
+  if (!done) {
+    co_return Error{Errc::unsupported,
+                    format("{} could not be made read-only, perhaps because of a lock or a running write: {}",
+                           master_.key(), text_of(done.error()))};
+  }
+  done = co_await read_position();
+  operation_.step(Step::fence, begun, master_.key(), "is read-only at " + plan_.final_position.to_string());
+  co_return done;
+}
+
+// Only the receiver: the applier would wait for acknowledgements of its own.
+Done Takeover::attach_as_acker() {
+  Changes changes{mysql::StartThreads{plan_.channel, ReplicationThreads::receiver}};
+  if (!plan_.by_gtid) {
+    setup_.attachment.coordinates = plan_.start_position;
+    changes.insert(changes.begin(), setup_.attachment);
+  }
+  auto done = co_await operation_.apply(master_, std::move(changes), deadline_);
+  if (done) {
+    done = co_await verify_receiving(operation_, master_, plan_.channel);
+  }
+  co_return done;
+}
+
+// The replicas are asked too: MySQL's count of clients still includes one that has stopped.
+Done Takeover::await_ackers() {
+  const auto begun = Clock::now();
+  std::vector<Server*> ackers(setup_.old_master_acknowledges ? 1 : 0, &master_);
+  for (const auto* list : {&setup_.early_ackers, &setup_.late_ackers}) {
+    std::ranges::transform(*list, std::back_inserter(ackers), &Sibling::server);
+  }
+  const auto count = ackers.size();
+  const std::function<bool(const ServerState&)> is_waiting = [count](const ServerState& state) {
+    return state.semi_sync.master_status && state.semi_sync.master_clients >= count;
+  };
+  const auto is_ready = co_await await_state(operation_, candidate_, is_waiting, deadline_);
+  if (!is_ready) {
+    co_return is_ready.error();
+  }
+  co_await operation_.read_all(ackers);
+  const auto acknowledges = [&](const Server* each) { return each->is_read() && each->state.semi_sync.replica_status; };
+  if (!*is_ready || !std::ranges::all_of(ackers, acknowledges)) {
+    co_return refusal("{} has not got its {} semi-sync replicas in time", candidate_.key(), count);
+  }
+  operation_.step(Step::promote, begun, candidate_.key(), format("has {} semi-sync replicas", count));
+  co_return Result<void>();
+}
+
+Done Takeover::confirm_closed() {
+  auto done = co_await master_.read();
+  if (auto* const lock = master_.lock_session(); done && lock != nullptr) {
+    const auto held = co_await lock->read_log_position(deadline_);
+    done = held ? done : held.error();
+  }
+  if (done &&
+      (!recovery::refuses_writes(master_.state) || !plan_.final_transactions.contains(master_.state.executed))) {
+    co_return refusal("{} has taken writes after it was made read-only", master_.key());
+  }
+  co_return done;
+}
+
+Done Takeover::window() {
+  deadline_ = Clock::now() + operation_.options.window_timeout;
+  auto done = co_await close();
+  const auto begun = Clock::now();
+  if (done) {
+    done = co_await wait_until_applied(operation_, candidate_, position(), deadline_);
+  }
+  if (!done) {
+    co_return done;
+  }
+  operation_.step(Step::apply, begun, candidate_.key(), "has all transactions of " + master_.key().to_string());
+  const auto threads = candidate_.state.version.is_mariadb() ? ReplicationThreads::both : ReplicationThreads::receiver;
+  Changes changes{mysql::StopThreads{plan_.channel, threads}};
+  if (setup_.uses_semi_sync) {
+    changes.emplace_back(mysql::SemiSyncSource{true, setup_.wait_count});
+  }
+  done = co_await operation_.apply(candidate_, std::move(changes), deadline_);
+  if (!done) {
+    co_return done;
+  }
+  const auto start = co_await candidate_.ask(&ServerControl::read_log_position);
+  if (!start) {
+    co_return start.error();
+  }
+  plan_.start_position = *start;
+  std::vector<Done> ackers;
+  for (const auto& acker : setup_.late_ackers) {
+    ackers.push_back(follow_candidate(operation_, plan_, acker, deadline_));
+  }
+  if (setup_.old_master_acknowledges) {
+    ackers.push_back(attach_as_acker());
+  }
+  done = co_await all_of(std::move(ackers));
+  if (done && setup_.uses_semi_sync) {
+    done = co_await await_ackers();
+  }
+  if (done) {
+    done = co_await confirm_closed();
+  }
+  co_return done;
+}
+
+// The candidate may have been made writable, and is asked. If it is gone, the old master comes back only when no
+// replica has anything of the candidate's, and after the candidate is on the fence list: as in a failover to it.
+boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& master, Server& candidate) {
+  const auto& plan = *operation.takeover;
+  for (const auto deadline = Clock::now() + 3s;;) {
+    const auto read = co_await candidate.read();
+    if (read) {
+      co_return !candidate.state.read_only || !recovery::find_extra_transactions(candidate.state, master.state).empty();
+    }
+    if (Clock::now() >= deadline) {
+      break;
+    }
+    co_await pause_for(250ms);
+  }
+  std::vector<Server*> replicas = operation.replicas_of(plan.candidate);
+  for (const auto& key : plan.siblings) {
+    replicas.push_back(&operation.server(key));
+  }
+  replicas.push_back(&master);
+  co_await operation.read_all(replicas);
+  const auto has_its_writes = [&](const Server* each) {
+    const auto* channel = channel_from(operation, *each, candidate);
+    return each->is_read() && channel != nullptr && channel->read_coordinates > plan.start_position;
+  };
+  if (std::ranges::any_of(replicas, has_its_writes)) {
+    co_return true;
+  }
+  operation.report.may_be_writable.assign(1, plan.candidate);
+  auto recorded = Result<void>();
+  if (operation.ports.record) {
+    recorded = co_await operation.ports.record(operation.report);
+  }
+  co_return recorded ? Result<bool>(false) : Result<bool>(recorded.error());
+}
+
+// Decides between going on and undoing, once the plan is in the journal.
+Done conclude(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment,
+              Result<void> opened) {
+  auto& plan = *operation.takeover;
+  auto& candidate = operation.server(plan.candidate);
+  if (!opened && !plan.is_open && !operation.is_left) {
+    const auto is_open = co_await has_opened(operation, master, candidate);
+    operation.is_left = !is_open;
+    opened = !is_open ? Result<void>(is_open.error()) : *is_open ? Result<void>() : opened;
+    if (is_open && !*is_open && !candidate.is_read()) {
+      operation.keep(candidate);  // the fence list has it now
+      opened = refusal("{} was lost while it was made writable; it is fenced when it answers", plan.candidate);
+    }
+  }
+  if ((!opened && !plan.is_open) || operation.is_left) {
+    co_return opened;
+  }
+  if (!std::exchange(plan.is_open, true)) {
+    operation.keep_all();
+  }
+  const auto done = co_await hand_over(operation, master, std::move(attachment));
+  co_return done;
+}
+
+// The hooks are told as of a failover. What they may have changed is checked again.
+boost::asio::awaitable<Result<TakeoverSetup>> check_and_ask_hooks(Operation& operation, Server& master) {
+  const auto begun = Clock::now();
+  auto setup = co_await check_takeover(operation, master);
+  if (!setup) {
+    co_return setup;
+  }
+  operation.report.successor = setup->plan.candidate;
+  operation.step(Step::choose, begun, setup->plan.candidate, "takes the master's place");
+  bool have_run = false;
+  for (const auto moment :
+       {HookMoment::pre_graceful_takeover, HookMoment::on_failure_detection, HookMoment::pre_failover}) {
+    const auto ran = co_await operation.run_hooks(moment);
+    if (!ran) {
+      co_return ran.error();
+    }
+    have_run = have_run || *ran;
+  }
+  if (have_run) {
+    setup = co_await check_takeover(operation, master);
+  }
+  if (setup && setup->plan.candidate != operation.report.successor) {
+    co_return refusal("the best candidate is no longer {}, which the hooks were told; try again",
+                      *operation.report.successor);
+  }
+  co_return setup;
+}
+
+}  // namespace
+
+Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling sibling, Clock::time_point deadline) {
+  auto& replica = *sibling.server;
+  auto& candidate = operation.server(plan.candidate);
+  const bool by_gtid = sibling.channel.uses_gtid();
+  auto done = Result<void>();
+  if (!by_gtid || !candidate.state.log_replica_updates) {
+    auto end = by_gtid ? Target(plan.final_transactions) : Target(sibling.channel.name, plan.final_position);
+    done = co_await wait_until_applied(operation, replica, std::move(end), deadline);
+  }
+  if (done && !by_gtid) {
+    Changes stop{mysql::StopThreads{sibling.channel.name}};
+    done = co_await operation.apply(replica, std::move(stop));
+  }
+  if (done) {
+    auto change =
+        source_change(operation, sibling.channel.name, candidate, by_gtid ? BinlogCoordinates() : plan.start_position);
+    done = co_await switch_source(operation, replica, std::move(change), sibling.channel);
+  }
+  co_return done;
+}
+
+Done take_over(Operation& operation, Server& master) {
+  auto setup = co_await check_and_ask_hooks(operation, master);
+  if (!setup) {
+    co_return setup.error();
+  }
+  Takeover takeover(operation, master, std::move(*setup));
+  auto done = co_await check_blockers(operation, master);
+  if (done) {
+    done = co_await takeover.prepare();
+  }
+  if (done) {
+    done = co_await takeover.catch_up();
+  }
+  if (!done) {
+    co_return done;
+  }
+  const auto held = co_await operation.run_hooks(HookMoment::pre_takeover_window);
+  done = held ? done : held.error();
+  if (done) {
+    done = co_await takeover.window();
+  }
+  done = done ? operation.check_canceled() : done;
+  if (done) {
+    const auto begun = Clock::now();
+    const SetWriteAccess open{WriteAccess::writable};
+    operation.ports.handle->is_committed = true;
+    operation.takeover = takeover.setup().plan;
+    done = co_await operation.attempt(*takeover.setup().candidate, open);
+    if (done) {
+      operation.step(Step::promote, begun, operation.takeover->candidate, "takes writes");
+    }
+    auto attachment = takeover.setup().has_account ? std::optional(takeover.setup().attachment) : std::nullopt;
+    done = co_await conclude(operation, master, std::move(attachment), done);
+  }
+  if (!done && !operation.is_left) {
+    co_await operation.settle_all();
+    operation.report.errors.clear();  // the operation's end tries again, and reports what is left
+    [[maybe_unused]] const auto released = co_await operation.run_hooks(HookMoment::post_takeover_window);
+  }
+  co_return done;
+}
+
+Done resume_takeover(Operation& operation, Server& master) {
+  operation.ports.handle->is_committed = true;
+  operation.report.successor = operation.takeover->candidate;
+  const auto read = co_await master.read();
+  if (!read) {
+    master.state.executed = operation.takeover->final_transactions;
+  }
+  Result<void> interrupted = refusal("the takeover by {} was interrupted", operation.takeover->candidate);
+  const auto done = co_await conclude(operation, master, std::nullopt, std::move(interrupted));
+  co_return done;
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,45 @@
+// A graceful takeover. The order of its steps and their reasons: docs/explanation/takeover.md.
+#pragma once
+
+#include "engine/operation.hpp"
+
+namespace topology::operations {
+
+// A server that is to follow the candidate.
+struct Sibling {
+  Server* server = nullptr;
+  ReplicationChannel channel{};  // before the takeover
+};
+
+// What the checks have found.
+struct TakeoverSetup {
+  Server* candidate = nullptr;
+  TakeoverPlan plan{};
+  mysql::SourceChange attachment{};  // of the old master
+  bool has_account = true;
+  std::vector<Sibling> siblings{};
+  bool needs_lock = false;
+
+  // With semi-sync the candidate must have this many acknowledging replicas before it takes a write.
+  bool uses_semi_sync = false;
+  std::uint32_t wait_count = 0;
+  std::vector<Sibling> early_ackers{};  // moved while the old master still takes writes
+  std::vector<Sibling> late_ackers{};   // moved in the window
+  bool old_master_acknowledges = false;
+};
+
+// Reads the cluster, chooses the candidate, and refuses what would fail later. Changes nothing.
+[[nodiscard]] boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operation, Server& master);
+// Waits a moment for what would hold up read-only, then refuses.
+[[nodiscard]] Done check_blockers(Operation& operation, Server& master);
+
+// The change that makes the old master a replica, without an account.
+[[nodiscard]] mysql::SourceChange attachment_for(const Operation& operation, const TakeoverPlan& plan,
+                                                 const Server& candidate);
+// Once the old master is read-only and the candidate has all of its transactions.
+[[nodiscard]] Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling sibling,
+                                    Clock::time_point deadline);
+// All that follows the candidate's becoming writable. Parts that fail are reported, and stop no other.
+[[nodiscard]] Done hand_over(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment);
+
+}  // namespace topology::operations

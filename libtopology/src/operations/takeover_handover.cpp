@@ -1,0 +1,224 @@
+// A takeover after the candidate has become writable. Each step may be repeated after a crash.
+#include "core/pause.hpp"
+#include "engine/run_all.hpp"
+#include "engine/waits.hpp"
+#include "operations/accounts.hpp"
+#include "operations/checks.hpp"
+#include "operations/takeover.hpp"
+
+namespace topology::operations {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+using recovery::Step;
+
+class Handover {
+ public:
+  Handover(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment)
+      : operation_(operation),
+        plan_(*operation.takeover),
+        old_(master),
+        new_(operation.server(plan_.candidate)),
+        attachment_(std::move(attachment)) {}
+  Done run();
+
+ private:
+  using Task = boost::asio::awaitable<void>;
+
+  Task publish();
+  Task release_old_master();
+  Task settle_successor();
+  Task move_sibling(Server& sibling);
+  Done attach_old_master();
+  Task start_events();
+  void note(Step step, Clock::time_point begun, const Server& server, const Result<void>& done, std::string message);
+
+  Operation& operation_;
+  const TakeoverPlan plan_;
+  Server& old_;
+  Server& new_;
+  std::optional<mysql::SourceChange> attachment_;  // nothing while the account is not known
+};
+
+void Handover::note(Step step, Clock::time_point begun, const Server& server, const Result<void>& done,
+                    std::string message) {
+  if (done) {
+    operation_.step(step, begun, server.key(), std::move(message));
+  } else {
+    operation_.failed(step, begun, server.key(), done.error());
+  }
+}
+
+Handover::Task Handover::publish() {
+  auto begun = Clock::now();
+  if (operation_.ports.publish) {
+    const auto published = co_await operation_.ports.publish(new_.key());
+    note(Step::publish, begun, new_, published, "is published");
+  }
+  begun = Clock::now();
+  const auto ran = co_await operation_.run_hooks(HookMoment::post_takeover_window);
+  if (!ran) {
+    operation_.failed(Step::post_hooks, begun, {}, ran.error());
+  }
+}
+
+// The row locks of an idle transaction would stall its applier. Privileged clients of MariaDB are held off by the lock
+// alone, so it stays until they have stopped coming back.
+Handover::Task Handover::release_old_master() {
+  const auto begun = Clock::now();
+  const bool has_privileged_writers =
+      old_.lock_session() != nullptr && old_.state.version.is_mariadb() && !old_.connect_options().model;
+  auto done = co_await operation_.attempt(old_, mysql::EndClientSessions());
+  for (int quiet_rounds = 0; has_privileged_writers && quiet_rounds < 4 && Clock::now() < begun + 2s;) {
+    co_await pause_for(50ms);
+    const auto busy = co_await old_.ask(&mysql::ServerControl::busy_client_sessions);
+    quiet_rounds = !busy ? 4 : busy->empty() ? quiet_rounds + 1 : 0;
+    if (quiet_rounds == 0) {
+      done = co_await operation_.attempt(old_, mysql::EndClientSessions());
+    }
+  }
+  old_.unlock();
+  if (!done && done.error().code == Errc::access_denied) {
+    operation_.report.warnings.push_back("not all client sessions could be ended: " + text_of(done.error()));
+  } else {
+    note(Step::fence, begun, old_, done, "its client sessions are ended");
+  }
+}
+
+Handover::Task Handover::settle_successor() {
+  const auto begun = Clock::now();
+  auto done = co_await new_.read();
+  Changes changes{mysql::ForgetSource{plan_.channel}, mysql::PersistRole()};
+  if (done) {
+    done = co_await operation_.commit(new_, std::move(changes));
+  }
+  note(Step::forget_source, begun, new_, done, "no longer replicates");
+}
+
+// One that fails stays below the old master, through which it can still replicate.
+Handover::Task Handover::move_sibling(Server& sibling) {
+  const auto begun = Clock::now();
+  auto done = co_await operation_.settle(sibling);
+  if (done) {
+    done = co_await sibling.read();
+  }
+  if (const auto* channel = channel_from(operation_, sibling, old_); done && channel != nullptr) {
+    Sibling moved{&sibling, *channel};
+    done = co_await follow_candidate(operation_, plan_, std::move(moved), begun + operation_.options.catch_up_timeout);
+    if (!done) {
+      [[maybe_unused]] const auto undone = co_await operation_.settle(sibling);
+    }
+  }
+  operation_.keep(sibling);
+  operation_.report.replicas.push_back(
+      {sibling.key(), done ? new_.key() : old_.key(), "", done ? "" : text_of(done.error())});
+  note(Step::repoint, begun, sibling, done, "follows " + new_.key().to_string());
+}
+
+// Its role as a semi-sync source would stall its applier. MySQL blocks logins while it is switched off, so that comes
+// after the siblings have left.
+Done Handover::attach_old_master() {
+  auto done = co_await old_.read();
+  if (!done) {
+    co_return done;
+  }
+  const auto logged = co_await old_.ask(&mysql::ServerControl::read_log_position);
+  const auto* channel = channel_from(operation_, old_, new_);
+  const bool is_attached = channel != nullptr && is_started(channel->io_thread);
+  const bool is_applying = channel != nullptr && is_started(channel->sql_thread);
+  const bool has_written = plan_.by_gtid ? !plan_.final_transactions.contains(old_.state.executed)
+                                         : logged && *logged != plan_.final_position;
+  if (has_written && !is_applying) {
+    co_return refusal("{} has logged transactions of its own after {}, which {} lacks; it is not made a replica",
+                      old_.key(), plan_.final_position, new_.key());
+  }
+  Changes changes{mysql::SetWriteAccess{mysql::WriteAccess::super_read_only}};
+  if (old_.state.semi_sync.master_enabled) {
+    changes.emplace_back(mysql::SemiSyncReplica{true});
+    changes.emplace_back(mysql::SemiSyncSource());
+  }
+  changes.emplace_back(mysql::PersistRole());
+  done = co_await operation_.commit(old_, std::move(changes));
+  if (done && !is_attached && !attachment_) {
+    auto change = attachment_for(operation_, plan_, new_);
+    auto* const example = plan_.siblings.empty() ? nullptr : &operation_.server(plan_.siblings.front());
+    done = co_await find_account(operation_, old_, new_, example, change);
+    attachment_ = std::move(change);
+  }
+  if (!done) {
+    co_return done;
+  }
+  changes.clear();
+  if (!is_attached) {
+    attachment_->coordinates = plan_.start_position;
+    changes.emplace_back(*attachment_);
+  }
+  if (plan_.starts_old_master) {
+    changes.emplace_back(mysql::StartThreads{plan_.channel});
+  }
+  done = co_await operation_.commit(old_, std::move(changes));
+  if (done && plan_.starts_old_master) {
+    done = co_await verify_receiving(operation_, old_, plan_.channel);
+  }
+  co_return done;
+}
+
+Handover::Task Handover::start_events() {
+  const auto begun = Clock::now();
+  Changes changes;
+  for (const auto& event : plan_.events) {
+    changes.emplace_back(mysql::SetEvent{event, true});
+  }
+  if (plan_.moves_scheduler) {
+    changes.emplace_back(mysql::SetEventScheduler{true});
+  }
+  if (!changes.empty()) {
+    const auto done = co_await operation_.commit(new_, std::move(changes));
+    note(Step::promote, begun, new_, done, format("runs {} scheduled events", plan_.events.size()));
+  }
+}
+
+Done Handover::run() {
+  auto& report = operation_.report;
+  report.is_promoted = true;
+  report.coordinates = plan_.start_position;
+  report.tls = plan_.tls;
+  co_await publish();
+  std::vector<Task> tasks;
+  tasks.push_back(release_old_master());
+  tasks.push_back(settle_successor());
+  for (const auto& key : plan_.siblings) {
+    tasks.push_back(move_sibling(operation_.server(key)));
+  }
+  co_await recovery::run_all(std::move(tasks));
+  const auto begun = Clock::now();
+  auto done = co_await attach_old_master();
+  note(Step::repoint, begun, old_, done,
+       format("{} {}", plan_.starts_old_master ? "follows" : "is stopped, with the source", new_.key()));
+  if (done && plan_.starts_old_master) {
+    report.replicas.push_back({old_.key(), new_.key(), ""});
+  }
+  co_await start_events();
+  std::ranges::sort(report.replicas, std::less(), &ReplicaResult::key);
+  done = Result<void>();
+  if (operation_.ports.record && !operation_.is_left) {
+    done = co_await operation_.ports.record(report);
+  }
+  // Until it is recorded, the journal is all that keeps the old master from being made writable.
+  operation_.is_left = operation_.is_left || !done;
+  operation_.keep_all();
+  report.message = operation_.row->done;
+  co_return done;
+}
+
+}  // namespace
+
+Done hand_over(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment) {
+  Handover handover(operation, master, std::move(attachment));
+  const auto done = co_await handover.run();
+  co_return done;
+}
+
+}  // namespace topology::operations
