@@ -3,8 +3,15 @@
 #   topology::mysql      sessions with MySQL and MariaDB servers, the probe
 #   topology::discovery  the poll loops of a fleet, the watches on its masters
 #   topology::recovery   who takes a lost master's place, and the steps there
+#   topology::supervisor detects, decides, recovers and fences automatically
 orchestrator_add_component(topology core
   SOURCES
+    src/core/annotations.cpp
+    src/core/log_text.cpp
+    src/core/readiness_words.cpp
+    src/core/shell_word.cpp
+    src/core/timestamps.cpp
+    src/core/utf8.cpp
     src/core/binlog_coordinates.cpp
     src/core/cluster_aliases.cpp
     src/core/cluster_identity.cpp
@@ -49,6 +56,10 @@ orchestrator_add_component(topology core
     topology/server_identity.hpp
     topology/server_state.hpp
     topology/server_version.hpp
+    topology/supervisor/commands.hpp
+    topology/supervisor/readiness.hpp
+    topology/supervisor/records.hpp
+    topology/text.hpp
     topology/topology.hpp
     topology/topology_text.hpp
     topology/transaction_set.hpp
@@ -107,7 +118,11 @@ orchestrator_add_component(topology recovery
   DEPENDS topology::core topology::mysql orchestrator::boost
   PRIVATE_DEPENDS Boost::json)
 
+orchestrator_add_component(topology supervisor
+  DEPENDS topology::discovery topology::recovery
+  PRIVATE_DEPENDS Boost::json orchestrator::net)
+
 # Parts with a folder of their own add their files to the components above.
-foreach(part IN ITEMS analysis control detection engine model operations recovery)
+foreach(part IN ITEMS analysis control detection engine model operations policy recovery supervisor)
   add_subdirectory(src/${part})
 endforeach()

@@ -81,12 +81,12 @@ TEST_CASE("a node finds itself among the group's nodes, by name or by address") 
   }
 }
 
-TEST_CASE("scripts learn what this release cannot do yet, and browsers get the page of a link") {
+TEST_CASE("scripts learn what is not supported, and browsers get the page of a link") {
   RunningServer server;
   server.start();
-  const auto api = server.client({"-c", "api", "-path", "relocate/db1/3306/db2/3306"});
+  const auto api = server.client({"-c", "api", "-path", "agents"});
   CHECK(api.exit_status == 1);
-  CHECK(contains(api.output, R"({"Code":"ERROR","Message":"relocate is not available in this release")"));
+  CHECK(contains(api.output, R"({"Code":"ERROR","Message":"agents is not supported: there are no agents;)"));
   const auto page = sandbox::http_request({.host = server.host(), .port = server.port(), .target = "/web/clusters"});
   CHECK(page.status == 200);
   CHECK(contains(page.body, "<title>orchestrator</title>"));

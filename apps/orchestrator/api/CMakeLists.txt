@@ -1,7 +1,6 @@
 # The legacy JSON forms, without any I/O.
 add_library(orchestrator_json STATIC
   analysis_json.cpp
-  certificate_json.cpp
   discovery_metrics.cpp
   group_findings.cpp
   group_json.cpp
@@ -10,8 +9,7 @@ add_library(orchestrator_json STATIC
   objects.cpp
   quoted_message.cpp
   record_json.cpp
-  recovery_json.cpp
-  timestamps.cpp)
+  recovery_json.cpp)
 orchestrator_configure_target(orchestrator_json)
 target_include_directories(orchestrator_json PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_json PUBLIC orchestrator_shared orchestrator_state topology::core topology::recovery
@@ -37,7 +35,8 @@ add_library(orchestrator_api STATIC
   recorded_cluster.cpp
   recoveries.cpp
   legacy/reload_route.cpp
-  rejoin.cpp
+  operations.cpp
+  operation_order.cpp
   request_values.cpp
   legacy/routes_access.cpp
   legacy/routes_acknowledgement.cpp
@@ -55,7 +54,8 @@ add_library(orchestrator_api STATIC
   legacy/routes_record.cpp
   legacy/routes_recovery.cpp
   legacy/routes_recovery_record.cpp
-  legacy/routes_rejoin.cpp
+  legacy/routes_operations.cpp
+  legacy/routes_schema_change.cpp
   legacy/routes_stores.cpp
   legacy/routes_tag.cpp
   simple_duration.cpp

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "api/certificate_json.hpp"
 #include "api/group_json.hpp"
 #include "api/objects.hpp"
 #include "shared/json_writer.hpp"
+#include "topology/recovery/certificate_json.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -42,7 +42,7 @@ std::string text_of(const Recoveries::Findings& findings) {
 std::string text_of(const state::Recovery& recovery) {
   return recovery.uid + " " + std::to_string(recovery.ended_at.time_since_epoch().count()) + " " +
          (recovery.acknowledgement.given ? "acknowledged " : "") +
-         certificate_json_at(recovery.certificate, std::chrono::system_clock::now()) + "\n";
+         topology::recovery::certificate_json_at(recovery.certificate, std::chrono::system_clock::now()) + "\n";
 }
 
 std::string text_of(const std::vector<state::RecoveryStep>& live_steps, topology::SystemTime now) {

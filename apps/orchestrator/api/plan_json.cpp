@@ -2,11 +2,10 @@
 #include "api/plan_json.hpp"
 
 #include "api/instance_document.hpp"
+#include "topology/recovery/certificate_json.hpp"
 
 namespace orchestrator::api {
 namespace {
-
-using topology::recovery::Verdict;
 
 std::string_view to_string(RecoveryOutcome::End end) {
   switch (end) {
@@ -16,18 +15,6 @@ std::string_view to_string(RecoveryOutcome::End end) {
       return "no-successor";
     case RecoveryOutcome::End::recovered:
       return "recovered";
-  }
-  return "";
-}
-
-std::string_view to_string(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::successor:
-      return "successor";
-    case Verdict::eligible:
-      return "eligible";
-    case Verdict::excluded:
-      return "excluded";
   }
   return "";
 }
@@ -53,6 +40,22 @@ void write_steps(JsonWriter& out, const std::vector<RecoveryStepReport>& steps) 
   out.end_array();
 }
 
+void write_statements(JsonWriter& out, const std::vector<topology::operations::Statement>& statements,
+                      const std::string& tree) {
+  out.key("Statements").begin_array();
+  for (const auto& each : statements) {
+    write_key(out.begin_object().key("Key"), each.server);
+    out.key("Statement").text(each.text).end_object();
+  }
+  out.end_array().key("Tree").text(tree);
+}
+
+void write_steps(JsonWriter& out, const std::vector<topology::recovery::StepReport>& steps) {
+  std::vector<RecoveryStepReport> named;
+  std::ranges::transform(steps, std::back_inserter(named), step_report);
+  write_steps(out, named);
+}
+
 void write_outcome(JsonWriter& out, const topology::InstanceKey& failed, const RecoveryOutcome& outcome) {
   out.begin_object().key("Outcome").text(to_string(outcome.end)).key("FailedKey");
   write_optional_key(out, failed);
@@ -65,26 +68,58 @@ void write_outcome(JsonWriter& out, const topology::InstanceKey& failed, const R
     out.begin_object().key("Kind").text(to_string(each.kind)).key("Reason").text(each.reason);
     out.key("Remedy").text(each.remedy).end_object();
   }
-  out.end_array().end_object();
+  out.end_array();
+  if (!outcome.tree.empty()) {
+    write_statements(out, outcome.statements, outcome.tree);
+  }
+  out.end_object();
 }
 
 }  // namespace
-
-std::string verdicts_json(const std::vector<topology::recovery::InstanceVerdict>& verdicts) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& each : verdicts) {
-    out.begin_object().key("Key");
-    write_key(out, each.key);
-    out.key("Verdict").text(to_string(each.verdict)).key("Reason").text(each.reason).end_object();
-  }
-  return out.end_array().take();
-}
 
 std::string outcome_json(const topology::InstanceKey& failed, const RecoveryOutcome& outcome) {
   JsonWriter out;
   write_outcome(out, failed, outcome);
   return out.take();
+}
+
+std::string report_json(const topology::operations::Request& request, const topology::InstanceKey& source,
+                        const topology::operations::Report& report) {
+  JsonWriter out;
+  write_key(out.begin_object().key("End").text(to_string(report.end)).key("Key"), request.instance);
+  write_optional_key(out.key("MasterKey"), source);
+  write_optional_key(out.key("SuccessorKey"), report.successor.value_or(topology::InstanceKey()));
+  out.key("Coordinates").text(report.coordinates.file.empty() ? "" : report.coordinates.to_string());
+  out.key("Value").text(request.value).key("Replicas").begin_array();
+  for (const auto& replica : report.replicas) {
+    write_key(out.begin_object().key("Key"), replica.key);
+    write_key(out.key("MasterKey"), replica.source);
+    out.key("Method").text(replica.method).key("Error").text(replica.error).end_object();
+  }
+  out.end_array();
+  for (const auto& [name, texts] : {std::pair("Lines", &report.lines), std::pair("Warnings", &report.warnings),
+                                    std::pair("Errors", &report.errors)}) {
+    out.key(name).begin_array();
+    for (const auto& text : *texts) {
+      out.text(text);
+    }
+    out.end_array();
+  }
+  write_steps(out, report.steps);
+  write_statements(out, report.statements, report.tree);
+  return out.end_object().take();
+}
+
+std::string running_json(const std::vector<topology::supervisor::RunningOperation>& operations) {
+  JsonWriter out;
+  out.begin_array();
+  for (const auto& [request, steps] : operations) {
+    out.begin_object().key("Tag").text(request.tag).key("Operation").text(request.operation);
+    write_key(out.key("Key"), request.instance);
+    write_steps(out, steps);
+    out.end_object();
+  }
+  return out.end_array().take();
 }
 
 std::string explanation_json(const Explanation& explanation, const AnalysisView& view) {

@@ -6,11 +6,15 @@
 
 #include "api/analysis_json.hpp"
 #include "api/recoveries.hpp"
+#include "topology/supervisor/order.hpp"
 
 namespace orchestrator::api {
 
-[[nodiscard]] std::string verdicts_json(const std::vector<topology::recovery::InstanceVerdict>& verdicts);
 [[nodiscard]] std::string outcome_json(const topology::InstanceKey& failed, const RecoveryOutcome& outcome);
+// Of a planned operation; `source` is the instance's afterwards, or default-made.
+[[nodiscard]] std::string report_json(const topology::operations::Request& request, const topology::InstanceKey& source,
+                                      const topology::operations::Report& report);
+[[nodiscard]] std::string running_json(const std::vector<topology::supervisor::RunningOperation>& operations);
 [[nodiscard]] std::string explanation_json(const Explanation& explanation, const AnalysisView& view);
 
 }  // namespace orchestrator::api

@@ -17,28 +17,8 @@ std::string_view to_string(RecoveryCommand command) noexcept {
   return "";
 }
 
-std::string_view to_string(Blocker::Kind kind) noexcept {
-  switch (kind) {
-    case Blocker::Kind::global_switch:
-      return "global-switch";
-    case Blocker::Kind::filter:
-      return "filter";
-    case Blocker::Kind::downtime:
-      return "downtime";
-    case Blocker::Kind::recent_recovery:
-      return "recent-recovery";
-    case Blocker::Kind::running_recovery:
-      return "running-recovery";
-    case Blocker::Kind::missing_grants:
-      return "missing-grants";
-    case Blocker::Kind::not_actionable:
-      return "not-actionable";
-    case Blocker::Kind::too_many_recoveries:
-      return "too-many-recoveries";
-    case Blocker::Kind::state_unavailable:
-      return "state-unavailable";
-  }
-  return "";
+RecoveryStepReport step_report(const topology::recovery::StepReport& step) {
+  return {std::string(to_string(step.step)), step.instance, step.begun_after, step.lasted, step.message, step.failed};
 }
 
 namespace {

@@ -13,9 +13,15 @@
 #include "topology/analysis.hpp"
 #include "topology/error.hpp"
 #include "topology/instance_key.hpp"
+#include "topology/operations/request.hpp"
 #include "topology/recovery/choice.hpp"
+#include "topology/supervisor/readiness.hpp"
+#include "topology/supervisor/records.hpp"
 
 namespace orchestrator::api {
+
+using topology::supervisor::Blocker;
+using topology::supervisor::running_phase;
 
 // What an operator may order. All of them ignore filters, downtimes, earlier recoveries and the global switch.
 enum class RecoveryCommand {
@@ -38,29 +44,6 @@ struct RecoveryRequest {
   bool force = false;                                // see topology::recovery::ChoicePolicy::force
 };
 
-// Something that keeps failures from being recovered automatically.
-struct Blocker {
-  enum class Kind {
-    global_switch,        // disable-global-recoveries
-    filter,               // Recover…ClusterFilters, RecoveryIgnoreHostnameFilters
-    downtime,             // of the instance or of all its replicas
-    recent_recovery,      // one that is not acknowledged, within RecoveryPeriodBlockSeconds
-    running_recovery,     // of the same cluster
-    missing_grants,       // the orchestrator's account cannot do what a recovery needs
-    not_actionable,       // the analysis starts no recovery
-    too_many_recoveries,  // MaxAutomaticRecoveries
-    state_unavailable,    // the orchestrator's own state cannot be read
-  };
-  Kind kind = Kind::not_actionable;
-  std::string reason{};  // for people: "recoveries are disabled for all clusters"
-  std::string remedy{};  // a command or setting that ends it; "" when there is none
-
-  friend bool operator==(const Blocker&, const Blocker&) = default;
-};
-
-// "global-switch", "filter" …
-[[nodiscard]] std::string_view to_string(Blocker::Kind kind) noexcept;
-
 // One step that was taken or, of a dry run, would be.
 struct RecoveryStepReport {
   std::string name{};                     // "freeze", "promote" …
@@ -70,6 +53,8 @@ struct RecoveryStepReport {
   std::string message{};                  // for people
   bool failed = false;
 };
+
+[[nodiscard]] RecoveryStepReport step_report(const topology::recovery::StepReport& step);
 
 // What became of a recovery or, of a dry run, what would.
 struct RecoveryOutcome {
@@ -86,6 +71,8 @@ struct RecoveryOutcome {
   std::vector<topology::recovery::InstanceVerdict> verdicts{};  // of everybody who could have become the successor
   std::vector<Blocker> blockers{};                              // what would have kept it from happening automatically
   std::vector<std::string> errors{};                            // of one that succeeded: the parts that failed
+  std::vector<topology::operations::Statement> statements{};    // of a dry run
+  std::string tree{};                                           // of a dry run: the cluster afterwards
 };
 
 // The state of a cluster for an operator who is called at night.
@@ -101,9 +88,6 @@ struct Explanation {
   } occasion = Occasion::hypothetical;
   RecoveryOutcome plan{};  // as of a dry run; its blockers say why it does not, or would not, happen automatically
 };
-
-// The phase of a step that a recovery waits for; never recorded.
-inline constexpr const char* running_phase = "running";
 
 // Called on the server's executor.
 class Recoveries {

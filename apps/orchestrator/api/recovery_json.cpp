@@ -2,11 +2,11 @@
 #include "api/recovery_json.hpp"
 
 #include "api/analysis_json.hpp"
-#include "api/certificate_json.hpp"
 #include "api/instance_document.hpp"
 #include "api/objects.hpp"
 #include "api/timestamps.hpp"
 #include "shared/json_writer.hpp"
+#include "topology/recovery/certificate_json.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -79,7 +79,7 @@ void write_recovery(JsonWriter& out, const state::Recovery& recovery, const Reco
   out.key("RelatedRecoveryId").number(recovery.related_recovery_id);
   out.key("Type").text(recovery.type).key("RecoveryType").text(recovery.recovery_type);
   if (recovery.certificate.starts_with('{')) {
-    out.key("Certificate").raw(certificate_json_at(recovery.certificate, view.now));
+    out.key("Certificate").raw(topology::recovery::certificate_json_at(recovery.certificate, view.now));
   }
   out.end_object();
 }

@@ -127,7 +127,8 @@ void add_readiness_routes(RouteTable& routes);
 void add_recovery_routes(RouteTable& routes);
 void add_recovery_record_routes(RouteTable& routes);
 void add_record_routes(RouteTable& routes, const ApiPaths& paths);
-void add_rejoin_routes(RouteTable& routes);
+void add_operation_routes(RouteTable& routes);
+void add_schema_change_routes(RouteTable& routes);
 void add_store_routes(RouteTable& routes);
 void add_tag_routes(RouteTable& routes, const ApiPaths& paths);
 

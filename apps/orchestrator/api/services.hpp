@@ -12,9 +12,9 @@
 
 #include "api/discovery_metrics.hpp"
 #include "api/objects.hpp"
+#include "api/operations.hpp"
 #include "api/readiness.hpp"
 #include "api/recoveries.hpp"
-#include "api/rejoin.hpp"
 #include "api/store_status.hpp"
 #include "http/authentication.hpp"
 #include "http/router.hpp"
@@ -127,6 +127,7 @@ struct ApiSettings {
   std::function<bool(const std::string& hostname)> ignores_problems_of = [](const std::string&) { return false; };
   std::function<bool(const topology::Cluster&)> recovers_master = [](const auto&) { return false; };
   std::function<bool(const topology::Cluster&)> recovers_intermediate_master = [](const auto&) { return false; };
+  std::function<bool(const std::string& hostname)> ignores_for_osc = [](const std::string&) { return false; };
   RecoveryFilters recovery_filters;
   std::vector<ShownHooks> recovery_hooks;                                  // in the order in which they run
   std::uint16_t default_port = topology::default_mysql_port;               // DefaultInstancePort
@@ -167,7 +168,7 @@ struct ApiServices {
   std::function<std::string()> trouble = [] { return std::string(); };
   Recoveries& recoveries = no_recoveries();
   FailoverReadiness& readiness = no_readiness();
-  Rejoining& rejoining = no_rejoining();
+  Operations& operations = no_operations();
 };
 
 }  // namespace orchestrator::api

@@ -6,7 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "topology/supervisor/readiness.hpp"
+
 namespace orchestrator::api {
+
+using topology::supervisor::StoreHealth;
 
 struct StoredMaster {
   std::string alias{};   // the cluster's present one; that of the key if the cluster has been forgotten
@@ -25,16 +29,6 @@ struct StoreStatus {
   std::string last_error{};  // of a publication by this leader, also when later ones succeeded
   std::chrono::system_clock::time_point last_error_at{};
   std::vector<StoredMaster> clusters{};
-};
-
-// The result of the leader's latest calls to a store.
-struct StoreHealth {
-  std::string store{};
-  bool is_reachable = true;  // it can be read, and has not said that it refuses writes
-  bool is_in_sync = true;    // reachable, and every key names its cluster's live master
-  std::string error{};       // why it is not in sync
-  std::string last_error{};  // also when later calls succeeded
-  std::chrono::system_clock::time_point last_error_at{};
 };
 
 // What an operator no longer wants to be updated.

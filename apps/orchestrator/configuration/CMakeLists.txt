@@ -18,8 +18,8 @@ add_library(orchestrator_configuration STATIC
   pattern.cpp
   reference.cpp
   rules.cpp
-  text_file.cpp
-  utf8.cpp)
+  text_file.cpp)
 orchestrator_configure_target(orchestrator_configuration)
 target_include_directories(orchestrator_configuration PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
-target_link_libraries(orchestrator_configuration PUBLIC orchestrator_shared Boost::headers orchestrator::net PRIVATE Boost::json fmt::fmt re2::re2)
+target_link_libraries(orchestrator_configuration PUBLIC orchestrator_shared Boost::headers orchestrator::net topology::core
+  PRIVATE Boost::json fmt::fmt re2::re2)

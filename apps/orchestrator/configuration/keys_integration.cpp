@@ -94,7 +94,7 @@ constexpr Key kv_keys[] = {
 
 template <auto M>
 constexpr Key pseudo_gtid(std::string_view name, std::string_view meaning) {
-  return Key{name, field<&Configuration::pseudo_gtid, M>, meaning}.without_effect();
+  return Key{name, field<&Configuration::pseudo_gtid, M>, meaning};
 }
 using P = PseudoGtidSettings;
 constexpr Key pseudo_gtid_keys[] = {
@@ -102,7 +102,9 @@ constexpr Key pseudo_gtid_keys[] = {
     pseudo_gtid<&P::pattern>("PseudoGTIDPattern", "How an entry is recognised in a binary log."),
     pseudo_gtid<&P::pattern_is_fixed_substring>("PseudoGTIDPatternIsFixedSubstring",
                                                 "The pattern is plain text, not a regular expression."),
-    pseudo_gtid<&P::monotonic_hint>("PseudoGTIDMonotonicHint", "Text in entries that grow with time."),
+    pseudo_gtid<&P::monotonic_hint>("PseudoGTIDMonotonicHint",
+                                    "Not needed: the search does not rely on the order of entries.")
+        .without_effect(),
     pseudo_gtid<&P::detect_query>("DetectPseudoGTIDQuery", "Query that tells whether entries are injected."),
     pseudo_gtid<&P::binlog_events_chunk_size>("BinlogEventsChunkSize", "Binary log events read at once.")
         .range(1, 10000000),

@@ -28,7 +28,7 @@ constexpr Key connection_keys[] = {
         .range(-1, 1 << 30)
         .without_effect(),
     Key{"TLSCacheTTLFactor", topology<&TopologyConnectionSettings::tls_cache_ttl_factor>,
-        "For how many poll intervals it is remembered that a server demands TLS."}
+        "Not needed: connections stay open."}
         .without_effect(),
     Key{"MySQLConnectTimeoutSeconds", topology<&TopologyConnectionSettings::connect_timeout>,
         "Longest wait for a connection."}
@@ -37,7 +37,7 @@ constexpr Key connection_keys[] = {
         "Longest wait for an answer to a probe."}
         .range(1, 3600),
     Key{"MySQLTopologyReadTimeoutSeconds", topology<&TopologyConnectionSettings::read_timeout>,
-        "Longest wait for an answer to any other statement."}
+        "Not needed: each statement of an operation has its own limit."}
         .without_effect(),
     Key{"MySQLConnectionLifetimeSeconds", topology<&TopologyConnectionSettings::connection_lifetime>,
         "Age at which a connection is replaced; 0 is never."}
@@ -61,19 +61,19 @@ constexpr Key discovery_keys[] = {
     Key{"DeadInstanceDiscoveryMaxConcurrency", discovery<&DiscoverySettings::dead_max_concurrency>,
         "Probes of dead instances at once; 0 is 100. They never delay others here."},
     Key{"DeadInstanceDiscoveryLogsEnabled", discovery<&DiscoverySettings::dead_logs_enabled>,
-        "Log each failed probe of a dead instance."}
+        "Not needed: each change of an instance's state is logged."}
         .without_effect(),
     Key{"ReasonableInstanceCheckSeconds", discovery<&DiscoverySettings::reasonable_check_age>,
         "By how much a probe may be late before the instance counts as not recently checked."},
     Key{"InstanceWriteBufferSize", discovery<&DiscoverySettings::write_buffer_size>,
-        "Instances written to the state database together."}
+        "Not needed: all changed instances are written together."}
         .range(-1, 1000000)
         .without_effect(),
     Key{"BufferInstanceWrites", discovery<&DiscoverySettings::buffer_writes>,
         "Write instances to the state database in batches; always done here."}
         .without_effect(),
     Key{"InstanceFlushIntervalMilliseconds", discovery<&DiscoverySettings::flush_interval>,
-        "Longest wait of an instance for its batch."}
+        "Not needed: changes are written as they occur."}
         .without_effect(),
     Key{"SkipMaxScaleCheck", discovery<&DiscoverySettings::skip_maxscale_check>,
         "Ask only those for being a MaxScale binlog server that greet as one; false asks each instance when "
@@ -88,7 +88,8 @@ constexpr Key discovery_keys[] = {
         "Time between two kept copies of the topologies; 0 is never."}
         .without_effect(),
     Key{"DiscoveryMaxConcurrency", discovery<&DiscoverySettings::max_concurrency>, "Probes at once."}.range(1, 100000),
-    Key{"DiscoveryQueueCapacity", discovery<&DiscoverySettings::queue_capacity>, "Instances waiting for a probe."}
+    Key{"DiscoveryQueueCapacity", discovery<&DiscoverySettings::queue_capacity>,
+        "Not needed: each instance has its own poll loop."}
         .without_effect(),
     Key{"DiscoveryQueueMaxStatisticsSize", discovery<&DiscoverySettings::queue_max_statistics_size>,
         "Seconds of queue statistics kept."}
@@ -108,14 +109,12 @@ constexpr Key discovery_keys[] = {
     Key{"EnableDiscoveryFiltersLogs", discovery<&DiscoverySettings::filter_logs_enabled>,
         "Log what the filters left out."},
     Key{"InstanceBulkOperationsWaitTimeoutSeconds", discovery<&DiscoverySettings::bulk_operations_wait>,
-        "Longest wait for each instance when many are stopped together."}
+        "Not needed: each statement of an operation has its own limit."}
         .without_effect(),
     Key{"MaxConcurrentReplicaOperations", discovery<&DiscoverySettings::max_concurrent_replica_operations>,
-        "Replicas moved at once."}
-        .without_effect(),
+        "Replicas moved at once by a planned operation. A failover moves all at once."},
     Key{"UseSuperReadOnly", discovery<&DiscoverySettings::use_super_read_only>,
-        "Set super_read_only together with read_only."}
-        .without_effect(),
+        "set-read-only also sets super_read_only. Fences and takeovers always do."},
     Key{"LowerReplicaVersionAllowed", discovery<&DiscoverySettings::lower_replica_version_allowed>,
         "Let an old master or a lost replica rejoin below a master of a later release series."},
 };
@@ -128,7 +127,7 @@ constexpr Key hostname_keys[] = {
     Key{"MySQLHostnameResolveMethod", hostnames<&HostnameSettings::mysql_method>,
         "Which name a server gives itself is believed."},
     Key{"SkipBinlogServerUnresolveCheck", hostnames<&HostnameSettings::skip_binlog_server_unresolve_check>,
-        "Do not check that an unresolved binlog server resolves back."}
+        "Not needed: binlog servers are not supported."}
         .without_effect(),
     Key{"ExpiryHostnameResolvesMinutes", hostnames<&HostnameSettings::resolve_expiry>,
         "How long a resolved name is kept."},
@@ -178,10 +177,9 @@ constexpr Key maintenance_keys[] = {
         "Lag above which a replica is a problem."},
     Key{"ReasonableMaintenanceReplicationLagSeconds",
         maintenance<&MaintenanceSettings::reasonable_maintenance_replication_lag>,
-        "Lag above which a replica is not moved."}
-        .without_effect(),
+        "How long a planned operation waits for a replica to catch up."},
     Key{"VerifyReplicationFilters", maintenance<&MaintenanceSettings::verify_replication_filters>,
-        "Demand equal replication filters of a replica and its new master."}
+        "Not needed: filters are always compared before a move."}
         .without_effect(),
     Key{"CandidateInstanceExpireMinutes", maintenance<&MaintenanceSettings::candidate_instance_expiry>,
         "How long a registered promotion rule lasts."},

@@ -71,6 +71,10 @@ struct HookSettings {
   std::chrono::seconds pre_graceful_takeover_timeout{0};
   std::vector<std::string> pre_failover;
   std::chrono::seconds pre_failover_timeout{0};
+  std::vector<std::string> pre_takeover_window;
+  std::chrono::seconds pre_takeover_window_timeout{0};
+  std::vector<std::string> post_takeover_window;
+  std::chrono::seconds post_takeover_window_timeout{0};
   std::vector<std::string> post_master_failover;
   std::chrono::seconds post_master_failover_timeout{0};
   std::vector<std::string> post_intermediate_master_failover;

@@ -214,6 +214,8 @@ class Rules {
         {"OnFailureDetectionProcessesTimeoutSeconds", &H::on_failure_detection_timeout},
         {"PreGracefulTakeoverProcessesTimeoutSeconds", &H::pre_graceful_takeover_timeout},
         {"PreFailoverProcessesTimeoutSeconds", &H::pre_failover_timeout},
+        {"PreTakeoverWindowProcessesTimeoutSeconds", &H::pre_takeover_window_timeout},
+        {"PostTakeoverWindowProcessesTimeoutSeconds", &H::post_takeover_window_timeout},
         {"PostMasterFailoverProcessesTimeoutSeconds", &H::post_master_failover_timeout},
         {"PostIntermediateMasterFailoverProcessesTimeoutSeconds", &H::post_intermediate_master_failover_timeout},
         {"PostFailoverProcessesTimeoutSeconds", &H::post_failover_timeout},

@@ -10,19 +10,6 @@
 
 namespace orchestrator {
 
-// In the order in which they come.
-enum class HookMoment {
-  pre_graceful_takeover,
-  on_failure_detection,
-  pre_failover,
-  post_master_failover,
-  post_intermediate_master_failover,
-  post_failover,
-  post_unsuccessful_failover,
-  post_graceful_takeover,
-  post_take_master,
-};
-
 enum class HookFailure {
   ends_the_list,  // and whoever asked should not go on: the list may refuse
   is_reported,    // the other commands run all the same

@@ -7,38 +7,15 @@
 #include <string_view>
 #include <vector>
 
+#include "topology/hook_moment.hpp"
 #include "topology/instance_key.hpp"
 
 namespace orchestrator {
 
-enum class FailedInstanceType { master, co_master, intermediate_master, group_member };
-
-struct HookSuccessor {
-  topology::InstanceKey key;
-  std::string alias{};
-  std::string binlog_coordinates{};  // "mysql-bin.000042:4711", where its replicas start; "" when not known
-};
-
-// A plain value; whoever runs a recovery fills in what he knows. Texts may hold anything: they come from servers.
-struct HookValues {
-  std::string recovery_uid{};
-  std::string failure_type{};         // the analysis code: "DeadMaster"
-  std::string failure_description{};  // for people
-  std::string command{};              // "graceful-master-takeover"; "" for an automatic recovery
-  std::string orchestrator_host{};    // the node that runs the recovery
-  FailedInstanceType instance_type = FailedInstanceType::master;
-  topology::InstanceKey failed{};
-  std::string cluster_name{};
-  std::string cluster_alias{};
-  std::string cluster_domain{};
-  std::vector<topology::InstanceKey> replicas{};       // of the failed instance
-  std::vector<topology::InstanceKey> lost_replicas{};  // that could not follow the successor
-  bool is_downtimed = false;
-  bool auto_master_recovery = false;  // whether the cluster's masters are recovered automatically
-  bool auto_intermediate_master_recovery = false;
-  bool is_successful = false;
-  std::optional<HookSuccessor> successor{};  // nothing before one is known
-};
+using topology::FailedInstanceType;
+using topology::HookMoment;
+using topology::HookSuccessor;
+using topology::HookValues;
 
 // One value under the names by which commands ask for it.
 struct HookText {

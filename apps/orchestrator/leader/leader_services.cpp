@@ -8,11 +8,15 @@
 #include <chrono>
 #include <utility>
 
+#include "api/analysis_json.hpp"
 #include "leader/observation_log.hpp"
 #include "leader/renamed_instance.hpp"
 #include "logging/log.hpp"
+#include "recovery/hook_port.hpp"
+#include "recovery/state_server.hpp"
 #include "settings/fleet_settings.hpp"
 #include "settings/group_settings.hpp"
+#include "settings/recovery_policies.hpp"
 #include "topology/instance_key.hpp"
 
 namespace orchestrator {
@@ -50,11 +54,11 @@ asio::awaitable<state::Result<void>> apply_as_leader(StateClient& state, std::ve
 
 }  // namespace
 
-kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_io_executor executor,
+kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio::any_io_executor& executor,
                                                                       const Configuration& configuration,
                                                                       const LeaderPorts& ports,
                                                                       topology::Probing probing) {
-  std::shared_ptr<LeaderServices> leader_services(new LeaderServices(ports.state, probing));
+  std::shared_ptr<LeaderServices> leader_services(new LeaderServices(executor, ports, probing));
   LeaderServices* const self = leader_services.get();
   const auto picture = [self] { return self->discovery_->topology(); };
   leader_services->recorder_ = std::make_unique<Recorder>(executor, ports.state, picture);
@@ -70,7 +74,7 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_
     if (now.instance &&
         (before == nullptr || !before->instance || before->instance->replicas != now.instance->replicas ||
          before->instance->read_only != now.instance->read_only)) {
-      self->recoveries_->fleet_has_changed();
+      self->supervisor_->fleet_has_changed();
     }
   };
   events.on_forgotten = [self, executor, &operators = ports.operators](const topology::InstanceKey& key) {
@@ -91,7 +95,7 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_
       executor,
       {.kv = configuration.kv,
        .address_lifetime = configuration.hostnames.resolve_expiry,
-       .is_replaced = [self](const auto& master) { return self->recoveries_->is_replaced(master); },
+       .is_replaced = [self](const auto& master) { return self->supervisor_->is_replaced(master); },
        .epoch = [&state = ports.state] { return state.applied(); },
        .on_report = [&metrics = ports.metrics](const auto& report) { metrics.published(report); },
        .inspect = [self](topology::InstanceKey key) { return self->discovery_->inspect(std::move(key)); },
@@ -102,18 +106,26 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(asio::any_
     return publishing.error();
   }
   leader_services->publishing_ = std::move(*publishing);
-  const ReadinessParts readiness{*self->discovery_, ports.operators,
-                                 [weak = self->weak_from_this()] { return weak.lock(); },
-                                 [self] { return self->publishing_->health(); }};
-  leader_services->readiness_ = std::make_unique<ReadinessService>(executor, configuration, readiness);
-  leader_services->recoveries_ =
-      std::make_unique<RecoveryService>(std::move(executor), configuration, self->recovery_parts(ports));
+  self->hook_settings_ = configuration.hooks;
+  self->supervisor_ =
+      std::make_unique<topology::Supervisor>(executor, *self->discovery_, supervisor_policy(configuration),
+                                             self->supervisor_ports(executor, configuration, ports));
   return leader_services;
 }
 
-RecoveryParts LeaderServices::recovery_parts(const LeaderPorts& ports) {
-  const auto publish = [this](std::string alias,
-                              topology::InstanceKey master) -> asio::awaitable<topology::Result<void>> {
+LeaderServices::LeaderServices(const asio::any_io_executor& executor, const LeaderPorts& ports,
+                               topology::Probing probing)
+    : state_(ports.state),
+      probing_(probing),
+      metrics_(ports.metrics),
+      store_(ports.state, ports.operators),
+      hooks_(executor, hook_options(ports.metrics)) {}
+
+topology::SupervisorPorts LeaderServices::supervisor_ports(const asio::any_io_executor& executor,
+                                                           const Configuration& configuration,
+                                                           const LeaderPorts& ports) {
+  topology::SupervisorPorts result(store_);
+  result.publish = [this](std::string alias, topology::InstanceKey master) -> asio::awaitable<topology::Result<void>> {
     const auto seen = discovery_->observation(master);
     PublishedMaster published{std::move(alias), std::move(master), seen ? seen->address : ""};
     const auto report = co_await publishing_->submit(std::move(published));
@@ -123,14 +135,25 @@ RecoveryParts LeaderServices::recovery_parts(const LeaderPorts& ports) {
     }
     co_return topology::Result<void>();
   };
-  return {.state = ports.state,
-          .discovery = *discovery_,
-          .operators = ports.operators,
-          .publish = publish,
-          .monitor = ports.monitor,
-          .metrics = ports.metrics,
-          .hostname = machine_name(),
-          .hold = [self = weak_from_this()] { return self.lock(); }};
+  result.hooks = hook_port(hooks_, hook_settings_);
+  result.events = supervisor_events(executor, ports.metrics, ports.operators);
+  result.shared_monitor = &ports.monitor;
+  result.hostname = machine_name();
+  result.unresolve = [&operators = ports.operators](topology::InstanceKey key) {
+    const auto annotations = operators.annotations();
+    if (const auto found = annotations->unresolved_hostnames.find(key.hostname);
+        found != annotations->unresolved_hostnames.end()) {
+      key.hostname = found->second.unresolved;
+    }
+    return key;
+  };
+  result.describe = [hostname = result.hostname](const topology::Finding& finding) {
+    return api::analysis_json(finding, {.now = std::chrono::system_clock::now(), .hostname = hostname});
+  };
+  result.hold = [self = weak_from_this()] { return self.lock(); };
+  result.store_health = [this] { return publishing_->health(); };
+  result.find_state_server = [backend = configuration.backend] { return read_state_server(backend); };
+  return result;
 }
 
 topology::DiscoveryPolicy LeaderServices::policy(const Configuration& configuration) const {
@@ -161,8 +184,7 @@ asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configur
   recorder_->start();
   publishing_->start();
   if (probing_ == topology::Probing::continuous) {
-    recoveries_->start();
-    readiness_->start();
+    supervisor_->lead();
   }
   co_return known;
 }
@@ -170,21 +192,25 @@ asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configur
 void LeaderServices::reconfigure(const Configuration& configuration) {
   discovery_->reconfigure(policy(configuration), probe_settings(configuration));
   publishing_->renew();
-  recoveries_->reconfigure(configuration);
-  readiness_->reconfigure(configuration);
+  hook_settings_ = configuration.hooks;
+  supervisor_->reconfigure(supervisor_policy(configuration));
+}
+
+void LeaderServices::stop_supervising() {
+  supervisor_->stop();
+  hooks_.stop();
+  metrics_.forget_findings();
 }
 
 asio::awaitable<state::Result<void>> LeaderServices::finish() {
-  readiness_->stop();
-  recoveries_->stop();
+  stop_supervising();
   publishing_->stop();
   recorder_->stop();
   return recorder_->flush();
 }
 
 void LeaderServices::stop() {
-  readiness_->stop();
-  recoveries_->stop();
+  stop_supervising();
   publishing_->stop();
   recorder_->stop();
   discovery_->stop();

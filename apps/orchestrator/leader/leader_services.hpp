@@ -9,11 +9,13 @@
 
 #include "configuration/configuration.hpp"
 #include "group/state_client.hpp"
+#include "hooks/hook_runner.hpp"
 #include "leader/publishing.hpp"
 #include "leader/recorder.hpp"
-#include "recovery/readiness_service.hpp"
-#include "recovery/recovery_service.hpp"
+#include "recovery/replicated_store.hpp"
+#include "recovery/supervisor_events.hpp"
 #include "topology/discovery.hpp"
+#include "topology/supervisor.hpp"
 
 namespace orchestrator {
 
@@ -29,10 +31,9 @@ struct LeaderPorts {
 class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
  public:
   // Errors: settings of the key-value stores that cannot be used.
-  [[nodiscard]] static kvstore::Result<std::shared_ptr<LeaderServices>> make(boost::asio::any_io_executor executor,
-                                                                             const Configuration& configuration,
-                                                                             const LeaderPorts& ports,
-                                                                             topology::Probing probing);
+  [[nodiscard]] static kvstore::Result<std::shared_ptr<LeaderServices>> make(
+      const boost::asio::any_io_executor& executor, const Configuration& configuration, const LeaderPorts& ports,
+      topology::Probing probing);
   LeaderServices(const LeaderServices&) = delete;
   LeaderServices& operator=(const LeaderServices&) = delete;
 
@@ -47,21 +48,27 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   [[nodiscard]] topology::Discovery& discovery() { return *discovery_; }
   [[nodiscard]] Recorder& recorder() { return *recorder_; }
   [[nodiscard]] Publishing& publishing() { return *publishing_; }
-  [[nodiscard]] RecoveryService& recoveries() { return *recoveries_; }
-  [[nodiscard]] ReadinessService& readiness() { return *readiness_; }
+  [[nodiscard]] topology::Supervisor& supervisor() { return *supervisor_; }
 
  private:
-  LeaderServices(StateClient& state, topology::Probing probing) : state_(state), probing_(probing) {}
-  [[nodiscard]] RecoveryParts recovery_parts(const LeaderPorts& ports);
+  LeaderServices(const boost::asio::any_io_executor& executor, const LeaderPorts& ports, topology::Probing probing);
+
+  [[nodiscard]] topology::SupervisorPorts supervisor_ports(const boost::asio::any_io_executor& executor,
+                                                           const Configuration& configuration,
+                                                           const LeaderPorts& ports);
+  void stop_supervising();
   [[nodiscard]] topology::DiscoveryPolicy policy(const Configuration& configuration) const;
 
   StateClient& state_;
   topology::Probing probing_;
+  Metrics& metrics_;
+  ReplicatedStore store_;
+  HookRunner hooks_;
+  HookSettings hook_settings_;
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<topology::Discovery> discovery_;
   std::unique_ptr<Publishing> publishing_;
-  std::unique_ptr<RecoveryService> recoveries_;
-  std::unique_ptr<ReadinessService> readiness_;
+  std::unique_ptr<topology::Supervisor> supervisor_;
 };
 
 }  // namespace orchestrator

@@ -5,7 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include "recovery/contenders.hpp"
+#include "topology/supervisor/readiness.hpp"
 
 namespace orchestrator {
 namespace {
@@ -56,7 +56,8 @@ bool has_outdated_record(const topology::Topology& topology, const topology::Nod
                          const RecordedObservation& recorded) {
   const auto has_become_stale = [&](topology::NodeIndex index) {
     const auto& replica = *topology.node(index).observation;
-    return was_not_receiving(replica, master.observation->check.last_seen) && !was_not_receiving(replica, recorded.at);
+    return topology::supervisor::was_not_receiving(replica, master.observation->check.last_seen) &&
+           !topology::supervisor::was_not_receiving(replica, recorded.at);
   };
   return position_of(*master.instance()) != position_of(*recorded.instance) ||
          std::ranges::any_of(master.replicas, has_become_stale);

@@ -4,9 +4,10 @@
 #include <string>
 #include <string_view>
 
+#include "topology/text.hpp"
+
 namespace orchestrator {
 
-// Line feeds, escape sequences for terminals and bytes that are no UTF-8 become \n, \x1b and \xff; all else stays.
-[[nodiscard]] std::string log_text(std::string_view text);
+using topology::log_text;
 
 }  // namespace orchestrator

@@ -4,9 +4,10 @@
 #include <string>
 #include <string_view>
 
+#include "topology/text.hpp"
+
 namespace orchestrator {
 
-// The text as one word for a POSIX shell, quoted only where it must be: an alias may contain anything.
-[[nodiscard]] std::string shell_word(std::string_view text);
+using topology::shell_word;
 
 }  // namespace orchestrator

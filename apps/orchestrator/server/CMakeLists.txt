@@ -21,7 +21,7 @@ add_library(orchestrator_server STATIC
   readiness_port.cpp
   recovery_port.cpp
   recovery_watch.cpp
-  rejoin_port.cpp
+  operation_port.cpp
   request_drain.cpp
   server.cpp
   standby_watch.cpp

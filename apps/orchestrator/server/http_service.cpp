@@ -35,7 +35,7 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       submission_([this] { return parts_.controller.leader_services(); }),
       recoveries_([this] { return parts_.controller.leader_services(); }),
       readiness_([this] { return parts_.controller.leader_services(); }),
-      rejoining_([this] { return parts_.controller.leader_services(); }, parts.configuration),
+      operations_([this] { return parts_.controller.leader_services(); }),
       control_(parts.group, parts.configuration.raft.default_port),
       queue_(static_cast<std::size_t>(parts.configuration.discovery.queue_max_statistics_size)),
       tick_(executor_),
@@ -54,7 +54,7 @@ std::shared_ptr<const api::ApiServices> HttpService::make_services() {
                             .node = {},
                             .recoveries = recoveries_,
                             .readiness = readiness_,
-                            .rejoining = rejoining_};
+                            .operations = operations_};
   services.node = {.hostname = parts_.hostname,
                    .token = api::new_random_text(),
                    .app_version = program_version(),

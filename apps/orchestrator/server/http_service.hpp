@@ -18,7 +18,7 @@
 #include "group/group.hpp"
 #include "http/application.hpp"
 #include "http/server.hpp"
-#include "recovery/master_monitor.hpp"
+#include "recovery/supervisor_events.hpp"
 #include "server/api_ports.hpp"
 #include "server/backend_watch.hpp"
 #include "server/group_watch.hpp"
@@ -26,10 +26,10 @@
 #include "server/local_access.hpp"
 #include "server/node_health.hpp"
 #include "server/node_metrics.hpp"
+#include "server/operation_port.hpp"
 #include "server/operator_store.hpp"
 #include "server/readiness_port.hpp"
 #include "server/recovery_port.hpp"
-#include "server/rejoin_port.hpp"
 #include "server/request_drain.hpp"
 
 namespace orchestrator {
@@ -84,7 +84,7 @@ class HttpService {
   StoreSubmission submission_;
   LeaderRecoveries recoveries_;
   LeaderReadiness readiness_;
-  LeaderRejoining rejoining_;
+  LeaderOperations operations_;
   ServerGroup control_;
   api::QueueHistory queue_;
   boost::asio::steady_timer tick_;  // of the queue's samples

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "consensus/error.hpp"
-#include "recovery/recovery_service.hpp"
 
 namespace orchestrator {
 
@@ -14,18 +13,7 @@ boost::asio::awaitable<topology::Result<api::FailoverReadiness::Clusters>> Leade
   if (!services) {
     co_return topology::Error{consensus::make_error_code(consensus::Errc::not_leader), "this node"};
   }
-  auto clusters = co_await services->readiness().readiness(std::move(cluster), settings);
-  if (!clusters) {
-    co_return clusters;
-  }
-  using Point = api::ReadinessPoint;
-  for (auto& each : *clusters) {
-    if (auto reason = services->recoveries().reason_not_to_replace(each.master); !reason.empty()) {
-      const Point point{Point::Severity::prevents, Point::Kind::old_master, each.master, std::move(reason),
-                        "orchestrator-client -c rejoin -i " + each.master.to_string()};
-      each.points.insert(each.points.begin(), point);
-    }
-  }
+  auto clusters = co_await services->supervisor().readiness(std::move(cluster), settings);
   co_return clusters;
 }
 

@@ -34,7 +34,8 @@ void count_readiness(const api::ClusterReadiness& cluster, ReadinessFigures& fig
 }
 
 // The record of a blocked recovery outlives the failure.
-std::size_t count_still_failed(const std::vector<state::BlockedRecovery>& blocked, RecoveryService& recoveries) {
+std::size_t count_still_failed(const std::vector<state::BlockedRecovery>& blocked,
+                               const topology::Supervisor& recoveries) {
   if (blocked.empty()) return 0;
   return static_cast<std::size_t>(std::ranges::count_if(recoveries.findings(), [&](const topology::Finding& finding) {
     return finding.is_actionable && !finding.skippable_due_to_downtime &&
@@ -73,8 +74,8 @@ asio::awaitable<void> RecoveryWatch::read(std::shared_ptr<LeaderServices> servic
   if (disabled) figures_.are_disabled = *disabled;
   const auto blocked = co_await operators_.blocked_recoveries();
   if (stopped_ || services != leader_services_()) co_return;
-  if (blocked) figures_.blocked = count_still_failed(*blocked, services->recoveries());
-  const auto clusters = co_await services->readiness().readiness_of_recovered_clusters();
+  if (blocked) figures_.blocked = count_still_failed(*blocked, services->supervisor());
+  const auto clusters = co_await services->supervisor().readiness_of_recovered_clusters();
   if (!clusters) co_return;
   figures_.clusters = {};
   for (const auto& cluster : *clusters) count_readiness(cluster, figures_.clusters);

@@ -34,6 +34,7 @@
 #include "server/voter_views.hpp"
 #include "settings/group_settings.hpp"
 #include "settings/raft_addresses.hpp"
+#include "settings/recovery_policies.hpp"
 #include "state/replicated_state.hpp"
 #include "state/state_service.hpp"
 #include "systemd/service_notifier.hpp"
@@ -250,9 +251,12 @@ bool Server::make_group() {
   group_ = std::make_unique<group::Group>(executor, std::move(*options), *timed_state_machine_, group_events());
   state_client_.emplace(*group_, *queries_);
   operators_.emplace(*state_client_, configuration_.general);
-  monitor_.emplace(executor, configuration_, [this](topology::InstanceKey master, topology::mysql::Deadline deadline) {
-    return voter_views_->ask(std::move(master), deadline);
-  });
+  monitor_.emplace(
+      executor, supervisor_policy(configuration_),
+      [this](topology::InstanceKey master, topology::mysql::Deadline deadline) {
+        return voter_views_->ask(std::move(master), deadline);
+      },
+      log_supervisor);
   controller_.emplace(executor, LeadershipParts{*group_, *state_client_, *operators_, *monitor_, metrics_},
                       configuration_,
                       command_.discovery ? topology::Probing::continuous : topology::Probing::on_request);
@@ -354,7 +358,7 @@ std::string Server::take_configuration() {
   operators_->reconfigure(configuration_.general);
   housekeeping_->reconfigure(configuration_);
   controller_->reconfigure();
-  monitor_->reconfigure();
+  monitor_->reconfigure(supervisor_policy(configuration_));
   http_->reconfigure();
   spdlog::info("the configuration was read again");
   return {};

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "leader/recorded_fleet.hpp"
-#include "recovery/fleet_evidence.hpp"
 #include "settings/fleet_settings.hpp"
+#include "settings/recovery_policies.hpp"
 
 namespace orchestrator {
 
@@ -52,7 +52,7 @@ asio::awaitable<void> StandbyWatch::watch_recorded_masters() {
   }
   const auto picture = recorded_topology(std::move(*memory), discovery_policy(configuration_).alias_of_name);
   seen_ = applied;
-  monitor_.watch(masters_to_watch(*picture, configuration_.recovery));
+  monitor_.watch(*picture, supervisor_policy(configuration_));
 }
 
 }  // namespace orchestrator

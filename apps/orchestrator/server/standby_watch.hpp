@@ -8,12 +8,12 @@
 
 #include "configuration/configuration.hpp"
 #include "group/state_client.hpp"
-#include "recovery/master_monitor.hpp"
+#include "recovery/supervisor_events.hpp"
 
 namespace orchestrator {
 
 // Confined to one executor, whose last handler it outlives; what it refers to outlives it. Knows the masters from the
-// state, which it reads a second after it has changed. While this node leads, the recovery service says whom to watch.
+// state, which it reads a second after it has changed. While this node leads, the supervisor says whom to watch.
 class StandbyWatch {
  public:
   StandbyWatch(boost::asio::any_io_executor executor, StateClient& state, const Configuration& configuration,

@@ -7,5 +7,5 @@ add_library(orchestrator_settings STATIC
   recovery_policies.cpp)
 orchestrator_configure_target(orchestrator_settings)
 target_link_libraries(orchestrator_settings
-  PUBLIC orchestrator_api orchestrator_configuration orchestrator_group topology::discovery topology::recovery
+  PUBLIC orchestrator_api orchestrator_configuration orchestrator_group topology::supervisor
   PRIVATE orchestrator_hooks fmt::fmt spdlog::spdlog)

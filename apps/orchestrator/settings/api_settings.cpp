@@ -68,6 +68,8 @@ std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& config
   settings->message_prefix = message_prefix(configuration.general, hostname);
   settings->ignores_problems_of = [patterns = configuration.http.problem_ignore_hostname_filters](
                                       const std::string& name) { return any_matches(patterns, name); };
+  settings->ignores_for_osc = [patterns = configuration.maintenance.osc_ignore_hostname_filters](
+                                  const std::string& name) { return any_matches(patterns, name); };
   settings->recovery_filters = {configuration.recovery.master_cluster_filters,
                                 configuration.recovery.intermediate_master_cluster_filters,
                                 texts_of(configuration.recovery.ignore_hostname_filters)};

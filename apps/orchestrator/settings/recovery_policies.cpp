@@ -35,16 +35,6 @@ ClusterFilter one_filter(const std::string& filter) {
   };
 }
 
-}  // namespace
-
-ClusterFilter cluster_filter(const std::vector<std::string>& filters) {
-  std::vector<ClusterFilter> all;
-  std::transform(filters.begin(), filters.end(), std::back_inserter(all), one_filter);
-  return [all = std::move(all)](const topology::Cluster& cluster) {
-    return std::any_of(all.begin(), all.end(), [&](const auto& filter) { return filter(cluster); });
-  };
-}
-
 topology::AnalysisPolicy analysis_policy(const Configuration& configuration) {
   const auto& from = configuration.recovery;
   topology::AnalysisPolicy policy;
@@ -80,14 +70,6 @@ topology::recovery::ChoicePolicy choice_policy(const Configuration& configuratio
 
 topology::recovery::RecoveryOptions recovery_options(const Configuration& configuration) {
   topology::recovery::RecoveryOptions options;
-  options.connect_options = [settings = probe_settings(configuration)](const topology::InstanceKey& key) {
-    topology::mysql::ConnectOptions connect;
-    connect.server = key;
-    connect.credentials = settings->credentials;
-    connect.tls = settings->tls;
-    connect.program_name = "orchestrator-recovery";
-    return connect;
-  };
   options.promotion = configuration.recovery.apply_mysql_promotion ? topology::recovery::Promotion::writable
                                                                    : topology::recovery::Promotion::chosen;
   using topology::recovery::LostReplicas;
@@ -101,6 +83,77 @@ topology::recovery::RecoveryOptions recovery_options(const Configuration& config
     options.apply_timeout = options.statement_timeout;
   }
   return options;
+}
+
+topology::recovery::PseudoGtid pseudo_gtid(const PseudoGtidSettings& from) {
+  topology::recovery::PseudoGtid markers;
+  if (from.automatic) {
+    markers.is_marker = topology::recovery::is_own_marker;
+  } else if (!from.pattern.empty() && from.pattern_is_fixed_substring) {
+    markers.is_marker = [part = from.pattern](std::string_view text) {
+      return text.find(part) != std::string_view::npos;
+    };
+  } else if (!from.pattern.empty()) {
+    markers.is_marker = Pattern::compile(from.pattern).pattern.value_or(Pattern());
+  }
+  markers.chunk_events = static_cast<std::size_t>(from.binlog_events_chunk_size);
+  markers.skipped_texts = from.skip_binlog_events_containing;
+  return markers;
+}
+
+topology::operations::Options operation_options(const Configuration& configuration) {
+  topology::operations::Options options;
+  options.connect_timeout = configuration.topology.connect_timeout;
+  options.credentials_query = configuration.attributes.replication_credentials_query;
+  if (configuration.discovery.lower_replica_version_allowed) {
+    options.older_replicas = topology::recovery::OlderReplicas::allowed;
+  }
+  options.catch_up_timeout =
+      std::max(configuration.maintenance.reasonable_maintenance_replication_lag, std::chrono::seconds(1));
+  options.use_super_read_only = configuration.discovery.use_super_read_only;
+  options.max_parallel_moves =
+      static_cast<std::size_t>(std::max(1, configuration.discovery.max_concurrent_replica_operations));
+  options.pseudo_gtid = pseudo_gtid(configuration.pseudo_gtid);
+  return options;
+}
+
+}  // namespace
+
+ClusterFilter cluster_filter(const std::vector<std::string>& filters) {
+  std::vector<ClusterFilter> all;
+  std::transform(filters.begin(), filters.end(), std::back_inserter(all), one_filter);
+  return [all = std::move(all)](const topology::Cluster& cluster) {
+    return std::any_of(all.begin(), all.end(), [&](const auto& filter) { return filter(cluster); });
+  };
+}
+
+topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& configuration) {
+  const auto& from = configuration.recovery;
+  topology::supervisor::SupervisorPolicy policy(probe_settings(configuration));
+  const auto connect_options = policy.recovery.connect_options;
+  policy.analysis = analysis_policy(configuration);
+  policy.detection = detection_policy(configuration);
+  policy.choice = choice_policy(configuration);
+  policy.recovery = recovery_options(configuration);
+  policy.operations = operation_options(configuration);
+  policy.recovery.connect_options = policy.operations.connect_options = connect_options;
+  policy.never_promotes = [patterns = from.promotion_ignore_hostname_filters](const topology::InstanceKey& key) {
+    return any_matches(patterns, key.hostname);
+  };
+  policy.prefers_consistency = cluster_filter(from.prefer_consistency_cluster_filters);
+  policy.patience = [from](const topology::Cluster& cluster) {
+    return from.patience_with(cluster.name, cluster.alias);
+  };
+  policy.recovery_block = from.recovery_block;
+  policy.lost_instances_downtime = from.lost_instances_downtime;
+  policy.max_automatic_recoveries = from.max_automatic_recoveries;
+  policy.max_automatic_recoveries_period = from.max_automatic_recoveries_period;
+  policy.auto_rejoin_deposed_master = from.auto_rejoin_deposed_master;
+  policy.detection_hooks_can_veto = from.detection_hooks_can_veto;
+  policy.co_master_must_promote_other_co_master = from.co_master_must_promote_other_co_master;
+  policy.injects_pseudo_gtid = configuration.pseudo_gtid.automatic;
+  policy.has_other_nodes = configuration.raft.enabled;
+  return policy;
 }
 
 }  // namespace orchestrator

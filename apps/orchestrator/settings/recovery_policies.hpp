@@ -7,9 +7,7 @@
 #include <vector>
 
 #include "configuration/configuration.hpp"
-#include "topology/analysis.hpp"
-#include "topology/failure_detector.hpp"
-#include "topology/recovery/master_recovery.hpp"
+#include "topology/supervisor/policy.hpp"
 
 namespace orchestrator {
 
@@ -18,9 +16,6 @@ namespace orchestrator {
 using ClusterFilter = std::function<bool(const topology::Cluster&)>;
 [[nodiscard]] ClusterFilter cluster_filter(const std::vector<std::string>& filters);
 
-[[nodiscard]] topology::AnalysisPolicy analysis_policy(const Configuration& configuration);
-[[nodiscard]] topology::DetectionPolicy detection_policy(const Configuration& configuration);
-[[nodiscard]] topology::recovery::ChoicePolicy choice_policy(const Configuration& configuration);
-[[nodiscard]] topology::recovery::RecoveryOptions recovery_options(const Configuration& configuration);
+[[nodiscard]] topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& configuration);
 
 }  // namespace orchestrator

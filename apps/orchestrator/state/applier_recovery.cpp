@@ -17,8 +17,7 @@ std::optional<Recovery> recovery_of(RecordStore& store, const std::string& uid) 
 std::optional<std::uint64_t> in_the_way(RecordStore& store, const ClaimRecovery& claim) {
   for (const auto& other :
        store.select<Recovery>("WHERE `cluster_id` = ? ORDER BY `id` DESC", values(claim.recovery.cluster_id))) {
-    const bool fresh = other.successful && !other.acknowledgement.given && other.ended_at > claim.blocks_since;
-    if (other.is_running() || (fresh && !claim.forced)) return other.id;
+    if (claim.must_yield_to(other)) return other.id;
   }
   return std::nullopt;
 }

@@ -7,8 +7,19 @@
 #include <vector>
 
 #include "state/records.hpp"
+#include "topology/supervisor/commands.hpp"
 
 namespace orchestrator::state {
+
+using topology::supervisor::AcknowledgeRecoveries;
+using topology::supervisor::AckScope;
+using topology::supervisor::BeginDowntime;
+using topology::supervisor::ClaimRecovery;
+using topology::supervisor::EndDowntime;
+using topology::supervisor::RecordRecoveryStep;
+using topology::supervisor::RegisterDetection;
+using topology::supervisor::SwitchRecoveries;
+using topology::supervisor::UpdateRecovery;
 
 // Commands are plain values and hold all that their effect depends on, times included, so that applying the same
 // commands in the same order gives the same state on every node. "Record" puts a row in or replaces it; forgetting what
@@ -64,13 +75,6 @@ struct TakeTopologyPicture {
 struct RegisterCandidate {
   Candidate candidate{};
 };
-// Answers existed: whether it was downtimed already; the new downtime replaces that one.
-struct BeginDowntime {
-  Downtime downtime{};
-};
-struct EndDowntime {
-  InstanceKey key{};
-};
 // Answers the id (the maintenance key); refused, with the id of the active one, while the instance is in maintenance.
 struct BeginMaintenance {
   Maintenance maintenance{};  // without id; becomes active
@@ -98,46 +102,6 @@ struct SubmitPool {
   std::string pool{};
   std::vector<InstanceKey> instances{};
   Time at{};
-};
-
-// Answers unchanged when it was so already.
-struct SwitchRecoveries {
-  bool disabled = false;
-};
-// Answers the id; unchanged, with the id of the active one, while the same instance has an active detection of the same
-// actionability.
-struct RegisterDetection {
-  Detection detection{};  // without id; becomes active
-};
-// Makes the recovery the only running one of its cluster. Answers its id; its epoch is the index of this command. With
-// the uid of a recovery that runs already it is claimed anew, in a new epoch, and answers existed. Refused with the id
-// of the recovery in the way, which is one of the same cluster that runs or, unless this is forced, one that was
-// successful, ended after blocks_since and is not acknowledged; then a BlockedRecovery is kept.
-struct ClaimRecovery {
-  Recovery recovery{};  // without id, epoch and acknowledgement
-  Time blocks_since{};
-  bool forced = false;
-};
-// Replaces all but id, epoch and acknowledgement; an ended_at ends it. Refused when the epoch is not that of the
-// recovery (a leader that was deposed), or there is none of that uid.
-struct UpdateRecovery {
-  Recovery recovery{};
-};
-// Answers the id. Refused as above, unless the step has no epoch: then it is a remark.
-struct RecordRecoveryStep {
-  RecoveryStep step{};  // without id
-};
-enum class AckScope { id, uid, instance, cluster, all };
-// Answers how many. Those of an instance or a cluster also end its active detections.
-struct AcknowledgeRecoveries {
-  AckScope scope = AckScope::id;
-  std::uint64_t id = 0;
-  std::string uid{};
-  InstanceKey key{};
-  std::string cluster_id{};
-  Time at{};
-  std::string by{};
-  std::string comment{};
 };
 
 // Answers the id.

@@ -7,13 +7,14 @@
 #include <string>
 
 #include "state/records.hpp"
+#include "topology/supervisor/records.hpp"
 
 namespace orchestrator::state {
 
-struct Page {
-  std::uint64_t skipped = 0;
-  std::uint64_t size = std::numeric_limits<std::int64_t>::max();
-};
+using topology::supervisor::Page;
+using topology::supervisor::RecoveryNotice;
+using topology::supervisor::RecoveryQuery;
+using topology::supervisor::RecoveryStage;
 
 // Conditions that are not set do not restrict.
 struct AuditQuery {
@@ -29,22 +30,6 @@ struct AuditQuery {
 struct DetectionQuery {
   std::optional<std::uint64_t> id{};
   std::optional<std::string> cluster_alias{};
-  Page page{};
-};
-
-enum class RecoveryStage { any, running, ended };
-enum class RecoveryNotice { any, unacknowledged };
-
-struct RecoveryQuery {
-  std::optional<std::uint64_t> id{};
-  std::optional<std::string> uid{};
-  std::optional<std::string> cluster_id{};
-  std::optional<std::string> cluster_name{};
-  std::optional<std::string> cluster_alias{};
-  std::optional<InstanceKey> successor{};
-  std::optional<Time> ended_since{};
-  RecoveryStage stage = RecoveryStage::any;
-  RecoveryNotice notice = RecoveryNotice::any;
   Page page{};
 };
 

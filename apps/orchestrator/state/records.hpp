@@ -8,13 +8,21 @@
 
 #include "topology/instance_key.hpp"
 #include "topology/promotion_rule.hpp"
+#include "topology/supervisor/records.hpp"
 
 namespace orchestrator::state {
 
+using topology::supervisor::Acknowledgement;
+using topology::supervisor::Candidate;
+using topology::supervisor::Detection;
+using topology::supervisor::Downtime;
+using topology::supervisor::Maintenance;
+using topology::supervisor::Recovery;
+using topology::supervisor::RecoveryStep;
+using topology::supervisor::Time;
+
 using topology::InstanceKey;
 using topology::PromotionRule;
-// Kept to the microsecond; the epoch itself stands for "not yet" or "never".
-using Time = std::chrono::time_point<std::chrono::system_clock, std::chrono::microseconds>;
 
 // --- The fleet --------------------------------------------------------------------------------------------------
 
@@ -105,39 +113,6 @@ struct TopologyEvent {
 
 // --- What operators say about instances -------------------------------------------------------------------------
 
-struct Candidate {
-  InstanceKey key{};
-  PromotionRule rule = PromotionRule::neutral;
-  Time registered_at{};
-  Time expires_at{};
-
-  friend bool operator==(const Candidate&, const Candidate&) = default;
-};
-
-struct Downtime {
-  InstanceKey key{};
-  std::string owner{};
-  std::string reason{};
-  Time begins_at{};
-  Time ends_at{};
-
-  friend bool operator==(const Downtime&, const Downtime&) = default;
-};
-
-// A lock on an instance; while it is active the instance is left out of failure analysis. Ended ones are kept a while.
-struct Maintenance {
-  std::uint64_t id = 0;
-  InstanceKey key{};
-  std::string owner{};
-  std::string reason{};
-  Time begins_at{};
-  Time expires_at{};
-  Time ended_at{};
-  bool active = false;
-
-  friend bool operator==(const Maintenance&, const Maintenance&) = default;
-};
-
 struct Tag {
   InstanceKey key{};
   std::string name{};
@@ -155,81 +130,6 @@ struct PoolInstance {
 };
 
 // --- Failures and recoveries ------------------------------------------------------------------------------------
-
-// A failure that was noticed. While it is active, the same failure is not registered again.
-struct Detection {
-  std::uint64_t id = 0;
-  InstanceKey key{};  // of the failed instance
-  std::string cluster_id{};
-  std::string cluster_name{};
-  std::string cluster_alias{};
-  std::string analysis{};        // the code
-  std::string analysis_entry{};  // all of the analysis, as text that only the caller understands
-  bool actionable = false;
-  bool active = false;
-  Time detected_at{};
-  Time ended_at{};  // the active period
-  std::string node_hostname{};
-  std::string node_token{};
-
-  friend bool operator==(const Detection&, const Detection&) = default;
-};
-
-struct Acknowledgement {
-  bool given = false;
-  Time at{};
-  std::string by{};
-  std::string comment{};
-
-  friend bool operator==(const Acknowledgement&, const Acknowledgement&) = default;
-};
-
-// A recovery and what became of it. The epoch is the index of the command that claimed it.
-struct Recovery {
-  std::uint64_t id = 0;
-  std::string uid{};
-  std::uint64_t epoch = 0;
-  InstanceKey key{};  // of the failed instance
-  std::string cluster_id{};
-  std::string cluster_name{};
-  std::string cluster_alias{};
-  std::string analysis{};
-  std::string analysis_entry{};
-  std::string type{};           // MasterRecovery, IntermediateMasterRecovery …
-  std::string recovery_type{};  // MasterRecoveryGTID, NotMasterRecovery …
-  std::string plan{};           // as text that only the caller understands
-  std::string certificate{};    // likewise
-  Time started_at{};
-  Time ended_at{};  // the epoch while it runs
-  bool successful = false;
-  InstanceKey successor{};
-  std::string successor_alias{};
-  std::string successor_coordinates{};
-  std::vector<InstanceKey> lost_replicas{};
-  std::vector<InstanceKey> participants{};
-  std::vector<std::string> errors{};
-  std::string node_hostname{};
-  std::string node_token{};
-  std::uint64_t detection_id = 0;
-  std::uint64_t related_recovery_id = 0;
-  Acknowledgement acknowledgement{};
-
-  [[nodiscard]] bool is_running() const { return ended_at == Time{}; }
-  friend bool operator==(const Recovery&, const Recovery&) = default;
-};
-
-struct RecoveryStep {
-  std::string recovery_uid{};
-  std::uint64_t id = 0;
-  std::uint64_t epoch = 0;
-  Time at{};
-  std::string name{};     // of the step of the plan; "" for a remark
-  std::string phase{};    // as the workflow says it
-  std::string message{};  // for people
-  std::string record{};   // as text that only the caller understands
-
-  friend bool operator==(const RecoveryStep&, const RecoveryStep&) = default;
-};
 
 // A recovery that was wanted and not allowed.
 struct BlockedRecovery {

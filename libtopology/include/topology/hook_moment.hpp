@@ -1,6 +1,14 @@
 // The moments of a recovery or planned operation at which operators' commands run.
 #pragma once
 
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "topology/instance_key.hpp"
+
 namespace topology {
 
 // In the order in which they come.
@@ -16,6 +24,51 @@ enum class HookMoment {
   post_unsuccessful_failover,
   post_graceful_takeover,
   post_take_master,
+};
+
+// The configuration key, by which histories name the commands of a moment.
+[[nodiscard]] constexpr std::string_view to_string(HookMoment moment) {
+  constexpr std::array names{"PreGracefulTakeoverProcesses",
+                             "OnFailureDetectionProcesses",
+                             "PreFailoverProcesses",
+                             "PreTakeoverWindowProcesses",
+                             "PostTakeoverWindowProcesses",
+                             "PostMasterFailoverProcesses",
+                             "PostIntermediateMasterFailoverProcesses",
+                             "PostFailoverProcesses",
+                             "PostUnsuccessfulFailoverProcesses",
+                             "PostGracefulTakeoverProcesses",
+                             "PostTakeMasterProcesses"};
+  return names.at(static_cast<std::size_t>(moment));
+}
+
+enum class FailedInstanceType { master, co_master, intermediate_master, group_member };
+
+struct HookSuccessor {
+  InstanceKey key;
+  std::string alias{};
+  std::string binlog_coordinates{};  // "mysql-bin.000042:4711", where its replicas start; "" when not known
+};
+
+// A plain value; a recovery fills in what it knows. Texts may hold anything: they come from servers.
+struct HookValues {
+  std::string recovery_uid{};
+  std::string failure_type{};         // the analysis code: "DeadMaster"
+  std::string failure_description{};  // for people
+  std::string command{};              // "graceful-master-takeover"; "" for an automatic recovery
+  std::string orchestrator_host{};    // the node that runs the recovery
+  FailedInstanceType instance_type = FailedInstanceType::master;
+  InstanceKey failed{};
+  std::string cluster_name{};
+  std::string cluster_alias{};
+  std::string cluster_domain{};
+  std::vector<InstanceKey> replicas{};       // of the failed instance
+  std::vector<InstanceKey> lost_replicas{};  // that could not follow the successor
+  bool is_downtimed = false;
+  bool auto_master_recovery = false;  // whether the cluster's masters are recovered automatically
+  bool auto_intermediate_master_recovery = false;
+  bool is_successful = false;
+  std::optional<HookSuccessor> successor{};  // nothing before one is known
 };
 
 }  // namespace topology

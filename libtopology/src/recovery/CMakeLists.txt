@@ -2,6 +2,7 @@
 target_sources(topology_recovery PRIVATE
   candidates.cpp
   certificate.cpp
+  certificate_json.cpp
   choice.cpp
   following.cpp
   mariadb_history.cpp
@@ -18,3 +19,4 @@ target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/certificate.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/choice.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/relocation.hpp")
+orchestrator_add_headers(topology recovery recovery/certificate_json.hpp)

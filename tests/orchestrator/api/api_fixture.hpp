@@ -240,7 +240,7 @@ class ApiFixture {
   StoreOfOperators operators;
   RecoveriesOfValues recoveries;
   ReadinessOfValues readiness;
-  orchestrator::api::Rejoining* rejoining = &orchestrator::api::no_rejoining();
+  orchestrator::api::Operations* operations = &orchestrator::api::no_operations();
   topology::SystemTime now = sample::now;
   orchestrator::api::QueueHistory queue;
   orchestrator::api::ApiSettings settings;
@@ -294,7 +294,7 @@ class ApiFixture {
         [this] { return trouble; },
         recoveries,
         readiness,
-        *rejoining});
+        *operations});
   }
 
  private:

@@ -1,4 +1,4 @@
-// What this release cannot answer yet says so, rather than that it is not there.
+// What is not supported says so, rather than that it is not there.
 #include "api/legacy/missing_routes.hpp"
 
 #include "catch.hpp"
@@ -22,17 +22,17 @@ std::string error(const std::string& message) {
 
 }  // namespace
 
-TEST_CASE("a route that is still to come is an error in the envelope") {
+TEST_CASE("a route that is not supported is an error in the envelope") {
   ApiFixture fixture;
   auto asked = interface_of(fixture);
   for (const std::string path :
-       {"relocate/db1/3306/db2/3306", "stop-replica/db1/3306", "agents", "cluster-osc-replicas/c", "relocate/",
-        "graceful-master-takeover-auto/shop", "stop-slave/db1/3306", "enslave-master/a/1", "kill-query/db1/3306/7"}) {
+       {"agents", "agent-seed/a/b", "seeds/", "regroup-replicas-bls/db1/3306", "regroup-slaves-bls/db1/3306"}) {
     CAPTURE(path);
     const auto answer = asked.get("/api/" + path);
     CHECK(answer.status == 500);
     CHECK(answer.content_type == "application/json; charset=UTF-8");
-    CHECK(answer.body == error(path.substr(0, path.find('/')) + " is not available in this release"));
+    CHECK_THAT(answer.body,
+               Contains(R"({"Code":"ERROR","Message":")" + path.substr(0, path.find('/')) + " is not supported: "));
     CHECK(asked.get("/api/" + path, orchestrator::http::Method::post).body == answer.body);
   }
   CHECK(fixture.fleet.calls.empty());
@@ -44,7 +44,7 @@ TEST_CASE("what is below the prefix is answered there alone") {
   auto asked = interface_of(fixture);
   CHECK(asked.get("/").status == 404);
   CHECK_THAT(asked.get("/orc/web/access-token").body, Contains("Cannot acquire access token"));
-  CHECK(asked.get("/orc/debug/metrics").body == error("debug is not available in this release"));
+  CHECK(asked.get("/orc/debug/metrics").body == error("debug is not supported: use /metrics"));
 }
 
 TEST_CASE("what has never been there is not found, and what is there answers") {

@@ -8,7 +8,7 @@
 
 #include "../../topology/fleet.hpp"
 #include "catch.hpp"
-#include "recovery/contenders.hpp"
+#include "topology/supervisor/readiness.hpp"
 
 using namespace orchestrator;
 using namespace std::chrono_literals;

@@ -15,4 +15,5 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   replaced_masters_test.cpp
   two_writers_test.cpp
   DEPENDS orchestrator_recovery)
-target_include_directories(recovery_decisions_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology")
+target_include_directories(recovery_decisions_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology"
+  "${PROJECT_SOURCE_DIR}/libtopology/src")

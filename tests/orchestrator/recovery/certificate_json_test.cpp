@@ -1,9 +1,9 @@
 // What is written of a certificate, and read again by the next leader.
-#include "api/certificate_json.hpp"
+#include "topology/recovery/certificate_json.hpp"
 
 #include "catch.hpp"
 
-namespace orchestrator {
+namespace topology::recovery {
 namespace {
 
 using topology::Flavour;
@@ -90,4 +90,4 @@ TEST_CASE("The log says what a certificate does not cover") {
   CHECK(certificate_text(certificate) == "UNKNOWN: semi-sync was off");
 }
 
-}  // namespace orchestrator
+}  // namespace topology::recovery

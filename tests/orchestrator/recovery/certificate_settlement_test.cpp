@@ -1,10 +1,10 @@
 // When an old master stopped acknowledging transactions.
-#include "recovery/certificate_settlement.hpp"
+#include "supervisor/certificate_settlement.hpp"
 
 #include "catch.hpp"
 #include "fleet.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 
 TEST_CASE("A restart is harmless only if the old master was seen down until it came back read-only") {
   using namespace std::chrono_literals;
@@ -40,4 +40,4 @@ TEST_CASE("A restart is harmless only if the old master was seen down until it c
   CHECK(end_of(master, last_ping).at == now);
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

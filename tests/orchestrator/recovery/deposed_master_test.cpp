@@ -1,19 +1,19 @@
 // Which old masters the history of recoveries names, and whom they should follow.
-#include "recovery/deposed_master.hpp"
+#include "policy/deposed_master.hpp"
 
 #include "catch.hpp"
 #include "fleet.hpp"
-#include "recovery/replicated_journal.hpp"
+#include "supervisor/stored_journal.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using topology_test::Fleet;
 using topology_test::key;
 
 // A successful one of the cluster "shop", unless it is changed.
-state::Recovery replaced(const std::string& failed, const std::string& successor) {
-  state::Recovery recovery;
+Recovery replaced(const std::string& failed, const std::string& successor) {
+  Recovery recovery;
   recovery.uid = failed + ">" + successor;
   recovery.key = key(failed);
   recovery.cluster_id = "shop";
@@ -23,23 +23,23 @@ state::Recovery replaced(const std::string& failed, const std::string& successor
   return recovery;
 }
 
-state::Recovery of_intermediate_master(state::Recovery recovery) {
+Recovery of_intermediate_master(Recovery recovery) {
   recovery.type = "IntermediateMasterRecovery";
   return recovery;
 }
 
-state::Recovery of_cluster(state::Recovery recovery, const std::string& cluster) {
+Recovery of_cluster(Recovery recovery, const std::string& cluster) {
   recovery.cluster_id = cluster;
   return recovery;
 }
 
-state::Recovery failed(state::Recovery recovery) {
+Recovery failed(Recovery recovery) {
   recovery.successful = false;
   return recovery;
 }
 
 // "old<present master", by the newest recovery first.
-std::vector<std::string> names(const std::vector<state::Recovery>& newest_first) {
+std::vector<std::string> names(const std::vector<Recovery>& newest_first) {
   std::vector<std::string> names;
   for (const auto& master : deposed_masters(newest_first)) {
     names.push_back(master.key.hostname + "<" + master.successor.hostname);
@@ -52,7 +52,7 @@ std::vector<std::string> names(const std::vector<state::Recovery>& newest_first)
 TEST_CASE("The latest recovery that names a server says whether it has lost its place") {
   struct Case {
     const char* name;
-    std::vector<state::Recovery> newest_first;
+    std::vector<Recovery> newest_first;
     std::vector<std::string> expected;
   };
   const std::vector<Case> cases{
@@ -79,10 +79,10 @@ TEST_CASE("The latest recovery that names a server says whether it has lost its 
 
 TEST_CASE("A remark settles the matter, and the steps of the recovery do not") {
   const auto master = deposed_masters({replaced("db1", "db2")}).front();
-  state::RecoveryStep step;
+  RecoveryStep step;
   step.epoch = 7;
   step.phase = "begins";
-  state::RecoveryStep remark;
+  RecoveryStep remark;
   remark.phase = "done";
   CHECK_FALSE(is_settled({step, remark}, master));
   for (const auto settlement : {Settlement::rejoined, Settlement::released}) {
@@ -135,8 +135,7 @@ TEST_CASE("A lost replica is taken only from a master that was replaced when it 
 TEST_CASE("A candidate that may be writable is fenced after any recovery, until one promotes it") {
   const auto first = failed(replaced("db1", "db2"));
   const StepsOf steps_of = [&](const std::string& uid) {
-    return uid == first.uid ? std::vector{may_be_writable_remark(first, key("db2"))}
-                            : std::vector<state::RecoveryStep>();
+    return uid == first.uid ? std::vector{may_be_writable_remark(first, key("db2"))} : std::vector<RecoveryStep>();
   };
   const auto alone = deposed_masters({first}, steps_of);
   REQUIRE(alone.size() == 1);
@@ -163,11 +162,11 @@ TEST_CASE("Identities and the successor's TLS settings come from the journal") {
   successor.tls.emplace().allowed = true;
   auto facts = topology::recovery::journal_facts(successor);
   std::ranges::copy(topology::recovery::journal_facts(old_identity), std::back_inserter(facts));
-  const state::RecoveryStep evidence{.name = "save-evidence", .phase = "begins", .record = facts_json(facts)};
+  const RecoveryStep evidence{.name = "save-evidence", .phase = "begins", .record = facts_json(facts)};
   const auto master =
       deposed_masters({replaced("db1", "db2")}, [&](const std::string&) { return std::vector{evidence}; }).at(0);
   CHECK(master.identities() == KnownIdentities{{key("db1"), old_identity}, {key("db2"), *successor.identity}});
   CHECK(rejoin_request(Fleet().build(), master).tls == successor.tls);
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

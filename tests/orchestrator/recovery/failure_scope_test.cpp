@@ -1,19 +1,20 @@
 // Who takes part in a recovery.
-#include "recovery/failure_scope.hpp"
+#include "policy/failure_scope.hpp"
 
 #include "catch.hpp"
 #include "fleet.hpp"
-#include "recovery/fleet_evidence.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "settings/recovery_policies.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using topology_test::Fleet;
 using topology_test::key;
 
-FleetView view_of(Fleet& fleet, state::Annotations annotations = {}) {
+FleetView view_of(Fleet& fleet, Annotations annotations = {}) {
   return {std::make_shared<const topology::Topology>(fleet.build()),
-          std::make_shared<const state::Annotations>(std::move(annotations)), topology_test::now};
+          std::make_shared<const Annotations>(std::move(annotations)), topology_test::now};
 }
 
 topology::Finding finding_of(const std::string& name) {
@@ -35,7 +36,7 @@ TEST_CASE("The replicas of an intermediate master that is gone too may take the 
   fleet.add("db1").add("db2", "db1").add("db3", "db1").add("db4", "db2").add("db5", "db3");
   fleet.check("db2").last_check_valid = false;
   const auto finding = finding_of("db1");
-  const auto failure = master_failure(view_of(fleet), {finding, RecoverySettings(), {}});
+  const auto failure = master_failure(view_of(fleet), {finding, SupervisorPolicy(), {}});
   CHECK(failure.lost.key == key("db1"));
   CHECK(names(failure.replicas) == std::vector<std::string>{"db2", "db3", "db4"});
 }
@@ -44,7 +45,7 @@ TEST_CASE("The replicas of a dead intermediate master may go to its siblings and
   Fleet fleet;
   fleet.add("db1").add("db2", "db1").add("db3", "db1").add("db4", "db2");
   const auto finding = finding_of("db2");
-  const auto failure = intermediate_master_failure(view_of(fleet), {finding, RecoverySettings(), {}});
+  const auto failure = intermediate_master_failure(view_of(fleet), {finding, SupervisorPolicy(), {}});
   CHECK(names(failure.replicas) == std::vector<std::string>{"db4"});
   CHECK(names(failure.servers) == std::vector<std::string>{"db3", "db1"});
 }
@@ -52,12 +53,14 @@ TEST_CASE("The replicas of a dead intermediate master may go to its siblings and
 TEST_CASE("Operators' words count: promotion rules, maintenance, names that are never promoted") {
   Fleet fleet;
   fleet.add("db1").add("db2", "db1").add("db3", "db1").add("db4", "db1");
-  state::Annotations annotations;
-  const auto later = std::chrono::time_point_cast<state::Time::duration>(topology_test::now + std::chrono::hours(1));
+  Annotations annotations;
+  const auto later = std::chrono::time_point_cast<Time::duration>(topology_test::now + std::chrono::hours(1));
   annotations.candidates[key("db2")] = {key("db2"), topology::PromotionRule::prefer, {}, later};
   annotations.maintenances[key("db3")] = {.id = 1, .key = key("db3"), .expires_at = later, .active = true};
-  RecoverySettings settings;
-  settings.promotion_ignore_hostname_filters = {*Pattern::compile("db4").pattern};
+  SupervisorPolicy settings;
+  orchestrator::Configuration configuration;
+  configuration.recovery.promotion_ignore_hostname_filters = {*orchestrator::Pattern::compile("db4").pattern};
+  settings = orchestrator::supervisor_policy(configuration);
   const auto finding = finding_of("db1");
   const auto failure = master_failure(view_of(fleet, annotations), {finding, settings, {}});
   REQUIRE(failure.replicas.size() == 3);
@@ -70,7 +73,7 @@ TEST_CASE("Of two co-masters the other one is named, unless any replica may foll
   Fleet fleet;
   fleet.add("db1", "db2").add("db2", "db1").add("db3", "db1");
   const auto finding = finding_of("db1");
-  RecoverySettings settings;
+  SupervisorPolicy settings;
   CHECK(master_failure(view_of(fleet), {finding, settings, {}}).policy.other_co_master == key("db2"));
   settings.co_master_must_promote_other_co_master = false;
   CHECK_FALSE(master_failure(view_of(fleet), {finding, settings, {}}).policy.other_co_master);
@@ -79,10 +82,10 @@ TEST_CASE("Of two co-masters the other one is named, unless any replica may foll
 TEST_CASE("Every server with replicas is watched, but for those that are not to be analysed") {
   Fleet fleet;
   fleet.add("db1").add("db2", "db1").add("db3", "db2").add("db4");
-  RecoverySettings settings;
+  SupervisorPolicy settings;
   const auto view = view_of(fleet);
   CHECK(masters_to_watch(*view.topology, settings).size() == 2);
-  settings.ignore_hostname_filters = {*Pattern::compile("db2").pattern};
+  settings.analysis.ignore = [](const InstanceKey& each) { return each == key("db2"); };
   const auto masters = masters_to_watch(*view.topology, settings);
   REQUIRE(masters.size() == 1);
   CHECK(masters.front().replicas == std::vector{key("db2")});
@@ -91,8 +94,8 @@ TEST_CASE("Every server with replicas is watched, but for those that are not to 
 TEST_CASE("The downtime of a lost server ends when it has a place in its cluster again") {
   Fleet fleet;
   fleet.add("db1").add("db2", "db1").add("db3");
-  const auto earlier = std::chrono::time_point_cast<state::Time::duration>(topology_test::now - std::chrono::hours(1));
-  state::Annotations annotations;
+  const auto earlier = std::chrono::time_point_cast<Time::duration>(topology_test::now - std::chrono::hours(1));
+  Annotations annotations;
   for (const auto* name : {"db1", "db2", "db3"}) {
     annotations.downtimes[key(name)] = {.key = key(name), .reason = lost_in_recovery, .begins_at = earlier};
   }
@@ -107,4 +110,4 @@ TEST_CASE("The downtime of a lost server ends when it has a place in its cluster
   CHECK(found_again(view_of(fleet, annotations), {}) == std::vector{key("db1"), key("db2")});
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

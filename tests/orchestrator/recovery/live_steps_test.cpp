@@ -1,17 +1,18 @@
 // What is shown of recoveries while they run.
-#include "recovery/live_steps.hpp"
+#include "supervisor/live_steps.hpp"
 
 #include <chrono>
 #include <string>
 
 #include "catch.hpp"
+#include "recovery/hook_port.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr state::Time live_origin{1000s};
+constexpr Time live_origin{1000s};
 
 std::string live_lines(const LiveSteps& live) {
   std::string text;
@@ -44,8 +45,9 @@ TEST_CASE("steps run side by side for as long as they are held, and their outcom
 TEST_CASE("a hook is shown by its number after the results of the earlier ones") {
   LiveSteps live;
   const auto recovery = live.add("a", live_origin);
-  const HookResult result{.duration = 30ms, .output = "sent\n"};
-  recovery->hook_begins({.list = "PreFailoverProcesses", .results = {result}}, 3, live_origin + 40ms);
+  const orchestrator::HookResult result{.duration = 30ms, .output = "sent\n"};
+  recovery->show_hooks(orchestrator::running_hook_remarks("a", {.list = "PreFailoverProcesses", .results = {result}}, 3,
+                                                          live_origin + 40ms));
   CHECK(live_lines(live) ==
         "a +10 hook/done PreFailoverProcesses 1: exit status 0 after 0.030 s: sent\n"
         "a +40 hook/running PreFailoverProcesses 2 of 3\n");
@@ -60,4 +62,4 @@ TEST_CASE("an error that names its server does not get the name again") {
   CHECK(live_lines(live) == "a +0 /done claim: db2:3306: refused (after 0 ms)\n");
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

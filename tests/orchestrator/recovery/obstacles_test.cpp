@@ -1,12 +1,12 @@
 // Why a failure is left alone, and what ends that.
-#include "recovery/obstacles.hpp"
+#include "policy/obstacles.hpp"
 
 #include "catch.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
-using Kind = api::Blocker::Kind;
+using Kind = Blocker::Kind;
 
 topology::Finding dead_master() {
   topology::Finding finding;
@@ -74,4 +74,4 @@ TEST_CASE("A master that is only read-only needs no filter, and is nobody else's
   CHECK(kinds(finding) == std::vector{Kind::downtime});
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

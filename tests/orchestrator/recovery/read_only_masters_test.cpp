@@ -1,10 +1,10 @@
 // When a read-only master is opened, decided from the picture alone.
-#include "recovery/read_only_masters.hpp"
+#include "policy/read_only_masters.hpp"
 
 #include "catch.hpp"
 #include "fleet.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using namespace std::chrono_literals;
@@ -46,12 +46,12 @@ TEST_CASE("A read-only master has no rival unless another server could be meant 
 
 TEST_CASE("All replicas of a read-only master are asked whether they have been promoted") {
   auto fleet = read_only_master_of_two();
-  const FleetView view{std::make_shared<const topology::Topology>(fleet.build()),
-                       std::make_shared<const state::Annotations>(), topology_test::now};
+  const FleetView view{std::make_shared<const topology::Topology>(fleet.build()), std::make_shared<const Annotations>(),
+                       topology_test::now};
   topology::Finding finding;
   finding.key = key("db1");
   finding.evidence = {"it is read-only", "two replicas follow it"};
-  const RecoverySettings settings;
+  const SupervisorPolicy settings;
   FailureDetails details{finding, settings};
   details.pings.lost_commits = topology::TransactionSet::parse(topology::Flavour::mariadb, "0-1-7").value();
   const auto master = read_only_master(view, details);
@@ -61,4 +61,4 @@ TEST_CASE("All replicas of a read-only master are asked whether they have been p
   CHECK(master.evidence == "it is read-only; two replicas follow it");
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

@@ -1,16 +1,16 @@
 // What of the clusters' readiness is worth a line in the log.
-#include "recovery/readiness_log.hpp"
+#include "policy/readiness_log.hpp"
 
 #include "catch.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
-using Point = api::ReadinessPoint;
+using Point = ReadinessPoint;
 using Lines = std::vector<std::string>;
 
-api::ClusterReadiness shop(std::vector<Point> points) {
-  api::ClusterReadiness cluster;
+ClusterReadiness shop(std::vector<Point> points) {
+  ClusterReadiness cluster;
   cluster.cluster.id = "c1";
   cluster.cluster.alias = "shop";
   cluster.points = std::move(points);
@@ -43,4 +43,4 @@ TEST_CASE("What people have decided, and what is not known, is no news") {
   CHECK(log.lines_about({shop({decided, not_known})}).empty());
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

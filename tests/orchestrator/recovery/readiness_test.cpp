@@ -1,5 +1,5 @@
 // What keeps a cluster from failing over, and what weakens it, one case after the other.
-#include "recovery/readiness.hpp"
+#include "policy/readiness.hpp"
 
 #include <functional>
 #include <string>
@@ -9,7 +9,7 @@
 #include "fleet.hpp"
 #include "settings/recovery_policies.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using namespace std::chrono_literals;
@@ -61,31 +61,30 @@ struct World {
     fleet["db2"].semi_sync.replica_enabled = fleet["db3"].semi_sync.replica_enabled = true;
   }
   void downtime(const std::string& name) {
-    const auto end = std::chrono::time_point_cast<state::Time::duration>(topology_test::now + 1h);
+    const auto end = std::chrono::time_point_cast<Time::duration>(topology_test::now + 1h);
     annotations.downtimes[key(name)] = {.key = key(name), .owner = "ann", .reason = "new disk", .ends_at = end};
   }
 
-  api::ClusterReadiness readiness() {
+  ClusterReadiness readiness() {
     const FleetView view{std::make_shared<const topology::Topology>(fleet.build()),
-                         std::make_shared<const state::Annotations>(annotations), topology_test::now};
-    const auto policy = analysis_policy(configuration);
-    const ReadinessFacts facts{view,     configuration, policy, recoveries, recent_recoveries,
-                               settings, state_server,  stores};
+                         std::make_shared<const Annotations>(annotations), topology_test::now};
+    const auto policy = orchestrator::supervisor_policy(configuration);
+    const ReadinessFacts facts{view, policy, recoveries, recent_recoveries, settings, state_server, stores};
     return readiness_of(view.topology->cluster_of(topology_test::node(*view.topology, "db1")), facts);
   }
 
   Fleet fleet;
-  state::Annotations annotations;
-  Configuration configuration;
+  Annotations annotations;
+  orchestrator::Configuration configuration;
   GlobalRecoveries recoveries = GlobalRecoveries::enabled;
-  std::vector<state::Recovery> recent_recoveries;
+  std::vector<Recovery> recent_recoveries;
   SettingsByServer settings;
   std::optional<topology::ServerIdentity> state_server;
-  std::vector<api::StoreHealth> stores;
+  std::vector<StoreHealth> stores;
 };
 
 // "ready db2", then "; severity kind host" for each point.
-std::string summary(const api::ClusterReadiness& readiness) {
+std::string summary(const ClusterReadiness& readiness) {
   std::string text = readiness.is_ready() ? "ready" : "not ready";
   text += readiness.successor ? " " + readiness.successor->hostname : "";
   for (const auto& point : readiness.points) {
@@ -120,7 +119,9 @@ TEST_CASE("What people have decided keeps a cluster from failing over") {
       {"no filter names it", [](World& world) { world.configuration.recovery.master_cluster_filters.clear(); },
        "not ready db2; prevents filter"},
       {"the master's name is ignored",
-       [](World& world) { world.configuration.recovery.ignore_hostname_filters = {*Pattern::compile("db1").pattern}; },
+       [](World& world) {
+         world.configuration.recovery.ignore_hostname_filters = {*orchestrator::Pattern::compile("db1").pattern};
+       },
        "not ready db2; prevents filter db1"},
       {"the master is downtimed", [](World& world) { world.downtime("db1"); }, "not ready db2; prevents downtime"},
       {"it was recovered a moment ago, and another one, too",
@@ -136,7 +137,7 @@ TEST_CASE("What people have decided keeps a cluster from failing over") {
 
 TEST_CASE("Somebody must be there who can take the master's place") {
   const auto rule_out = [](World& world, const std::string& name) {
-    const auto later = std::chrono::time_point_cast<state::Time::duration>(topology_test::now + 1h);
+    const auto later = std::chrono::time_point_cast<Time::duration>(topology_test::now + 1h);
     world.annotations.candidates[key(name)] = {key(name), topology::PromotionRule::must_not, {}, later};
   };
   check({
@@ -268,7 +269,7 @@ TEST_CASE("A master that was replaced is nothing that should fail over") {
   world.fleet.check("db8").last_check_valid = false;
   const auto is_left = [&](const std::string& name) {
     const FleetView view{std::make_shared<const topology::Topology>(world.fleet.build()),
-                         std::make_shared<const state::Annotations>(world.annotations), topology_test::now};
+                         std::make_shared<const Annotations>(world.annotations), topology_test::now};
     return is_left_behind(topology_test::cluster(*view.topology, name), view);
   };
   CHECK(is_left("db8"));
@@ -332,4 +333,4 @@ TEST_CASE("A persisted read_only is named, since the option file cannot override
   CHECK(world.readiness().points.at(0).remedy == "SET PERSIST_ONLY read_only = ON");
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

@@ -1,16 +1,16 @@
 // What the next leader reads of the journal that this one has written.
-#include "recovery/recovery_history.hpp"
+#include "policy/recovery_history.hpp"
 
 #include "catch.hpp"
-#include "recovery/replicated_journal.hpp"
+#include "supervisor/stored_journal.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using topology::recovery::Step;
 
-state::RecoveryStep step(std::string name, std::string phase, std::string record = "{}") {
-  state::RecoveryStep step;
+RecoveryStep step(std::string name, std::string phase, std::string record = "{}") {
+  RecoveryStep step;
   step.name = std::move(name);
   step.phase = std::move(phase);
   step.record = std::move(record);
@@ -50,4 +50,4 @@ TEST_CASE("The next leader reads what an operator asked for") {
   CHECK(read_order({step("freeze", "begins")}).is_automatic());
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

@@ -1,9 +1,9 @@
 // How soon the next automatic recovery may begin.
-#include "recovery/recovery_pace.hpp"
+#include "policy/recovery_pace.hpp"
 
 #include "catch.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using namespace std::chrono_literals;
@@ -63,4 +63,4 @@ TEST_CASE("Proven failures neither count nor wait, unless a limit is set") {
   CHECK_FALSE(pace.reason_to_wait(start, Evidence::proof).empty());
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

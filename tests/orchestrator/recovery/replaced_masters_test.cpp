@@ -1,10 +1,10 @@
 // How long an old master counts as replaced.
-#include "recovery/replaced_masters.hpp"
+#include "policy/replaced_masters.hpp"
 
 #include "catch.hpp"
 #include "fleet.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using topology_test::Fleet;
@@ -91,4 +91,4 @@ TEST_CASE("While the recovery runs the old master is being replaced, whatever it
   CHECK(replaced.contains(key("db1")));
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

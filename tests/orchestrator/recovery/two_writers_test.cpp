@@ -1,9 +1,10 @@
 // Two masters that replicate from each other, in two data centers, and both take writes: who takes over from one.
 #include "catch.hpp"
 #include "fleet.hpp"
-#include "recovery/planning.hpp"
+#include "policy/planning.hpp"
+#include "settings/recovery_policies.hpp"
 
-namespace orchestrator {
+namespace topology::supervisor {
 namespace {
 
 using topology_test::key;
@@ -24,25 +25,25 @@ topology_test::Fleet two_writers() {
   return fleet;
 }
 
-topology::recovery::Choice choose(topology_test::Fleet fleet, const Configuration& configuration) {
-  const FleetView view{std::make_shared<const topology::Topology>(fleet.build()),
-                       std::make_shared<const state::Annotations>(), topology_test::now};
+topology::recovery::Choice choose(topology_test::Fleet fleet, const orchestrator::Configuration& configuration) {
+  const FleetView view{std::make_shared<const topology::Topology>(fleet.build()), std::make_shared<const Annotations>(),
+                       topology_test::now};
   topology::Finding finding;
   finding.key = key("db1");
   finding.recovery = topology::RecoveryKind::co_master;
-  return planned_choice(view, {finding, configuration.recovery, {}}, configuration, {});
+  return planned_choice(view, {finding, orchestrator::supervisor_policy(configuration), {}}, {});
 }
 
 }  // namespace
 
 TEST_CASE("Who takes writes already takes them all, whether or not any replica may follow") {
-  Configuration configuration;
+  orchestrator::Configuration configuration;
   configuration.recovery.co_master_must_promote_other_co_master = GENERATE(true, false);
   CHECK(choose(two_writers(), configuration).successor == key("db2"));
 }
 
 TEST_CASE("Of two masters of which one takes writes any replica may follow, if the setting says so") {
-  Configuration configuration;
+  orchestrator::Configuration configuration;
   auto fleet = two_writers();
   fleet["db2"].read_only = true;
   CHECK(choose(fleet, configuration).successor == key("db2"));
@@ -51,7 +52,7 @@ TEST_CASE("Of two masters of which one takes writes any replica may follow, if t
 }
 
 TEST_CASE("A writer that may not take over is named before anything is changed") {
-  Configuration configuration;
+  orchestrator::Configuration configuration;
   configuration.recovery.co_master_must_promote_other_co_master = false;
   configuration.recovery.prevent_cross_data_center = true;
   CHECK(
@@ -60,4 +61,4 @@ TEST_CASE("A writer that may not take over is named before anything is changed")
       "fra and PreventCrossDataCenterMasterFailover is on (--force overrides that)");
 }
 
-}  // namespace orchestrator
+}  // namespace topology::supervisor

@@ -42,7 +42,7 @@ http::Router make_router(const std::shared_ptr<const ApiServices>& services, con
   add_record_routes(routes, paths);
   add_recovery_routes(routes);
   add_recovery_record_routes(routes);
-  add_rejoin_routes(routes);
+  add_operation_routes(routes);
   add_store_routes(routes);
   add_tag_routes(routes, paths);
   if (paths.status_endpoint == usual_status_endpoint) {

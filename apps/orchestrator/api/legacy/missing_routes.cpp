@@ -1,4 +1,4 @@
-// The names of routes that are still to come.
+// The routes of the Go program that are not supported, each with its alternative.
 #include "api/legacy/missing_routes.hpp"
 
 #include <array>
@@ -9,34 +9,40 @@
 namespace orchestrator::api {
 namespace {
 
-// First words of paths below /api/. A route that is added is taken out here.
-// clang-format off
-constexpr auto names = std::to_array<std::string_view>({
-    // moving replicas
-    "relocate", "relocate-below", "relocate-replicas", "regroup-replicas", "move-up", "move-up-replicas",
-    "move-below", "move-equivalent", "move-gtid", "repoint", "repoint-replicas", "make-co-master", "take-siblings",
-    "take-master", "master-equivalent", "regroup-replicas-bls", "move-below-gtid", "move-replicas-gtid",
-    "regroup-replicas-gtid", "match", "match-below", "match-up", "match-replicas", "match-up-replicas",
-    "regroup-replicas-pgtid", "make-master", "make-local-master", "graceful-master-takeover",
-    "graceful-master-takeover-auto",
-    // replication of one server
-    "enable-gtid", "disable-gtid", "locate-gtid-errant", "gtid-errant-reset-master", "gtid-errant-inject-empty",
-    "skip-query", "start-replica", "restart-replica", "stop-replica", "stop-replica-nice", "reset-replica",
-    "change-master-credentials", "detach-replica", "detach-replica-master-host", "reattach-replica",
-    "reattach-replica-master-host", "flush-binary-logs", "purge-binary-logs", "restart-replica-statements",
-    "enable-semi-sync-master", "disable-semi-sync-master", "enable-semi-sync-source", "disable-semi-sync-source",
-    "enable-semi-sync-replica", "disable-semi-sync-replica", "delay-replication", "can-replicate-from",
-    "can-replicate-from-gtid", "set-read-only", "set-writeable", "kill-query", "last-pseudo-gtid",
-    // the server itself
-    "cluster-osc-replicas", "grab-election", "hostname-resolve-cache", "reset-hostname-resolve-cache",
-    "reload-cluster-alias", "backend-query-metrics-raw", "backend-query-metrics-aggregated",
-    "write-buffer-metrics-raw", "write-buffer-metrics-aggregated",
-    // agents
-    "agents", "agent", "agent-umount", "agent-mount", "agent-create-snapshot", "agent-removelv", "agent-mysql-stop",
-    "agent-mysql-start", "agent-custom-command", "agent-seed", "agent-active-seeds", "agent-recent-seeds", "seeds",
-    "agent-seed-details", "agent-seed-states", "agent-abort-seed",
+struct Unsupported {
+  std::string_view name;  // the first word of the path below /api/
+  std::string_view alternative;
+};
+
+constexpr std::string_view no_agents =
+    "is not supported: there are no agents; provision servers with the clone plugin, XtraBackup or mariadb-backup";
+constexpr std::string_view other_metrics = "is not supported: /metrics has the latency of the state database";
+
+constexpr auto unsupported_routes = std::to_array<Unsupported>({
+    {"regroup-replicas-bls", "is not supported: binlog servers are not moved; use regroup-replicas"},
+    {"reload-cluster-alias", "has been retired: aliases are read at each probe"},
+    {"grab-election", "is not supported: use reelect, or raft-yield with the node's name"},
+    {"backend-query-metrics-raw", other_metrics},
+    {"backend-query-metrics-aggregated", other_metrics},
+    {"write-buffer-metrics-raw", other_metrics},
+    {"write-buffer-metrics-aggregated", other_metrics},
+    {"agents", no_agents},
+    {"agent", no_agents},
+    {"agent-umount", no_agents},
+    {"agent-mount", no_agents},
+    {"agent-create-snapshot", no_agents},
+    {"agent-removelv", no_agents},
+    {"agent-mysql-stop", no_agents},
+    {"agent-mysql-start", no_agents},
+    {"agent-custom-command", no_agents},
+    {"agent-seed", no_agents},
+    {"agent-active-seeds", no_agents},
+    {"agent-recent-seeds", no_agents},
+    {"seeds", no_agents},
+    {"agent-seed-details", no_agents},
+    {"agent-seed-states", no_agents},
+    {"agent-abort-seed", no_agents},
 });
-// clang-format on
 
 // The same path with none to six values behind it, more than any route has.
 void add_with_values(http::Router& router, std::string pattern, const http::Handler& handler) {
@@ -47,16 +53,14 @@ void add_with_values(http::Router& router, std::string pattern, const http::Hand
   }
 }
 
-// As it was called before; "" when it never had another name.
-std::string old_name(std::string_view name) {
-  if (name == "take-siblings") return "enslave-siblings";
-  if (name == "take-master") return "enslave-master";
-  constexpr std::string_view word = "replica";
-  const auto at = name.find(word);
-  return at == std::string_view::npos ? std::string() : std::string(name).replace(at, word.size(), "slave");
-}
-
 }  // namespace
+
+std::string with_slave(std::string_view name) {
+  constexpr std::string_view word = "-replica";
+  const auto at = name.find(word);
+  const bool has_word = at != std::string_view::npos && !name.substr(at + word.size()).starts_with('t');
+  return has_word ? std::string(name).replace(at, word.size(), "-slave") : std::string();
+}
 
 void add_missing_routes(http::Router& router, const std::shared_ptr<const ApiServices>& services,
                         const std::string& url_prefix) {
@@ -65,13 +69,13 @@ void add_missing_routes(http::Router& router, const std::shared_ptr<const ApiSer
       return Envelope(services->settings()->message_prefix).error(message);
     });
   };
-  const std::string absent = " is not available in this release";
-  for (const std::string_view name : names) {
-    for (const std::string& word : {std::string(name), old_name(name)}) {
-      if (!word.empty()) add_with_values(router, url_prefix + "/api/" + word, saying(word + absent));
+  for (const auto& [name, alternative] : unsupported_routes) {
+    for (const std::string& word : {std::string(name), with_slave(name)}) {
+      if (!word.empty())
+        add_with_values(router, url_prefix + "/api/" + word, saying(word + " " + std::string(alternative)));
     }
   }
-  add_with_values(router, url_prefix + "/debug", saying("debug" + absent));
+  add_with_values(router, url_prefix + "/debug", saying("debug is not supported: use /metrics"));
 }
 
 }  // namespace orchestrator::api

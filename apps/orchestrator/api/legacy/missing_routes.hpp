@@ -1,4 +1,4 @@
-// Answers for paths that the interface has had and that this release does not have yet.
+// Answers for paths that the interface has had and that are not supported.
 #pragma once
 
 #include <memory>
@@ -7,6 +7,9 @@
 #include "api/services.hpp"
 
 namespace orchestrator::api {
+
+// "stop-slave" for "stop-replica"; "" for a name without that word.
+[[nodiscard]] std::string with_slave(std::string_view name);
 
 // Each says so in an error envelope; /debug too. To be added after all other routes, which come first where both fit.
 void add_missing_routes(http::Router& router, const std::shared_ptr<const ApiServices>& services,

@@ -1,0 +1,164 @@
+// The routes of planned operations, made from their table, with the legacy answers.
+#include "api/instance_document.hpp"
+#include "api/legacy/missing_routes.hpp"
+#include "api/operation_order.hpp"
+#include "api/plan_json.hpp"
+#include "api/recovery_json.hpp"
+#include "api/request_values.hpp"
+
+namespace orchestrator::api {
+
+namespace {
+
+namespace asio = boost::asio;
+namespace operations = topology::operations;
+using http::RequestContext;
+using http::Response;
+using operations::Given;
+using operations::OperationRow;
+using operations::Report;
+
+std::string moved_replicas_json(const Call& call, const Report& report) {
+  std::vector<topology::NodeIndex> moved;
+  for (const auto& replica : report.replicas) {
+    if (const auto index = call.topology->find(replica.key); index && replica.error.empty()) {
+      moved.push_back(*index);
+    }
+  }
+  return instances_json(*call.topology, moved, call.view);
+}
+
+std::string equivalents_json(const Report& report) {
+  JsonWriter out;
+  out.begin_array();
+  for (std::size_t at = 0; at < std::min(report.replicas.size(), report.lines.size()); ++at) {
+    const auto coordinates = topology::parse_binlog_coordinates(report.lines[at]);
+    if (coordinates) {
+      write_key(out.begin_object().key("Key"), report.replicas[at].key);
+      out.key("Coordinates")
+          .begin_object()
+          .key("LogFile")
+          .text(coordinates->file)
+          .key("LogPos")
+          .number(coordinates->position);
+      out.key("Type").number(0).end_object().end_object();
+    }
+  }
+  return out.end_array().take();
+}
+
+std::string legacy_details(const Call& call, const OperationOrder& order, const Report& report) {
+  using operations::Answer;
+  const auto& request = order.request;
+  const auto index = call.topology->find(request.instance);
+  switch (order.row->answer) {
+    case Answer::instance:
+    case Answer::moved:
+      return index ? instance_json(*call.topology, *index, call.view) : "null";
+    case Answer::instances:
+      return moved_replicas_json(call, report);
+    case Answer::yes_or_no:
+      return key_json(request.destination.value_or(request.instance));
+    case Answer::destination_key:
+    case Answer::source_key:
+    case Answer::promoted:
+      return key_json(report.successor.value_or(request.destination.value_or(request.instance)));
+    case Answer::value:
+      return std::to_string(id_of(request.value).value_or(0));
+    case Answer::lines:
+      return texts_json(report.lines);
+    case Answer::marker:
+      return JsonWriter().text(report.lines.empty() ? "" : report.lines.front()).take();
+    case Answer::equivalents:
+      return equivalents_json(report);
+    case Answer::recovery:
+      break;
+  }
+  return "null";
+}
+
+asio::awaitable<std::string> takeover_json(const ApiServices& services, std::string uid) {
+  state::RecoveryQuery query;
+  query.uid = std::move(uid);
+  const auto found = co_await services.operators.recoveries(std::move(query));
+  const Call call(services);
+  co_return found && !found->empty() ? recovery_json(found->front(), {call.view.now, call.settings->recovery_block})
+                                     : "null";
+}
+
+asio::awaitable<Response> operate(const ApiServices& services, RequestContext context, const OperationRow& row) {
+  if (context.request.method == http::Method::head) {  // some clients look first whether a path is there
+    co_return json_response("");
+  }
+  const auto order = read_order(Call(services), row, context);
+  const auto wants_report = is_set(context.request.query, "report");
+  if (!order || !wants_report) {
+    co_return Call(services).envelope.error(order ? wants_report.error().context : order.error().context);
+  }
+  const auto answer = co_await perform(services, *order, context.user);
+  const Call call(services);
+  if (!answer) {
+    co_return call.envelope.error(answer.error().message());
+  }
+  const auto& report = answer->result.report;
+  const bool is_rejoin = row.kind == operations::Kind::rejoin;  // its dry run is older than the reports
+  std::string details = "null";
+  if (*wants_report || (order->mode == RunMode::dry_run && !is_rejoin)) {
+    details = answer_json(call, *order, *answer);
+  } else if (!answer->result.recovery_uid.empty()) {
+    details = co_await takeover_json(services, answer->result.recovery_uid);
+  } else if (answer->is_ok || report.end == operations::End::partial) {
+    details = legacy_details(call, *order, report);
+  } else if (!report.lines.empty()) {
+    details = texts_json(report.lines);
+  }
+  co_return answer->is_ok ? call.envelope.ok(answer->message, details) : call.envelope.error(answer->message, details);
+}
+
+// What follows the operation's name.
+std::vector<std::string> paths_of(const OperationRow& row) {
+  using operations::Value;
+  std::vector<std::string> subjects{"/:host/:port"};
+  if (row.kind == operations::Kind::takeover) {
+    subjects.emplace_back("/:clusterHint");
+  }
+  const auto* const value = row.value != Given::required || row.value_kind == Value::statement ? ""
+                            : row.value_kind == Value::coordinates                             ? "/:logFile/:logPos"
+                                                                                               : "/:value";
+  std::vector<std::string> paths;
+  for (const auto& subject : subjects) {
+    if (row.destination != Given::required) {
+      paths.push_back(subject + value);
+    }
+    if (row.destination != Given::none) {
+      paths.push_back(subject + "/:designatedHost/:designatedPort" + value);
+    }
+  }
+  return paths;
+}
+
+}  // namespace
+
+void add_operation_routes(RouteTable& routes) {
+  for (const auto& row : operations::table) {
+    const auto handler = [&row](const ApiServices& services, RequestContext context) {
+      return operate(services, std::move(context), row);
+    };
+    // The others show the content of logs, or hold a connection to the server.
+    const bool is_public = row.kind == operations::Kind::can_replicate || row.kind == operations::Kind::errant_locate;
+    const auto access = is_public ? http::Access::anyone : http::Access::authorized;
+    const auto effect = row.changes_servers() ? http::Effect::writes : http::Effect::reads;
+    for (const auto& name :
+         {std::string(row.name), std::string(row.synonym), with_slave(row.name), with_slave(row.synonym)}) {
+      for (const auto& path : name.empty() ? std::vector<std::string>() : paths_of(row)) {
+        routes.add_async(name + path, access, effect, handler);
+      }
+    }
+  }
+  routes.read("running-operations", [](const Call& call, const RequestContext&) {
+    return call.envelope.ok("", running_json(call.services.operations.running()));
+  });
+  add_schema_change_routes(routes);
+}
+
+}  // namespace orchestrator::api

@@ -1,0 +1,143 @@
+// The operation's row says which arguments there are.
+#include "api/operation_order.hpp"
+
+#include "api/addressing.hpp"
+#include "api/audit_line.hpp"
+#include "api/plan_json.hpp"
+#include "api/request_values.hpp"
+#include "configuration/pattern.hpp"
+#include "logging/log_text.hpp"
+
+namespace orchestrator::api {
+
+namespace operations = topology::operations;
+using topology::InstanceKey;
+using topology::Result;
+
+namespace {
+
+topology::Error bad_order(std::string reason) {
+  return topology::make_error(topology::Errc::invalid_argument, std::move(reason));
+}
+
+Result<InstanceKey> discovered_key(const Call& call, const std::string& host, const std::string& port) {
+  http::PathParameters parameters;
+  parameters.add("host", host);
+  parameters.add("port", port);
+  auto key = instance_key(parameters, call.services.fleet, *call.topology);
+  if (key && !call.topology->find(*key)) {
+    return bad_order("Cannot read instance: " + key->to_string());
+  }
+  return key;
+}
+
+Result<InstanceKey> master_to_replace(const Call& call, const http::PathParameters& parameters) {
+  const auto index = cluster_index(parameters, call.services.fleet, *call.topology);
+  if (!index) {
+    return index.error();
+  }
+  const auto& cluster = call.topology->cluster(*index);
+  return call.topology->node(call.topology->writable_master(cluster).value_or(cluster.root)).key();
+}
+
+Result<void> read_options(const http::RequestContext& context, OperationOrder& order) {
+  const auto& query = context.request.query;
+  bool is_dry_run = false;
+  for (const auto& [name, flag] : {std::pair("dry-run", &is_dry_run), std::pair("force", &order.request.force),
+                                   std::pair("accept-data-loss", &order.request.accept_data_loss)}) {
+    const auto given = is_set(query, name);
+    if (!given) {
+      return given.error();
+    }
+    *flag = *given;
+  }
+  order.mode = is_dry_run ? RunMode::dry_run : RunMode::carry_out;
+  if (order.request.accept_data_loss && order.row->kind == operations::Kind::rejoin) {
+    return bad_order("a server cannot rejoin with transactions that its master lacks; nothing was done");
+  }
+  order.request.tag = query_value(context, "tag").substr(0, 100);
+  if (const auto channel = query.find("channel"); channel != query.end()) {
+    order.request.channel = channel->second;
+  }
+  const auto& text = query_value(context, "pattern");
+  if (text.empty()) {
+    return {};
+  }
+  if (order.row->scope != operations::Scope::replicas) {
+    return bad_order(std::string(order.row->name) + " takes no pattern");
+  }
+  auto compiled = Pattern::compile(text);
+  if (!compiled.pattern) {
+    return bad_order("pattern: " + compiled.error);
+  }
+  order.request.selects = [pattern = std::move(*compiled.pattern)](const InstanceKey& key) {
+    return pattern.matches(key.to_string());
+  };
+  return {};
+}
+
+}  // namespace
+
+Result<OperationOrder> read_order(const Call& call, const operations::OperationRow& row,
+                                  const http::RequestContext& context) {
+  const auto& path = context.parameters;
+  const auto instance = row.kind == operations::Kind::takeover ? master_to_replace(call, path)
+                                                               : discovered_key(call, path["host"], path["port"]);
+  if (!instance) {
+    return instance.error();
+  }
+  OperationOrder order{&row, {row.name, *instance}};
+  if (path.has("designatedHost")) {
+    const auto destination = discovered_key(call, path["designatedHost"], path["designatedPort"]);
+    if (!destination) {
+      return destination.error();
+    }
+    order.request.destination = *destination;
+  }
+  const bool has_q = row.value_kind == operations::Value::statement && !query_value(context, "q").empty();
+  order.request.value = path.has("value")     ? path["value"]
+                        : path.has("logFile") ? path["logFile"] + ":" + path["logPos"]
+                                              : query_value(context, has_q ? "q" : "value");
+  if (const auto read = read_options(context, order); !read) {
+    return read.error();
+  }
+  return order;
+}
+
+boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& services, OperationOrder order,
+                                                        std::string user) {
+  const Call before(services, std::move(user));
+  auto result = co_await services.operations.run(order.request, order.mode);
+  if (!result) {
+    co_return result.error();
+  }
+  OperationAnswer answer{std::move(*result), false, {}};
+  const auto& report = answer.result.report;
+  answer.is_ok = report.end == operations::End::done || (report.is_promoted && report.end == operations::End::partial);
+  answer.message = report.message;
+  if (order.mode == RunMode::dry_run) {
+    answer.message.insert(0, "Dry run, nothing was changed: ");
+  } else if (order.row->changes_servers() && report.end != operations::End::refused) {
+    const auto outcome =
+        report.end == operations::End::done ? std::string() : std::string(to_string(report.end)) + ": ";
+    const auto successor =
+        report.is_promoted && report.successor ? " to " + report.successor->to_string() : std::string();
+    auto line = audit_line(before, order.request.operation, order.request.instance,
+                           log_text(outcome + report.message + successor + (order.request.force ? " (forced)" : "")));
+    co_await record_audit(services, std::move(line));
+  }
+  co_return answer;
+}
+
+std::string answer_json(const Call& call, const OperationOrder& order, const OperationAnswer& answer) {
+  const auto& report = answer.result.report;
+  const auto moved = std::ranges::find(report.replicas, order.request.instance, &operations::ReplicaResult::key);
+  const auto index = call.topology->find(order.request.instance);
+  const auto master = index ? call.topology->node(*index).master : std::nullopt;
+  const auto source = moved != report.replicas.end() ? moved->source
+                      : master                       ? call.topology->node(*master).key()
+                                                     : InstanceKey();
+  return report_json(order.request, source, report);
+}
+
+}  // namespace orchestrator::api

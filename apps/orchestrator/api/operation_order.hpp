@@ -1,0 +1,33 @@
+// Reads, runs and audits a planned operation, for both APIs.
+#pragma once
+
+#include "api/route_table.hpp"
+#include "topology/operations/table.hpp"
+
+namespace orchestrator::api {
+
+struct OperationOrder {
+  const topology::operations::OperationRow* row = nullptr;
+  topology::operations::Request request;
+  RunMode mode = RunMode::carry_out;
+};
+
+// From :host/:port or :clusterHint, :designatedHost/:designatedPort and :value (or :logFile/:logPos), and from the
+// query. Errors: an unknown instance, or an option that the operation does not have.
+[[nodiscard]] topology::Result<OperationOrder> read_order(const Call& call,
+                                                          const topology::operations::OperationRow& row,
+                                                          const http::RequestContext& context);
+
+struct OperationAnswer {
+  topology::supervisor::OperationResult result;
+  bool is_ok = false;  // also of a takeover that has promoted with errors
+  std::string message;
+};
+
+[[nodiscard]] boost::asio::awaitable<topology::Result<OperationAnswer>> perform(const ApiServices& services,
+                                                                                OperationOrder order, std::string user);
+
+// report_json() with the instance's present source.
+[[nodiscard]] std::string answer_json(const Call& call, const OperationOrder& order, const OperationAnswer& answer);
+
+}  // namespace orchestrator::api

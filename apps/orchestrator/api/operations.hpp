@@ -1,0 +1,28 @@
+// What the routes need to run planned operations.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <utility>
+
+#include "topology/error.hpp"
+#include "topology/supervisor/order.hpp"
+
+namespace orchestrator::api {
+
+enum class RunMode { carry_out, dry_run };
+
+// Called on the server's executor. Unless they are overridden, the functions answer for a server that changes nothing.
+class Operations {
+ public:
+  virtual ~Operations() = default;
+
+  // See topology::Supervisor::run(). Errors: this node does not lead.
+  virtual boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
+      topology::operations::Request request, RunMode mode);
+  [[nodiscard]] virtual std::vector<topology::supervisor::RunningOperation> running() const { return {}; }
+};
+
+// Lives as long as the program.
+[[nodiscard]] Operations& no_operations() noexcept;
+
+}  // namespace orchestrator::api

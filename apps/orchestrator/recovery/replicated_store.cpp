@@ -1,0 +1,86 @@
+// Journals of planned operations are rows of the key-value table, which earlier releases replicate and ignore.
+#include "recovery/replicated_store.hpp"
+
+namespace orchestrator {
+
+namespace asio = boost::asio;
+namespace supervisor = topology::supervisor;
+
+namespace {
+
+constexpr std::string_view journal_prefix = "operation/";
+
+class StateView final : public supervisor::StoreView {
+ public:
+  explicit StateView(state::State& state) : state_(state) {}
+
+  state::Result<std::vector<state::Recovery>> recoveries(const state::RecoveryQuery& query) override {
+    return state_.recoveries(query);
+  }
+  state::Result<std::vector<state::RecoveryStep>> steps(const std::string& recovery_uid) override {
+    return state_.steps(recovery_uid);
+  }
+  state::Result<bool> recoveries_disabled() override { return state_.recoveries_disabled(); }
+  state::Result<std::map<std::string, std::string>> journals() override {
+    const auto rows = state_.all<state::KeyValue>();
+    if (!rows) {
+      return rows.error();
+    }
+    std::map<std::string, std::string> found;
+    for (const auto& row : *rows) {
+      if (row.key.starts_with(journal_prefix)) {
+        found.emplace(row.key.substr(journal_prefix.size()), row.value);
+      }
+    }
+    return found;
+  }
+
+ private:
+  state::State& state_;
+};
+
+struct StateCommand {
+  state::Command operator()(supervisor::SaveJournal& save) const {
+    auto key = std::string(journal_prefix) + save.uid;
+    if (save.text.empty()) {
+      return state::DeleteKeyValue{std::move(key)};
+    }
+    return state::PutKeyValue{{std::move(key), std::move(save.text)}};
+  }
+  template <class Command>
+  state::Command operator()(Command& command) const {
+    return std::move(command);
+  }
+};
+
+}  // namespace
+
+asio::awaitable<state::Result<state::Answers>> ReplicatedStore::apply(std::vector<supervisor::Command> commands) {
+  std::vector<state::Command> converted;
+  bool changes_annotations = false;
+  for (auto& command : commands) {
+    changes_annotations = changes_annotations || std::holds_alternative<state::BeginDowntime>(command) ||
+                          std::holds_alternative<state::EndDowntime>(command);
+    converted.push_back(std::visit(StateCommand(), command));
+  }
+  return changes_annotations ? operators_.apply(std::move(converted))
+                             : state_.apply(std::move(converted), group::Repetition::harmless, group::Proposer::leader);
+}
+
+asio::awaitable<state::Result<void>> ReplicatedStore::read(std::function<void(supervisor::StoreView&)> reader) {
+  return state_.ask([reader = std::move(reader)](state::State& state) {
+    StateView view(state);
+    reader(view);
+    return state::Result<void>();
+  });
+}
+
+asio::awaitable<state::Result<void>> ReplicatedStore::yield_leadership() {
+  const auto yielded = co_await state_.yield_leadership();
+  if (!yielded) {
+    co_return state::Error{yielded.error().code, yielded.error().context};
+  }
+  co_return state::Result<void>();
+}
+
+}  // namespace orchestrator

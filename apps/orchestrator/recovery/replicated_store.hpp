@@ -1,0 +1,30 @@
+// Keeps the supervisor's records in the replicated state.
+#pragma once
+
+#include "api/services.hpp"
+#include "group/state_client.hpp"
+#include "topology/supervisor/store.hpp"
+
+namespace orchestrator {
+
+// What it refers to outlives it.
+class ReplicatedStore final : public topology::supervisor::OperationStore {
+ public:
+  ReplicatedStore(StateClient& state, api::OperatorStore& operators) : state_(state), operators_(operators) {}
+
+  boost::asio::awaitable<state::Result<state::Answers>> apply(
+      std::vector<topology::supervisor::Command> commands) override;
+  boost::asio::awaitable<state::Result<void>> read(
+      std::function<void(topology::supervisor::StoreView&)> reader) override;
+  [[nodiscard]] topology::supervisor::AnnotationsPtr annotations() const override { return operators_.annotations(); }
+  [[nodiscard]] bool leads() const override { return state_.leads(); }
+  [[nodiscard]] std::uint64_t term() const override { return state_.term(); }
+  boost::asio::awaitable<bool> still_leads() override { return state_.still_leads(); }
+  boost::asio::awaitable<state::Result<void>> yield_leadership() override;
+
+ private:
+  StateClient& state_;
+  api::OperatorStore& operators_;
+};
+
+}  // namespace orchestrator

@@ -1,0 +1,64 @@
+// Recoveries that an operator orders are audited by their routes.
+#include "recovery/supervisor_events.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+
+#include "logging/log.hpp"
+#include "logging/log_text.hpp"
+
+namespace orchestrator {
+
+namespace supervisor = topology::supervisor;
+
+namespace {
+
+state::Command automatic_recovery_line(const topology::Finding& finding,
+                                       const topology::recovery::RecoveryReport& report) {
+  const auto outcome = report.successful() && report.successor
+                           ? "recovered by " + report.successor->to_string()
+                           : fmt::format("not recovered ({})", to_string(report.end));
+  return state::RecordAudit{
+      {.at = supervisor::stored_now(),
+       .type = "automatic-recovery",
+       .key = finding.key,
+       .cluster_name = finding.cluster.name,
+       .message = log_text(fmt::format("{}: {}; recovery {}", to_string(finding.code), outcome, report.uid)),
+       .cluster_id = finding.cluster.id}};
+}
+
+boost::asio::awaitable<void> audit_in_background(api::OperatorStore& operators, std::vector<state::Command> lines) {
+  const auto written = co_await operators.apply(std::move(lines));
+  if (!written) {
+    spdlog::warn("cannot audit a recovery: {}", written.error().message());
+  }
+}
+
+}  // namespace
+
+void log_supervisor(supervisor::LogLevel level, const supervisor::LogFields& fields, const std::string& text) {
+  constexpr std::array levels{spdlog::level::info, spdlog::level::warn, spdlog::level::err};
+  log(levels.at(static_cast<std::size_t>(level)), {fields.cluster, fields.instance, fields.recovery_uid}, text);
+}
+
+supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executor& executor, Metrics& metrics,
+                                               api::OperatorStore& operators) {
+  supervisor::SupervisorEvents events;
+  events.on_log = log_supervisor;
+  events.on_analyzed = [&metrics](const auto& findings, auto lasted) { metrics.fleet_analysed(findings, lasted); };
+  events.on_recovery_begun = [&metrics](const topology::Finding& finding) { metrics.recovery_begun(finding); };
+  events.on_recovery_ended = [executor, &metrics, &operators](const topology::Finding& finding,
+                                                              const topology::recovery::RecoveryReport& report,
+                                                              bool is_automatic) {
+    metrics.recovery_ended(finding, report);
+    if (is_automatic && report.epoch != 0 && report.end != topology::recovery::RecoveryEnd::unfinished) {
+      boost::asio::co_spawn(executor, audit_in_background(operators, {automatic_recovery_line(finding, report)}),
+                            boost::asio::detached);
+    }
+  };
+  return events;
+}
+
+}  // namespace orchestrator

@@ -1,0 +1,80 @@
+// Watches the masters of a fleet, replaces those that die, keeps old masters fenced, and runs planned operations.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include "topology/discovery.hpp"
+#include "topology/supervisor/order.hpp"
+#include "topology/supervisor/policy.hpp"
+#include "topology/supervisor/ports.hpp"
+
+namespace topology::supervisor {
+
+// What a recovery would do now.
+struct RecoveryPlan {
+  Finding finding;
+  bool is_hypothetical = false;     // the server has not failed
+  std::vector<Blocker> obstacles;   // why it does not start by itself
+  recovery::RecoveryReport report;  // of the recovery on a model of the servers, without hooks
+  std::vector<operations::Statement> statements;
+  std::string tree;  // the cluster afterwards
+};
+
+// One object serves one term of leadership. Confined to the discovery's executor, which must run one handler at a time.
+// Work that has begun goes on when its caller is cancelled.
+class Supervisor {
+ public:
+  Supervisor(boost::asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy,
+             SupervisorPorts ports);
+  ~Supervisor();
+  Supervisor(const Supervisor&) = delete;
+  Supervisor& operator=(const Supervisor&) = delete;
+
+  // Finishes or undoes what the store has as interrupted; then recovers, fences and rejoins automatically.
+  void lead();
+  // For good. Work that has begun goes on for as long as the store says that this program leads.
+  void stop();
+  void reconfigure(SupervisorPolicy policy);
+  // Analyzes now instead of within a second.
+  void fleet_has_changed();
+
+  enum class Healthy { left_out, included };
+  // What is wrong now, downtimed instances included.
+  [[nodiscard]] std::vector<Finding> findings(Healthy healthy = Healthy::left_out) const;
+  // Another server has taken its place, and it has not been seen as a replica, or read-only, since.
+  [[nodiscard]] bool is_replaced(const InstanceKey& instance) const;
+  // The outcomes so far and the running steps of this program's recoveries, without ids.
+  [[nodiscard]] std::vector<RecoveryStep> live_steps() const;
+  [[nodiscard]] std::vector<RunningOperation> running() const;
+
+  // Ignores filters, downtimes, earlier recoveries and the global switch. Returns when the hooks have ended.
+  // Errors: the server needs no recovery, or one of its cluster is running.
+  [[nodiscard]] boost::asio::awaitable<Result<recovery::RecoveryReport>> recover(InstanceKey failed,
+                                                                                 RecoveryOrder order);
+  // The same as a dry run.
+  [[nodiscard]] boost::asio::awaitable<Result<RecoveryPlan>> plan(InstanceKey failed, RecoveryOrder order);
+  // The plan for the cluster's worst failure, or else for the death of its master. Errors: it has no replicas.
+  [[nodiscard]] boost::asio::awaitable<Result<RecoveryPlan>> explain(ClusterId cluster);
+
+  // Waits for other operations on the same servers. A failover of the cluster cancels it, or refuses it.
+  [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request);
+  [[nodiscard]] boost::asio::awaitable<OperationResult> dry_run(operations::Request request);
+
+  // Of one cluster, or of all. Errors: the store cannot be read.
+  using Readiness = Result<std::vector<ClusterReadiness>>;
+  [[nodiscard]] boost::asio::awaitable<Readiness> readiness(std::optional<ClusterId> cluster, SettingsAge settings);
+  // Of the clusters that are recovered automatically, without the servers that a failover left behind.
+  [[nodiscard]] boost::asio::awaitable<Readiness> readiness_of_recovered_clusters();
+
+ private:
+  class Impl;
+  std::shared_ptr<Impl> impl_;
+};
+
+}  // namespace topology::supervisor
+
+namespace topology {
+using supervisor::Supervisor;
+using supervisor::SupervisorPolicy;
+using supervisor::SupervisorPorts;
+}  // namespace topology

@@ -1,0 +1,70 @@
+// Watches the masters for as long as the program runs, whoever leads: a new leader knows already who has died.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "topology/failure_detector.hpp"
+#include "topology/supervisor/log.hpp"
+#include "topology/supervisor/policy.hpp"
+
+namespace topology::supervisor {
+
+// Confined to one executor, whose last handler it outlives.
+class MasterMonitor {
+ public:
+  using Judgements = std::unordered_map<InstanceKey, Judgement>;
+
+  // The function asks the other voters what they see; only a leader uses it.
+  MasterMonitor(boost::asio::any_io_executor executor, const SupervisorPolicy& policy, AskVoters ask_voters,
+                LogSink log);
+  MasterMonitor(const MasterMonitor&) = delete;
+  MasterMonitor& operator=(const MasterMonitor&) = delete;
+
+  struct Listener {
+    std::function<void()> on_change;
+    std::function<void(const InstanceKey& master)> on_return;  // it answers again; before on_change
+  };
+  // While this node leads it asks the other voters, may restart a replica's receiver to find out, and tells of changes.
+  void lead(Listener listener);
+  void follow();
+  // All others are let go, with what was seen of them.
+  void watch(std::vector<WatchedMaster> masters);
+  // The same for every server that has replicas.
+  void watch(const Topology& topology, const SupervisorPolicy& policy);
+  void reconfigure(const SupervisorPolicy& policy);
+  void stop() { detector_.stop(); }
+
+  // Of masters that do not answer as they should; the newest of each.
+  [[nodiscard]] const Judgements& judgements() const noexcept { return judgements_; }
+  [[nodiscard]] bool is_dead(const InstanceKey& master) const;
+  // Its place has been taken: what was seen of it counts no more.
+  void forget(const InstanceKey& master) { judgements_.erase(master); }
+  // What the other voters see of it; empty while another node leads.
+  [[nodiscard]] boost::asio::awaitable<std::vector<VoterView>> ask_voters(InstanceKey master, mysql::Deadline deadline);
+  // The master that this node has lost for so long while others still reach it; nothing when there is none.
+  [[nodiscard]] std::optional<InstanceKey> lost_only_here(std::chrono::seconds since) const;
+  [[nodiscard]] FailureDetector& detector() noexcept { return detector_; }
+  [[nodiscard]] const FailureDetector& detector() const noexcept { return detector_; }
+
+ private:
+  [[nodiscard]] DetectionPolicy policy() const;
+  [[nodiscard]] DetectionEvents events();
+  void judged(const InstanceKey& master, const Judgement& judgement);
+
+  DetectionPolicy detection_;
+  std::shared_ptr<const mysql::ProbeSettings> probe_;
+  LogSink log_;
+  AskVoters ask_voters_;
+  std::optional<Listener> listener_;  // nothing while another node leads
+  Judgements judgements_;
+  std::unordered_map<InstanceKey, std::chrono::steady_clock::time_point> lost_only_here_;
+  FailureDetector detector_;
+};
+
+}  // namespace topology::supervisor

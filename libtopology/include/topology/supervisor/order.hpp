@@ -1,0 +1,36 @@
+// What an operator asks of a supervisor, and is told.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "topology/instance_key.hpp"
+#include "topology/operations/request.hpp"
+
+namespace topology::supervisor {
+
+struct RecoveryOrder {
+  std::string command{};  // "recover", "force-master-failover" …; "" for an automatic one
+  std::optional<InstanceKey> candidate{};
+  bool may_live = false;          // the master is replaced whether it is dead or not
+  bool without_hooks = false;     // recover-lite
+  bool accept_data_loss = false;  // see recovery::ChoicePolicy::accept_any_loss
+  bool force = false;             // see recovery::ChoicePolicy::force
+
+  [[nodiscard]] bool is_automatic() const noexcept { return command.empty(); }
+  // The record of a planned operation, which has a journal of its own.
+  [[nodiscard]] bool is_takeover() const noexcept { return command.starts_with("graceful-"); }
+  friend bool operator==(const RecoveryOrder&, const RecoveryOrder&) = default;
+};
+
+struct RunningOperation {
+  operations::Request request;
+  std::vector<recovery::StepReport> steps;
+};
+
+struct OperationResult {
+  operations::Report report;
+  std::string recovery_uid;  // under which a takeover is recorded
+};
+
+}  // namespace topology::supervisor

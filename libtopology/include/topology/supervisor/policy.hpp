@@ -1,0 +1,49 @@
+// What a supervisor may do, and how it reaches the servers.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "topology/analysis.hpp"
+#include "topology/failure_detector.hpp"
+#include "topology/operations/run.hpp"
+#include "topology/recovery/master_recovery.hpp"
+
+namespace topology::supervisor {
+
+// The names in parentheses are the server's configuration keys. No function may block or throw.
+struct SupervisorPolicy {
+  // Recovers every cluster, with the account and TLS options of the probes.
+  explicit SupervisorPolicy(
+      std::shared_ptr<const mysql::ProbeSettings> settings = std::make_shared<const mysql::ProbeSettings>());
+
+  std::shared_ptr<const mysql::ProbeSettings> probe;
+  AnalysisPolicy analysis;  // says which clusters are recovered automatically
+  DetectionPolicy detection;
+  recovery::ChoicePolicy choice;
+  recovery::RecoveryOptions recovery;
+  operations::Options operations;
+
+  // Instances that are not promoted (PromotionIgnoreHostnameFilters).
+  std::function<bool(const InstanceKey&)> never_promotes = [](const InstanceKey&) { return false; };
+  // See WatchedMaster (PreferConsistencyClusterFilters, MasterFailoverPatienceMilliseconds).
+  std::function<bool(const Cluster&)> prefers_consistency = [](const Cluster&) { return false; };
+  std::function<std::chrono::milliseconds(const Cluster&)> patience = [](const Cluster&) {
+    return std::chrono::milliseconds(0);
+  };
+
+  std::chrono::seconds recovery_block{3600};  // no second automatic recovery within it (RecoveryPeriodBlockSeconds)
+  std::chrono::minutes lost_instances_downtime{0};  // 0: a year
+  // For all clusters together; 0 is no limit. When unset, 20 failures that rest on timeouts alone.
+  std::optional<std::int64_t> max_automatic_recoveries;
+  std::chrono::seconds max_automatic_recoveries_period{60};
+  bool auto_rejoin_deposed_master = false;
+  bool detection_hooks_can_veto = false;
+  bool co_master_must_promote_other_co_master = true;
+  bool injects_pseudo_gtid = false;  // AutoPseudoGTID
+  bool has_other_nodes = false;      // that take over when this one's store fails
+};
+
+}  // namespace topology::supervisor

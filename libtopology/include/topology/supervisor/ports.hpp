@@ -1,0 +1,67 @@
+// What a supervisor needs of the program that runs it.
+#pragma once
+
+#include "topology/analysis.hpp"
+#include "topology/hook_moment.hpp"
+#include "topology/recovery/report.hpp"
+#include "topology/server_identity.hpp"
+#include "topology/supervisor/log.hpp"
+#include "topology/supervisor/readiness.hpp"
+#include "topology/supervisor/store.hpp"
+
+namespace topology::supervisor {
+
+class MasterMonitor;
+
+// Tells clients that a cluster has another master. An error is reported, and undoes nothing.
+using PublishMaster = std::function<boost::asio::awaitable<Result<void>>(std::string alias, InstanceKey master)>;
+
+struct HookOutcome {
+  std::string failure{};                // "" when all commands succeeded
+  bool is_cut_off = false;              // this program stops; the next one runs the commands again
+  std::vector<RecoveryStep> remarks{};  // for the recovery's history
+};
+
+struct HookPort {
+  using Show = std::function<void(std::vector<RecoveryStep>)>;  // progress while the commands run
+
+  std::function<bool(HookMoment)> has_commands = [](HookMoment) { return false; };
+  std::function<boost::asio::awaitable<HookOutcome>(HookMoment, HookValues, Show)> run{};
+};
+
+// Called on the supervisor's executor. They must not block or throw.
+struct SupervisorEvents {
+  LogSink on_log{};
+  // After each analysis, without the findings about replaced masters.
+  std::function<void(const std::vector<Finding>&, std::chrono::nanoseconds lasted)> on_analyzed = [](const auto&,
+                                                                                                     auto) {};
+  std::function<void(const Finding&)> on_recovery_begun = [](const auto&) {};
+  std::function<void(const Finding&, const recovery::RecoveryReport&, bool is_automatic)> on_recovery_ended =
+      [](const auto&, const auto&, bool) {};
+};
+
+// Only the store is required.
+struct SupervisorPorts {
+  explicit SupervisorPorts(OperationStore& records) : store(records) {}
+
+  OperationStore& store;
+  PublishMaster publish;
+  HookPort hooks;
+  SupervisorEvents events;
+  // A monitor that the program keeps while others lead. Without one the supervisor has its own.
+  MasterMonitor* shared_monitor = nullptr;
+  std::string hostname;  // of this machine, for records and hooks
+  // The name that replicas are to use for a server.
+  std::function<InstanceKey(const InstanceKey&)> unresolve = std::identity();
+  // The text of Recovery::analysis_entry.
+  std::function<std::string(const Finding&)> describe = [](const Finding&) { return std::string(); };
+  // Keeps the store, discovery and these functions alive while its result is held: work may outlast Supervisor::stop().
+  // Not needed when they live until the executor has stopped.
+  std::function<std::shared_ptr<const void>()> hold = [] { return nullptr; };
+
+  // For readiness: the stores that masters are published to, and the database server that holds the OperationStore.
+  std::function<std::vector<StoreHealth>()> store_health = [] { return std::vector<StoreHealth>(); };
+  std::function<boost::asio::awaitable<std::optional<ServerIdentity>>()> find_state_server;
+};
+
+}  // namespace topology::supervisor

@@ -1,0 +1,119 @@
+// Whether a cluster could fail over, and what is in the way.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "topology/cluster_info.hpp"
+#include "topology/instance_key.hpp"
+#include "topology/observation.hpp"
+
+namespace topology::supervisor {
+
+// Something that keeps failures from being recovered automatically.
+struct Blocker {
+  enum class Kind {
+    global_switch,        // disable-global-recoveries
+    filter,               // Recover…ClusterFilters, RecoveryIgnoreHostnameFilters
+    downtime,             // of the instance or of all its replicas
+    recent_recovery,      // one that is not acknowledged, within RecoveryPeriodBlockSeconds
+    running_recovery,     // of the same cluster
+    missing_grants,       // the orchestrator's account cannot do what a recovery needs
+    not_actionable,       // the analysis starts no recovery
+    too_many_recoveries,  // MaxAutomaticRecoveries
+    state_unavailable,    // the orchestrator's own state cannot be read
+  };
+  Kind kind = Kind::not_actionable;
+  std::string reason{};  // for people: "recoveries are disabled for all clusters"
+  std::string remedy{};  // a command or setting that ends it; "" when there is none
+
+  friend bool operator==(const Blocker&, const Blocker&) = default;
+};
+
+// "global-switch", "filter" …
+[[nodiscard]] std::string_view to_string(Blocker::Kind kind) noexcept;
+
+// One thing that is in the way of a failover, or that spoils it.
+struct ReadinessPoint {
+  enum class Severity {
+    prevents,  // the master would not be replaced, or for lack of GTIDs no replica could follow the successor
+    weakens,   // it would be, with less than could be had
+    unknown,   // what could not be found out; says nothing against the cluster
+    note,      // an optional improvement
+  };
+  // At most one of each kind for an instance.
+  enum class Kind {
+    global_switch,       // disable-global-recoveries
+    filter,              // Recover…ClusterFilters, RecoveryIgnoreHostnameFilters
+    downtime,            // of the master
+    recent_recovery,     // one that is not acknowledged, within RecoveryPeriodBlockSeconds
+    no_replica,          // nobody replicates from the master
+    no_candidate,        // no replica can be promoted; the points of kind `excluded` say why
+    excluded,            // this replica cannot be promoted
+    missing_grants,      // the orchestrator's account cannot do what a recovery needs
+    binary_log,          // log_bin or log_replica_updates is off
+    no_gtid,             // the replica could not follow another master
+    read_only,           // not in the option file
+    relay_log_recovery,  // on, on a replica that acknowledges
+    semi_sync_replicas,  // fewer acknowledge than are waited for
+    semi_sync_timeout,   // shorter than a failover
+    semi_sync_wait_no_replica,
+    semi_sync_wait_point,
+    unreachable,
+    cannot_follow,    // the replica could not replicate from the successor
+    outside_source,   // the master replicates from a server outside the cluster
+    sync_binlog,      // not 1
+    optional_grants,  // privileges that would improve a failover
+    state_on_master,  // the orchestrator's own state is stored on the master
+    old_master,       // the master has already been replaced
+    store,            // a key-value store cannot be reached
+    hook,             // a hook command cannot be run
+  };
+  Severity severity = Severity::weakens;
+  Kind kind = Kind::excluded;
+  InstanceKey instance{};  // default-made when it concerns the whole cluster
+  std::string problem{};   // for people: "log_bin is off"
+  std::string remedy{};    // what to do; "" when there is nothing
+
+  friend bool operator==(const ReadinessPoint&, const ReadinessPoint&) = default;
+};
+
+// "prevents", "weakens", "unknown", "note".
+[[nodiscard]] std::string_view to_string(ReadinessPoint::Severity severity) noexcept;
+
+// "global-switch", "filter" …
+[[nodiscard]] std::string_view to_string(ReadinessPoint::Kind kind) noexcept;
+
+// People have decided so, or the cluster is meant to be what it is: no fault of a setting.
+[[nodiscard]] bool is_intended(ReadinessPoint::Kind kind) noexcept;
+
+struct ClusterReadiness {
+  ClusterInfo cluster{};
+  InstanceKey master{};                    // whose failure this is about
+  std::optional<InstanceKey> successor{};  // who would take its place now
+  std::vector<ReadinessPoint> points{};    // the worst first
+
+  // If the master failed now, it would be replaced without anybody's help.
+  [[nodiscard]] bool is_ready() const noexcept;
+};
+
+// The settings and privileges of servers are read again, or were read within the last minutes.
+enum class SettingsAge { recent, fresh };
+
+// The result of the leader's latest calls to a store.
+struct StoreHealth {
+  std::string store{};
+  bool is_reachable = true;  // it can be read, and has not said that it refuses writes
+  bool is_in_sync = true;    // reachable, and every key names its cluster's live master
+  std::string error{};       // why it is not in sync
+  std::string last_error{};  // also when later calls succeeded
+  std::chrono::system_clock::time_point last_error_at{};
+};
+
+// Whether the replica had been unreachable, or its receiver disconnected, for a while when its master was seen alive.
+[[nodiscard]] bool was_not_receiving(const Observation& replica, SystemTime master_seen);
+
+}  // namespace topology::supervisor

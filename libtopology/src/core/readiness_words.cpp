@@ -1,0 +1,115 @@
+// The words for blockers and readiness points.
+#include <algorithm>
+
+#include "topology/supervisor/readiness.hpp"
+
+namespace topology::supervisor {
+
+std::string_view to_string(Blocker::Kind kind) noexcept {
+  switch (kind) {
+    case Blocker::Kind::global_switch:
+      return "global-switch";
+    case Blocker::Kind::filter:
+      return "filter";
+    case Blocker::Kind::downtime:
+      return "downtime";
+    case Blocker::Kind::recent_recovery:
+      return "recent-recovery";
+    case Blocker::Kind::running_recovery:
+      return "running-recovery";
+    case Blocker::Kind::missing_grants:
+      return "missing-grants";
+    case Blocker::Kind::not_actionable:
+      return "not-actionable";
+    case Blocker::Kind::too_many_recoveries:
+      return "too-many-recoveries";
+    case Blocker::Kind::state_unavailable:
+      return "state-unavailable";
+  }
+  return "";
+}
+
+using Kind = ReadinessPoint::Kind;
+
+using Severity = ReadinessPoint::Severity;
+
+std::string_view to_string(Severity severity) noexcept {
+  switch (severity) {
+    case Severity::prevents:
+      return "prevents";
+    case Severity::weakens:
+      return "weakens";
+    case Severity::unknown:
+      return "unknown";
+    case Severity::note:
+      return "note";
+  }
+  return "";
+}
+
+std::string_view to_string(Kind kind) noexcept {
+  switch (kind) {
+    case Kind::global_switch:
+      return "global-switch";
+    case Kind::filter:
+      return "filter";
+    case Kind::downtime:
+      return "downtime";
+    case Kind::recent_recovery:
+      return "recent-recovery";
+    case Kind::no_replica:
+      return "no-replica";
+    case Kind::no_candidate:
+      return "no-candidate";
+    case Kind::excluded:
+      return "excluded";
+    case Kind::missing_grants:
+      return "missing-grants";
+    case Kind::binary_log:
+      return "binary-log";
+    case Kind::no_gtid:
+      return "no-gtid";
+    case Kind::read_only:
+      return "read-only";
+    case Kind::relay_log_recovery:
+      return "relay-log-recovery";
+    case Kind::semi_sync_replicas:
+      return "semi-sync-replicas";
+    case Kind::semi_sync_timeout:
+      return "semi-sync-timeout";
+    case Kind::semi_sync_wait_no_replica:
+      return "semi-sync-wait-no-replica";
+    case Kind::semi_sync_wait_point:
+      return "semi-sync-wait-point";
+    case Kind::unreachable:
+      return "unreachable";
+    case Kind::cannot_follow:
+      return "cannot-follow";
+    case Kind::outside_source:
+      return "outside-source";
+    case Kind::sync_binlog:
+      return "sync-binlog";
+    case Kind::optional_grants:
+      return "optional-grants";
+    case Kind::state_on_master:
+      return "state-on-master";
+    case Kind::store:
+      return "store";
+    case Kind::hook:
+      return "hook";
+    case Kind::old_master:
+      return "old-master";
+  }
+  return "";
+}
+
+bool is_intended(Kind kind) noexcept {
+  return kind == Kind::global_switch || kind == Kind::filter || kind == Kind::downtime || kind == Kind::no_replica;
+}
+
+bool ClusterReadiness::is_ready() const noexcept {
+  return std::none_of(points.begin(), points.end(),
+                      [](const ReadinessPoint& point) { return point.severity == Severity::prevents; });
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,19 @@
+# What a supervisor decides, without I/O: a part of topology::supervisor.
+target_sources(topology_supervisor PRIVATE
+  contenders.cpp
+  deposed_master.cpp
+  failure_scope.cpp
+  fleet_evidence.cpp
+  obstacles.cpp
+  operation_locks.cpp
+  planning.cpp
+  policy.cpp
+  read_only_masters.cpp
+  readiness.cpp
+  readiness_log.cpp
+  readiness_rules.cpp
+  recovery_history.cpp
+  recovery_order.cpp
+  recovery_pace.cpp
+  replaced_masters.cpp
+  step_remarks.cpp)

@@ -1,0 +1,36 @@
+// Vetoes are of people; all others are found out by the choice itself.
+#include "policy/contenders.hpp"
+
+#include <chrono>
+
+namespace topology::supervisor {
+
+bool was_not_receiving(const Observation& replica, SystemTime master_seen) {
+  // A replica can notice its master's death just before the master's last probe is taken in.
+  constexpr std::chrono::seconds margin{1};
+  return replica.not_receiving_since != SystemTime{} && replica.not_receiving_since + margin < master_seen;
+}
+
+recovery::Contender contender_of(const Node& node, const FleetView& view, const SupervisorPolicy& settings) {
+  recovery::Contender contender;
+  contender.instance = node.observation->instance;
+  contender.rule = promotion_rule_of(*view.annotations, node.key(), node.instance(), view.now);
+  contender.lag = node.instance()->lag;
+  if (settings.never_promotes(node.key())) {
+    contender.veto = "PromotionIgnoreHostnameFilters matches its name";
+  } else if (maintenance_of(*view.annotations, node.key(), view.now) != nullptr) {
+    contender.veto = "it is in maintenance";
+  }
+  if (downtime_of(*view.annotations, node.key(), view.now) != nullptr) {
+    contender.second_choice = "it is downtimed";
+  }
+  const auto* master = node.master ? view.topology->node(*node.master).observation.get() : nullptr;
+  // Only a probe by this leader leaves an address. It has then seen the master's last position, to compare with.
+  const bool is_comparable = master != nullptr && !master->address.empty() && node.observation->check.last_check_valid;
+  if (master != nullptr && !is_comparable && was_not_receiving(*node.observation, master->check.last_seen)) {
+    contender.staleness = "it was unreachable or not receiving before the failure";
+  }
+  return contender;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,237 @@
+// Reads the history backwards: the latest recovery that names a server decides.
+#include "policy/deposed_master.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "policy/recovery_history.hpp"
+
+namespace topology::supervisor {
+
+namespace {
+
+constexpr std::string_view may_be_writable_phase = "may-be-writable";
+
+recovery::JournaledReplica journaled(const recovery::InterruptedRecovery& journal, const InstanceKey& key) {
+  const auto found = std::ranges::find(journal.replicas, key, &recovery::JournaledReplica::key);
+  return found == journal.replicas.end() ? recovery::JournaledReplica() : *found;
+}
+
+std::vector<InstanceKey> writable_candidates(const std::vector<RecoveryStep>& steps) {
+  std::vector<InstanceKey> candidates;
+  for (const auto& step : steps) {
+    if (step.phase != may_be_writable_phase) {
+      continue;
+    }
+    if (auto key = parse_instance_key(step.record)) {
+      candidates.push_back(std::move(*key));
+    }
+  }
+  return candidates;
+}
+
+auto losing_recovery(const std::vector<Recovery>& recoveries, const InstanceKey& replica) {
+  return std::ranges::find_if(
+      recoveries, [&](const Recovery& recovery) { return std::ranges::count(recovery.lost_replicas, replica) > 0; });
+}
+
+// Calls read(recoveries, steps_of), and fails if anything could not be read.
+template <class T, class Read>
+Result<T> from_latest_recoveries(StoreView& view, const Read& read) {
+  RecoveryQuery latest;
+  latest.page.size = most_recoveries;
+  const auto recoveries = view.recoveries(latest);
+  if (!recoveries) {
+    return recoveries.error();
+  }
+  std::optional<Error> error;
+  const StepsOf steps_of = [&](const std::string& uid) {
+    auto steps = view.steps(uid);
+    if (!steps) {
+      error = steps.error();
+    }
+    return steps ? std::move(*steps) : std::vector<RecoveryStep>();
+  };
+  T result = read(*recoveries, steps_of);
+  if (error) {
+    return *error;
+  }
+  return result;
+}
+
+}  // namespace
+
+KnownIdentities DeposedMaster::identities() const {
+  KnownIdentities known;
+  if (identity) {
+    known.emplace(key, *identity);
+  }
+  if (successor_identity) {
+    known.emplace(successor, *successor_identity);
+  }
+  return known;
+}
+
+void DeposedMaster::follow(const DeposedMaster& latest) {
+  successor = latest.successor;
+  followers = latest.followers;
+  successor_identity = latest.successor_identity;
+  successor_tls = latest.successor_tls;
+  is_replaced = latest.is_replaced;
+}
+
+std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vector<InstanceKey>& may_be_writable,
+                                      const recovery::InterruptedRecovery& journal) {
+  DeposedMaster master{recovery.key, recovery.uid, recovery.cluster_id, recovery.key, recovery.participants};
+  master.identity = master.successor_identity = journal.master_identity;
+  master.is_replaced = recovery.successful;
+  std::vector<DeposedMaster> servers;
+  if (recovery.successful) {
+    auto successor = journaled(journal, recovery.successor);
+    master.successor = recovery.successor;
+    master.successor_identity = std::move(successor.identity);
+    master.successor_tls = std::move(successor.tls);
+    servers.push_back(master);
+  }
+  master.was_master = false;
+  for (const auto& candidate : may_be_writable) {
+    if (candidate != master.successor) {
+      master.key = candidate;
+      master.identity = journaled(journal, candidate).identity;
+      servers.push_back(master);
+    }
+  }
+  return servers;
+}
+
+std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveries, const StepsOf& steps_of) {
+  std::vector<DeposedMaster> masters;
+  std::set<InstanceKey> decided;
+  std::map<std::string, DeposedMaster> latest;  // by cluster
+  for (const auto& recovery : recoveries) {
+    const bool is_of_master = recovery.type == "MasterRecovery";
+    const auto steps = is_of_master && steps_of ? steps_of(recovery.uid) : std::vector<RecoveryStep>();
+    auto servers = is_of_master ? deposed_by(recovery, writable_candidates(steps), read_journal(journal_of(steps)))
+                                : std::vector<DeposedMaster>();
+    for (auto& server : servers) {
+      if (server.is_replaced) {
+        latest.emplace(recovery.cluster_id, server);
+      }
+      if (const auto found = latest.find(recovery.cluster_id); found != latest.end()) {
+        server.follow(found->second);
+      }
+      server.is_settled = is_settled(steps, server);
+      server.is_demoted = server.was_master && read_order(steps).is_takeover();
+      if (decided.insert(server.key).second) {
+        masters.push_back(std::move(server));
+      }
+    }
+    if (recovery.successful) {
+      decided.insert(recovery.successor);
+    }
+  }
+  return masters;
+}
+
+Result<std::vector<DeposedMaster>> read_deposed_masters(StoreView& view) {
+  return from_latest_recoveries<std::vector<DeposedMaster>>(view, deposed_masters);
+}
+
+RecoveryStep may_be_writable_remark(const Recovery& recovery, const InstanceKey& candidate) {
+  return {.recovery_uid = recovery.uid,
+          .at = recovery.ended_at,
+          .phase = std::string(may_be_writable_phase),
+          .message = candidate.to_string() + " was lost during its promotion; it is fenced when it answers",
+          .record = candidate.to_string()};
+}
+
+std::string_view to_string(Settlement settlement) noexcept {
+  switch (settlement) {
+    case Settlement::rejoined:
+      return "rejoined";
+    case Settlement::released:
+      return "released";
+  }
+  return "";
+}
+
+RecoveryStep settlement_remark(const DeposedMaster& master, Settlement settlement, std::string message) {
+  RecoveryStep remark;
+  remark.recovery_uid = master.recovery_uid;
+  remark.at = stored_now();
+  remark.phase = to_string(settlement);
+  remark.message = std::move(message);
+  remark.record = master.key.to_string();  // a recovery may have left several
+  return remark;
+}
+
+bool is_settled(const std::vector<RecoveryStep>& steps, const DeposedMaster& master) {
+  const auto name = master.key.to_string();
+  return std::any_of(steps.begin(), steps.end(), [&](const RecoveryStep& step) {
+    return step.epoch == 0 && step.record == name &&
+           (step.phase == to_string(Settlement::rejoined) || step.phase == to_string(Settlement::released));
+  });
+}
+
+recovery::RejoinRequest rejoin_request(const Topology& topology, const DeposedMaster& master) {
+  recovery::RejoinRequest request;
+  request.old_master = master.key;
+  request.new_master = master.successor;
+  request.siblings = master.followers;
+  request.tls = master.successor_tls;
+  const auto successor = topology.find(master.successor);
+  if (!successor) {
+    return request;
+  }
+  const auto present = topology.writable_master(topology.cluster_of(topology.node(*successor)));
+  if (present && topology.node(*present).key() != master.key) {
+    request.new_master = topology.node(*present).key();
+  }
+  std::vector<InstanceKey> replicas;
+  for (const auto index : topology.node(*topology.find(request.new_master)).replicas) {
+    const auto& node = topology.node(index);
+    if (node.key() != master.key && node.observation->check.last_check_valid) {
+      replicas.push_back(node.key());
+    }
+  }
+  // Right after a recovery the picture does not show yet who follows whom.
+  if (!replicas.empty()) {
+    request.siblings = std::move(replicas);
+  }
+  return request;
+}
+
+std::optional<DeposedMaster> deposed_source(std::vector<Recovery> recoveries, const InstanceKey& replica,
+                                            const InstanceKey& source, const StepsOf& steps_of) {
+  const auto lost_in = losing_recovery(recoveries, replica);
+  if (lost_in == recoveries.end()) {
+    return std::nullopt;
+  }
+  recoveries.erase(std::next(lost_in), recoveries.cend());
+  const auto masters = deposed_masters(recoveries, steps_of);
+  const auto found = std::ranges::find(masters, source, &DeposedMaster::key);
+  return found == masters.end() ? std::nullopt : std::optional(*found);
+}
+
+Result<std::optional<DeposedSource>> read_deposed_source(StoreView& view, const InstanceKey& replica,
+                                                         const InstanceKey& source) {
+  using Found = std::optional<DeposedSource>;
+  const auto read = [&](const std::vector<Recovery>& recoveries, const StepsOf& steps_of) -> Found {
+    const auto master = deposed_source(recoveries, replica, source, steps_of);
+    if (!master) {
+      return std::nullopt;
+    }
+    auto identities = master->identities();
+    const auto journal = read_journal(journal_of(steps_of(losing_recovery(recoveries, replica)->uid)));
+    if (auto identity = journaled(journal, replica).identity) {
+      identities.emplace(replica, std::move(*identity));
+    }
+    return DeposedSource{*master, std::move(identities)};
+  };
+  return from_latest_recoveries<Found>(view, read);
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,99 @@
+// Which servers have lost their place as master, as the record of recoveries tells it.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "topology/recovery/journal.hpp"
+#include "topology/recovery/rejoin.hpp"
+#include "topology/server_identity.hpp"
+#include "topology/supervisor/records.hpp"
+#include "topology/supervisor/store.hpp"
+#include "topology/topology.hpp"
+
+namespace topology::supervisor {
+
+// How many of the latest recoveries are searched for old masters.
+inline constexpr std::uint64_t most_recoveries = 1000;
+
+using KnownIdentities = std::map<InstanceKey, ServerIdentity>;
+
+// How it ended that a server is kept from writing.
+enum class Settlement {
+  rejoined,  // it replicates from a member of its cluster
+  released,  // a person has opened it, or made it the master again
+};
+
+// A server that must not take writes: a master that was replaced, or a candidate that was lost during its promotion.
+struct DeposedMaster {
+  InstanceKey key{};
+  std::string recovery_uid{};  // of the one that replaced it
+  std::string cluster_id{};
+  // Of the latest recovery of the cluster: who is master now unless people have changed that, and who followed it then.
+  InstanceKey successor{};
+  std::vector<InstanceKey> followers{};
+  // From the journals, since discovery forgets a server when another one takes its address. Earlier versions have none.
+  std::optional<ServerIdentity> identity{};
+  std::optional<ServerIdentity> successor_identity{};
+  std::optional<ReplicationTls> successor_tls{};  // as a replica
+  bool was_master = true;                         // else a candidate
+  bool is_replaced = true;  // else the recovery failed, and `successor` is the master that it was to replace
+  bool is_settled = false;
+  bool is_demoted = false;  // by a takeover, which has left its replication stopped on purpose
+
+  // Of this server and the successor.
+  [[nodiscard]] KnownIdentities identities() const;
+  // Takes what concerns the cluster from a later recovery.
+  void follow(const DeposedMaster& latest);
+
+  friend bool operator==(const DeposedMaster&, const DeposedMaster&) = default;
+};
+
+// Whom one recovery of a master leaves to be fenced: the failed master if it was replaced, and the candidates that may
+// be writable. Pure.
+[[nodiscard]] std::vector<DeposedMaster> deposed_by(const Recovery& recovery,
+                                                    const std::vector<InstanceKey>& may_be_writable,
+                                                    const recovery::InterruptedRecovery& journal);
+
+using StepsOf = std::function<std::vector<RecoveryStep>(const std::string& uid)>;
+
+// deposed_by() of all recoveries of masters, without servers that a later recovery made a master. The recoveries are as
+// the state gives them, the newest first, and so is the result. Without steps it has only replaced masters, and none of
+// them is settled. Pure.
+[[nodiscard]] std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveries,
+                                                         const StepsOf& steps_of = {});
+// The same of the latest recoveries in the state. For OperationStore::ask().
+[[nodiscard]] Result<std::vector<DeposedMaster>> read_deposed_masters(StoreView& view);
+
+// A remark in the history of a recovery, by which every later leader knows that a candidate must be fenced.
+[[nodiscard]] RecoveryStep may_be_writable_remark(const Recovery& recovery, const InstanceKey& candidate);
+
+// "rejoined" or "released".
+[[nodiscard]] std::string_view to_string(Settlement settlement) noexcept;
+
+// A remark in the history of the recovery, by which every later leader knows that the matter is settled.
+[[nodiscard]] RecoveryStep settlement_remark(const DeposedMaster& master, Settlement settlement, std::string message);
+[[nodiscard]] bool is_settled(const std::vector<RecoveryStep>& steps, const DeposedMaster& master);
+
+// Whom the old master should follow, and whose settings it gets: the successor or, when people have put another master
+// in its place since, that one. Pure.
+[[nodiscard]] recovery::RejoinRequest rejoin_request(const Topology& topology, const DeposedMaster& master);
+
+// The old master that `source` is, if a recovery has lost the replica and that recovery or a later one has replaced
+// `source`. Any other source of a lost replica is an operator's choice. Recoveries as for deposed_masters(). Pure.
+[[nodiscard]] std::optional<DeposedMaster> deposed_source(std::vector<Recovery> recoveries, const InstanceKey& replica,
+                                                          const InstanceKey& source, const StepsOf& steps_of = {});
+
+// The same from the state, with the identities that the replica and the successor had. For OperationStore::ask().
+struct DeposedSource {
+  DeposedMaster master{};
+  KnownIdentities identities{};
+};
+[[nodiscard]] Result<std::optional<DeposedSource>> read_deposed_source(StoreView& view, const InstanceKey& replica,
+                                                                       const InstanceKey& source);
+
+}  // namespace topology::supervisor

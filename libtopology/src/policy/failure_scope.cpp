@@ -1,0 +1,148 @@
+// Replicas of intermediate masters that are gone with the master count as its own.
+#include "policy/failure_scope.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "core/format.hpp"
+#include "policy/contenders.hpp"
+#include "topology/replication_links.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+using recovery::Contender;
+using recovery::LostMaster;
+
+class Scope {
+ public:
+  Scope(const FleetView& view, const FailureDetails& details)
+      : view_(view), topology_(*view.topology), details_(details), lost_(topology_.find(details.finding.key)) {}
+
+  [[nodiscard]] LostMaster lost() const {
+    LostMaster lost;
+    lost.key = details_.finding.key;
+    if (lost_) {
+      lost.instance = topology_.node(*lost_).observation->instance;
+    }
+    lost.last_seen = last_seen(lost.instance.get());
+    lost.pings = details_.pings;
+    return lost;
+  }
+
+  [[nodiscard]] std::vector<Contender> replicas() const {
+    std::vector<Contender> replicas;
+    std::set<NodeIndex> seen;
+    std::vector<NodeIndex> sources;
+    if (lost_) {
+      sources.push_back(*lost_);
+    }
+    for (std::size_t at = 0; at < sources.size(); ++at) {
+      for (const auto index : replicas_on_any_channel(topology_.node(sources[at]))) {
+        const auto& node = topology_.node(index);
+        if (node.instance() == nullptr || index == *lost_ || !seen.insert(index).second) {
+          continue;
+        }
+        replicas.push_back(contender(node));
+        // The replicas of a multi-source replica follow its primary source.
+        if (!node.observation->check.last_check_valid && node.master == sources[at]) {
+          sources.push_back(index);
+        }
+      }
+    }
+    return replicas;
+  }
+
+  [[nodiscard]] std::vector<Contender> direct_replicas() const {
+    std::vector<Contender> replicas;
+    if (lost_) {
+      add(replicas_on_any_channel(topology_.node(*lost_)), replicas);
+    }
+    return replicas;
+  }
+
+  // The siblings of the lost server, and the master of all of them.
+  [[nodiscard]] std::vector<Contender> new_sources() const {
+    std::vector<Contender> servers;
+    const auto master = lost_ ? topology_.node(*lost_).master : std::nullopt;
+    if (master) {
+      add(topology_.node(*master).replicas, servers);
+      add({*master}, servers);
+    }
+    return servers;
+  }
+
+  // The other one of two masters that replicate from each other.
+  [[nodiscard]] const Node* other_co_master() const {
+    if (!lost_ || !topology_.node(*lost_).is_co_master) {
+      return nullptr;
+    }
+    return &topology_.node(*topology_.node(*lost_).master);
+  }
+
+ private:
+  void add(const std::vector<NodeIndex>& indexes, std::vector<Contender>& to) const {
+    for (const auto index : indexes) {
+      const auto& node = topology_.node(index);
+      if (node.instance() != nullptr && index != *lost_) {
+        to.push_back(contender(node));
+      }
+    }
+  }
+
+  [[nodiscard]] Contender contender(const Node& node) const {
+    auto contender = contender_of(node, view_, details_.settings);
+    contender.is_silent = std::ranges::count(details_.pings.silent_replicas, node.key()) > 0;
+    return contender;
+  }
+
+  // The detector asks several times a second, the probe once.
+  [[nodiscard]] TransactionSet last_seen(const Instance* instance) const {
+    if (instance == nullptr) {
+      return {};
+    }
+    const bool is_mariadb = instance->version.is_mariadb();
+    std::string text = is_mariadb ? instance->gtid_binlog_state : instance->executed_gtid_set;
+    if (const auto& seen = details_.last_seen) {
+      const auto& newer = is_mariadb ? seen->gtid_binlog_state : seen->gtid;
+      text = newer.empty() ? text : newer;
+    }
+    auto set = TransactionSet::parse(instance->version.flavour, text);
+    return set ? std::move(*set) : TransactionSet();
+  }
+
+  const FleetView& view_;
+  const Topology& topology_;
+  const FailureDetails& details_;
+  std::optional<NodeIndex> lost_;
+};
+
+}  // namespace
+
+recovery::MasterFailure master_failure(const FleetView& view, const FailureDetails& details) {
+  const Scope scope(view, details);
+  recovery::MasterFailure failure;
+  failure.lost = scope.lost();
+  failure.replicas = scope.replicas();
+  failure.evidence = join(details.finding.evidence, "; ");
+  const auto* other = scope.other_co_master();
+  const bool takes_writes = other != nullptr && other->instance() != nullptr && !other->instance()->read_only;
+  if (other != nullptr && (details.settings.co_master_must_promote_other_co_master || takes_writes)) {
+    failure.policy.other_co_master = other->key();
+  }
+  return failure;
+}
+
+recovery::IntermediateMasterFailure intermediate_master_failure(const FleetView& view, const FailureDetails& details) {
+  const Scope scope(view, details);
+  recovery::IntermediateMasterFailure failure;
+  failure.lost = scope.lost();
+  failure.replicas = scope.direct_replicas();
+  failure.servers = scope.new_sources();
+  failure.evidence = join(details.finding.evidence, "; ");
+  return failure;
+}
+
+}  // namespace topology::supervisor

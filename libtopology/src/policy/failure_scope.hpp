@@ -1,0 +1,37 @@
+// Finds in the picture what a recovery is about: the lost server, who may take its place, where its replicas may go.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "topology/analysis.hpp"
+#include "topology/failure_detector.hpp"
+#include "topology/recovery/intermediate_master_recovery.hpp"
+#include "topology/recovery/master_recovery.hpp"
+#include "topology/supervisor/policy.hpp"
+#include "topology/supervisor/records.hpp"
+
+namespace topology::supervisor {
+
+// One moment of the fleet. Neither pointer is null.
+struct FleetView {
+  std::shared_ptr<const Topology> topology;
+  AnnotationsPtr annotations;
+  SystemTime now{};
+};
+
+struct FailureDetails {
+  const Finding& finding;
+  const SupervisorPolicy& settings;
+  // What the detector read last of the lost server; nothing when it never answered it.
+  std::optional<MasterLastSeen> last_seen{};
+  MasterPings pings{};  // of the same detector, for the certificate
+};
+
+// Pure. Policy and uid are left to the caller, but for the co-master that must be promoted, if one must.
+[[nodiscard]] recovery::MasterFailure master_failure(const FleetView& view, const FailureDetails& details);
+[[nodiscard]] recovery::IntermediateMasterFailure intermediate_master_failure(const FleetView& view,
+                                                                              const FailureDetails& details);
+
+}  // namespace topology::supervisor

@@ -1,0 +1,140 @@
+// Reads the picture and the annotations.
+#include "policy/fleet_evidence.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "topology/problems.hpp"
+#include "topology/replication_links.hpp"
+#include "topology/supervisor/policy.hpp"
+
+namespace topology::supervisor {
+
+std::vector<WatchedMaster> masters_to_watch(const Topology& topology, const SupervisorPolicy& settings) {
+  std::vector<WatchedMaster> masters;
+
+  for (const auto& node : topology.nodes()) {
+    const auto replicas = replicas_on_any_channel(node);
+    if (replicas.empty() || settings.analysis.ignore(node.key())) {
+      continue;
+    }
+    const auto& cluster = topology.cluster_of(node);
+    WatchedMaster master;
+    master.key = node.key();
+    master.server_id = node.instance() == nullptr ? 0 : node.instance()->server_id;
+    master.patience = settings.patience(cluster);
+    master.is_intermediate = node.upstream() && !node.is_co_master;
+    master.prefers_consistency = !master.is_intermediate && settings.prefers_consistency(cluster);
+    for (const auto index : replicas) {
+      const auto& replica = topology.node(index);
+      master.replicas.push_back(replica.key());
+      if (replica.instance()->semi_sync.replica_enabled) {
+        master.semi_sync_replicas.push_back(replica.key());
+      }
+    }
+    masters.push_back(std::move(master));
+  }
+  return masters;
+}
+
+AnalysisEvidence evidence_of(const FleetView& view) {
+  AnalysisEvidence evidence;
+  evidence.now = view.now;
+  for (const auto& [key, downtime] : view.annotations->downtimes) {
+    evidence.downtimes[key] = {downtime.owner, downtime.reason, downtime.begins_at, downtime.ends_at};
+  }
+  for (const auto& [key, maintenance] : view.annotations->maintenances) {
+    if (maintenance.expires_at > view.now) {
+      evidence.maintenances.insert(key);
+    }
+  }
+  return evidence;
+}
+
+namespace {
+
+// One that is known by name only may be one that must not be probed.
+bool is_looked_at(const Node& node) noexcept {
+  return node.instance() == nullptr || node.observation->check.last_checked != SystemTime{};
+}
+
+}  // namespace
+
+bool is_looked_at(const Topology& topology) noexcept {
+  return std::ranges::all_of(topology.nodes(), [](const Node& node) { return is_looked_at(node); });
+}
+
+bool is_looked_at(const Topology& topology, const ClusterId& cluster,
+                  const std::unordered_map<InstanceKey, Judgement>& judgements) {
+  const auto is_judged = [&](const InstanceKey& key) {
+    return std::ranges::any_of(judgements, [&](const auto& judged) {
+      return judged.first == key || std::ranges::count(judged.second.silent_replicas, key) > 0;
+    });
+  };
+  return std::ranges::all_of(topology.nodes(), [&](const Node& node) {
+    return topology.cluster_of(node).id != cluster || is_looked_at(node) || is_judged(node.key());
+  });
+}
+
+ServerState observed_state(const Instance& instance) {
+  ServerState state;
+  state.key = instance.key;
+  state.version = instance.version;
+  state.server_uuid = instance.server_uuid;
+  state.server_id = instance.server_id;
+  state.read_only = instance.read_only;
+  state.log_bin = instance.log_bin;
+  state.log_replica_updates = instance.log_replica_updates;
+  state.channels = instance.channels;
+  state.semi_sync = instance.semi_sync;
+  const auto parse = [&](const std::string& text) {
+    auto set = TransactionSet::parse(instance.version.flavour, text);
+    return set ? std::move(*set) : TransactionSet();
+  };
+  state.executed = parse(instance.executed_gtid_set);
+  state.purged = parse(instance.purged_gtid_set);
+  state.received = state.executed;
+  for (const auto& channel : instance.channels) {
+    state.received = state.received.united(parse(channel.retrieved_gtid_set));
+  }
+  auto binlog_state = MariadbGtidPosition::parse(instance.gtid_binlog_state);
+  if (binlog_state) {
+    state.binlog_state = std::move(*binlog_state);
+  }
+  return state;
+}
+
+std::vector<InstanceKey> found_again(const FleetView& view, const ReplacedMasters& replaced) {
+  const auto& topology = *view.topology;
+  const auto& downtimes = view.annotations->downtimes;
+  const auto replicates_since = [&](NodeIndex index, SystemTime since) {
+    const auto& node = topology.node(index);
+    return node.instance() != nullptr && node.observation->check.is_seen_since(since) &&
+           is_replicating(*node.instance());
+  };
+  const auto is_master_again = [&](NodeIndex index, SystemTime since) {
+    const auto& node = topology.node(index);
+    const bool takes_writes = node.instance() != nullptr && node.observation->check.is_seen_since(since) &&
+                              !node.instance()->read_only && !replaced.contains(node.key());
+    return takes_writes &&
+           std::ranges::any_of(node.replicas, [&](auto replica) { return replicates_since(replica, since); });
+  };
+  std::vector<InstanceKey> keys;
+  for (const auto& [key, downtime] : downtimes) {
+    const auto index = downtime.reason == lost_in_recovery ? topology.find(key) : std::nullopt;
+    if (!index) {
+      continue;
+    }
+    const auto root = topology.cluster_of(topology.node(*index)).root;
+    const auto lost_root = downtimes.find(topology.node(root).key());
+    const bool has_master = root == *index || lost_root == downtimes.end() ||
+                            lost_root->second.reason != lost_in_recovery ||
+                            is_master_again(root, lost_root->second.begins_at);
+    if ((has_master && replicates_since(*index, downtime.begins_at)) || is_master_again(*index, downtime.begins_at)) {
+      keys.push_back(key);
+    }
+  }
+  return keys;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,32 @@
+// Prepares what the analysis and the detector want to know of the fleet.
+#pragma once
+
+#include <unordered_map>
+#include <vector>
+
+#include "policy/failure_scope.hpp"
+#include "policy/replaced_masters.hpp"
+#include "topology/analysis.hpp"
+#include "topology/master_watch.hpp"
+#include "topology/supervisor/policy.hpp"
+
+namespace topology::supervisor {
+
+// Every server that has replicas, on any channel, but for what RecoveryIgnoreHostnameFilters names. Pure.
+[[nodiscard]] std::vector<WatchedMaster> masters_to_watch(const Topology& topology, const SupervisorPolicy& settings);
+// Downtimes and maintenance as operators have said them. Pure.
+[[nodiscard]] AnalysisEvidence evidence_of(const FleetView& view);
+// False while an instance has not been looked at since this node began to lead: the picture then shows the past.
+[[nodiscard]] bool is_looked_at(const Topology& topology) noexcept;
+// The same for one cluster. The probe of a server that the detector has judged, or found silent, is not waited for.
+[[nodiscard]] bool is_looked_at(const Topology& topology, const ClusterId& cluster,
+                                const std::unordered_map<InstanceKey, Judgement>& judgements);
+// What a plan can know of a replica without asking it.
+[[nodiscard]] ServerState observed_state(const Instance& instance);
+// Instances that a recovery gave up and that replicate from a living master again, or are one: their downtime may end.
+// A replica that has come back with the old master still has no place. Pure.
+[[nodiscard]] std::vector<InstanceKey> found_again(const FleetView& view, const ReplacedMasters& replaced);
+
+inline constexpr const char* lost_in_recovery = "lost-in-recovery";
+
+}  // namespace topology::supervisor

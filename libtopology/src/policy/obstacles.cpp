@@ -1,0 +1,64 @@
+// One condition after the other, as an operator would go through them.
+#include "policy/obstacles.hpp"
+
+#include "core/format.hpp"
+#include "policy/recovered_kind.hpp"
+
+namespace topology::supervisor {
+
+bool can_replace(const Finding& finding) noexcept {
+  using Kind = RecoveryKind;
+  const bool is_known_kind = finding.recovery == Kind::master || finding.recovery == Kind::co_master ||
+                             finding.recovery == Kind::intermediate_master;
+  const bool is_cut_off = finding.code == AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead;
+  return is_known_kind && (finding.facts.reachability == Reachability::lost || is_cut_off);
+}
+
+bool can_recover(const Finding& finding) noexcept {
+  return can_replace(finding) || kind_of(finding) == RecoveredKind::read_only_master;
+}
+
+std::vector<Blocker> obstacles_to(const Finding& finding, GlobalRecoveries recoveries) {
+  std::vector<Blocker> blockers;
+  if (recoveries == GlobalRecoveries::disabled) {
+    blockers.push_back({Blocker::Kind::global_switch, "recoveries are disabled for all clusters",
+                        "orchestrator-client -c enable-global-recoveries"});
+  }
+  if (recoveries == GlobalRecoveries::unknown) {
+    blockers.push_back({Blocker::Kind::state_unavailable,
+                        "the orchestrator's state database cannot be read, so no recovery can be recorded", ""});
+  }
+  if (!can_recover(finding)) {
+    blockers.push_back({Blocker::Kind::not_actionable, format("{} starts no recovery", to_string(finding.code)), ""});
+  }
+  const bool is_master =
+      finding.recovery != RecoveryKind::intermediate_master && finding.recovery != RecoveryKind::group_member;
+  const bool automated = is_master ? finding.cluster.has_automated_master_recovery
+                                   : finding.cluster.has_automated_intermediate_master_recovery;
+  // RecoverNonWriteableMaster is the permission for a read-only master, as in the Go program.
+  if (!automated && kind_of(finding) != RecoveredKind::read_only_master) {
+    const auto* const key = is_master ? "RecoverMasterClusterFilters" : "RecoverIntermediateMasterClusterFilters";
+    blockers.push_back({Blocker::Kind::filter, format("{} does not name cluster {}", key, finding.cluster.alias),
+                        format("add \"alias={}\" to {}", finding.cluster.alias, key)});
+  }
+  if (finding.downtime) {
+    blockers.push_back({Blocker::Kind::downtime,
+                        format("{} is downtimed by {}: {}", finding.key.to_string(), finding.downtime->owner,
+                               finding.downtime->reason),
+                        format("orchestrator-client -c end-downtime -i {}", finding.key.to_string())});
+  } else if (finding.skippable_due_to_downtime) {
+    blockers.push_back(
+        {Blocker::Kind::downtime, format("all replicas of {} are downtimed", finding.key.to_string()), ""});
+  }
+  return blockers;
+}
+
+std::string to_text(const std::vector<Blocker>& blockers) {
+  std::string text;
+  for (const auto& blocker : blockers) {
+    text += (text.empty() ? "" : "; ") + blocker.reason + (blocker.remedy.empty() ? "" : " (" + blocker.remedy + ")");
+  }
+  return text;
+}
+
+}  // namespace topology::supervisor

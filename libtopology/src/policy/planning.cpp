@@ -1,0 +1,117 @@
+// Observations stand in for what a recovery would read.
+#include "policy/planning.hpp"
+
+#include <cstdint>
+#include <limits>
+#include <utility>
+#include <vector>
+
+#include "policy/fleet_evidence.hpp"
+#include "policy/recovered_kind.hpp"
+#include "topology/supervisor/policy.hpp"
+
+namespace topology::supervisor {
+
+using recovery::Choice;
+using recovery::Contender;
+using recovery::Verdict;
+
+namespace {
+
+void add_observed_states(const Topology& topology, std::vector<Contender>& contenders) {
+  for (auto& contender : contenders) {
+    contender.state = observed_state(*contender.instance);
+    const auto index = topology.find(contender.instance->key);
+    if (index && !topology.node(*index).observation->check.last_check_valid) {
+      contender.trouble = why_silent(topology.node(*index).observation->check);
+    }
+  }
+}
+
+// Servers are probed one after the other while clients write, so that replicas seem to differ that a failure would find
+// level.
+void assume_level_receivers(recovery::MasterFailure& failure) {
+  const auto is_receiving = [](const Contender& replica) {
+    const auto& channels = replica.state.channels;
+    return replica.trouble.empty() && channels.size() == 1 && channels.front().io_thread == ThreadState::running;
+  };
+  TransactionSet retrieved;
+  for (const auto& replica : failure.replicas) {
+    if (is_receiving(replica)) {
+      const auto set =
+          TransactionSet::parse(replica.state.version.flavour, replica.state.channels.front().retrieved_gtid_set);
+      retrieved = set ? retrieved.united(*set) : retrieved;
+    }
+  }
+  for (auto& replica : failure.replicas) {
+    replica.staleness.clear();  // the detector will know the master's last seconds
+    if (is_receiving(replica)) {
+      replica.state.received = replica.state.received.united(retrieved);
+    }
+  }
+  failure.policy.acceptable_loss = std::numeric_limits<std::uint64_t>::max();
+}
+
+Choice new_sources(const recovery::IntermediateMasterFailure& failure) {
+  Choice choice;
+  for (const auto& replica : failure.replicas) {
+    const auto found = choose_new_source(failure.lost, replica, failure.servers);
+    const auto reason = found.source ? "goes to " + found.source->to_string() : found.refusal;
+    choice.verdicts.push_back({replica.instance->key, found.source ? Verdict::eligible : Verdict::excluded, reason});
+    if (found.source && !choice.successor) {
+      choice.successor = found.source;
+    }
+  }
+  if (!choice.successor) {
+    choice.refusal = "none of its replicas can go anywhere";
+  }
+  return choice;
+}
+
+}  // namespace
+
+std::string why_silent(const CheckStatus& check) {
+  return check.error.empty() ? "it has not been reached yet" : "it does not answer: " + check.error;
+}
+
+recovery::MasterFailure ordered_master_failure(const FleetView& view, const FailureDetails& details,
+                                               const RecoveryOrder& order) {
+  auto failure = master_failure(view, details);
+  auto other_co_master = std::move(failure.policy.other_co_master);
+  failure.policy = details.settings.choice;
+  failure.policy.other_co_master = std::move(other_co_master);
+  failure.policy.requested = order.candidate;
+  failure.policy.accept_any_loss = order.accept_data_loss;
+  failure.policy.force = order.force;
+  return failure;
+}
+
+recovery::MasterFailure observed_master_failure(const FleetView& view, const FailureDetails& details,
+                                                const RecoveryOrder& order) {
+  auto failure = ordered_master_failure(view, details, order);
+  add_observed_states(*view.topology, failure.replicas);
+  failure.policy.fail_if_applier_behind = false;  // a recovery first gives the appliers time
+  const auto master = view.topology->find(details.finding.key);
+  if (master && view.topology->node(*master).observation->check.last_check_valid) {
+    assume_level_receivers(failure);
+  }
+  return failure;
+}
+
+Choice planned_choice(const FleetView& view, const FailureDetails& details, const RecoveryOrder& order) {
+  if (kind_of(details.finding) == RecoveredKind::intermediate_master) {
+    auto failure = intermediate_master_failure(view, details);
+    add_observed_states(*view.topology, failure.replicas);
+    add_observed_states(*view.topology, failure.servers);
+    return new_sources(failure);
+  }
+  if (kind_of(details.finding) == RecoveredKind::read_only_master) {
+    Choice itself;
+    itself.successor = details.finding.key;
+    return itself;
+  }
+  const auto failure = observed_master_failure(view, details, order);
+  return choose_successor(failure.lost, failure.replicas, failure.policy);
+}
+
+}  // namespace topology::supervisor

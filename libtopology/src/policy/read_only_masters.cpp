@@ -1,0 +1,53 @@
+// Reads the picture; the servers themselves are looked at when one is opened.
+#include "policy/read_only_masters.hpp"
+
+#include "core/format.hpp"
+
+namespace topology::supervisor {
+
+namespace {
+
+constexpr std::chrono::minutes just_started{1};
+constexpr std::chrono::seconds patience{10};
+
+}  // namespace
+
+std::chrono::seconds read_only_patience(const Topology& topology, const InstanceKey& master) {
+  const auto index = topology.find(master);
+  const auto* instance = index ? topology.node(*index).instance() : nullptr;
+  return instance != nullptr && instance->uptime < just_started ? std::chrono::seconds(0) : patience;
+}
+
+std::string rival_of(const Topology& topology, const InstanceKey& master) {
+  const auto index = topology.find(master);
+  if (!index) {
+    return "it is not known any more";
+  }
+  const auto& cluster = topology.cluster_of(topology.node(*index));
+  if (!cluster.claimed_alias.empty()) {
+    return "another cluster is called " + cluster.claimed_alias;
+  }
+  const auto writable = topology.writable_master(cluster);
+  return writable && *writable != *index ? topology.node(*writable).key().to_string() + " takes the writes" : "";
+}
+
+recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDetails& details) {
+  const auto& finding = details.finding;
+  recovery::ReadOnlyMaster master;
+  master.key = finding.key;
+  master.evidence = join(finding.evidence, "; ");
+  // The latest reading is from after the restart, and may already lack what an earlier ping saw.
+  const auto lost = master_failure(view, details).lost;
+  master.last_seen = lost.last_seen.united(details.pings.lost_commits);
+  if (lost.instance) {
+    master.identity = identity_of(*lost.instance);
+  }
+  if (const auto index = view.topology->find(finding.key)) {
+    for (const auto replica : view.topology->node(*index).replicas) {
+      master.replicas.push_back(view.topology->node(replica).key());
+    }
+  }
+  return master;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,288 @@
+// What people have decided comes first, then who could be promoted, then the servers' settings.
+#include "policy/readiness.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+#include "policy/planning.hpp"
+#include "policy/readiness_rules.hpp"
+#include "topology/text.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+using recovery::Choice;
+using recovery::Verdict;
+using Point = ReadinessPoint;
+using Kind = Point::Kind;
+using Severity = Point::Severity;
+
+// A frozen master is judged after 1.5 s, and the steps after that take less than as long again.
+constexpr std::chrono::seconds time_to_replace_silent_master{3};
+
+Kind point_kind_of(Blocker::Kind kind) {
+  using Obstacle = Blocker::Kind;
+  switch (kind) {
+    case Obstacle::global_switch:
+      return Kind::global_switch;
+    case Obstacle::filter:
+      return Kind::filter;
+    case Obstacle::missing_grants:
+      return Kind::missing_grants;
+    case Obstacle::downtime:
+      return Kind::downtime;
+    case Obstacle::recent_recovery:
+    case Obstacle::running_recovery:
+    case Obstacle::too_many_recoveries:
+    case Obstacle::not_actionable:
+    case Obstacle::state_unavailable:
+      break;  // not among these obstacles
+  }
+  return Kind::excluded;
+}
+
+class Assessment {
+ public:
+  Assessment(const Cluster& cluster, const ReadinessFacts& facts)
+      : cluster_(cluster),
+        facts_(facts),
+        topology_(*facts.view.topology),
+        master_(topology_.node(topology_.writable_master(cluster).value_or(cluster.root))) {
+    result_.cluster = cluster_info(topology_, cluster);
+    result_.cluster.has_automated_master_recovery = facts.policy.analysis.recovers_master(cluster);
+    result_.cluster.has_automated_intermediate_master_recovery =
+        facts.policy.analysis.recovers_intermediate_master(cluster);
+    result_.master = master_.key();
+  }
+
+  ClusterReadiness run() {
+    if (!master_.group_secondaries.empty()) {
+      return std::move(result_);  // MySQL itself replaces the primary of a replication group
+    }
+    add_decisions();
+    add_dependencies();
+    add_stores();
+    add_successor();
+    for (const auto index : cluster_.members) {
+      add_server(topology_.node(index));
+    }
+    std::stable_sort(result_.points.begin(), result_.points.end(),
+                     [](const Point& left, const Point& right) { return left.severity < right.severity; });
+    return std::move(result_);
+  }
+
+ private:
+  void add(Severity severity, Kind kind, InstanceKey instance, std::string problem, std::string remedy = {}) {
+    result_.points.push_back({severity, kind, std::move(instance), std::move(problem), std::move(remedy)});
+  }
+
+  // As the master's death would be found.
+  [[nodiscard]] Finding death() const {
+    Finding finding;
+    finding.key = master_.key();
+    finding.cluster = result_.cluster;
+    finding.code = AnalysisCode::dead_master;
+    finding.recovery = RecoveryKind::master;
+    finding.is_actionable = true;
+    finding.facts.reachability = Reachability::lost;
+    if (const auto* downtime = downtime_of(*facts_.view.annotations, master_.key(), facts_.view.now)) {
+      finding.downtime = {downtime->owner, downtime->reason, downtime->begins_at, downtime->ends_at};
+    }
+    return finding;
+  }
+
+  void add_decisions() {
+    for (const auto& obstacle : obstacles_to(death(), facts_.recoveries)) {
+      add(Severity::prevents, point_kind_of(obstacle.kind), {}, obstacle.reason, obstacle.remedy);
+    }
+    const auto recent = std::find_if(facts_.recent_recoveries.begin(), facts_.recent_recoveries.end(),
+                                     [&](const Recovery& each) { return each.cluster_id == cluster_.id; });
+    if (recent != facts_.recent_recoveries.end()) {
+      add(Severity::prevents, Kind::recent_recovery, {},
+          recent->key.to_string() +
+              " was recovered not long ago, so the next failure is not before RecoveryPeriodBlockSeconds have passed",
+          "orchestrator-client -c ack-cluster-recoveries -alias " + shell_word(cluster_.alias) + " -r TEXT");
+    }
+    if (facts_.policy.analysis.ignore(master_.key())) {
+      add(Severity::prevents, Kind::filter, master_.key(), "RecoveryIgnoreHostnameFilters matches its name");
+    }
+  }
+
+  void add_dependencies() {
+    const auto* master = master_.instance();
+    if (master == nullptr) {
+      return;
+    }
+    if (facts_.state_server && is_same_server(*facts_.state_server, identity_of(*master))) {
+      add(facts_.policy.has_other_nodes ? Severity::weakens : Severity::prevents, Kind::state_on_master, master_.key(),
+          "this node keeps its state database on it, and cannot record a recovery while it is down",
+          "use BackendDB sqlite, or a MySQLOrchestratorHost outside this cluster");
+    }
+    std::string sources;
+    for (const auto& channel : master->channels) {
+      const auto source = topology_.find(channel.source);
+      const bool is_member = (source && topology_.node(*source).cluster == master_.cluster &&
+                              topology_.node(*source).instance() != nullptr) ||
+                             (master_.is_co_master && &channel == master->primary_channel());
+      if (channel.source.is_valid() && is_started(channel.io_thread) && !is_member) {
+        sources += (sources.empty() ? "" : ", ") + channel.source.to_string();
+      }
+    }
+    if (!sources.empty()) {
+      add(Severity::weakens, Kind::outside_source, master_.key(),
+          "it replicates from " + sources + ", outside this cluster; its successor would not",
+          "set that replication up on the successor, for example in PostMasterFailoverProcesses");
+    }
+  }
+
+  void add_stores() {
+    std::string errors;
+    for (const auto& store : facts_.stores) {
+      if (!store.is_reachable) {
+        errors += (errors.empty() ? "" : "; ") + store.store + " (" + store.error + ")";
+      }
+    }
+    if (!errors.empty()) {
+      add(Severity::weakens, Kind::store, {}, "a new master could not be published to " + errors,
+          "repair the store; kv-status shows its state");
+    }
+  }
+
+  [[nodiscard]] const mysql::FailoverSettings* settings_of(const InstanceKey& key) const {
+    const auto found = facts_.settings.find(key);
+    return found == facts_.settings.end() || !found->second ? nullptr : &*found->second;
+  }
+
+  [[nodiscard]] Choice choose() const {
+    const auto finding = death();
+    const FailureDetails details{finding, facts_.policy, std::nullopt};
+    auto failure = observed_master_failure(facts_.view, details, RecoveryOrder());
+    for (auto& contender : failure.replicas) {
+      const auto* settings = settings_of(contender.instance->key);
+      if (contender.veto.empty() && settings != nullptr && !settings->may_promote) {
+        contender.veto = "the orchestrator's account lacks privileges there";
+      }
+    }
+    return choose_successor(failure.lost, failure.replicas, failure.policy);
+  }
+
+  void add_successor() {
+    if (master_.replicas.empty() && master_.extra_replicas.empty()) {
+      add(Severity::prevents, Kind::no_replica, master_.key(), "it has no replica that could take its place");
+      return;
+    }
+    choice_ = choose();
+    result_.successor = choice_.successor;
+    if (choice_.successor) {
+      return;
+    }
+    const bool all_excluded = std::all_of(choice_.verdicts.begin(), choice_.verdicts.end(),
+                                          [](const auto& each) { return each.verdict == Verdict::excluded; });
+    add(Severity::prevents, Kind::no_candidate, master_.key(),
+        all_excluded ? "no replica can take its place" : "no replica can take its place: " + choice_.refusal);
+  }
+
+  // Null for the master, and for who would not take part in a recovery.
+  [[nodiscard]] const recovery::InstanceVerdict* verdict_on(const Node& node) const {
+    const auto found = std::find_if(choice_.verdicts.begin(), choice_.verdicts.end(),
+                                    [&](const auto& each) { return each.key == node.key(); });
+    return found == choice_.verdicts.end() ? nullptr : &*found;
+  }
+
+  // What it means when the server cannot be promoted; nothing when nobody wants it to be.
+  [[nodiscard]] std::optional<Severity> if_unfit(const Node& node) const {
+    const auto& view = facts_.view;
+    const auto rule = promotion_rule_of(*view.annotations, node.key(), node.instance(), view.now);
+    if (&node == &master_) {
+      return Severity::weakens;
+    }
+    if (verdict_on(node) == nullptr || rule == PromotionRule::must_not) {
+      return std::nullopt;
+    }
+    return choice_.successor ? Severity::weakens : Severity::prevents;
+  }
+
+  [[nodiscard]] bool uses_gtids() const {
+    const auto by_gtid = [&](NodeIndex index) {
+      const auto& replica = topology_.node(index);
+      return replica.instance() != nullptr && replicates_by_gtid(*replica.instance());
+    };
+    return master_.replicas.size() < 2 || std::ranges::any_of(master_.replicas, by_gtid);
+  }
+
+  void add_server(const Node& node) {
+    const bool is_downtimed = downtime_of(*facts_.view.annotations, node.key(), facts_.view.now) != nullptr;
+    std::vector<Point> points;
+    if (!is_downtimed && node.instance() != nullptr && master_.instance() != nullptr) {
+      const auto patience = facts_.policy.patience(cluster_);
+      points = judge_settings({.instance = *node.instance(),
+                               .master = *master_.instance(),
+                               .settings = settings_of(node.key()),
+                               .if_unfit = if_unfit(node),
+                               .failover_time = time_to_replace_silent_master + patience,
+                               .cluster_uses_gtids = uses_gtids()});
+    }
+    const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
+    if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
+        std::ranges::count(points, Kind::no_gtid, &Point::kind) == 0) {
+      add(Severity::weakens, Kind::cannot_follow, node.key(),
+          "it could not replicate from " + choice_.successor->to_string() + " and would be lost: " + lost->reason);
+    }
+    const bool is_explained = std::any_of(points.begin(), points.end(),
+                                          [](const Point& point) { return point.severity == Severity::prevents; });
+    const auto* verdict = verdict_on(node);
+    if (!choice_.successor && !is_explained && verdict != nullptr && verdict->verdict == Verdict::excluded) {
+      add(Severity::prevents, Kind::excluded, node.key(), "it cannot be promoted: " + verdict->reason);
+    }
+    std::move(points.begin(), points.end(), std::back_inserter(result_.points));
+    if (!is_downtimed) {
+      add_silence(node);
+    }
+  }
+
+  void add_silence(const Node& node) {
+    const auto& check = node.observation->check;
+    const auto asked = facts_.settings.find(node.key());
+    if (!check.last_check_valid) {
+      add(Severity::unknown, Kind::unreachable, node.key(), why_silent(check));
+    } else if (asked != facts_.settings.end() && !asked->second) {
+      add(Severity::unknown, Kind::unreachable, node.key(),
+          "its settings cannot be read: " + asked->second.error().message());
+    }
+  }
+
+  const Cluster& cluster_;
+  const ReadinessFacts& facts_;
+  const Topology& topology_;
+  const Node& master_;
+  Choice choice_;
+  ClusterReadiness result_;
+};
+
+}  // namespace
+
+bool is_left_behind(const Cluster& cluster, const FleetView& view) {
+  const auto& root = view.topology->node(cluster.root);
+  return cluster.members.size() == 1 &&
+         (!root.observation->check.last_check_valid || downtime_of(*view.annotations, root.key(), view.now) != nullptr);
+}
+
+std::vector<InstanceKey> servers_to_ask(const Topology& topology, const Cluster& cluster) {
+  std::vector<InstanceKey> servers;
+  for (const auto index : cluster.members) {
+    const auto& node = topology.node(index);
+    if (cluster.members.size() > 1 && node.instance() != nullptr && node.observation->check.last_check_valid &&
+        !node.instance()->version.is_binlog_server()) {
+      servers.push_back(node.key());
+    }
+  }
+  return servers;
+}
+
+ClusterReadiness readiness_of(const Cluster& cluster, const ReadinessFacts& facts) {
+  return Assessment(cluster, facts).run();
+}
+
+}  // namespace topology::supervisor

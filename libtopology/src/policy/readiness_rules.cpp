@@ -1,0 +1,210 @@
+// One function for each rule.
+#include "policy/readiness_rules.hpp"
+
+#include <optional>
+
+#include "core/format.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+using Point = ReadinessPoint;
+using Kind = Point::Kind;
+using Severity = Point::Severity;
+using Rule = std::optional<Point> (*)(const JudgedServer&);
+
+Point point(Severity severity, Kind kind, std::string problem, std::string remedy) {
+  return {.severity = severity, .kind = kind, .problem = std::move(problem), .remedy = std::move(remedy)};
+}
+
+std::optional<Point> missing_grants(const JudgedServer& server) {
+  if (server.settings == nullptr || server.settings->missing_grants.empty()) {
+    return std::nullopt;
+  }
+  const auto severity = server.settings->may_promote ? Severity::weakens : server.if_unfit.value_or(Severity::weakens);
+  return point(severity, Kind::missing_grants, "the orchestrator's account lacks privileges",
+               join(server.settings->missing_grants, "; "));
+}
+
+std::optional<Point> binary_log(const JudgedServer& server) {
+  const auto& instance = server.instance;
+  if (!server.if_unfit) {
+    return std::nullopt;
+  }
+  if (!instance.log_bin) {
+    return point(*server.if_unfit, Kind::binary_log, "log_bin is off, so no other server could replicate from it",
+                 "add log_bin to its option file and restart it");
+  }
+  if (!instance.log_replica_updates) {
+    const bool new_words = !instance.version.is_mariadb() && instance.version.has_replica_words();
+    const auto* const name = new_words ? "log_replica_updates" : "log_slave_updates";
+    return point(*server.if_unfit, Kind::binary_log,
+                 format("{} is off, so as the successor it could not pass on what other replicas lack", name),
+                 format("add {}=ON to its option file and restart it", name));
+  }
+  return std::nullopt;
+}
+
+// Without GTIDs a replica cannot find its place in another master's log, and nobody knows what it has received.
+std::optional<Point> no_gtid(const JudgedServer& server) {
+  const auto& instance = server.instance;
+  if (server.is_master() || instance.primary_channel() == nullptr || replicates_by_gtid(instance)) {
+    return std::nullopt;
+  }
+  const bool is_mariadb = instance.version.is_mariadb();
+  const auto* const remedy = is_mariadb ? "change it to MASTER_USE_GTID=slave_pos"
+                             : instance.supports_mysql_gtid()
+                                 ? "change it to SOURCE_AUTO_POSITION=1"
+                                 : "set gtid_mode=ON on all servers of the cluster, then SOURCE_AUTO_POSITION=1 on it";
+  return point(server.cluster_uses_gtids ? Severity::weakens : Severity::prevents, Kind::no_gtid,
+               "it does not replicate by GTID, so it could not follow a new master", remedy);
+}
+
+std::optional<Point> read_only(const JudgedServer& server) {
+  if (server.settings == nullptr || server.settings->read_only_after_restart == true) {
+    return std::nullopt;
+  }
+  if (server.settings->is_read_only_persisted) {
+    return point(Severity::weakens, Kind::read_only,
+                 "read_only=OFF is persisted and overrides its option file, so it takes writes after a restart, also "
+                 "when another server has become the master",
+                 "SET PERSIST_ONLY read_only = ON");
+  }
+  constexpr auto remedy = "add read_only=ON to its option file";
+  if (server.settings->read_only_after_restart == false) {
+    return point(Severity::weakens, Kind::read_only,
+                 "read_only is not in its option file, so it takes writes after a restart, also when another server "
+                 "has become the master",
+                 remedy);
+  }
+  // A master that a statement has opened was read-only before, as a rule by its option file. MySQL 5.7 never tells
+  // where a value came from.
+  const auto& version = server.instance.version;
+  if (!server.instance.read_only || (!version.is_mariadb() && version.number.major < 8)) {
+    return std::nullopt;
+  }
+  return point(Severity::unknown, Kind::read_only,
+               "read_only was set while it ran, and it does not tell whether its option file says the same",
+               format("look there, and {} if that is missing", remedy));
+}
+
+// With GTIDs MariaDB discards what is not applied at every restart, whatever the setting.
+std::optional<Point> relay_log_recovery(const JudgedServer& server) {
+  const bool acknowledges =
+      !server.is_master() && server.master.semi_sync.master_enabled && server.instance.semi_sync.replica_enabled;
+  if (!acknowledges || server.instance.version.is_mariadb() || server.settings == nullptr ||
+      server.settings->relay_log_recovery != true) {
+    return std::nullopt;
+  }
+  return point(
+      Severity::weakens, Kind::relay_log_recovery,
+      "relay_log_recovery is on: if it restarts while the master is dead, it discards what it has acknowledged "
+      "and not applied",
+      "do not restart it during a failure, or set relay_log_recovery=OFF and sync_relay_log=1");
+}
+
+std::optional<Point> sync_binlog(const JudgedServer& server) {
+  if (!server.is_master() || server.settings == nullptr || server.settings->sync_binlog.value_or(1) == 1) {
+    return std::nullopt;
+  }
+  return point(Severity::weakens, Kind::sync_binlog,
+               format("sync_binlog is {}: after a power failure it may lack commits that its replicas have, and "
+                      "use their GTIDs again",
+                      *server.settings->sync_binlog),
+               "SET GLOBAL sync_binlog = 1, and the same in the option file of every server");
+}
+
+std::optional<Point> optional_grants(const JudgedServer& server) {
+  if (server.settings == nullptr || server.settings->optional_grants.empty()) {
+    return std::nullopt;
+  }
+  std::vector<std::string> gains;
+  std::vector<std::string> statements;
+  for (const auto& grant : server.settings->optional_grants) {
+    gains.push_back(grant.gain);
+    statements.push_back(grant.statement);
+  }
+  return point(Severity::note, Kind::optional_grants,
+               format("optional privileges would improve a failover: {}", join(gains, "; ")), join(statements, "; "));
+}
+
+// ---- The master's promise to its clients ---------------------------------------------------------------------------
+
+bool waits_for_replicas(const JudgedServer& server) noexcept {
+  return server.is_master() && server.instance.semi_sync.master_enabled;
+}
+
+// The variable as the server's plugin calls it.
+std::string name_of(const JudgedServer& server, std::string_view new_end, std::string_view old_end) {
+  return server.instance.semi_sync.master_plugin_new_words ? format("rpl_semi_sync_source_{}", new_end)
+                                                           : format("rpl_semi_sync_master_{}", old_end);
+}
+
+std::optional<Point> semi_sync_replicas(const JudgedServer& server) {
+  const auto& semi_sync = server.instance.semi_sync;
+  if (!waits_for_replicas(server) || semi_sync.master_clients >= semi_sync.master_wait_for_replica_count) {
+    return std::nullopt;
+  }
+  return point(Severity::weakens, Kind::semi_sync_replicas,
+               format("it waits for {} semi-sync replicas and has {}: after the timeout it acknowledges writes "
+                      "without them",
+                      semi_sync.master_wait_for_replica_count, semi_sync.master_clients),
+               "enable semi-sync on more replicas and restart their IO threads");
+}
+
+std::optional<Point> semi_sync_timeout(const JudgedServer& server) {
+  const auto timeout = server.instance.semi_sync.master_timeout;
+  if (!waits_for_replicas(server) || timeout >= server.failover_time) {
+    return std::nullopt;
+  }
+  const auto name = name_of(server, "timeout", "timeout");
+  return point(Severity::weakens, Kind::semi_sync_timeout,
+               format("{} is {} ms, less than a failover may take: a master that is cut off goes on without its "
+                      "replicas, and those writes are lost",
+                      name, timeout.count()),
+               format("SET GLOBAL {} = 10000 or more, and the same in its option file", name));
+}
+
+std::optional<Point> semi_sync_wait_no_replica(const JudgedServer& server) {
+  if (!waits_for_replicas(server) || server.settings == nullptr ||
+      server.settings->semi_sync_waits_without_replicas != false) {
+    return std::nullopt;
+  }
+  const auto name = name_of(server, "wait_no_replica", "wait_no_slave");
+  return point(Severity::weakens, Kind::semi_sync_wait_no_replica,
+               format("{} is off: once its replicas have left, it acknowledges writes that only it has", name),
+               format("SET GLOBAL {} = ON, and the same in its option file", name));
+}
+
+std::optional<Point> semi_sync_wait_point(const JudgedServer& server) {
+  if (!waits_for_replicas(server) || server.instance.semi_sync.wait_point != "AFTER_COMMIT") {
+    return std::nullopt;
+  }
+  const auto name = name_of(server, "wait_point", "wait_point");
+  return point(Severity::weakens, Kind::semi_sync_wait_point,
+               format("{} is AFTER_COMMIT: clients may read what no replica has yet", name),
+               format("SET GLOBAL {} = AFTER_SYNC, and the same in its option file", name));
+}
+
+}  // namespace
+
+bool replicates_by_gtid(const Instance& replica) {
+  const auto* channel = replica.primary_channel();
+  return channel != nullptr && (replica.version.is_mariadb() ? channel->uses_mariadb_gtid()
+                                                             : replica.supports_mysql_gtid() && channel->auto_position);
+}
+
+std::vector<Point> judge_settings(const JudgedServer& server) {
+  std::vector<Point> points;
+  for (const Rule rule :
+       {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas, semi_sync_timeout,
+        semi_sync_wait_no_replica, semi_sync_wait_point, sync_binlog, optional_grants}) {
+    if (auto found = rule(server)) {
+      found->instance = server.instance.key;
+      points.push_back(*std::move(found));
+    }
+  }
+  return points;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,33 @@
+// The settings of a server that prevent or spoil a failover of its cluster.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <vector>
+
+#include "topology/instance.hpp"
+#include "topology/mysql/failover_settings.hpp"
+#include "topology/supervisor/readiness.hpp"
+
+namespace topology::supervisor {
+
+// One server and its part in the cluster.
+struct JudgedServer {
+  const Instance& instance;
+  const Instance& master;                             // of the cluster; the instance itself when that is it
+  const mysql::FailoverSettings* settings = nullptr;  // null when they are not known
+  // What it means when this one cannot be promoted: `prevents` when nobody can; nothing when nobody wants it to be.
+  std::optional<ReadinessPoint::Severity> if_unfit{};
+  std::chrono::milliseconds failover_time{0};  // until a master that is merely silent has been replaced
+  bool cluster_uses_gtids = true;              // true if any replica does, or if there is only one replica
+
+  [[nodiscard]] bool is_master() const noexcept { return &instance == &master; }
+};
+
+// It can find its place in another master's binary log.
+[[nodiscard]] bool replicates_by_gtid(const Instance& replica);
+
+// At most one for each rule. Pure.
+[[nodiscard]] std::vector<ReadinessPoint> judge_settings(const JudgedServer& server);
+
+}  // namespace topology::supervisor

@@ -1,0 +1,150 @@
+// Reads what StoredJournal has written.
+#include "policy/recovery_history.hpp"
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+#include <boost/system/error_code.hpp>
+#include <optional>
+#include <utility>
+
+#include "core/format.hpp"
+#include "topology/recovery/report.hpp"
+#include "topology/text.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+namespace json = boost::json;
+using recovery::JournalEntry;
+using recovery::Step;
+
+namespace {
+
+constexpr std::chrono::hours remembered{24};
+
+std::optional<JournalEntry> entry_of(const RecoveryStep& step) {
+  const auto parsed = recovery::parse_step(step.name);
+  if (!parsed || step.phase != "begins") {
+    return std::nullopt;
+  }
+  JournalEntry entry{.step = *parsed, .message = step.message};
+  boost::system::error_code error;
+  const auto facts = json::parse(step.record, error);
+  if (error || !facts.is_object()) {
+    return entry;
+  }
+  for (const auto& [name, value] : facts.get_object()) {
+    if (!value.is_string()) {
+      continue;
+    }
+    std::string text(value.get_string());
+    if (name == "instance") {
+      if (auto instance = parse_instance_key(text)) {
+        entry.instance = std::move(*instance);
+      }
+    } else {
+      entry.facts.emplace_back(name, std::move(text));
+    }
+  }
+  return entry;
+}
+
+// Nothing when there is nothing left to do.
+std::optional<UnfinishedRecovery> unfinished(const Recovery& recovery, const std::vector<RecoveryStep>& steps) {
+  UnfinishedRecovery result{.recovery = recovery, .journal = journal_of(steps), .order = read_order(steps)};
+  bool hooks_are_left = false;
+  for (const auto& step : steps) {
+    if (step.name == "hooks" && step.phase == "ended") {
+      result.ended_hooks.insert(step.message);
+    } else if (step.name == to_string(Step::post_hooks)) {
+      hooks_are_left = step.phase == "begins";
+    }
+  }
+  return recovery.is_running() || hooks_are_left ? std::optional(std::move(result)) : std::nullopt;
+}
+
+Result<RecoveryHistory> read_history(StoreView& view) {
+  const auto since = std::chrono::time_point_cast<Time::duration>(std::chrono::system_clock::now() - remembered);
+  const auto recoveries = view.recoveries({});
+  if (!recoveries) {
+    return recoveries.error();
+  }
+  const auto journals = view.journals();
+  if (!journals) {
+    return journals.error();
+  }
+  RecoveryHistory history;
+  std::set<InstanceKey> masters_since;  // the newest recovery comes first
+  for (const auto& recovery : *recoveries) {
+    if (recovery.started_at < since && !recovery.is_running()) {
+      continue;
+    }
+    history.started.push_back(recovery.started_at);
+    if (recovery.successful && recovery.type == "MasterRecovery") {
+      if (!masters_since.contains(recovery.key)) {
+        history.replaced.try_emplace(recovery.key, Replacement{recovery.ended_at, recovery.successor});
+      }
+      masters_since.insert(recovery.successor);
+    }
+    const auto steps = view.steps(recovery.uid);
+    if (!steps) {
+      return steps.error();
+    }
+    const bool has_own_journal = recovery.is_running() && journals->contains(recovery.uid);
+    if (auto left = unfinished(recovery, *steps); left && !has_own_journal) {
+      history.unfinished.push_back(std::move(*left));
+    }
+  }
+  return history;
+}
+
+}  // namespace
+
+std::vector<JournalEntry> journal_of(const std::vector<RecoveryStep>& steps) {
+  std::vector<JournalEntry> journal;
+  for (const auto& step : steps) {
+    auto entry = entry_of(step);
+    if (entry && entry->step != Step::post_hooks) {
+      journal.push_back(std::move(*entry));
+    }
+  }
+  return journal;
+}
+
+asio::awaitable<Result<RecoveryHistory>> load_recovery_history(OperationStore& store) {
+  auto history = co_await store.ask(read_history);
+  co_return history;
+}
+
+asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::string cluster_id,
+                                                    std::chrono::seconds recovery_block) {
+  const auto question = [cluster_id](StoreView& view) {
+    RecoveryQuery query;
+    query.cluster_id = cluster_id;
+    return view.recoveries(query);
+  };
+  const auto recoveries = co_await store.ask(question);
+  std::vector<Blocker> blockers;
+  if (!recoveries) {
+    co_return blockers;
+  }
+  const auto now = stored_now();
+  for (const auto& recovery : *recoveries) {
+    if (recovery.is_running()) {
+      blockers.push_back(
+          {Blocker::Kind::running_recovery, format("recovery {} of this cluster is under way", recovery.uid), ""});
+    } else if (recovery.blocks_next(now - recovery_block)) {
+      const auto left = std::chrono::ceil<std::chrono::minutes>(recovery.ended_at + recovery_block - now).count();
+      blockers.push_back(
+          {Blocker::Kind::recent_recovery,
+           format("the cluster has been recovered a short time ago, and is not again for {} minutes", left),
+           format("orchestrator-client -c ack-cluster-recoveries -alias {} -r REASON",
+                  shell_word(recovery.cluster_alias))});
+      break;
+    }
+  }
+  co_return blockers;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,30 @@
+# What a supervisor does: a part of topology::supervisor.
+target_sources(topology_supervisor PRIVATE
+  active_recoveries.cpp
+  aftermath.cpp
+  certificate_settlement.cpp
+  deposed_master_watch.cpp
+  deposed_masters.cpp
+  file_store.cpp
+  grants_check.cpp
+  live_steps.cpp
+  lost_replicas.cpp
+  marker_injection.cpp
+  master_monitor.cpp
+  memory_store.cpp
+  planned_operations.cpp
+  readiness_service.cpp
+  recovery_hooks.cpp
+  recovery_model.cpp
+  recovery_run.cpp
+  recovery_terms.cpp
+  refusal_check.cpp
+  rejoin_options.cpp
+  requests.cpp
+  resumption.cpp
+  server_settings.cpp
+  stored_journal.cpp
+  supervisor.cpp
+  takeover_record.cpp)
+orchestrator_add_headers(topology supervisor supervisor.hpp supervisor/log.hpp supervisor/master_monitor.hpp
+  supervisor/order.hpp supervisor/policy.hpp supervisor/ports.hpp supervisor/store.hpp)

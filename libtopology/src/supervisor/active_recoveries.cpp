@@ -1,0 +1,302 @@
+// A cluster is free again as soon as its claim has ended: the hooks afterwards may take an hour.
+#include "supervisor/active_recoveries.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <optional>
+#include <utility>
+
+#include "policy/recovered_kind.hpp"
+#include "supervisor/aftermath.hpp"
+#include "supervisor/resumption.hpp"
+#include "topology/supervisor/ports.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using recovery::RecoveryEnd;
+using recovery::RecoveryReport;
+using std::chrono::steady_clock;
+
+namespace {
+
+// A master that could not be opened is replaced at once when it dies.
+std::string paced(const Finding& finding) {
+  return finding.cluster.id + (kind_of(finding) == RecoveredKind::read_only_master ? " read-only" : "");
+}
+
+}  // namespace
+
+// What an operator's request waits for.
+struct ActiveRecoveries::Waiter {
+  explicit Waiter(const asio::any_io_executor& executor) : ended(executor, steady_clock::time_point::max()) {}
+  asio::steady_timer ended;
+  std::optional<RecoveryReport> report;
+};
+
+ActiveRecoveries::ActiveRecoveries(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
+                                   std::function<void()> on_ended)
+    : executor_(std::move(executor)),
+      policy_(policy),
+      parts_(std::move(parts)),
+      on_ended_(std::move(on_ended)),
+
+      deposed_masters_(
+          executor_, policy,
+          {parts_.store, parts_.discovery, [this](const ClusterId& cluster) { return is_busy(cluster); }, parts_.log}) {
+  reconfigure();
+}
+
+void ActiveRecoveries::reconfigure() {
+  const auto& settings = policy_;
+  pace_.limit(settings.max_automatic_recoveries, settings.max_automatic_recoveries_period);
+  deposed_masters_.reconfigure(policy_);
+}
+
+void ActiveRecoveries::stop() {
+  deposed_masters_.stop();
+}
+
+void ActiveRecoveries::spawn(Task task) {
+  asio::co_spawn(executor_, std::move(task), [](const std::exception_ptr& failure) {
+    if (failure) {
+      std::rethrow_exception(failure);  // rather than a cluster that stays busy for ever
+    }
+  });
+}
+
+// ---- The past ------------------------------------------------------------------------------------------------------
+
+asio::awaitable<void> ActiveRecoveries::learn_history() {
+  const bool knows_deposed = co_await deposed_masters_.load();
+  if (!knows_deposed) {
+    co_return;
+  }
+  const auto history = co_await load_recovery_history(parts_.store);
+  if (!history) {
+    parts_.log.warning({}, "nothing is recovered yet: earlier recoveries cannot be read: {}",
+                       history.error().message());
+    co_return;
+  }
+  knows_history_ = true;
+  for (const auto& [instance, replacement] : history->replaced) {
+    if (!replaced_.contains(instance)) {
+      replaced_.add(instance, replacement);
+    }
+  }
+  for (const auto& unfinished : history->unfinished) {
+    if (unfinished.has_ended()) {
+      spawn(finish_hooks_of(shared_from_this(), std::make_shared<const UnfinishedRecovery>(unfinished)));
+    } else if (!is_busy(unfinished.recovery.cluster_id)) {
+      resume(unfinished);
+    }
+  }
+}
+
+void ActiveRecoveries::resume(const UnfinishedRecovery& unfinished) {
+  const auto& recovery = unfinished.recovery;
+  parts_.log.warning({.cluster = recovery.cluster_alias, .recovery_uid = recovery.uid},
+                     "recovery of cluster {}: this node goes on with what {} had begun", recovery.cluster_alias,
+                     recovery.node_hostname);
+  RecoveryRun resumed{.order = unfinished.order, .unfinished = std::make_shared<const UnfinishedRecovery>(unfinished)};
+  auto finding = failure_of(recovery, *parts_.discovery.topology());
+  busy_.insert(finding.cluster.id);
+  spawn(run(shared_from_this(), nullptr, std::move(finding), std::move(resumed)));
+}
+
+asio::awaitable<void> ActiveRecoveries::finish_hooks_of(std::shared_ptr<ActiveRecoveries> self,
+                                                        std::shared_ptr<const UnfinishedRecovery> unfinished) {
+  const auto held = self->parts_.hold();
+  co_await finish_hooks(self->tools(), std::move(unfinished));
+}
+
+bool ActiveRecoveries::has_just_recovered() const noexcept {
+  constexpr std::chrono::seconds a_while{2};
+  return steady_clock::now() < latest_success_ + a_while;
+}
+
+void ActiveRecoveries::note_takeover(const InstanceKey& master, const InstanceKey& successor) {
+  const auto now = std::chrono::system_clock::now();
+  promoted_[successor] = now;
+  replaced_.add(master, {now, successor});
+  replaced_.remove(successor);
+  latest_success_ = steady_clock::now();
+  on_ended_();
+}
+
+void ActiveRecoveries::look_at_roles(const Topology& topology) {
+  replaced_.look_at(topology);
+  std::erase_if(promoted_, [&](const auto& promoted) {
+    const auto index = topology.find(promoted.first);
+    return index && topology.node(*index).instance() != nullptr &&
+           topology.node(*index).observation->check.is_seen_since(promoted.second);
+  });
+}
+
+// ---- The present ---------------------------------------------------------------------------------------------------
+
+bool ActiveRecoveries::may_be_deposed(const InstanceKey& instance) const {
+  return replaced_.contains(instance) || deposed_masters_.may_contain(instance);
+}
+
+std::string ActiveRecoveries::reason_not_to_replace(const InstanceKey& master) const {
+  const auto successor = deposed_masters_.successor_of(master);
+  const auto topology = parts_.discovery.topology();
+  const auto old_index = topology->find(master);
+  const auto new_index = successor ? topology->find(*successor) : std::nullopt;
+  // In one cluster with its successor it has been given a place again.
+  if (!old_index || !new_index || topology->node(*old_index).cluster == topology->node(*new_index).cluster) {
+    return {};
+  }
+  return master.to_string() + " was already replaced by " + successor->to_string() +
+         "; promoting one of its replicas would make a second master";
+}
+
+bool ActiveRecoveries::is_resting(const Finding& finding) const {
+  return pace_.is_resting(paced(finding), steady_clock::now());
+}
+
+asio::awaitable<void> ActiveRecoveries::end_backoffs() {
+  const auto backoffs = backoffs_;
+  for (const auto& backoff : backoffs) {
+    const auto& cluster = backoff.first;
+    const bool is_over = !pace_.is_resting(cluster, steady_clock::now());
+    bool is_lifted = false;
+    if (!is_over && backoff.second.empty()) {
+      const auto blockers = co_await past_blockers(parts_.store, cluster, policy_.recovery_block);
+      is_lifted = blockers.empty();
+    } else if (!is_over) {
+      const auto question = [uid = backoff.second](StoreView& view) { return view.recoveries({.uid = uid}); };
+      const auto found = co_await parts_.store.ask(question);
+      is_lifted = found && !found->empty() && found->front().acknowledgement.given;
+    }
+    if (is_lifted) {
+      pace_.reset(cluster);
+    }
+    if (is_over || is_lifted) {
+      backoffs_.erase(cluster);
+    }
+  }
+}
+
+RecoveryPace::Evidence ActiveRecoveries::evidence_for(const Finding& finding) const {
+  const auto& judgements = parts_.monitor.judgements();
+  const auto found = judgements.find(finding.key);
+  const bool is_proven = found != judgements.end() && found->second.is_proven;
+  return is_proven ? RecoveryPace::Evidence::proof : RecoveryPace::Evidence::timeouts;
+}
+
+std::string ActiveRecoveries::reason_to_wait(const Finding& finding) const {
+  return pace_.reason_to_wait(steady_clock::now(), evidence_for(finding));
+}
+
+void ActiveRecoveries::begin(Finding finding) {
+  busy_.insert(finding.cluster.id);
+  if (kind_of(finding) != RecoveredKind::read_only_master) {
+    pace_.begun(steady_clock::now(), evidence_for(finding));
+  }
+  RecoveryRun automatic;
+  spawn(run(shared_from_this(), nullptr, std::move(finding), std::move(automatic)));
+}
+
+asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding finding, RecoveryOrder order) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  if (!busy_.insert(finding.cluster.id).second) {
+    co_return make_error(Errc::canceled, "a recovery of cluster " + finding.cluster.alias + " is under way");
+  }
+  const auto waiter = std::make_shared<Waiter>(executor_);
+  RecoveryRun ordered{.order = std::move(order)};
+  spawn(run(shared_from_this(), waiter, std::move(finding), std::move(ordered)));
+  while (!waiter->report) {
+    [[maybe_unused]] const auto [code] = co_await waiter->ended.async_wait(token);
+  }
+  co_return *waiter->report;
+}
+
+asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> self, std::shared_ptr<Waiter> waiter,
+                                            Finding finding, RecoveryRun recovery) {
+  const auto held = self->parts_.hold();
+  const bool was_taken_over = co_await self->parts_.preempt(finding.cluster.id);
+  if (was_taken_over && !recovery.unfinished) {
+    self->busy_.erase(finding.cluster.id);
+    self->pace_.outdated(paced(finding), steady_clock::now());
+    if (waiter) {
+      waiter->report = {.failed = finding.key,
+                        .end = RecoveryEnd::outdated,
+                        .errors = {"a takeover has changed the cluster meanwhile"}};
+      waiter->ended.cancel();
+    }
+    co_return;
+  }
+  const bool is_automatic = recovery.order.is_automatic();
+  self->parts_.events.on_recovery_begun(finding);
+  if (kind_of(finding) != RecoveredKind::read_only_master) {
+    // Until it has ended nobody begins another one for the same server, whatever cluster the picture puts it into.
+    self->replaced_.add(finding.key, {.at = SystemTime::max()});
+  }
+  bool is_noted = false;
+  recovery.on_deposed = [self](const std::vector<DeposedMaster>& servers) { self->deposed_masters_.add(servers); };
+  recovery.on_claim_ended = [self, finding, is_automatic, &is_noted](const RecoveryReport& report) {
+    is_noted = true;
+    self->ended(finding, report, is_automatic);
+  };
+  auto report = co_await run_recovery(self->tools(), finding, std::move(recovery));
+  if (!is_noted) {
+    self->ended(finding, report, is_automatic);
+  }
+  if (waiter) {
+    waiter->report = std::move(report);
+    waiter->ended.cancel();
+  }
+}
+
+void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& report) {
+  const auto cluster = paced(finding);
+  const bool stood_down = report.end == RecoveryEnd::master_is_alive;
+  if (stood_down && !parts_.monitor.is_dead(finding.key)) {
+    pace_.reset(cluster);
+  } else if (stood_down || report.end == RecoveryEnd::outdated) {
+    pace_.outdated(cluster, steady_clock::now());
+  } else {
+    pace_.failed(cluster, steady_clock::now());
+    if (kind_of(finding) != RecoveredKind::read_only_master) {  // those acknowledge themselves
+      backoffs_[cluster] = report.epoch == 0 ? std::string() : report.uid;
+    }
+  }
+}
+
+void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& report, bool is_automatic) {
+  parts_.events.on_recovery_ended(finding, report, is_automatic);
+  if (report.successful() && kind_of(finding) != RecoveredKind::intermediate_master) {
+    promoted_[*report.successor] = std::chrono::system_clock::now();
+  }
+  if (report.successful() && kind_of(finding) == RecoveredKind::master) {
+    const auto at = std::chrono::system_clock::now();
+    replaced_.add(finding.key, {at, *report.successor});
+    replaced_.remove(*report.successor);
+  } else if (kind_of(finding) != RecoveredKind::read_only_master) {
+    replaced_.remove(finding.key);
+  }
+  if (report.successful()) {
+    latest_success_ = steady_clock::now();
+    pace_.reset(paced(finding));
+    if (kind_of(finding) != RecoveredKind::read_only_master) {
+      parts_.monitor.forget(finding.key);
+    }
+  } else if (report.end == RecoveryEnd::unfinished) {
+    knows_history_ = false;  // whoever leads now goes on, and that may be this node again
+  } else {
+    back_off(finding, report);
+  }
+  if (report.successful() && kind_of(finding) == RecoveredKind::intermediate_master) {
+    deposed_masters_.remove(*report.successor);
+  }
+  clean_up_after(executor_, parts_, policy_, finding, report);
+  busy_.erase(finding.cluster.id);
+  on_ended_();
+}
+
+}  // namespace topology::supervisor

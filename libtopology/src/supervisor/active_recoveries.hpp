@@ -1,0 +1,100 @@
+// Carries recoveries out, one for each cluster at a time, and remembers what became of them.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "policy/recovery_pace.hpp"
+#include "policy/replaced_masters.hpp"
+#include "supervisor/deposed_masters.hpp"
+#include "supervisor/recovery_run.hpp"
+
+namespace topology::supervisor {
+
+// Belongs to one term of leadership, and is confined to one executor. The policy outlives it.
+class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
+ public:
+  // `on_ended` is called when a cluster is free again. Must not block.
+  ActiveRecoveries(boost::asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
+                   std::function<void()> on_ended);
+
+  // Reads what the state knows of earlier recoveries, and goes on with those that were not finished. Until then nothing
+  // may begin: a picture of the past must not make a second master.
+  [[nodiscard]] boost::asio::awaitable<void> learn_history();
+  [[nodiscard]] bool knows_history() const noexcept { return knows_history_; }
+
+  [[nodiscard]] bool is_busy(const std::string& cluster) const { return busy_.contains(cluster); }
+  // Whose place another server has taken, or is taking.
+  [[nodiscard]] const ReplacedMasters& replaced() const noexcept { return replaced_; }
+  // It has been opened for writes, and the picture may still show it as a replica, or read-only.
+  [[nodiscard]] bool is_new_master(const InstanceKey& instance) const { return promoted_.contains(instance); }
+  // The picture may not yet show who follows the new master.
+  [[nodiscard]] bool has_just_recovered() const noexcept;
+  void look_at_roles(const Topology& topology);
+  // Another one has taken its place, or it is not known yet whether one has.
+  [[nodiscard]] bool may_be_deposed(const InstanceKey& instance) const;
+  // Why it must not be replaced automatically: it is an old master, and the promotion of one of its replicas would
+  // make a second master. "" for any other server.
+  [[nodiscard]] std::string reason_not_to_replace(const InstanceKey& master) const;
+  // An automatic recovery of the same kind in the same cluster has failed a short time ago.
+  [[nodiscard]] bool is_resting(const Finding& finding) const;
+  // Ends the backoff of clusters whose last attempt has been acknowledged, or is no longer blocked by another recovery.
+  [[nodiscard]] boost::asio::awaitable<void> end_backoffs();
+  // Why MaxAutomaticRecoveries keeps it from beginning now; "" when it does not.
+  [[nodiscard]] std::string reason_to_wait(const Finding& finding) const;
+
+  // In the background, by itself. The cluster must not be busy.
+  void begin(Finding finding);
+  // Returns when it has ended, its hooks included; it goes on when the caller is cancelled. Errors: the cluster is
+  // busy.
+  [[nodiscard]] boost::asio::awaitable<Result<recovery::RecoveryReport>> recover(Finding finding, RecoveryOrder order);
+
+  [[nodiscard]] RecoveryTools tools() { return {policy_, parts_, live_steps_}; }
+  [[nodiscard]] const LiveSteps& live_steps() const noexcept { return live_steps_; }
+  [[nodiscard]] DeposedMasters& deposed() noexcept { return deposed_masters_; }
+  // A takeover has opened the successor: the picture is older than that.
+  void note_takeover(const InstanceKey& master, const InstanceKey& successor);
+
+  void reconfigure();
+  // Old masters are kept from taking writes from here on.
+  void start() { deposed_masters_.start(); }
+  // A recovery goes on until it asks whether this node may still act.
+  void stop();
+
+ private:
+  struct Waiter;
+  using Task = boost::asio::awaitable<void>;
+  static Task run(std::shared_ptr<ActiveRecoveries> self, std::shared_ptr<Waiter> waiter, Finding finding,
+                  RecoveryRun recovery);
+  static Task finish_hooks_of(std::shared_ptr<ActiveRecoveries> self,
+                              std::shared_ptr<const UnfinishedRecovery> unfinished);
+  void spawn(Task task);
+  void resume(const UnfinishedRecovery& unfinished);
+  void ended(const Finding& finding, const recovery::RecoveryReport& report, bool is_automatic);
+  void back_off(const Finding& finding, const recovery::RecoveryReport& report);
+  [[nodiscard]] RecoveryPace::Evidence evidence_for(const Finding& finding) const;
+
+  boost::asio::any_io_executor executor_;
+  const SupervisorPolicy& policy_;
+  RecoveryParts parts_;
+  std::function<void()> on_ended_;
+
+  LiveSteps live_steps_;
+  DeposedMasters deposed_masters_;
+  RecoveryPace pace_;
+  std::set<std::string> busy_;  // clusters, by id
+  // Clusters that back off, by id: the uid of the attempt that failed, or "" when another recovery blocked it.
+  std::map<std::string, std::string> backoffs_;
+  ReplacedMasters replaced_;
+  std::map<InstanceKey, SystemTime> promoted_;  // and when that ended
+  std::chrono::steady_clock::time_point latest_success_{};
+  bool knows_history_ = false;
+};
+
+}  // namespace topology::supervisor

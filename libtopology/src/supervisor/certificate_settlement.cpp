@@ -1,0 +1,145 @@
+// The certificate is text to the state, so that it is read, revised and written whole.
+#include "supervisor/certificate_settlement.hpp"
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <chrono>
+#include <utility>
+
+#include "topology/recovery/certificate_json.hpp"
+#include "topology/recovery/fence.hpp"
+#include "topology/supervisor/ports.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using recovery::EndedMaster;
+using recovery::Restart;
+using std::chrono::system_clock;
+
+namespace {
+
+// Too short for a server to start, take writes, and be stopped or made read-only again.
+constexpr std::chrono::seconds longest_unobserved_time{5};
+
+}  // namespace
+
+EndedMaster end_of(const FencedMaster& master, SystemTime last_ping) {
+  auto ended = recovery::ended_master(master.state, master.read_at);
+  // The server rounds both clock readings down, so that its uptime may be a second too long.
+  const auto latest_start = master.read_at - master.state.uptime + std::chrono::seconds(1);
+  if (latest_start <= last_ping) {
+    return ended;
+  }
+  const bool was_down = master.refusals && master.read_at - master.refusals->last <= longest_unobserved_time;
+  if (was_down && !master.was_writable) {
+    ended.restart = Restart::read_only;
+    ended.at = master.refusals->first;
+  } else {
+    ended.restart = Restart::unobserved;
+  }
+  return ended;
+}
+
+CertificateSettlement::CertificateSettlement(const asio::any_io_executor& executor, OperationStore& store, Log log,
+                                             std::string uid, Watched watched)
+    : store_(store), log_(std::move(log)), uid_(std::move(uid)), watched_(watched), timer_(executor) {}
+
+void CertificateSettlement::refused() {
+  const auto now = system_clock::now();
+  if (!counts_refusals_ || watched_ == Watched::later) {
+    return;
+  }
+  if (!refusals_) {
+    refusals_ = Refusals{now, now};
+    add([now](Certificate certificate) { return confirm_down(std::move(certificate), now); });
+  } else if (now - refusals_->last <= longest_unobserved_time) {
+    refusals_->last = now;
+  }
+}
+
+void CertificateSettlement::may_be_running() {
+  if (std::exchange(counts_refusals_, false)) {
+    add([now = system_clock::now()](Certificate certificate) { return doubt_down(std::move(certificate), now); });
+  }
+}
+
+void CertificateSettlement::fenced(FencedMaster master) {
+  counts_refusals_ = false;
+  master.refusals = std::exchange(refusals_, std::nullopt);
+  add([master = std::move(master)](Certificate certificate) {
+    const auto ended = end_of(master, certificate.survived_before.value_or(SystemTime()));
+    return settle(std::move(certificate), ended);
+  });
+}
+
+void CertificateSettlement::stop() {
+  is_over_ = true;
+  counts_refusals_ = false;
+  timer_.cancel();
+}
+
+void CertificateSettlement::add(Revision revision) {
+  if (is_over_) {
+    return;
+  }
+  pending_.push_back(std::move(revision));
+  if (!std::exchange(is_writing_, true)) {
+    asio::co_spawn(timer_.get_executor(), write_all(shared_from_this()), asio::detached);
+  }
+}
+
+asio::awaitable<void> CertificateSettlement::write_all(std::shared_ptr<CertificateSettlement> self) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  constexpr std::chrono::milliseconds retry_interval{250};
+  while (!self->is_over_ && !self->pending_.empty()) {
+    auto revisions = self->pending_;
+    const auto count = std::ssize(revisions);
+    const bool written = co_await self->write(std::move(revisions));
+    if (written) {
+      self->pending_.erase(self->pending_.begin(), self->pending_.begin() + count);
+    } else if (!self->is_over_) {
+      self->timer_.expires_after(retry_interval);
+      [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+    }
+  }
+  self->is_writing_ = false;
+}
+
+asio::awaitable<bool> CertificateSettlement::write(std::vector<Revision> revisions) {
+  const auto question = [uid = uid_](StoreView& view) { return view.recoveries({.uid = uid}); };
+  const auto recoveries = co_await store_.ask(question);
+  if (!recoveries || (!recoveries->empty() && recoveries->front().is_running())) {
+    co_return false;
+  }
+  auto recovery = recoveries->empty() ? Recovery() : recoveries->front();
+  const auto stored = recovery::read_certificate(recovery.certificate);
+  if (!stored || stored->verdict != recovery::CertificateVerdict::lossless) {
+    stop();
+    co_return true;
+  }
+  auto revised = *stored;
+  for (const auto& revision : revisions) {
+    revised = revision(std::move(revised));
+  }
+  if (revised == *stored) {
+    co_return true;
+  }
+  recovery.certificate = certificate_json(revised);
+  std::vector<Command> commands;
+  commands.emplace_back(UpdateRecovery{recovery});
+  const auto answers = co_await store_.apply(std::move(commands));
+  const LogFields about{.cluster = recovery.cluster_alias, .recovery_uid = recovery.uid};
+  if (answers) {
+    log_.info(about, "recovery of cluster {}: {}", recovery.cluster_alias,
+              certificate_text(certificate_at(std::move(revised), system_clock::now())));
+  } else {
+    log_.warning(about, "recovery of cluster {}: cannot update the certificate: {}; retrying", recovery.cluster_alias,
+                 answers.error().message());
+  }
+  co_return answers.has_value();
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,335 @@
+// Polls until the server answers, then holds one session.
+#include "supervisor/deposed_master_watch.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <utility>
+#include <vector>
+
+#include "supervisor/refusal_check.hpp"
+#include "supervisor/rejoin_options.hpp"
+#include "topology/recovery/fence.hpp"
+#include "topology/supervisor/ports.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using mysql::ServerControl;
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+namespace {
+
+constexpr milliseconds after_rejection{1000};
+constexpr milliseconds after_failed_fence{100};
+constexpr milliseconds look_interval{1000};
+constexpr milliseconds look_timeout{2000};
+constexpr milliseconds witness_timeout{300};  // of all together: the server takes writes meanwhile
+constexpr std::size_t most_witnesses = 3;
+constexpr std::chrono::seconds rejoin_interval{10};
+
+bool is_rejection(const Error& error) {
+  return is_from_server(error) || error.code == Errc::access_denied || error.code == Errc::tls_failed ||
+         error.code == Errc::unsupported;
+}
+
+}  // namespace
+
+DeposedMasterWatch::DeposedMasterWatch(std::shared_ptr<FencingContext> context, DeposedMaster master,
+                                       CertificateSettlement::Watched watched)
+    : context_(std::move(context)),
+      master_(std::move(master)),
+      timer_(context_->executor),
+      certificate_(std::make_shared<CertificateSettlement>(context_->executor, context_->store, context_->log,
+                                                           master_.recovery_uid, watched)) {
+  if (!master_.was_master) {
+    certificate_->stop();
+  }
+}
+
+void DeposedMasterWatch::start() {
+  running_ = true;
+  asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached);
+}
+
+void DeposedMasterWatch::follow(const DeposedMaster& latest) {
+  master_.follow(latest);
+  certificate_->wake();
+}
+
+void DeposedMasterWatch::retire() {
+  over_ = true;
+  timer_.cancel();
+  certificate_->stop();
+}
+
+bool DeposedMasterWatch::is_finished() const {
+  return over_ && !running_ && !certificate_->is_writing() &&
+         (context_->stopped || !context_->is_recovering(master_.cluster_id));
+}
+
+// Discovery comes last: once the watches are stopped it may be gone.
+bool DeposedMasterWatch::may_watch() const {
+  return !over_ && !context_->stopped && context_->store.leads() &&
+         context_->discovery.observation(master_.key) != nullptr;
+}
+
+// While its cluster has no new master, a recovery may be promoting this very candidate again.
+bool DeposedMasterWatch::may_change() const {
+  return may_watch() && !context_->paused && (master_.is_replaced || !context_->is_recovering(master_.cluster_id));
+}
+
+recovery::RejoinOptions DeposedMasterWatch::options() const {
+  return expecting(context_->options, master_.identities());
+}
+
+asio::awaitable<void> DeposedMasterWatch::pause(milliseconds time) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  timer_.expires_after(time);
+  [[maybe_unused]] const auto [code] = co_await timer_.async_wait(token);
+}
+
+asio::awaitable<void> DeposedMasterWatch::run(std::shared_ptr<DeposedMasterWatch> self) {
+  while (self->may_watch()) {
+    const auto control = co_await self->connect();
+    if (!control) {
+      continue;
+    }
+    const bool closed = co_await self->close(*control);
+    if (closed) {
+      co_await self->hold(*control);
+    } else if (self->may_watch()) {
+      self->certificate_->may_be_running();
+      const auto time = self->may_change() ? after_failed_fence : self->attempt_interval_;
+      co_await self->pause(time);
+    }
+  }
+  self->running_ = false;
+}
+
+asio::awaitable<DeposedMasterWatch::Control> DeposedMasterWatch::connect() {
+  auto connect_options = options().connect_options(master_.key);
+  const auto begun = steady_clock::now();
+  const auto deadline = begun + context_->options.connect_timeout;
+  auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);
+  if (connected) {
+    has_lost_address_ = false;
+    co_return std::move(*connected);
+  }
+  const auto& error = connected.error();
+  const bool is_other_server = error.code == Errc::wrong_server;
+  bool is_refused = false;
+  if (is_other_server) {
+    auto message = error.message();
+    co_await handle_other_server(std::move(message));
+  } else if (is_rejection(error)) {
+    report_error(error.message());
+  } else if (error.code == Errc::connection_failed && certificate_->counts_refusals()) {
+    is_refused = co_await refuses_connections(master_.key, deadline);
+  }
+  if (is_refused) {
+    certificate_->refused();
+  } else {
+    certificate_->may_be_running();
+  }
+  const auto interval =
+      is_other_server || is_rejection(error) ? std::max(after_rejection, attempt_interval_) : attempt_interval_;
+  const auto time = std::chrono::ceil<milliseconds>(begun + interval - steady_clock::now());
+  if (may_watch()) {
+    co_await pause(time);
+  }
+  co_return nullptr;
+}
+
+// The old master may still come back under its name, unless a rebuilt server has taken that name in the cluster.
+asio::awaitable<void> DeposedMasterWatch::handle_other_server(std::string error) {
+  const auto name = master_.key.to_string();
+  certificate_->lost_address();
+  if (!std::exchange(has_lost_address_, true)) {
+    context_->log.warning({.instance = name}, "not fencing {}: {}; waiting for the old master", name, error);
+  }
+  const auto observation = may_watch() ? context_->discovery.observation(master_.key) : nullptr;
+  const bool is_measured = observation && observation->instance && observation->check.last_check_valid;
+  if (is_measured && follows_its_cluster(observation->instance->channels)) {
+    auto reason = name + " was rebuilt and replicates from its cluster again";
+    co_await settle(Settlement::rejoined, std::move(reason));
+  }
+}
+
+asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
+  const auto deadline = steady_clock::now() + look_timeout;
+  const auto state = co_await control.read_state(deadline);
+  if (!state || !may_watch()) {
+    co_return false;
+  }
+  const auto name = master_.key.to_string();
+  if (recovery::refuses_writes(*state)) {
+    context_->log.info({.instance = name}, "old master {} answers and is read-only", name);
+    settle_certificate({.state = *state, .read_at = std::chrono::system_clock::now()});
+    co_return true;
+  }
+  certificate_->may_be_running();
+  if (!may_change()) {
+    co_return false;
+  }
+  const bool leads = co_await context_->store.still_leads();
+  const bool restored = co_await is_master_again(*state);
+  if (!leads || !may_change()) {
+    co_return false;
+  }
+  if (restored) {
+    auto reason = name + " was made the master again: " + master_.successor.to_string() +
+                  ", or a server that followed that one, replicates from it";
+    co_await settle(Settlement::released, std::move(reason));
+    co_return false;
+  }
+  auto connect_options = options().connect_options(master_.key);
+  const auto fenced = co_await recovery::fence(control, std::move(connect_options));
+  if (!fenced) {
+    report_error(fenced.error().message());
+    co_return false;
+  }
+  if (!fenced->trouble.empty()) {
+    context_->log.warning({.instance = name}, "not all clients of {} have lost their sessions: {}", name,
+                          fenced->trouble);
+  }
+  context_->log.warning({.instance = name}, "old master {} answers and is read-only now; {} client sessions were ended",
+                        name, fenced->ended_sessions);
+  last_error_.clear();
+  settle_certificate(
+      {.state = fenced->state, .read_at = std::chrono::system_clock::now(), .was_writable = !state->read_only});
+  co_return true;
+}
+
+// Once it replicates from its cluster, its transactions no longer tell what it had.
+void DeposedMasterWatch::settle_certificate(FencedMaster master) {
+  if (may_watch() && !follows_its_cluster(master.state.channels)) {
+    certificate_->fenced(std::move(master));
+  }
+}
+
+asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& state) {
+  auto witnesses = master_.followers;
+  witnesses.insert(witnesses.begin(), master_.successor);
+  witnesses.resize(std::min(witnesses.size(), most_witnesses));
+  const auto deadline = steady_clock::now() + witness_timeout;
+  for (const auto& witness : witnesses) {
+    auto connect_options = options().connect_options(witness);
+    const auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);
+    if (!connected) {
+      continue;
+    }
+    const auto theirs = co_await (*connected)->read_state(deadline);
+    if (!theirs) {
+      continue;
+    }
+    co_return std::any_of(theirs->channels.begin(), theirs->channels.end(), [&](const ReplicationChannel& channel) {
+      // Until a receiver has connected, the id that it shows may be that of its former source.
+      return (is_started(channel.io_thread) && channel.source == master_.key) ||
+             (channel.io_thread == ThreadState::running && channel.source_server_id == state.server_id);
+    });
+  }
+  co_return false;
+}
+
+asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
+  auto deadline = steady_clock::now() + look_timeout;
+  auto state = co_await control.read_state(deadline);
+  while (state && may_watch()) {
+    const auto name = master_.key.to_string();
+    if (follows_its_cluster(state->channels)) {
+      auto reason = name + " replicates from its cluster again";
+      co_await settle(Settlement::rejoined, std::move(reason));
+      co_return;
+    }
+    if (!state->read_only && !master_.is_replaced && context_->is_recovering(master_.cluster_id)) {
+      co_return;  // the recovery may have promoted it
+    }
+    if (!state->read_only) {
+      auto reason =
+          name + " was made writable by somebody, although " + master_.successor.to_string() + " has taken its place";
+      co_await settle(Settlement::released, std::move(reason));
+      co_return;
+    }
+    co_await try_to_rejoin();
+    co_await pause(look_interval);
+    deadline = steady_clock::now() + look_timeout;
+    state = co_await control.read_state(deadline);
+  }
+}
+
+// Replicas may know their source by another name than we do, but not by another server id.
+bool DeposedMasterWatch::follows_its_cluster(const std::vector<ReplicationChannel>& channels) const {
+  const auto topology = context_->discovery.topology();
+  const auto successor = topology->find(master_.successor);
+  const auto is_member = [&](const ReplicationChannel& channel) {
+    const auto source = context_->discovery.resolved(channel.source);
+    if (source == master_.successor || !successor) {
+      return source == master_.successor;
+    }
+    const auto& members = topology->cluster_of(topology->node(*successor)).members;
+    return std::any_of(members.begin(), members.end(), [&](NodeIndex index) {
+      const auto& node = topology->node(index);
+      const bool same_id = channel.source_server_id != 0 && node.instance() != nullptr &&
+                           node.instance()->server_id == channel.source_server_id;
+      return node.key() != master_.key && (node.key() == source || same_id);
+    });
+  };
+  return std::ranges::any_of(channels, [&](const ReplicationChannel& channel) {
+    return channel.io_thread == ThreadState::running && is_member(channel);
+  });
+}
+
+asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
+  const bool is_wanted = context_->rejoins && master_.is_replaced && !master_.is_demoted && may_change();
+  if (!is_wanted || context_->is_recovering(master_.cluster_id) || steady_clock::now() < next_rejoin_) {
+    co_return;
+  }
+  next_rejoin_ = steady_clock::now() + rejoin_interval;
+  auto request = rejoin_request(*context_->discovery.topology(), master_);
+  auto checked = options();
+  const auto report = co_await recovery::rejoin(std::move(request), std::move(checked));
+  const auto message = report ? report->message : report.error().message();
+  if (report && report->end == recovery::RejoinEnd::rejoined) {
+    context_->log.info({.instance = master_.key.to_string()}, "{}", message);
+  } else if (message != last_rejoin_error_) {
+    context_->log.warning({.instance = master_.key.to_string()}, "an old master cannot rejoin its cluster: {}",
+                          message);
+    last_rejoin_error_ = message;
+  }
+}
+
+asio::awaitable<void> DeposedMasterWatch::settle(Settlement settlement, std::string message) {
+  over_ = true;
+  if (settlement == Settlement::rejoined) {
+    context_->log.info({.instance = master_.key.to_string()}, "{}", message);
+  } else {
+    context_->log.warning({.instance = master_.key.to_string()}, "{}; it is left alone from now on", message);
+  }
+  const auto remark = settlement_remark(master_, settlement, std::move(message));
+  while (!context_->stopped) {
+    std::vector<Command> commands;
+    commands.emplace_back(RecordRecoveryStep{remark});
+    const auto answers = co_await context_->store.apply(std::move(commands));
+    if (answers) {
+      co_return;
+    }
+    context_->log.warning({.instance = master_.key.to_string()}, "that {} is settled cannot be recorded: {}",
+                          master_.key.to_string(), answers.error().message());
+    co_await pause(look_interval);
+  }
+}
+
+void DeposedMasterWatch::report_error(const std::string& message) {
+  if (message != last_error_) {
+    context_->log.error({.instance = master_.key.to_string()},
+                        "cannot fence old master {}: {}; it may still accept writes; retrying", master_.key.to_string(),
+                        message);
+    last_error_ = message;
+  }
+}
+
+}  // namespace topology::supervisor

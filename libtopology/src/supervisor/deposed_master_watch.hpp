@@ -1,0 +1,94 @@
+// Keeps one server whose place another one has taken from taking writes.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "policy/deposed_master.hpp"
+#include "supervisor/certificate_settlement.hpp"
+#include "topology/discovery.hpp"
+#include "topology/mysql/server_control.hpp"
+#include "topology/supervisor/store.hpp"
+
+namespace topology::supervisor {
+
+// What all watches share. The state outlives them; discovery is not touched any more once they are stopped.
+struct FencingContext {
+  boost::asio::any_io_executor executor;
+  OperationStore& store;
+  Discovery& discovery;
+  std::function<bool(const ClusterId&)> is_recovering;
+  Log log;
+  recovery::RejoinOptions options{};
+  bool rejoins = false;  // AutoRejoinDeposedMaster
+  bool paused = false;   // recoveries are disabled for all clusters
+  bool stopped = false;
+};
+
+// Confined to the context's executor, which must run one handler at a time.
+class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatch> {
+ public:
+  DeposedMasterWatch(std::shared_ptr<FencingContext> context, DeposedMaster master,
+                     CertificateSettlement::Watched watched);
+
+  // Tries to connect until the server is there, closes it, and looks at it once a second from then on. Ends when the
+  // matter is settled, and whenever this node may not act; then it can be started anew.
+  void start();
+  // Whether start() would do anything.
+  [[nodiscard]] bool is_due() const { return !running_ && may_watch(); }
+  [[nodiscard]] bool is_running() const noexcept { return running_; }
+  [[nodiscard]] bool is_over() const noexcept { return over_; }
+  // It is over, and neither its recovery nor its certificate needs it any more.
+  [[nodiscard]] bool is_finished() const;
+  [[nodiscard]] const DeposedMaster& master() const noexcept { return master_; }
+  // Another server answered at its address last time.
+  [[nodiscard]] bool has_lost_address() const noexcept { return has_lost_address_; }
+  // The cluster has got another master, or the recovery has ended.
+  void follow(const DeposedMaster& latest);
+  // Between the beginnings of two attempts to connect.
+  void set_attempt_interval(std::chrono::milliseconds interval) noexcept { attempt_interval_ = interval; }
+  // Ends for good, without a remark.
+  void retire();
+
+ private:
+  using Control = std::unique_ptr<mysql::ServerControl>;
+
+  static boost::asio::awaitable<void> run(std::shared_ptr<DeposedMasterWatch> self);
+  [[nodiscard]] bool may_watch() const;
+  [[nodiscard]] bool may_change() const;
+  [[nodiscard]] recovery::RejoinOptions options() const;
+  boost::asio::awaitable<void> pause(std::chrono::milliseconds time);
+  boost::asio::awaitable<Control> connect();
+  boost::asio::awaitable<void> handle_other_server(std::string error);
+  // Whether it refuses writes now.
+  boost::asio::awaitable<bool> close(mysql::ServerControl& control);
+  // Until the session ends, or there is nothing more to do.
+  boost::asio::awaitable<void> hold(mysql::ServerControl& control);
+  // Somebody may have given it its old place back while nobody watched.
+  boost::asio::awaitable<bool> is_master_again(const ServerState& state);
+  [[nodiscard]] bool follows_its_cluster(const std::vector<ReplicationChannel>& channels) const;
+  boost::asio::awaitable<void> try_to_rejoin();
+  boost::asio::awaitable<void> settle(Settlement settlement, std::string message);
+  void settle_certificate(FencedMaster master);
+  void report_error(const std::string& message);
+
+  std::shared_ptr<FencingContext> context_;
+  DeposedMaster master_;
+  boost::asio::steady_timer timer_;
+  std::shared_ptr<CertificateSettlement> certificate_;
+  std::chrono::milliseconds attempt_interval_{250};
+  std::string last_error_;         // that the log has
+  std::string last_rejoin_error_;  // likewise
+  std::chrono::steady_clock::time_point next_rejoin_{};
+  bool running_ = false;
+  bool over_ = false;
+  bool has_lost_address_ = false;
+};
+
+}  // namespace topology::supervisor

@@ -1,0 +1,212 @@
+// Starts a watch for each server, and again whenever it may act anew.
+#include "supervisor/deposed_masters.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+#include "supervisor/deposed_master_watch.hpp"
+#include "supervisor/rejoin_options.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr std::chrono::seconds supervision_interval{1};
+
+// A thousand dead masters then cost fewer than a thousand attempts a second.
+std::chrono::milliseconds attempt_interval(std::size_t rank) {
+  constexpr std::chrono::milliseconds shortest{250};
+  return std::max(shortest, std::chrono::milliseconds(4 * rank));
+}
+
+}  // namespace
+
+class DeposedMasters::Impl : public std::enable_shared_from_this<Impl> {
+ public:
+  Impl(const asio::any_io_executor& executor, const SupervisorPolicy& policy, Parts parts)
+      : context_(std::make_shared<FencingContext>(
+            FencingContext{executor, parts.store, parts.discovery, std::move(parts.is_recovering), parts.log})),
+        timer_(executor) {
+    reconfigure(policy);
+  }
+
+  void start() { asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached); }
+  void stop();
+  void reconfigure(const SupervisorPolicy& policy);
+  asio::awaitable<bool> load();
+  void add(const DeposedMaster& server);
+  void remove(const InstanceKey& key);
+  [[nodiscard]] DeposedMasterWatch* find(const InstanceKey& key) const;
+  [[nodiscard]] bool is_loaded() const noexcept { return loaded_; }
+
+ private:
+  using Watch = std::shared_ptr<DeposedMasterWatch>;
+
+  static asio::awaitable<void> run(std::shared_ptr<Impl> self);
+  asio::awaitable<void> look_at_switch();
+  void start_watches();
+
+  std::shared_ptr<FencingContext> context_;
+  asio::steady_timer timer_;
+  std::vector<Watch> watches_;  // the server that was replaced last comes first
+  bool loaded_ = false;
+};
+
+asio::awaitable<void> DeposedMasters::Impl::run(std::shared_ptr<Impl> self) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  while (!self->context_->stopped) {
+    co_await self->look_at_switch();
+    self->start_watches();
+    self->timer_.expires_after(supervision_interval);
+    [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+  }
+}
+
+asio::awaitable<bool> DeposedMasters::Impl::load() {
+  if (loaded_) {
+    co_return true;
+  }
+  co_await look_at_switch();
+  const auto masters = co_await context_->store.ask(read_deposed_masters);
+  if (!masters) {
+    context_->log.warning({}, "cannot read which old masters must be fenced: {}; retrying", masters.error().message());
+    co_return false;
+  }
+  loaded_ = true;
+  for (const auto& master : *masters) {
+    if (!master.is_settled && find(master.key) == nullptr) {
+      watches_.push_back(std::make_shared<DeposedMasterWatch>(context_, master, CertificateSettlement::Watched::later));
+    }
+  }
+  start_watches();
+  co_return true;
+}
+
+// When it cannot be read it stays as it was.
+asio::awaitable<void> DeposedMasters::Impl::look_at_switch() {
+  const auto question = [](StoreView& view) { return view.recoveries_disabled(); };
+  const auto disabled = co_await context_->store.ask(question);
+  if (!disabled || *disabled == context_->paused) {
+    co_return;
+  }
+  context_->paused = *disabled;
+  context_->log.info({}, "recoveries are {}: old masters that come back are {} read-only",
+                     *disabled ? "disabled" : "enabled again", *disabled ? "not made" : "made");
+}
+
+void DeposedMasters::Impl::start_watches() {
+  std::erase_if(watches_, [](const Watch& watch) { return watch->is_finished(); });
+  std::size_t rank = 0;
+  for (const auto& watch : watches_) {
+    watch->set_attempt_interval(attempt_interval(rank));
+    if (watch->is_due()) {
+      watch->start();
+    }
+    rank += watch->is_running() ? 1 : 0;
+  }
+}
+
+void DeposedMasters::Impl::add(const DeposedMaster& server) {
+  if (server.is_replaced) {
+    remove(server.successor);
+    for (const auto& watch : watches_) {
+      if (watch->master().cluster_id == server.cluster_id) {
+        watch->follow(server);
+      }
+    }
+  }
+  const bool is_known = std::ranges::any_of(watches_, [&](const Watch& watch) {
+    return watch->master().key == server.key && watch->master().recovery_uid == server.recovery_uid;
+  });
+  if (!is_known) {
+    remove(server.key);
+    const auto watched = CertificateSettlement::Watched::since_promotion;
+    watches_.insert(watches_.begin(), std::make_shared<DeposedMasterWatch>(context_, server, watched));
+    start_watches();
+  }
+}
+
+void DeposedMasters::Impl::remove(const InstanceKey& key) {
+  if (auto* const watch = find(key)) {
+    watch->retire();
+  }
+}
+
+DeposedMasterWatch* DeposedMasters::Impl::find(const InstanceKey& key) const {
+  const auto found = std::ranges::find_if(
+      watches_, [&](const Watch& watch) { return !watch->is_over() && watch->master().key == key; });
+  return found == watches_.end() ? nullptr : found->get();
+}
+
+void DeposedMasters::Impl::reconfigure(const SupervisorPolicy& policy) {
+  context_->options = recovery::RejoinOptions(policy.operations);
+  context_->rejoins = policy.auto_rejoin_deposed_master;
+}
+
+void DeposedMasters::Impl::stop() {
+  context_->stopped = true;
+  timer_.cancel();
+  for (const auto& watch : watches_) {
+    watch->retire();
+  }
+}
+
+DeposedMasters::DeposedMasters(const asio::any_io_executor& executor, const SupervisorPolicy& policy, Parts parts)
+    : impl_(std::make_shared<Impl>(executor, policy, std::move(parts))) {}
+
+DeposedMasters::~DeposedMasters() {
+  impl_->stop();
+}
+
+void DeposedMasters::start() {
+  impl_->start();
+}
+
+void DeposedMasters::stop() {
+  impl_->stop();
+}
+
+void DeposedMasters::reconfigure(const SupervisorPolicy& policy) {
+  impl_->reconfigure(policy);
+}
+
+asio::awaitable<bool> DeposedMasters::load() {
+  return impl_->load();
+}
+
+void DeposedMasters::add(const std::vector<DeposedMaster>& servers) {
+  for (const auto& server : servers) {
+    impl_->add(server);
+  }
+}
+
+void DeposedMasters::remove(const InstanceKey& instance) {
+  impl_->remove(instance);
+}
+
+const DeposedMaster* DeposedMasters::find(const InstanceKey& instance) const {
+  const auto* const watch = impl_->find(instance);
+  return watch == nullptr ? nullptr : &watch->master();
+}
+
+std::optional<InstanceKey> DeposedMasters::successor_of(const InstanceKey& instance) const {
+  const auto* const watch = impl_->find(instance);
+  const bool is_deposed = watch != nullptr && watch->master().is_replaced && !watch->has_lost_address();
+  return is_deposed ? std::optional(watch->master().successor) : std::nullopt;
+}
+
+bool DeposedMasters::may_contain(const InstanceKey& instance) const {
+  const auto* const watch = impl_->find(instance);
+  return !impl_->is_loaded() || (watch != nullptr && !watch->has_lost_address());
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,65 @@
+// Keeps every server whose place as master another one has taken from taking writes.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "policy/deposed_master.hpp"
+#include "supervisor/log.hpp"
+#include "topology/discovery.hpp"
+#include "topology/supervisor/policy.hpp"
+#include "topology/supervisor/store.hpp"
+
+namespace topology::supervisor {
+
+// An old master loses its clients' sessions and gets read-only, within a second of when it answers again, whenever that
+// is. Which servers these are follows from the recorded recoveries, so that a new leader goes on where the last one
+// ended. One that was closed and that a person opens by hand is left alone from then on, and so is one that replicates
+// from its cluster again; the history of the recovery says so. With AutoRejoinDeposedMaster it is made a replica as
+// soon as it is closed, if it has no transactions of its own.
+//
+// Nothing is changed while recoveries are disabled for all clusters, on servers that discovery has forgotten, or on
+// another server at an old master's address. All servers are watched; beyond the sixty that were replaced last,
+// attempts to connect are spaced further apart.
+//
+// Confined to one executor, which must run one handler at a time.
+class DeposedMasters {
+ public:
+  struct Parts {
+    OperationStore& store;                                // outlives all that was begun here
+    Discovery& discovery;                                 // outlives stop()
+    std::function<bool(const ClusterId&)> is_recovering;  // not called after stop()
+    Log log;
+  };
+
+  DeposedMasters(const boost::asio::any_io_executor& executor, const SupervisorPolicy& policy, Parts parts);
+  ~DeposedMasters();
+  DeposedMasters(const DeposedMasters&) = delete;
+  DeposedMasters& operator=(const DeposedMasters&) = delete;
+
+  // Learns from the state whom to look after, once. False when that cannot be read.
+  [[nodiscard]] boost::asio::awaitable<bool> load();
+  void start();
+  void stop();
+  void reconfigure(const SupervisorPolicy& policy);
+  // What deposed_by() says of a recovery, at its promotion and again at its end. They are looked after at once.
+  void add(const std::vector<DeposedMaster>& servers);
+  // A recovery has given it a place in its cluster.
+  void remove(const InstanceKey& instance);
+  // Null unless it is kept from writing; valid until the next suspension.
+  [[nodiscard]] const DeposedMaster* find(const InstanceKey& instance) const;
+  // Who has taken its place; nothing unless it is kept from writing.
+  [[nodiscard]] std::optional<InstanceKey> successor_of(const InstanceKey& instance) const;
+  // True also until it is known who was replaced.
+  [[nodiscard]] bool may_contain(const InstanceKey& instance) const;
+
+ private:
+  class Impl;
+  std::shared_ptr<Impl> impl_;
+};
+
+}  // namespace topology::supervisor

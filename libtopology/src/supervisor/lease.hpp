@@ -1,0 +1,38 @@
+// Asks the store, before each change of a server, whether this program may still act.
+#pragma once
+
+#include "topology/supervisor/store.hpp"
+
+namespace topology::supervisor {
+
+// For one term of leadership. After one "no" it never says "yes" again.
+class Lease {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  explicit Lease(OperationStore& store) : store_(store), term_(store.term()) {}
+
+  boost::asio::awaitable<bool> may_act() {
+    // No other node is elected so soon after a majority has agreed; a node that was frozen sees that more has passed.
+    constexpr std::chrono::milliseconds lifetime{20};
+    const auto asked = Clock::now();
+    if (!is_lost_ && asked - confirmed_ > lifetime) {
+      const bool leads = co_await store_.still_leads();
+      is_lost_ = is_lost_ || !leads;
+      confirm(asked);
+    }
+    co_return !is_lost_ && store_.leads() && store_.term() == term_;
+  }
+  // The store has accepted a command that was sent at that time.
+  void confirm(Clock::time_point sent) noexcept { confirmed_ = sent; }
+  void give_up() noexcept { is_lost_ = true; }
+  [[nodiscard]] bool is_lost() const { return is_lost_ || store_.term() != term_; }
+
+ private:
+  OperationStore& store_;
+  std::uint64_t term_;
+  Clock::time_point confirmed_{};
+  bool is_lost_ = false;
+};
+
+}  // namespace topology::supervisor

@@ -1,0 +1,105 @@
+// Whom a replica should follow is read from the recorded recoveries, so any leader can do it.
+#include "supervisor/lost_replicas.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <utility>
+
+#include "policy/deposed_master.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "supervisor/rejoin_options.hpp"
+#include "topology/recovery/lost_replica.hpp"
+#include "topology/supervisor/ports.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+namespace {
+
+// Replicas that are downtimed as lost and have answered since, each with its source.
+std::map<InstanceKey, InstanceKey> returned_replicas(const FleetView& view) {
+  std::map<InstanceKey, InstanceKey> sources;
+  for (const auto& [key, downtime] : view.annotations->downtimes) {
+    const auto index = downtime.reason == lost_in_recovery ? view.topology->find(key) : std::nullopt;
+    if (!index || maintenance_of(*view.annotations, key, view.now) != nullptr) {
+      continue;
+    }
+    const auto& node = view.topology->node(*index);
+    if (node.observation->check.is_seen_since(downtime.begins_at) && node.instance()->is_replica()) {
+      sources.emplace(
+          key, node.master ? view.topology->node(*node.master).key() : node.instance()->primary_channel()->source);
+    }
+  }
+  return sources;
+}
+
+}  // namespace
+
+LostReplicas::LostReplicas(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
+                           IsBusy is_busy)
+    : executor_(std::move(executor)), policy_(policy), parts_(std::move(parts)), is_busy_(std::move(is_busy)) {}
+
+void LostReplicas::look_at(const FleetView& view) {
+  const auto returned =
+      policy_.auto_rejoin_deposed_master ? returned_replicas(view) : std::map<InstanceKey, InstanceKey>();
+  std::erase_if(attempts_, [&](const auto& each) {
+    const auto now = returned.find(each.first);
+    return !each.second.is_running && (now == returned.end() || now->second != each.second.source);
+  });
+  for (const auto& [replica, source] : returned) {
+    auto& attempt = attempts_.try_emplace(replica, Attempt{source}).first->second;
+    if (!attempt.is_running && steady_clock::now() >= attempt.retry_at) {
+      attempt.is_running = true;
+      asio::co_spawn(executor_, run(shared_from_this(), parts_.hold(), replica), asio::detached);
+    }
+  }
+}
+
+bool LostReplicas::is_pending(const InstanceKey& replica) const {
+  const auto found = attempts_.find(replica);
+  return found != attempts_.end() && found->second.outcome == Outcome::postponed;
+}
+
+asio::awaitable<void> LostReplicas::run(std::shared_ptr<LostReplicas> self,
+                                        [[maybe_unused]] std::shared_ptr<const void> held, InstanceKey replica) {
+  auto& attempt = self->attempts_.at(replica);
+  const auto outcome = co_await self->repoint(replica, attempt);
+  attempt.outcome = outcome;
+  attempt.retry_at = steady_clock::now() + std::chrono::seconds(outcome == Outcome::postponed ? 1 : 10);
+  attempt.is_running = false;
+}
+
+asio::awaitable<LostReplicas::Outcome> LostReplicas::repoint(InstanceKey replica, Attempt& attempt) {
+  const auto question = [replica, source = attempt.source](StoreView& view) {
+    return read_deposed_source(view, replica, source);
+  };
+  const auto found = co_await parts_.store.ask(question);
+  if (!found || !*found) {
+    co_return found ? Outcome::settled : Outcome::postponed;
+  }
+  const auto& [old_master, identities] = **found;
+  const auto disabled = co_await parts_.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
+  const bool leads = co_await parts_.store.still_leads();
+  if (!disabled || *disabled || !leads || is_busy_(old_master.cluster_id)) {
+    co_return Outcome::postponed;
+  }
+  const recovery::LostReplica lost{replica, rejoin_request(*parts_.discovery.topology(), old_master).new_master};
+  auto options = expecting(recovery::RejoinOptions(policy_.operations), identities);
+  const auto moved = co_await recovery::repoint_lost_replica(lost, std::move(options));
+  const auto name = replica.to_string();
+  if (moved) {
+    parts_.log.info({.instance = name}, "lost replica {} replicates from {} now", name, lost.new_master.to_string());
+    parts_.discovery.discover_later(replica);
+    co_return Outcome::settled;
+  }
+  const auto error = moved.error().message();
+  if (std::exchange(attempt.last_error, error) != error) {
+    parts_.log.warning({.instance = name}, "cannot move lost replica {} to {}: {}; retrying", name,
+                       lost.new_master.to_string(), error);
+  }
+  co_return is_retryable(moved.error()) ? Outcome::postponed : Outcome::refused;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,60 @@
+// A marker on any server but the master would be an errant transaction, so the role is read just before.
+#include "supervisor/marker_injection.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <random>
+
+#include "topology/mysql/server_control.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+
+void MarkerInjection::look_at(const Topology& topology) {
+  const auto tools = active_->tools();
+  const auto now = std::chrono::steady_clock::now();
+  if (!tools.policy.injects_pseudo_gtid || now < next_) {
+    return;
+  }
+  next_ = now + std::chrono::seconds(5);
+  for (const auto& cluster : topology.clusters()) {
+    const auto index = topology.writable_master(cluster);
+    if (index && cluster.members.size() > 1 && topology.node(*index).observation->check.last_check_valid) {
+      asio::co_spawn(
+          executor_,
+          inject(shared_from_this(), tools.parts.hold(), topology.node(*index).observation->instance, cluster.id),
+          asio::detached);
+    }
+  }
+}
+
+asio::awaitable<void> MarkerInjection::inject(std::shared_ptr<MarkerInjection> self,
+                                              [[maybe_unused]] std::shared_ptr<const void> held,
+                                              std::shared_ptr<const Instance> master, ClusterId cluster) {
+  const auto tools = self->active_->tools();
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(4);
+  auto options = tools.policy.operations.connect_options(master->key);
+  options.expected_identity = identity_of(*master);
+  const auto control = co_await mysql::ServerControl::connect(self->executor_, std::move(options), deadline);
+  if (!control) {
+    co_return;
+  }
+  const bool leads = co_await tools.parts.store.still_leads();
+  const auto state = co_await (*control)->read_state(deadline);
+  if (!leads || !state || state->read_only || self->is_busy_(cluster) || self->active_->may_be_deposed(master->key)) {
+    co_return;
+  }
+  mysql::Change marker = mysql::WriteMarker{
+      recovery::marker_name(std::chrono::system_clock::now(), state->server_id, std::random_device()())};
+  const auto written = co_await (*control)->apply(std::move(marker), deadline);
+  if (written) {
+    self->errors_.erase(master->key);
+  } else if (const auto error = written.error().message(); std::exchange(self->errors_[master->key], error) != error) {
+    tools.parts.log.warning({.instance = master->key.to_string()},
+                            "cannot write a Pseudo-GTID marker: {}; the account needs GRANT DROP ON _pseudo_gtid_.*",
+                            error);
+  }
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,28 @@
+// What the parts of a supervisor share.
+#pragma once
+
+#include "policy/failure_scope.hpp"
+#include "supervisor/log.hpp"
+#include "topology/discovery.hpp"
+#include "topology/supervisor/master_monitor.hpp"
+#include "topology/supervisor/ports.hpp"
+
+namespace topology::supervisor {
+
+// Valid while the result of hold() is held.
+struct RecoveryParts : SupervisorPorts {
+  RecoveryParts(SupervisorPorts ports, Discovery& fleet, MasterMonitor& masters)
+      : SupervisorPorts(std::move(ports)), discovery(fleet), monitor(masters), log(events.on_log) {}
+
+  [[nodiscard]] FleetView view() const {
+    return {discovery.topology(), store.annotations(), std::chrono::system_clock::now()};
+  }
+
+  Discovery& discovery;
+  MasterMonitor& monitor;
+  Log log;
+  // Ends the planned operations in a cluster. True if a takeover had to be finished instead.
+  std::function<boost::asio::awaitable<bool>(ClusterId)> preempt;
+};
+
+}  // namespace topology::supervisor

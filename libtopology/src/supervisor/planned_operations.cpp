@@ -1,0 +1,432 @@
+// An interrupted operation keeps its journal and is tried again, until something else has changed its servers.
+#include "supervisor/planned_operations.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+
+#include "core/pause.hpp"
+#include "core/stored_json.hpp"
+#include "engine/run_all.hpp"
+#include "policy/contenders.hpp"
+#include "supervisor/rejoin_options.hpp"
+#include "supervisor/takeover_record.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+using std::chrono::steady_clock;
+
+// The text of SaveJournal; a stored format.
+struct StoredOperation {
+  std::vector<ClusterId> clusters;
+  Time begun_at{};
+  std::string journal;
+};
+BOOST_DESCRIBE_STRUCT(StoredOperation, (), (clusters, begun_at, journal))
+
+struct PlannedOperations::Job {
+  enum class Stage { waiting, running, interrupted };
+
+  Job(const asio::any_io_executor& executor, OperationStore& store, operations::Request wanted)
+      : request(std::move(wanted)),
+        row(*operations::find_operation(request.operation)),
+        lease(store),
+        ended(executor, steady_clock::time_point::max()) {}
+
+  [[nodiscard]] bool is_takeover() const noexcept { return row.kind == operations::Kind::takeover; }
+
+  operations::Request request;
+  const operations::OperationRow& row;
+  std::string uid = new_uid();
+  Stage stage = Stage::waiting;
+  OperationLocks locks;
+  StoredOperation stored;
+  Lease lease;
+  std::shared_ptr<operations::Handle> handle = std::make_shared<operations::Handle>();
+  steady_clock::time_point retry_at{};
+  OperationResult result;
+  bool has_ended = false;
+  asio::steady_timer ended;
+};
+
+namespace {
+
+Error refused(std::string reason) {
+  return make_error(Errc::unsupported, std::move(reason));
+}
+
+OperationResult refusal_of(const Error& error) {
+  OperationResult result;
+  result.report.error = error;
+  result.report.message = error.code == Errc::unsupported ? error.context : error.message();
+  return result;
+}
+
+OperationResult with_remedy(OperationResult result, const operations::Request& request) {
+  if (request.operation == "rejoin" && result.report.error.code == Errc::wrong_server) {
+    result.report.message += "; if it was rebuilt, use --force";
+  }
+  return result;
+}
+
+// The rows that change where a replica replicates from.
+bool moves_replicas(const operations::OperationRow& row) {
+  return row.answer == operations::Answer::moved || row.scope == operations::Scope::replicas;
+}
+
+asio::awaitable<void> probe_again(Discovery& discovery, InstanceKey key) {
+  [[maybe_unused]] const auto seen = co_await discovery.refresh(std::move(key));
+}
+
+asio::awaitable<Result<bool>> run_take_master_hooks(HookPort port, HookValues values) {
+  if (!port.has_commands(HookMoment::post_take_master)) {
+    co_return false;
+  }
+  HookPort::Show unseen = [](const std::vector<RecoveryStep>&) {};
+  const auto outcome = co_await port.run(HookMoment::post_take_master, std::move(values), std::move(unseen));
+  co_return outcome.failure.empty() ? Result<bool>(true) : Result<bool>(refused(outcome.failure));
+}
+
+}  // namespace
+
+operations::Options PlannedOperations::options() const {
+  auto options = tools_.policy.operations;
+  options.resolve = [&discovery = tools_.parts.discovery](const InstanceKey& key) { return discovery.resolved(key); };
+  options.unresolve = tools_.parts.unresolve;
+  options.describe = [this](recovery::Contender& contender) { renew(contender, tools_); };
+  return options;
+}
+
+asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& request, operations::Options& options) {
+  const auto* const row = operations::find_operation(request.operation);
+  if (row == nullptr) {
+    co_return refused(format("there is no operation '{}'", request.operation));
+  }
+  const auto view = tools_.parts.view();
+  if (const auto* maintenance = maintenance_of(*view.annotations, request.instance, view.now);
+      maintenance != nullptr && moves_replicas(*row) && !request.force) {
+    co_return refused(format("{} is in maintenance by {}: {}; use end-maintenance or --force", request.instance,
+                             maintenance->owner, maintenance->reason));
+  }
+  const auto successor = active_->deposed().successor_of(request.instance);
+  if (row->name == "set-writeable" && successor && !request.force) {
+    const auto seen = tools_.parts.discovery.observation(*successor);
+    if (!seen || !seen->instance || !seen->instance->read_only) {
+      co_return refused(
+          format("{} is fenced because {} has taken its place; use rejoin, or --force to have two writable masters",
+                 request.instance, *successor));
+    }
+  }
+  if (row->kind != operations::Kind::rejoin) {
+    co_return Result<void>();
+  }
+  const auto masters = co_await tools_.parts.store.ask(read_deposed_masters);
+  if (!masters) {
+    co_return masters.error();
+  }
+  const auto found = std::ranges::find(*masters, request.instance, &DeposedMaster::key);
+  if (found == masters->end() || !found->is_replaced) {
+    co_return refused(
+        format("no recovery that is on record has replaced {}, or it is a master again", request.instance));
+  }
+  if (request.accept_data_loss) {
+    co_return refused("a server cannot rejoin with transactions that its master lacks; nothing was done");
+  }
+  auto rejoin = rejoin_request(*view.topology, *found);
+  request.destination = rejoin.new_master;
+  request.siblings = std::move(rejoin.siblings);
+  request.tls = std::move(rejoin.tls);
+  if (!request.force) {
+    options.connect_options = expecting(options, found->identities()).connect_options;
+  }
+  co_return Result<void>();
+}
+
+asio::awaitable<OperationResult> PlannedOperations::dry_run(operations::Request request) {
+  const auto held = tools_.parts.hold();
+  auto chosen = options();
+  const auto allowed = co_await check(request, chosen);
+  if (!allowed) {
+    co_return refusal_of(allowed.error());
+  }
+  OperationResult result;
+  result.report = co_await operations::dry_run(request, tools_.parts.discovery.topology(), std::move(chosen));
+  co_return with_remedy(std::move(result), request);
+}
+
+asio::awaitable<OperationResult> PlannedOperations::run(operations::Request request) {
+  if (operations::find_operation(request.operation) == nullptr) {
+    co_return refusal_of(refused(format("there is no operation '{}'", request.operation)));
+  }
+  const auto job = jobs_.emplace_back(std::make_shared<Job>(executor_, tools_.parts.store, std::move(request)));
+  spawn(job);
+  while (!job->has_ended) {
+    co_await wait_on(job->ended);
+  }
+  co_return with_remedy(job->result, job->request);
+}
+
+void PlannedOperations::spawn(const JobPtr& job) {
+  asio::co_spawn(executor_, work(shared_from_this(), tools_.parts.hold(), job), [](const std::exception_ptr& failure) {
+    if (failure) {
+      std::rethrow_exception(failure);  // rather than servers that stay locked for ever
+    }
+  });
+}
+
+asio::awaitable<Result<void>> PlannedOperations::lock(Job& job) {
+  for (const auto deadline = steady_clock::now() + 30s; job.row.changes_servers();) {
+    if (!is_loaded_) {
+      co_await resume_interrupted();
+    }
+    job.locks = locks_of(job.request, *tools_.parts.discovery.topology());
+    if (is_stopped_ || !is_loaded_) {
+      co_return refused(is_stopped_ ? "this node no longer leads" : "the state cannot be read");
+    }
+    if (std::ranges::any_of(job.locks.clusters, [this](const ClusterId& id) { return active_->is_busy(id); })) {
+      co_return refused(
+          format("a recovery is running in the cluster of {}; try again when it has ended", job.request.instance));
+    }
+    const auto other = std::ranges::find_if(jobs_, [&](const JobPtr& each) {
+      const bool is_open_takeover = each->stage == Job::Stage::interrupted && each->is_takeover() &&
+                                    !job.request.force && job.row.kind != operations::Kind::start;
+      return (each->stage == Job::Stage::running || is_open_takeover) && each->locks.conflicts_with(job.locks);
+    });
+    if (other == jobs_.end()) {
+      break;
+    }
+    if (steady_clock::now() >= deadline) {
+      co_return refused(format("{} of {} has not ended{}", (*other)->request.operation, (*other)->request.instance,
+                               (*other)->stage == Job::Stage::running ? "; try again later" : "; --force abandons it"));
+    }
+    co_await pause_for(5ms);
+  }
+  job.stage = Job::Stage::running;
+  job.stored = {{job.locks.clusters.begin(), job.locks.clusters.end()}, stored_now(), {}};
+  // Undoing them later would undo this operation.
+  const auto others = jobs_;
+  for (const auto& other : others) {
+    const auto is_taken = [&](const InstanceKey& key) { return job.locks.exclusive.contains(key); };
+    if (other->stage == Job::Stage::interrupted && std::ranges::any_of(other->locks.exclusive, is_taken) &&
+        (!other->is_takeover() || job.request.force)) {
+      co_await abandon(other, job.request.operation + " has been run on its servers");
+    }
+  }
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> PlannedOperations::save(Job& job, std::string journal) {
+  if (job.lease.is_lost()) {
+    co_return refused("this node no longer leads, or a failover has begun");
+  }
+  auto next = job.stored;
+  next.journal = std::move(journal);
+  std::vector<Command> commands;
+  commands.emplace_back(SaveJournal{job.uid, next.journal.empty() ? "" : stored::to_text(next)});
+  const auto sent = steady_clock::now();
+  const auto answers = co_await tools_.parts.store.apply(std::move(commands));
+  if (answers || !next.journal.empty()) {  // a failed attempt may have been stored
+    job.stored = std::move(next);
+  }
+  if (!answers) {
+    co_return answers.error();
+  }
+  job.lease.confirm(sent);
+  co_return Result<void>();
+}
+
+PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options options) {
+  const auto topology = tools_.parts.discovery.topology();
+  operations::Ports ports;
+  ports.handle = job.handle;
+  ports.save = [this, &job](std::string journal) { return save(job, std::move(journal)); };
+  ports.may_act = [&job] { return job.lease.may_act(); };
+  std::optional<TakeoverRecord> takeover;
+  if (job.is_takeover()) {
+    takeover.emplace(*active_, job.request, job.uid).connect(ports);
+  } else if (const auto index = topology->find(job.request.instance); index && topology->node(*index).master) {
+    HookValues values{.failed = topology->node(*topology->node(*index).master).key(),
+                      .successor = HookSuccessor{job.request.instance}};
+    ports.run_hooks = [port = tools_.parts.hooks, values](HookMoment, const operations::Report&) {
+      return run_take_master_hooks(port, values);
+    };
+  }
+  auto& report = job.result.report;
+  if (job.stored.journal.empty()) {
+    report = co_await operations::run(job.request, topology, std::move(options), std::move(ports));
+  } else {
+    report = co_await operations::resume(job.stored.journal, topology, std::move(options), std::move(ports));
+    tools_.parts.log.warning({.instance = job.request.instance.to_string()}, "resumed {} of {}, now {}: {}",
+                             job.request.operation, job.request.instance, to_string(report.end), report.message);
+  }
+  if (!job.handle->is_canceled) {
+    co_await refresh(job);
+  }
+  job.stage = job.stored.journal.empty() ? Job::Stage::waiting : Job::Stage::interrupted;
+  job.retry_at = steady_clock::time_point::max();
+  if (takeover && takeover->is_recorded()) {
+    job.result.recovery_uid = job.uid;
+    const auto ran = co_await takeover->run_post_hooks();
+    if (!ran) {
+      report.errors.push_back(ran.error().context);
+    }
+  }
+}
+
+// So that the answer, and the next operation, find the servers as they are now.
+PlannedOperations::Task PlannedOperations::refresh(const Job& job) {
+  const auto& report = job.result.report;
+  std::set<InstanceKey> changed;
+  for (const auto& statement : report.statements) {
+    changed.insert(statement.server);
+  }
+  if (report.end == operations::End::done && job.row.answer == operations::Answer::instance) {
+    changed.insert(job.request.instance);
+  }
+  std::vector<Task> probes;
+  for (const auto& key : changed) {
+    if (report.end == operations::End::done) {
+      probes.push_back(probe_again(tools_.parts.discovery, key));
+    } else {
+      tools_.parts.discovery.discover_later(key);  // it may be the server that does not answer
+    }
+  }
+  co_await recovery::run_all(std::move(probes));
+  if (!changed.empty() && job.request.destination) {
+    tools_.parts.discovery.discover_later(*job.request.destination);
+  }
+}
+
+PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperations> self,
+                                                [[maybe_unused]] std::shared_ptr<const void> held, JobPtr job) {
+  auto options = self->options();
+  auto allowed = Result<void>();
+  if (job->stage == Job::Stage::waiting) {
+    allowed = co_await self->check(job->request, options);
+    if (allowed) {
+      allowed = co_await self->lock(*job);
+    }
+  }
+  if (allowed) {
+    co_await self->execute(*job, std::move(options));
+  } else {
+    job->result = refusal_of(allowed.error());
+  }
+  if (job->stage != Job::Stage::interrupted) {
+    self->jobs_.remove(job);
+  }
+  job->retry_at = steady_clock::now() + 3s;
+  job->has_ended = true;
+  job->ended.cancel();
+}
+
+PlannedOperations::Task PlannedOperations::abandon(JobPtr job, std::string reason) {
+  jobs_.remove(job);
+  tools_.parts.log.warning({.instance = job->request.instance.to_string()},
+                           "the interrupted {} of {} is left as it is: {}", job->request.operation,
+                           job->request.instance, reason);
+  std::vector<Command> commands;
+  commands.emplace_back(SaveJournal{job->uid, ""});
+  const auto deleted = co_await tools_.parts.store.apply(std::move(commands));
+  is_loaded_ = is_loaded_ && deleted.has_value();
+}
+
+asio::awaitable<void> PlannedOperations::resume_interrupted() {
+  auto& store = tools_.parts.store;
+  if (!is_loaded_) {
+    const auto journals = co_await store.ask(std::mem_fn(&StoreView::journals));
+    if (!journals) {
+      co_return;
+    }
+    for (const auto& [uid, text] : *journals) {
+      auto stored = stored::from_text<StoredOperation>(text);
+      auto summary =
+          stored ? operations::summarize(stored->journal) : Result<operations::JournalSummary>(stored.error());
+      if (!summary || operations::find_operation(summary->request.operation) == nullptr) {
+        tools_.parts.log.error({}, "operation {} was interrupted, and this release cannot read its journal", uid);
+      } else if (std::ranges::count(jobs_, uid, &Job::uid) == 0) {
+        auto& job = *jobs_.emplace_back(std::make_shared<Job>(executor_, store, std::move(summary->request)));
+        job.uid = uid;
+        job.stage = Job::Stage::interrupted;
+        job.locks = {
+            {summary->servers.begin(), summary->servers.end()}, {}, {stored->clusters.begin(), stored->clusters.end()}};
+        job.stored = std::move(*stored);
+      }
+    }
+    is_loaded_ = true;
+  }
+  const auto jobs = jobs_;
+  for (const auto& job : jobs) {
+    if (job->stage != Job::Stage::interrupted || steady_clock::now() < job->retry_at) {
+      continue;
+    }
+    const auto question = [](StoreView& view) { return view.recoveries({.page = {0, most_recoveries}}); };
+    auto later = co_await store.ask(question);
+    if (!later || is_stopped_ || job->stage != Job::Stage::interrupted || std::ranges::count(jobs_, job) == 0) {
+      continue;
+    }
+    std::erase_if(*later, [&](const Recovery& each) {
+      return each.uid == job->uid || !job->locks.clusters.contains(each.cluster_id) ||
+             (!each.is_running() && each.ended_at < job->stored.begun_at);
+    });
+    const bool is_in_use =
+        std::ranges::any_of(job->locks.clusters, [this](const ClusterId& id) { return active_->is_busy(id); }) ||
+        std::ranges::any_of(later.value(), &Recovery::is_running) ||
+        std::ranges::any_of(jobs_, [&](const JobPtr& each) {
+          return each->stage == Job::Stage::running && each->locks.conflicts_with(job->locks);
+        });
+    if (std::ranges::any_of(*later, &Recovery::successful)) {
+      co_await abandon(job, "its cluster has been recovered since");
+    } else if (stored_now() > job->stored.begun_at + 1h && job->has_ended) {
+      co_await abandon(job, "it could not be ended within an hour");
+    } else if (!is_in_use) {
+      // A new job, since the lease of this one may have been revoked.
+      const auto again = std::make_shared<Job>(executor_, store, job->request);
+      again->uid = job->uid;
+      again->stage = Job::Stage::running;
+      again->locks = job->locks;
+      again->stored = job->stored;
+      std::ranges::replace(jobs_, job, again);
+      spawn(again);
+    }
+  }
+}
+
+bool PlannedOperations::holds(const ClusterId& cluster) const {
+  return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
+    return job->locks.clusters.contains(cluster) &&
+           (job->stage == Job::Stage::running || (job->stage == Job::Stage::interrupted && job->is_takeover()));
+  });
+}
+
+// An operation gets two seconds to undo its changes, and then loses its lease.
+asio::awaitable<bool> PlannedOperations::preempt(ClusterId cluster) {
+  auto jobs = jobs_;
+  jobs.remove_if(
+      [&](const JobPtr& job) { return job->stage != Job::Stage::running || !job->locks.clusters.contains(cluster); });
+  for (const auto& job : jobs) {
+    job->handle->is_canceled = true;
+  }
+  const auto deadline = steady_clock::now() + 2s;
+  bool was_taken_over = false;
+  for (const auto& job : jobs) {
+    while (job->stage == Job::Stage::running && (job->handle->is_committed || steady_clock::now() < deadline)) {
+      co_await pause_for(2ms);
+    }
+    job->lease.give_up();
+    was_taken_over = was_taken_over || job->result.report.is_promoted;
+  }
+  co_return was_taken_over;
+}
+
+std::vector<RunningOperation> PlannedOperations::running() const {
+  std::vector<RunningOperation> all;
+  for (const auto& job : jobs_) {
+    if (!job->has_ended) {
+      all.push_back({job->request, job->handle->steps});
+    }
+  }
+  return all;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,56 @@
+// Runs planned operations beside each other and beside failovers, and resumes interrupted ones.
+#pragma once
+
+#include <list>
+
+#include "policy/operation_locks.hpp"
+#include "supervisor/active_recoveries.hpp"
+#include "topology/supervisor.hpp"
+
+namespace topology::supervisor {
+
+// Belongs to one term of leadership, and is confined to one executor.
+class PlannedOperations : public std::enable_shared_from_this<PlannedOperations> {
+ public:
+  PlannedOperations(boost::asio::any_io_executor executor, std::shared_ptr<ActiveRecoveries> active)
+      : executor_(std::move(executor)), active_(std::move(active)), tools_(active_->tools()) {}
+
+  // See Supervisor.
+  [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request);
+  [[nodiscard]] boost::asio::awaitable<OperationResult> dry_run(operations::Request request);
+  [[nodiscard]] std::vector<RunningOperation> running() const;
+
+  // Starts, in the background, what the store has as interrupted. Call it regularly: a server may have been away.
+  [[nodiscard]] boost::asio::awaitable<void> resume_interrupted();
+  [[nodiscard]] bool is_loaded() const noexcept { return is_loaded_; }
+  // An operation is changing the cluster, or a takeover there has not ended.
+  [[nodiscard]] bool holds(const ClusterId& cluster) const;
+  // See RecoveryParts::preempt.
+  [[nodiscard]] boost::asio::awaitable<bool> preempt(ClusterId cluster);
+  void stop() noexcept { is_stopped_ = true; }
+
+ private:
+  struct Job;
+  using JobPtr = std::shared_ptr<Job>;
+  using Task = boost::asio::awaitable<void>;
+
+  void spawn(const JobPtr& job);
+  static Task work(std::shared_ptr<PlannedOperations> self, std::shared_ptr<const void> held, JobPtr job);
+  [[nodiscard]] operations::Options options() const;
+  // Applies what the fence list and operators' maintenance say.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> check(operations::Request& request, operations::Options& options);
+  [[nodiscard]] boost::asio::awaitable<Result<void>> lock(Job& job);
+  [[nodiscard]] boost::asio::awaitable<Result<void>> save(Job& job, std::string journal);
+  Task execute(Job& job, operations::Options options);
+  Task abandon(JobPtr job, std::string reason);
+  Task refresh(const Job& job);
+
+  boost::asio::any_io_executor executor_;
+  std::shared_ptr<ActiveRecoveries> active_;
+  RecoveryTools tools_;
+  std::list<JobPtr> jobs_;  // running, waiting for locks, or interrupted
+  bool is_loaded_ = false;
+  bool is_stopped_ = false;
+};
+
+}  // namespace topology::supervisor

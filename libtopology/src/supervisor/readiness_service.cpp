@@ -1,0 +1,306 @@
+// Keeps what the servers said of their settings, and judges the latest picture by it.
+#include "supervisor/readiness_service.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <chrono>
+#include <iterator>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "policy/fleet_evidence.hpp"
+#include "policy/readiness.hpp"
+#include "policy/readiness_log.hpp"
+#include "supervisor/server_settings.hpp"
+#include "topology/supervisor/policy.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+using Settings = SettingsAge;
+
+namespace {
+
+constexpr std::chrono::seconds readiness_interval{1};
+constexpr std::chrono::minutes check_interval{10};
+constexpr std::chrono::seconds retry_interval{30};
+constexpr auto token = asio::as_tuple(asio::use_awaitable);
+
+// Some clusters of the fleet at one moment.
+struct Picture {
+  std::shared_ptr<const Topology> topology;
+  std::vector<const Cluster*> clusters{};
+
+  [[nodiscard]] std::vector<InstanceKey> servers() const {
+    std::vector<InstanceKey> all;
+    for (const auto* cluster : clusters) {
+      auto servers = servers_to_ask(*topology, *cluster);
+      std::move(servers.begin(), servers.end(), std::back_inserter(all));
+    }
+    return all;
+  }
+};
+
+}  // namespace
+
+class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
+ public:
+  Impl(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts)
+      : executor_(std::move(executor)),
+        policy_(policy),
+
+        parts_(std::move(parts)),
+        timer_(executor_),
+        turn_(executor_, steady_clock::time_point::max()) {}
+
+  void start() { asio::co_spawn(executor_, run(shared_from_this()), asio::detached); }
+  void stop() {
+    stopped_ = true;
+    timer_.cancel();
+  }
+  void reconfigure(const SupervisorPolicy& policy) {
+    policy_ = policy;
+
+    settings_.clear();  // it may be another account
+    checked_.clear();
+  }
+
+  static asio::awaitable<Answer> readiness(std::shared_ptr<Impl> self, std::optional<ClusterId> cluster,
+                                           Settings settings);
+  static asio::awaitable<Answer> readiness_of_recovered_clusters(std::shared_ptr<Impl> self);
+
+ private:
+  // Whoever has it asks the servers.
+  struct Turn {
+    explicit Turn(Impl& of) : impl(of) { impl.is_asking_ = true; }
+    Turn(const Turn&) = delete;
+    Turn& operator=(const Turn&) = delete;
+    ~Turn() {
+      impl.is_asking_ = false;
+      impl.turn_.cancel();  // all: the next in line may have been given up
+    }
+    Impl& impl;
+  };
+
+  // What the group remembers.
+  struct Decisions {
+    GlobalRecoveries recoveries = GlobalRecoveries::enabled;
+    std::vector<Recovery> recent_recoveries;
+  };
+
+  static asio::awaitable<void> run(std::shared_ptr<Impl> self);
+  static asio::awaitable<void> check(std::shared_ptr<Impl> self, Settings settings);
+  [[nodiscard]] Picture recovered_clusters() const;
+  [[nodiscard]] std::optional<Settings> look();
+  // Settings that are there are not read again unless they must be fresh.
+  [[nodiscard]] std::vector<InstanceKey> servers_to_read(const Picture& picture, Settings settings) const;
+  [[nodiscard]] asio::awaitable<Result<Decisions>> read_decisions() const;
+  asio::awaitable<Answer> ask_and_judge(Picture picture, Settings settings);
+  [[nodiscard]] std::vector<ClusterReadiness> judge(const Picture& picture, const Decisions& decisions) const;
+
+  asio::any_io_executor executor_;
+  SupervisorPolicy policy_;
+
+  RecoveryParts parts_;
+  asio::steady_timer timer_;
+  asio::steady_timer turn_;  // waited on for the turn to ask
+  bool is_asking_ = false;
+  SettingsByServer settings_;
+  std::optional<ServerIdentity> state_server_;
+  std::set<InstanceKey> checked_;       // servers that the last check was about
+  std::vector<InstanceKey> unchecked_;  // those that were new at the last look
+  steady_clock::time_point next_check_ = steady_clock::time_point::max();
+  ReadinessLog log_;
+  bool stopped_ = false;
+};
+
+// ---- Now and then --------------------------------------------------------------------------------------------------
+
+asio::awaitable<void> ReadinessService::Impl::run(std::shared_ptr<Impl> self) {
+  while (!self->stopped_) {
+    if (const auto reason = self->look()) {
+      const auto settings = *reason;
+      co_await check(self, settings);
+    }
+    if (self->stopped_) {
+      co_return;
+    }
+    self->timer_.expires_after(readiness_interval);
+    [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+  }
+}
+
+// Of the other clusters nobody expects that they fail over.
+Picture ReadinessService::Impl::recovered_clusters() const {
+  Picture picture{parts_.discovery.topology()};
+  for (const auto& cluster : picture.topology->clusters()) {
+    if (policy_.analysis.recovers_master(cluster) || policy_.analysis.recovers_intermediate_master(cluster)) {
+      picture.clusters.push_back(&cluster);
+    }
+  }
+  return picture;
+}
+
+// Which settings a check needs now, if there is to be one. Servers that are new are checked once no more of them come.
+std::optional<Settings> ReadinessService::Impl::look() {
+  const auto picture = recovered_clusters();
+  if (!is_looked_at(*picture.topology)) {
+    return std::nullopt;
+  }
+  if (steady_clock::now() >= next_check_) {
+    return Settings::fresh;
+  }
+  auto unchecked = picture.servers();
+  std::erase_if(unchecked, [&](const InstanceKey& server) { return checked_.contains(server); });
+  const bool is_settled = !unchecked.empty() && unchecked == unchecked_;
+  unchecked_ = std::move(unchecked);
+  return is_settled ? std::optional(Settings::recent) : std::nullopt;
+}
+
+asio::awaitable<void> ReadinessService::Impl::check(std::shared_ptr<Impl> self, Settings settings) {
+  const auto held = self->parts_.hold();
+  auto picture = self->recovered_clusters();
+  const auto servers = picture.servers();
+  const auto found = co_await self->ask_and_judge(std::move(picture), settings);
+  if (!found) {
+    self->parts_.log.warning({}, "whether the clusters could fail over is not known: {}", found.error().message());
+    self->next_check_ = steady_clock::now() + retry_interval;
+    co_return;
+  }
+  if (settings == Settings::fresh || self->next_check_ == steady_clock::time_point::max()) {
+    self->next_check_ = steady_clock::now() + check_interval;
+  }
+  self->checked_ = {servers.begin(), servers.end()};
+  // What else somebody wanted to know is now old.
+  std::erase_if(self->settings_, [&](const auto& known) { return !self->checked_.contains(known.first); });
+  for (const auto& line : self->log_.lines_about(*found)) {
+    self->parts_.log.warning({}, "{}", line);
+  }
+}
+
+// ---- Asking and judging --------------------------------------------------------------------------------------------
+
+std::vector<InstanceKey> ReadinessService::Impl::servers_to_read(const Picture& picture, Settings settings) const {
+  auto servers = picture.servers();
+  if (settings == Settings::recent) {
+    std::erase_if(servers, [&](const InstanceKey& server) { return settings_.contains(server); });
+  }
+  return servers;
+}
+
+asio::awaitable<Result<ReadinessService::Impl::Decisions>> ReadinessService::Impl::read_decisions() const {
+  const auto disabled = co_await parts_.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
+  if (!disabled) {
+    co_return disabled.error();
+  }
+  const auto now = stored_now();
+  RecoveryQuery query;
+  query.ended_since = now - policy_.recovery_block;
+  query.notice = RecoveryNotice::unacknowledged;
+  const auto question = [query](StoreView& view) { return view.recoveries(query); };
+  auto recent = co_await parts_.store.ask(question);
+  if (!recent) {
+    co_return recent.error();
+  }
+  std::erase_if(*recent, [](const Recovery& recovery) { return !recovery.successful; });
+  Decisions decisions;
+  decisions.recoveries = *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
+  decisions.recent_recoveries = std::move(*recent);
+  co_return decisions;
+}
+
+// Nothing else runs between the last look at settings_ and the judgement.
+asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(Picture picture, Settings settings) {
+  const auto decisions = co_await read_decisions();
+  if (!decisions) {
+    co_return decisions.error();
+  }
+  auto servers = servers_to_read(picture, settings);
+  while (is_asking_ && !servers.empty()) {
+    [[maybe_unused]] const auto [code] = co_await turn_.async_wait(token);
+    servers = servers_to_read(picture, settings);
+  }
+  if (!servers.empty()) {
+    const Turn turn(*this);
+    if (parts_.find_state_server) {
+      state_server_ = co_await parts_.find_state_server();
+    }
+    auto found = co_await read_settings(executor_, policy_, std::move(servers));
+    for (auto& [server, answer] : found) {
+      settings_.insert_or_assign(server, std::move(answer));
+    }
+  }
+  co_return judge(picture, *decisions);
+}
+
+std::vector<ClusterReadiness> ReadinessService::Impl::judge(const Picture& picture, const Decisions& decisions) const {
+  const FleetView view{picture.topology, parts_.store.annotations(), std::chrono::system_clock::now()};
+  const ReadinessFacts facts{view,      policy_,       decisions.recoveries, decisions.recent_recoveries,
+                             settings_, state_server_, parts_.store_health()};
+  std::vector<ClusterReadiness> found;
+  for (const auto* cluster : picture.clusters) {
+    found.push_back(readiness_of(*cluster, facts));
+  }
+  return found;
+}
+
+asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness(std::shared_ptr<Impl> self,
+                                                                            std::optional<ClusterId> cluster,
+                                                                            Settings settings) {
+  const auto held = self->parts_.hold();
+  Picture picture{self->parts_.discovery.topology()};
+  const FleetView view{picture.topology, self->parts_.store.annotations(), std::chrono::system_clock::now()};
+  for (const auto& each : picture.topology->clusters()) {
+    if (cluster ? each.id == *cluster : !is_left_behind(each, view)) {
+      picture.clusters.push_back(&each);
+    }
+  }
+  auto answer = co_await self->ask_and_judge(std::move(picture), settings);
+  co_return answer;
+}
+
+asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness_of_recovered_clusters(
+    std::shared_ptr<Impl> self) {
+  const auto held = self->parts_.hold();
+  auto picture = self->recovered_clusters();
+  const FleetView view{picture.topology, self->parts_.store.annotations(), std::chrono::system_clock::now()};
+  std::erase_if(picture.clusters, [&](const Cluster* cluster) { return is_left_behind(*cluster, view); });
+  auto answer = co_await self->ask_and_judge(std::move(picture), Settings::recent);
+  co_return answer;
+}
+
+// ---- The service ---------------------------------------------------------------------------------------------------
+
+ReadinessService::ReadinessService(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts)
+    : impl_(std::make_shared<Impl>(std::move(executor), policy, std::move(parts))) {}
+
+ReadinessService::~ReadinessService() {
+  impl_->stop();
+}
+
+void ReadinessService::start() {
+  impl_->start();
+}
+void ReadinessService::stop() {
+  impl_->stop();
+}
+void ReadinessService::reconfigure(const SupervisorPolicy& policy) {
+  impl_->reconfigure(policy);
+}
+
+asio::awaitable<ReadinessService::Answer> ReadinessService::readiness(std::optional<ClusterId> cluster,
+                                                                      Settings settings) {
+  return Impl::readiness(impl_, std::move(cluster), settings);
+}
+
+asio::awaitable<ReadinessService::Answer> ReadinessService::readiness_of_recovered_clusters() {
+  return Impl::readiness_of_recovered_clusters(impl_);
+}
+
+}  // namespace topology::supervisor

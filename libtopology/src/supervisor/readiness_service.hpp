@@ -1,0 +1,44 @@
+// Checks now and then, while all is well, whether the clusters could fail over.
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "supervisor/parts.hpp"
+#include "topology/discovery.hpp"
+#include "topology/supervisor/policy.hpp"
+#include "topology/supervisor/ports.hpp"
+#include "topology/supervisor/readiness.hpp"
+
+namespace topology::supervisor {
+
+// Confined to one executor, which must run one handler at a time. Servers are asked by one check after the other, so
+// that many requests open no more connections than one does.
+class ReadinessService {
+ public:
+  ReadinessService(boost::asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts);
+  ~ReadinessService();
+  ReadinessService(const ReadinessService&) = delete;
+  ReadinessService& operator=(const ReadinessService&) = delete;
+
+  // Checks the clusters that a recovery filter names as soon as their servers have been looked at, when there are
+  // others, and every ten minutes; logs what is new.
+  void start();
+  void stop();
+  void reconfigure(const SupervisorPolicy& policy);
+
+  // See Supervisor.
+  using Answer = Result<std::vector<ClusterReadiness>>;
+  [[nodiscard]] boost::asio::awaitable<Answer> readiness(std::optional<ClusterId> cluster, SettingsAge settings);
+  // Of the clusters that a recovery filter names, without those that a failover left behind. Uses recent settings.
+  [[nodiscard]] boost::asio::awaitable<Answer> readiness_of_recovered_clusters();
+
+ private:
+  class Impl;
+  std::shared_ptr<Impl> impl_;
+};
+
+}  // namespace topology::supervisor

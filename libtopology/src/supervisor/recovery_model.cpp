@@ -1,0 +1,82 @@
+// Gives a recovery ports that record nothing, and servers that are only read.
+#include "supervisor/recovery_model.hpp"
+
+#include <boost/asio/this_coro.hpp>
+
+#include "policy/planning.hpp"
+#include "policy/recovered_kind.hpp"
+#include "topology/mysql/server_control.hpp"
+#include "topology/mysql/server_model.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+
+namespace {
+
+class ModelPorts final : public recovery::Journal,
+                         public recovery::Publication,
+                         public recovery::Hooks,
+                         public recovery::Witness {
+ public:
+  asio::awaitable<Result<std::uint64_t>> claim() override { co_return 1U; }
+  asio::awaitable<Result<void>> record(recovery::JournalEntry /*entry*/) override { co_return Result<void>(); }
+  asio::awaitable<bool> may_act() override { co_return true; }
+  asio::awaitable<Result<void>> finish(const recovery::RecoveryReport& /*report*/) override {
+    co_return Result<void>();
+  }
+  asio::awaitable<Result<void>> publish(InstanceKey /*successor*/, std::uint64_t /*epoch*/) override {
+    co_return Result<void>();
+  }
+  asio::awaitable<Result<bool>> run(recovery::Step /*step*/, const recovery::RecoveryReport& /*report*/) override {
+    co_return false;
+  }
+  asio::awaitable<Judgement> look(std::chrono::steady_clock::time_point /*deadline*/) override {
+    co_return Judgement{FailureVerdict::dead, "assumed for the dry run", {}};
+  }
+};
+
+}  // namespace
+
+asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding finding, RecoveryOrder order) {
+  const auto view = tools.parts.view();
+  const auto& detector = tools.parts.monitor.detector();
+  const FailureDetails details{finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key)};
+  const auto model = std::make_shared<mysql::ServerModel>();
+  RecoveryPlan plan;
+  auto options = tools.policy.recovery;
+  options.apply_timeout = std::chrono::milliseconds(500);  // in the model, what has not happened at once never will
+  options.connect_options = [&plan, model, real = options.connect_options](const InstanceKey& key) {
+    auto connect = real(key);
+    connect.model = model;
+    connect.on_statement = [&plan](const InstanceKey& to, const std::string& text) {
+      plan.statements.push_back({to, text});
+    };
+    return connect;
+  };
+
+  const auto failed = tools.parts.discovery.observation(finding.key);
+  if (!failed || !failed->check.last_check_valid) {
+    model->servers[finding.key].is_dead = true;
+  } else if (!order.may_live && kind_of(finding) != RecoveredKind::read_only_master) {
+    model->assumed_dead.insert(finding.key);
+    const auto executor = co_await asio::this_coro::executor;
+    auto connect = options.connect_options(finding.key);
+    const auto deadline = std::chrono::steady_clock::now() + options.connect_timeout;
+    [[maybe_unused]] const auto read = co_await mysql::ServerControl::connect(executor, std::move(connect), deadline);
+  }
+
+  ModelPorts none;
+  const recovery::Ports ports{none, none, none, none};
+  const RecoveryRun run{.order = order};
+  std::string uid = "dry-run";
+  plan.report = co_await carry_out(view, details, run, std::move(uid), std::move(options), ports);
+  if (plan.report.choice.verdicts.empty()) {  // an intermediate master has no successor to choose
+    plan.report.choice = planned_choice(view, details, order);
+  }
+  plan.tree = operations::modeled_tree(*view.topology, finding.key, *model);
+  plan.finding = finding;
+  co_return plan;
+}
+
+}  // namespace topology::supervisor

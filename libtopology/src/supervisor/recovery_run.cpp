@@ -1,0 +1,259 @@
+// Gives a recovery its witness, its publication and its report in the log.
+#include "supervisor/recovery_run.hpp"
+
+#include <chrono>
+#include <random>
+#include <string_view>
+#include <utility>
+
+#include "core/format.hpp"
+#include "policy/contenders.hpp"
+#include "policy/planning.hpp"
+#include "policy/read_only_masters.hpp"
+#include "supervisor/recovery_hooks.hpp"
+#include "supervisor/recovery_terms.hpp"
+#include "supervisor/resumption.hpp"
+#include "supervisor/stored_journal.hpp"
+#include "topology/recovery/certificate_json.hpp"
+#include "topology/recovery/journal.hpp"
+#include "topology/supervisor/policy.hpp"
+#include "topology/supervisor/ports.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using recovery::RecoveryEnd;
+using recovery::RecoveryReport;
+
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+// Also lets discovery look at the successor at once, so that the picture soon agrees with the stores.
+class StorePublication final : public recovery::Publication {
+ public:
+  StorePublication(RecoveryParts& parts, std::string alias) : parts_(parts), alias_(std::move(alias)) {}
+
+  asio::awaitable<Result<void>> publish(InstanceKey successor, std::uint64_t) override {
+    auto alias = alias_;
+    auto published = Result<void>();
+    if (parts_.publish) {
+      published = co_await parts_.publish(std::move(alias), successor);
+    }
+    parts_.discovery.discover_later(successor);
+    co_return published;
+  }
+
+ private:
+  RecoveryParts& parts_;
+  std::string alias_;
+};
+
+// Asks nobody: an operator says so, or the failure is not one of the server itself.
+class StatedWitness final : public recovery::Witness {
+ public:
+  StatedWitness(std::string reason, FailureDetector& detector, InstanceKey failed)
+      : reason_(std::move(reason)), detector_(detector), failed_(std::move(failed)) {}
+
+  // The detector still tells which replicas live.
+  asio::awaitable<Judgement> look(Clock::time_point deadline) override {
+    Judgement judgement;
+    if (detector_.sees(failed_) == VoterView::Word::master_lost) {
+      judgement = co_await detector_.investigate(failed_, deadline);
+    }
+    judgement.verdict = FailureVerdict::dead;
+    judgement.reason = reason_;
+    co_return judgement;
+  }
+
+ private:
+  std::string reason_;
+  FailureDetector& detector_;
+  InstanceKey failed_;
+};
+
+class DetectorWitness final : public recovery::Witness {
+ public:
+  DetectorWitness(FailureDetector& detector, InstanceKey failed) : detector_(detector), failed_(std::move(failed)) {}
+
+  asio::awaitable<Judgement> look(Clock::time_point deadline) override {
+    auto judgement = co_await detector_.investigate(failed_, deadline);
+    co_return judgement;
+  }
+
+ private:
+  FailureDetector& detector_;
+  InstanceKey failed_;
+};
+
+bool may_live(const RecoveryRun& run) {
+  const auto journal = run.unfinished ? read_journal(run.unfinished->journal) : recovery::InterruptedRecovery();
+  return run.order.may_live || journal.has_closed_master || journal.request.may_live;
+}
+
+std::unique_ptr<recovery::Witness> witness_for(const Finding& finding, const RecoveryRun& run,
+                                               const RecoveryTools& tools, const recovery::RecoveryOptions& options) {
+  auto& detector = tools.parts.monitor.detector();
+  if (may_live(run)) {
+    return std::make_unique<StatedWitness>("an operator says so", detector, finding.key);
+  }
+  if (finding.code == AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead) {
+    return std::make_unique<StatedWitness>("it answers, but none of its replicas can connect to it", detector,
+                                           finding.key);
+  }
+  if (run.unfinished) {
+    return std::make_unique<ResumedWitness>(tools.parts.monitor, options, finding.key);
+  }
+  return std::make_unique<DetectorWitness>(detector, finding.key);
+}
+
+// What another node had done already; nothing for a new recovery.
+template <class Failure>
+void resume(Failure& failure, const std::vector<recovery::JournalEntry>& journal,
+            std::vector<recovery::Contender> replicas) {
+  if (!replicas.empty()) {
+    failure.journal = journal;
+    failure.replicas = std::move(replicas);
+  }
+  for (auto& replica : failure.replicas) {
+    replica.is_silent = std::ranges::count(failure.lost.pings.silent_replicas, replica.instance->key) > 0;
+  }
+}
+
+void log_report(const Log& log, const Finding& finding, const RecoveryReport& report) {
+  const LogFields about{
+      .cluster = finding.cluster.alias, .instance = finding.key.to_string(), .recovery_uid = report.uid};
+  for (const auto& step : report.steps) {
+    const auto instance = step.instance.hostname.empty() ? std::string() : step.instance.to_string() + ": ";
+    log.write(step.failed ? LogLevel::warning : LogLevel::info, about,
+              format("recovery of cluster {}: {}, {}: {}{}", finding.cluster.alias,
+                     milliseconds_text(step.begun_after + step.lasted), to_string(step.step), instance, step.message));
+  }
+  if (report.successful() && kind_of(finding) == RecoveredKind::read_only_master) {
+    log.info(about, "recovery of cluster {}: {} takes writes again", finding.cluster.alias, finding.key.to_string());
+  } else if (report.successful()) {
+    log.info(about, "recovery of cluster {}: {} has taken the place of {}{}", finding.cluster.alias,
+             report.successor->to_string(), finding.key.to_string(),
+             report.errors.empty() ? "" : ", with errors: " + join(report.errors, "; "));
+    if (report.certificate) {
+      log.info(about, "recovery of cluster {}: {}", finding.cluster.alias,
+               certificate_text(certificate_at(*report.certificate, std::chrono::system_clock::now())));
+    }
+  } else {
+    const auto* const outcome =
+        kind_of(finding) == RecoveredKind::read_only_master ? "stays read-only" : "is not replaced";
+    log.error(about, "recovery of cluster {}: {} {} ({}): {}", finding.cluster.alias, finding.key.to_string(), outcome,
+              to_string(report.end), join(report.errors, "; "));
+  }
+}
+
+}  // namespace
+
+void renew(recovery::Contender& contender, const RecoveryTools& tools) {
+  const auto view = tools.parts.view();
+  const auto index = view.topology->find(contender.instance->key);
+  if (index && view.topology->node(*index).instance() != nullptr) {
+    auto now = contender_of(view.topology->node(*index), view, tools.policy);
+    contender.rule = now.rule;
+    contender.veto = std::move(now.veto);
+    contender.second_choice = std::move(now.second_choice);
+  }
+}
+
+asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDetails& details, const RecoveryRun& run,
+                                          std::string uid, recovery::RecoveryOptions options, recovery::Ports ports) {
+  const auto& finding = details.finding;
+  const auto entries = run.unfinished ? run.unfinished->journal : std::vector<recovery::JournalEntry>();
+  auto replicas = journaled_replicas(entries, view, details.settings);
+  RecoveryReport report;
+  if (kind_of(finding) == RecoveredKind::read_only_master) {
+    auto master = read_only_master(view, details);
+    master.uid = uid;
+    master.journal = entries;
+    report = co_await open_master(std::move(master), options, ports);
+  } else if (kind_of(finding) == RecoveredKind::intermediate_master) {
+    auto failure = intermediate_master_failure(view, details);
+    failure.uid = uid;
+    resume(failure, entries, std::move(replicas));
+    report = co_await recover_intermediate_master(std::move(failure), options, ports);
+  } else {
+    auto failure = ordered_master_failure(view, details, run.order);
+    failure.uid = uid;
+    failure.may_live = may_live(run);
+    resume(failure, entries, std::move(replicas));
+    report = co_await recover_master(std::move(failure), options, ports);
+  }
+  co_return report;
+}
+
+asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding finding, RecoveryRun run) {
+  const auto view = tools.parts.view();
+  const FailureDetails details{finding, tools.policy, tools.parts.monitor.detector().last_seen(finding.key),
+                               tools.parts.monitor.detector().pings(finding.key)};
+  StoredJournal journal(tools.parts.store, journal_terms(finding, run, tools));
+  StorePublication publication(tools.parts, finding.cluster.alias);
+  const auto uid = journal.recovery().uid;
+  const auto live = tools.live_steps.add(uid, journal.origin());
+  RecoveryHooks hooks(*live, hook_terms(finding, run, tools, journal));
+  auto options = tools.policy.recovery;
+  options.renew = [&tools](recovery::Contender& contender) { renew(contender, tools); };
+  options.on_promoted = [&run, &journal](const RecoveryReport& report) { tell_deposed(run, journal, report); };
+  const auto witness = witness_for(finding, run, tools, options);
+  recovery::Ports ports{journal, publication, hooks, *witness, &live->progress()};
+
+  auto report = co_await carry_out(view, details, run, uid, options, ports);
+  if (report.epoch == 0 && report.end == RecoveryEnd::refused) {
+    // Somebody must hear of a failure that an earlier recovery keeps from being recovered.
+    [[maybe_unused]] const auto told = co_await hooks.run(recovery::Step::detection_hooks, report);
+  } else if (report.end != RecoveryEnd::unfinished && report.end != RecoveryEnd::refused && !hooks.was_cut_off() &&
+             journal.has_post_hooks()) {
+    co_await journal.post_hooks_ended();
+  }
+  log_report(tools.parts.log, finding, report);
+  co_return report;
+}
+
+asio::awaitable<void> finish_hooks(RecoveryTools tools, std::shared_ptr<const UnfinishedRecovery> unfinished) {
+  const auto finding = failure_of(unfinished->recovery, *tools.parts.discovery.topology());
+  const RecoveryRun run{.order = unfinished->order, .unfinished = unfinished};
+  StoredJournal journal(tools.parts.store, journal_terms(finding, run, tools));
+  const auto live = tools.live_steps.add(unfinished->recovery.uid, journal.origin());
+  RecoveryHooks hooks(*live, hook_terms(finding, run, tools, journal));
+  const auto report = report_of(unfinished->recovery);
+  tools.parts.log.info({.cluster = finding.cluster.alias, .recovery_uid = unfinished->recovery.uid},
+                       "recovery of cluster {}: the hooks that another node had begun are finished",
+                       finding.cluster.alias);
+  const auto ran = co_await hooks.run(recovery::Step::post_hooks, report);
+  if (!ran) {
+    tools.parts.log.warning({}, "{}", ran.error().message());
+  }
+  if (!hooks.was_cut_off()) {
+    co_await journal.post_hooks_ended();
+  }
+}
+
+asio::awaitable<void> announce_failure(RecoveryTools tools, Finding finding) {
+  std::vector<Command> commands;
+  commands.emplace_back(RegisterDetection{detection_of(finding, tools.parts)});
+  const auto answers = co_await tools.parts.store.apply(std::move(commands));
+  if (!answers) {
+    tools.parts.log.warning({}, "the failure of {} cannot be recorded: {}", finding.key.to_string(),
+                            answers.error().message());
+    co_return;
+  }
+  if (answers->front().existed) {
+    co_return;
+  }
+  tools.parts.log.warning({.cluster = finding.cluster.alias, .instance = finding.key.to_string()},
+                          "cluster {}: {} of {}: {}", finding.cluster.alias, to_string(finding.code),
+                          finding.key.to_string(), join(finding.evidence, "; "));
+  LiveRecovery unlisted({}, {});
+  RecoveryHooks hooks(unlisted,
+                      {.port = tools.parts.hooks, .values = hook_values(finding, {}, "", tools.parts.hostname)});
+  const auto ran = co_await hooks.run_list(HookMoment::on_failure_detection);
+  if (!ran) {
+    tools.parts.log.warning({}, "{}", ran.error().context);
+  }
+}
+
+}  // namespace topology::supervisor

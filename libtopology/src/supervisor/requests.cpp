@@ -1,0 +1,189 @@
+// Answers operators' requests.
+#include "policy/recovered_kind.hpp"
+#include "supervisor/grants_check.hpp"
+#include "supervisor/recovery_model.hpp"
+#include "supervisor/supervisor_impl.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+
+namespace {
+
+void presume_dead(Finding& finding) {
+  if (can_replace(finding) || finding.recovery == RecoveryKind::group_member) {
+    return;
+  }
+  finding.evidence.insert(finding.evidence.begin(), "presumed dead for this recovery");
+  const bool is_master = finding.facts.is_master || finding.facts.is_co_master;
+  finding.code = is_master ? AnalysisCode::dead_master : AnalysisCode::dead_intermediate_master;
+  finding.recovery = info(finding.code).recovery;
+  finding.is_actionable = true;
+  finding.facts.reachability = Reachability::lost;
+}
+
+asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervisor::Readiness> question,
+                                                        std::shared_ptr<const ActiveRecoveries> active,
+                                                        [[maybe_unused]] std::shared_ptr<const void> held) {
+  auto clusters = co_await std::move(question);
+  if (!clusters) {
+    co_return clusters;
+  }
+  for (auto& each : *clusters) {
+    if (auto reason = active->reason_not_to_replace(each.master); !reason.empty()) {
+      each.points.insert(each.points.begin(),
+                         {ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::old_master, each.master,
+                          std::move(reason), "orchestrator-client -c rejoin -i " + each.master.to_string()});
+    }
+  }
+  co_return clusters;
+}
+
+asio::awaitable<Result<RecoveryPlan>> as_hypothetical(asio::awaitable<Result<RecoveryPlan>> question) {
+  auto plan = co_await std::move(question);
+  if (plan) {
+    plan->is_hypothetical = true;
+  }
+  co_return plan;
+}
+
+}  // namespace
+
+Result<Finding> Supervisor::Impl::failure_at(const InstanceKey& key, bool may_live) const {
+  auto all = findings(Healthy::included);
+  const auto found = std::ranges::find(all, key, &Finding::key);
+  if (found == all.end()) {
+    return make_error(Errc::invalid_argument, format("{} has no replicas that could be recovered", key));
+  }
+  if (may_live) {
+    presume_dead(*found);
+  }
+  if (!can_recover(*found)) {
+    return make_error(Errc::invalid_argument, format("nothing to recover: {} is {}", key, to_string(found->code)));
+  }
+  return std::move(*found);
+}
+
+asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::Impl::recover(std::shared_ptr<Impl> self,
+                                                                            InstanceKey failed, RecoveryOrder order) {
+  auto finding = self->failure_at(failed, order.may_live);
+  if (!finding) {
+    co_return finding.error();
+  }
+  if (const auto reason = self->reason_to_stay_read_only(*finding); !reason.empty()) {
+    co_return make_error(Errc::canceled, reason);
+  }
+  if (order.is_automatic()) {
+    order.command = "recover";
+  }
+  auto report = co_await self->active_->recover(std::move(*finding), std::move(order));
+  co_return report;
+}
+
+asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Impl> self, Result<Finding> failure,
+                                                             RecoveryOrder order) {
+  if (!failure) {
+    co_return failure.error();
+  }
+  const auto held = self->parts_.hold();
+  const auto recoveries = co_await self->global_recoveries();
+  auto plan = co_await recover_on_model(self->active_->tools(), *failure, std::move(order));
+  plan.obstacles = self->obstacles(plan.finding, recoveries);
+
+  std::vector<InstanceKey> servers;
+  std::ranges::transform(plan.report.choice.verdicts, std::back_inserter(servers), &recovery::InstanceVerdict::key);
+  const auto missing = co_await find_missing_grants(self->executor_, self->policy_, std::move(servers));
+  auto past = co_await past_blockers(self->parts_.store, plan.finding.cluster.id, self->policy_.recovery_block);
+  std::ranges::move(past, std::back_inserter(plan.obstacles));
+  std::ranges::move(blockers_of(missing), std::back_inserter(plan.obstacles));
+  if (auto waits = self->active_->reason_to_wait(plan.finding); !waits.empty()) {
+    plan.obstacles.push_back({Blocker::Kind::too_many_recoveries, std::move(waits), ""});
+  }
+  co_return plan;
+}
+
+Supervisor::Supervisor(asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy,
+                       SupervisorPorts ports)
+    : impl_(std::make_shared<Impl>(std::move(executor), discovery, std::move(policy), std::move(ports))) {
+  impl_->prepare();
+}
+
+Supervisor::~Supervisor() {
+  impl_->stop();
+}
+
+void Supervisor::lead() {
+  impl_->start();
+}
+
+void Supervisor::stop() {
+  impl_->stop();
+}
+
+void Supervisor::reconfigure(SupervisorPolicy policy) {
+  impl_->reconfigure(std::move(policy));
+}
+
+void Supervisor::fleet_has_changed() {
+  impl_->wake();
+}
+
+std::vector<Finding> Supervisor::findings(Healthy healthy) const {
+  return impl_->findings(healthy);
+}
+
+bool Supervisor::is_replaced(const InstanceKey& instance) const {
+  return impl_->active_->replaced().contains(instance);
+}
+
+std::vector<RecoveryStep> Supervisor::live_steps() const {
+  return impl_->active_->live_steps().all();
+}
+
+std::vector<RunningOperation> Supervisor::running() const {
+  return impl_->operations_->running();
+}
+
+asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::recover(InstanceKey failed, RecoveryOrder order) {
+  return Impl::recover(impl_, std::move(failed), std::move(order));
+}
+
+// NOLINTNEXTLINE(performance-unnecessary-value-param): as the other requests
+asio::awaitable<Result<RecoveryPlan>> Supervisor::plan(InstanceKey failed, RecoveryOrder order) {
+  auto failure = impl_->failure_at(failed, order.may_live);
+  return Impl::plan(impl_, std::move(failure), std::move(order));
+}
+
+// NOLINTNEXTLINE(performance-unnecessary-value-param): as the other requests
+asio::awaitable<Result<RecoveryPlan>> Supervisor::explain(ClusterId cluster) {
+  auto all = findings(Healthy::included);
+  std::erase_if(all, [&](const Finding& finding) { return finding.cluster.id != cluster; });
+  if (const auto failed = std::ranges::find_if(all, can_recover); failed != all.end()) {
+    return Impl::plan(impl_, std::move(*failed), {});
+  }
+  const auto master = std::ranges::find_if(all, [](const Finding& finding) { return finding.facts.is_master; });
+  if (master == all.end()) {
+    return Impl::plan(impl_, make_error(Errc::invalid_argument, "there is no master with replicas"), {});
+  }
+  presume_dead(*master);
+  return as_hypothetical(Impl::plan(impl_, std::move(*master), {}));
+}
+
+asio::awaitable<OperationResult> Supervisor::run(operations::Request request) {
+  return impl_->operations_->run(std::move(request));
+}
+
+asio::awaitable<OperationResult> Supervisor::dry_run(operations::Request request) {
+  return impl_->operations_->dry_run(std::move(request));
+}
+
+asio::awaitable<Supervisor::Readiness> Supervisor::readiness(std::optional<ClusterId> cluster, SettingsAge settings) {
+  return with_old_masters(impl_->readiness_->readiness(std::move(cluster), settings), impl_->active_,
+                          impl_->parts_.hold());
+}
+
+asio::awaitable<Supervisor::Readiness> Supervisor::readiness_of_recovered_clusters() {
+  return impl_->readiness_->readiness_of_recovered_clusters();
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,88 @@
+// A few workers share one list of servers.
+#include "supervisor/server_settings.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <chrono>
+#include <cstdlib>
+#include <exception>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "topology/mysql/server_control.hpp"
+#include "topology/mysql/session.hpp"
+#include "topology/supervisor/policy.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using mysql::ServerControl;
+using std::chrono::steady_clock;
+
+namespace {
+
+constexpr std::size_t servers_at_once = 8;
+
+// Shared by the workers and whoever waits for them, who may be cancelled before they end.
+struct Round {
+  Round(asio::any_io_executor on, const SupervisorPolicy& policy, std::vector<InstanceKey> to_ask)
+      : executor(std::move(on)),
+        options(policy.recovery),
+        servers(std::move(to_ask)),
+        ended(executor, steady_clock::time_point::max()) {}
+
+  asio::any_io_executor executor;
+  recovery::RecoveryOptions options;
+  std::vector<InstanceKey> servers;
+  std::size_t next = 0;
+  std::size_t workers = 0;
+  SettingsByServer found;
+  asio::steady_timer ended;
+};
+
+asio::awaitable<Result<mysql::FailoverSettings>> read_one(std::shared_ptr<Round> round, InstanceKey server) {
+  auto connect = round->options.connect_options(server);
+  const auto deadline = steady_clock::now() + round->options.connect_timeout;
+  const auto connected = co_await ServerControl::connect(round->executor, std::move(connect), deadline);
+  if (!connected) {
+    co_return connected.error();
+  }
+  auto settings = co_await (*connected)->read_failover_settings(deadline);
+  co_return settings;
+}
+
+asio::awaitable<void> work(std::shared_ptr<Round> round) {
+  while (round->next < round->servers.size()) {
+    const auto server = round->servers[round->next++];
+    auto settings = co_await read_one(round, server);
+    round->found.insert_or_assign(server, std::move(settings));
+  }
+}
+
+}  // namespace
+
+asio::awaitable<SettingsByServer> read_settings(asio::any_io_executor executor, const SupervisorPolicy& policy,
+                                                std::vector<InstanceKey> servers) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  const auto round = std::make_shared<Round>(executor, policy, std::move(servers));
+  round->workers = std::min(servers_at_once, round->servers.size());
+  const auto left = [round](const std::exception_ptr& /*thrown*/) {
+    if (--round->workers == 0) {
+      round->ended.cancel();
+    }
+  };
+  for (auto number = round->workers; number > 0; --number) {
+    asio::co_spawn(executor, work(round), left);
+  }
+  while (round->workers > 0) {
+    [[maybe_unused]] const auto [code] = co_await round->ended.async_wait(token);
+  }
+  co_return std::move(round->found);
+}
+
+}  // namespace topology::supervisor

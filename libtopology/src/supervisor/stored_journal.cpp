@@ -1,0 +1,176 @@
+// Turns what a recovery tells into commands.
+#include "supervisor/stored_journal.hpp"
+
+#include <algorithm>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+#include <chrono>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include "policy/deposed_master.hpp"
+#include "policy/step_remarks.hpp"
+#include "topology/recovery/certificate_json.hpp"
+#include "topology/text.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using recovery::JournalEntry;
+using recovery::RecoveryReport;
+
+std::string facts_json(const std::vector<std::pair<std::string, std::string>>& facts) {
+  boost::json::object object;
+  for (const auto& [name, value] : facts) {
+    object[name] = log_text(value);
+  }
+  return boost::json::serialize(object);
+}
+
+Command StoredJournal::remark_of(std::string name, std::string phase, std::string message) const {
+  RecoveryStep step;
+  step.recovery_uid = terms_.recovery.uid;
+  step.at = stored_now();
+  step.name = std::move(name);
+  step.phase = std::move(phase);
+  step.message = std::move(message);
+  return RecordRecoveryStep{std::move(step)};
+}
+
+asio::awaitable<void> StoredJournal::post_hooks_ended() {
+  return record_remarks({remark_of(std::string(to_string(recovery::Step::post_hooks)), "done", "")});
+}
+
+asio::awaitable<void> StoredJournal::hooks_ended(HookMoment moment, std::vector<RecoveryStep> remarks) {
+  std::vector<Command> commands;
+  for (auto& step : remarks) {
+    commands.emplace_back(RecordRecoveryStep{std::move(step)});
+  }
+  commands.push_back(remark_of("hooks", "ended", std::string(to_string(moment))));
+  return record_remarks(std::move(commands));
+}
+
+asio::awaitable<void> StoredJournal::record_remarks(std::vector<Command> commands) {
+  const auto answers = co_await store_.apply(std::move(commands));
+  if (!answers) {
+    terms_.log.warning({}, "what was done about recovery {} cannot be recorded: {}", terms_.recovery.uid,
+                       answers.error().message());
+  }
+}
+
+asio::awaitable<Result<std::uint64_t>> StoredJournal::claim() {
+  std::vector<Command> commands;
+  const bool is_failure = !terms_.order.is_takeover();
+  if (is_failure) {
+    commands.emplace_back(RegisterDetection{terms_.detection});
+  }
+  if (!terms_.order.is_automatic()) {
+    commands.emplace_back(RecordRecoveryStep{order_remark(terms_.recovery, terms_.order)});
+  }
+  commands.emplace_back(ClaimRecovery{terms_.recovery, terms_.blocks_since, terms_.forced});
+  const auto answers = co_await store_.apply(std::move(commands));
+  if (!answers) {
+    co_return answers.error();
+  }
+  is_news_ = !answers->front().existed;
+
+  const auto& claimed = answers->back();
+  if (claimed.outcome == Outcome::refused) {
+    co_return make_error(Errc::canceled,
+                         "recovery " + std::to_string(claimed.id) +
+                             " of this cluster runs, or has succeeded a short time ago and is not acknowledged");
+  }
+  const auto uid = terms_.recovery.uid;
+  const auto question = [uid](StoreView& view) { return view.recoveries({.uid = uid}); };
+  auto found = co_await store_.ask(question);
+  if (!found || found->empty()) {
+    co_return make_error(Errc::timeout, "this node cannot read the recovery that it has claimed");
+  }
+  terms_.recovery = std::move(found->front());
+  terms_.recovery.detection_id = is_failure ? answers->front().id : 0;
+  co_return terms_.recovery.epoch;
+}
+
+asio::awaitable<Result<void>> StoredJournal::record(JournalEntry entry) {
+  terms_.entries.push_back(entry);
+  RecoveryStep step;
+  step.recovery_uid = terms_.recovery.uid;
+  step.epoch = terms_.recovery.epoch;
+  step.at = stored_now();
+  step.name = to_string(entry.step);
+  step.phase = "begins";
+  step.message = step_message(entry.instance, entry.message);
+  if (!entry.instance.hostname.empty()) {
+    entry.facts.emplace_back("instance", entry.instance.to_string());
+  }
+  step.record = facts_json(entry.facts);
+  const auto begun = std::chrono::steady_clock::now();
+  std::vector<Command> commands;
+  commands.emplace_back(RecordRecoveryStep{std::move(step)});
+  const auto answers = co_await store_.apply(std::move(commands));
+  if (!answers) {
+    co_return answers.error();
+  }
+  if (answers->front().outcome != Outcome::done) {
+    lease_.give_up();
+    co_return make_error(Errc::canceled, "another node has taken this recovery over");
+  }
+  lease_.confirm(begun);
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> StoredJournal::finish(const RecoveryReport& report) {
+  auto& recovery = terms_.recovery;
+  recovery.ended_at = stored_now();
+  recovery.successful = report.successful();
+  recovery.successor = report.successor.value_or(InstanceKey{});
+  recovery.successor_alias = report.successor ? terms_.alias_of(*report.successor) : std::string();
+  recovery.successor_coordinates = report.successor_coordinates;
+  recovery.certificate = report.certificate ? certificate_json(*report.certificate) : std::string();
+  recovery.plan = verdicts_json(report.choice.verdicts);
+  recovery.lost_replicas = report.lost;
+  recovery.participants = report.followers;
+  recovery.errors.clear();
+  std::ranges::transform(report.errors, std::back_inserter(recovery.errors), log_text);
+  std::vector<Command> commands;
+  for (const auto& step : report.steps) {
+    commands.emplace_back(RecordRecoveryStep{outcome_remark(recovery.uid, step, origin())});
+  }
+  for (const auto& candidate : report.may_be_writable) {
+    commands.emplace_back(RecordRecoveryStep{may_be_writable_remark(recovery, candidate)});
+  }
+  for (const auto& remark : terms_.last_remarks) {
+    commands.emplace_back(RecordRecoveryStep{remark});
+  }
+  if (terms_.has_post_hooks && report.end != recovery::RecoveryEnd::refused) {
+    RecoveryStep step;
+    step.recovery_uid = recovery.uid;
+    step.epoch = recovery.epoch;
+    step.at = recovery.ended_at;
+    step.name = to_string(recovery::Step::post_hooks);
+    step.phase = "begins";
+    commands.emplace_back(RecordRecoveryStep{std::move(step)});
+  }
+  const auto update = commands.size();
+  commands.emplace_back(UpdateRecovery{recovery});
+  if (!terms_.acknowledgement.empty()) {
+    AcknowledgeRecoveries acknowledgement;
+    acknowledgement.scope = AckScope::uid;
+    acknowledgement.uid = recovery.uid;
+    acknowledgement.at = recovery.ended_at;
+    acknowledgement.by = "orchestrator";
+    acknowledgement.comment = terms_.acknowledgement;
+    commands.emplace_back(std::move(acknowledgement));
+  }
+  const auto answers = co_await store_.apply(std::move(commands));
+  if (!answers) {
+    co_return answers.error();
+  }
+  if (answers->at(update).outcome != Outcome::done) {
+    co_return make_error(Errc::canceled, "another node has taken this recovery over");
+  }
+  co_return Result<void>();
+}
+
+}  // namespace topology::supervisor

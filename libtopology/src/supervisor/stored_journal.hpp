@@ -1,0 +1,77 @@
+// Keeps the journal of a recovery in the store, so that the next leader knows what was done and what comes next.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "policy/recovery_order.hpp"
+#include "supervisor/lease.hpp"
+#include "supervisor/log.hpp"
+#include "topology/recovery/ports.hpp"
+#include "topology/supervisor/ports.hpp"
+#include "topology/supervisor/records.hpp"
+#include "topology/supervisor/store.hpp"
+
+namespace topology::supervisor {
+
+struct JournalTerms {
+  Detection detection{};  // without id
+  Recovery recovery{};    // likewise; its uid, start and failed instance are set
+  // A successful recovery of the cluster that ended after this blocks a new one (RecoveryPeriodBlockSeconds) unless it
+  // is acknowledged, or the new one is forced.
+  Time blocks_since{};
+  bool forced = false;
+  RecoveryOrder order{};                          // of a new recovery; recorded with the claim unless it is automatic
+  std::vector<recovery::JournalEntry> entries{};  // recorded so far
+  bool has_post_hooks = false;                    // they are still to come when the claim ends
+  // Unless it is empty, the recovery is acknowledged with this comment and does not block the next one.
+  std::string acknowledgement{};
+  std::vector<RecoveryStep> last_remarks{};  // recorded together with the end
+  Log log{};
+  std::function<std::string(const InstanceKey&)> alias_of = [](const auto&) { return std::string(); };
+};
+
+// Belongs to one recovery; the state outlives it. Every entry is committed by a majority before record() returns, and
+// refused once another node has taken the recovery over. What it writes is read by recovery_history.hpp.
+class StoredJournal final : public recovery::Journal {
+ public:
+  StoredJournal(OperationStore& store, JournalTerms terms) : store_(store), terms_(std::move(terms)), lease_(store) {}
+
+  boost::asio::awaitable<Result<std::uint64_t>> claim() override;
+  boost::asio::awaitable<Result<void>> record(recovery::JournalEntry entry) override;
+  boost::asio::awaitable<bool> may_act() override { return lease_.may_act(); }
+  boost::asio::awaitable<Result<void>> finish(const recovery::RecoveryReport& report) override;
+
+  // They are no longer to come.
+  boost::asio::awaitable<void> post_hooks_ended();
+  // That the list need not run again, with the result of each command.
+  boost::asio::awaitable<void> hooks_ended(HookMoment moment, std::vector<RecoveryStep> remarks);
+
+  void add_last_remark(RecoveryStep remark) { terms_.last_remarks.push_back(std::move(remark)); }
+
+  // When this node began the recovery, or took it over: the steps of its report count from here.
+  [[nodiscard]] Time origin() const noexcept { return terms_.detection.detected_at; }
+  [[nodiscard]] bool has_post_hooks() const noexcept { return terms_.has_post_hooks; }
+  // After claim(): whether the failure was not known before.
+  [[nodiscard]] bool is_news() const noexcept { return is_news_; }
+  // After claim(): as the state has it.
+  [[nodiscard]] const Recovery& recovery() const noexcept { return terms_.recovery; }
+  // Those of earlier leaders included.
+  [[nodiscard]] const std::vector<recovery::JournalEntry>& entries() const noexcept { return terms_.entries; }
+
+ private:
+  [[nodiscard]] Command remark_of(std::string name, std::string phase, std::string message) const;
+  boost::asio::awaitable<void> record_remarks(std::vector<Command> commands);
+
+  OperationStore& store_;
+  JournalTerms terms_;
+  bool is_news_ = false;
+  Lease lease_;
+};
+
+// Names and values as a JSON object, in their order.
+[[nodiscard]] std::string facts_json(const std::vector<std::pair<std::string, std::string>>& facts);
+
+}  // namespace topology::supervisor

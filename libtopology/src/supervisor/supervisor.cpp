@@ -1,0 +1,368 @@
+// Looks at the fleet once a second, and at once when the monitor says that something has changed.
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "policy/fleet_evidence.hpp"
+#include "policy/obstacles.hpp"
+#include "policy/read_only_masters.hpp"
+#include "policy/recovered_kind.hpp"
+#include "supervisor/active_recoveries.hpp"
+#include "supervisor/aftermath.hpp"
+#include "supervisor/lost_replicas.hpp"
+#include "supervisor/supervisor_impl.hpp"
+#include "topology/supervisor/policy.hpp"
+#include "topology/supervisor/ports.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+namespace {
+
+constexpr std::chrono::seconds analysis_interval{1};
+// While the picture learns who replicates from a new master, which must be watched as soon as it does: one that fails
+// now and is back at once, read-only by its option file, would otherwise never be missed.
+constexpr std::chrono::milliseconds analysis_interval_after_recovery{50};
+// A master that only the leader has lost for so long: another node leads better.
+constexpr std::chrono::seconds isolation_limit{3};
+constexpr std::chrono::minutes hand_over_interval{1};
+// Replicas of a restarted server connect again by themselves.
+constexpr std::chrono::seconds cut_off_limit{10};
+
+// One that has died before it was seen in its new role is still a replica in the picture.
+void regard_as_master(Finding& finding) {
+  if (finding.recovery == RecoveryKind::intermediate_master) {
+    finding.code = AnalysisCode::dead_master;
+    finding.recovery = RecoveryKind::master;
+  }
+}
+
+}  // namespace
+
+Supervisor::Impl::Impl(asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy,
+                       SupervisorPorts ports)
+    : executor_(std::move(executor)),
+      policy_(std::move(policy)),
+      own_monitor_(ports.shared_monitor == nullptr
+                       ? std::make_unique<MasterMonitor>(executor_, policy_, nullptr, ports.events.on_log)
+                       : nullptr),
+      parts_(ports, discovery, own_monitor_ ? *own_monitor_ : *ports.shared_monitor),
+      timer_(executor_) {}
+
+std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
+  const auto now = parts_.view();
+  auto evidence = evidence_of(now);
+  evidence.judgements = parts_.monitor.judgements();
+  evidence.stale_coordinates = stale_coordinates_;
+  auto policy = policy_.analysis;
+  policy.include_no_problem = healthy == Healthy::included;
+  return analyze(*now.topology, evidence, policy);
+}
+
+// ---- Looking -------------------------------------------------------------------------------------------------------
+
+void Supervisor::Impl::prepare() {
+  wake_ = [weak = weak_from_this()] {
+    if (const auto self = weak.lock()) {
+      self->wake();
+    }
+  };
+  parts_.hold = [weak = weak_from_this(), outer = parts_.hold] {
+    return std::make_shared<const std::array<std::shared_ptr<const void>, 2>>(
+        std::array<std::shared_ptr<const void>, 2>{outer(), weak.lock()});
+  };
+  parts_.preempt = [this](ClusterId cluster) { return operations_->preempt(std::move(cluster)); };
+  active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
+  operations_ = std::make_shared<PlannedOperations>(executor_, active_);
+  readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);
+  const auto is_busy = [this](const ClusterId& cluster) {
+    return !active_->knows_history() || active_->is_busy(cluster) || operations_->holds(cluster);
+  };
+  markers_ = std::make_shared<MarkerInjection>(executor_, active_, is_busy);
+  lost_replicas_ = std::make_shared<LostReplicas>(executor_, policy_, parts_, is_busy);
+}
+
+void Supervisor::Impl::start() {
+  started_ = true;
+  parts_.monitor.lead({wake_, [this](const InstanceKey& master) { master_returned(master); }});
+  active_->start();
+  readiness_->start();
+  asio::co_spawn(executor_, run(shared_from_this()), asio::detached);
+}
+
+asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
+  constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  const auto held = self->parts_.hold();
+  while (!self->stopped_) {
+    // First, so that the recoveries that are resumed or begun find the interrupted operations at work.
+    co_await self->operations_->resume_interrupted();
+    if (!self->active_->knows_history() && self->operations_->is_loaded()) {
+      co_await self->active_->learn_history();
+    }
+    co_await self->active_->end_backoffs();
+    self->look();
+    self->timer_.expires_after(self->active_->has_just_recovered() ? analysis_interval_after_recovery
+                                                                   : analysis_interval);
+    [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+  }
+}
+
+// Soon after a restart the picture shows whether the master takes writes. A recovery sees to the replicas itself.
+void Supervisor::Impl::master_returned(const InstanceKey& master) {
+  parts_.discovery.discover_later(master);
+  reconnect_replicas(master);
+}
+
+void Supervisor::Impl::reconnect_replicas(const InstanceKey& master) {
+  const auto topology = parts_.discovery.topology();
+  const auto index = topology->find(master);
+  const auto cluster = index ? topology->cluster_of(topology->node(*index)).id : ClusterId();
+  if (index && !active_->is_busy(cluster) && !operations_->holds(cluster) && !active_->replaced().contains(master)) {
+    parts_.monitor.detector().reconnect_replicas(master);
+  }
+}
+
+void Supervisor::Impl::look() {
+  if (stopped_) {
+    return;
+  }
+  const auto now = parts_.view();
+  if (now.topology != watched_) {
+    watched_ = now.topology;
+    parts_.monitor.watch(masters_to_watch(*watched_, policy_));
+  }
+  active_->look_at_roles(*now.topology);
+  lost_replicas_->look_at(now);
+  auto found = found_again(now, active_->replaced());
+  std::erase_if(found, [this](const InstanceKey& key) { return lost_replicas_->is_pending(key); });
+  end_lost_downtimes(executor_, parts_, found);
+  const auto lost_here = parts_.monitor.lost_only_here(isolation_limit);
+  if (lost_here && steady_clock::now() >= next_hand_over_) {
+    next_hand_over_ = steady_clock::now() + hand_over_interval;
+    asio::co_spawn(executor_, hand_over(shared_from_this(), *lost_here), asio::detached);
+  }
+  if (active_->knows_history()) {
+    reconnect_all_replicas();
+    markers_->look_at(*now.topology);
+    look_at_findings(*now.topology);
+  }
+}
+
+// Of masters that came back while nobody led.
+void Supervisor::Impl::reconnect_all_replicas() {
+  if (std::exchange(has_reconnected_replicas_, true)) {
+    return;
+  }
+  for (const auto& master : masters_to_watch(*watched_, policy_)) {
+    reconnect_replicas(master.key);
+  }
+}
+
+void Supervisor::Impl::look_at_findings(const Topology& topology) {
+  const auto begun = steady_clock::now();
+  auto found = findings();
+  const auto lasted = steady_clock::now() - begun;
+  // A replaced master stays dead until somebody repairs it; that must not raise an alert.
+  auto open = found;
+  std::erase_if(open, [this](const Finding& finding) { return !active_->reason_not_to_replace(finding.key).empty(); });
+  parts_.events.on_analyzed(open, lasted);
+  stale_coordinates_ = update_stale_coordinates(stale_coordinates_, found, std::chrono::system_clock::now());
+  const auto is_over = [&](const InstanceKey& key, std::optional<AnalysisCode> code) {
+    return std::ranges::none_of(
+        found, [&](const Finding& finding) { return finding.key == key && (!code || finding.code == *code); });
+  };
+  std::erase_if(announced_, [&](const auto& known) { return is_over(known.first, known.second); });
+  std::erase_if(waiting_, [&](const InstanceKey& key) { return is_over(key, std::nullopt); });
+  std::erase_if(lasting_, [&](const auto& known) { return is_over(known.first.first, known.first.second); });
+  for (auto& finding : found) {
+    if (active_->is_new_master(finding.key)) {
+      regard_as_master(finding);
+    }
+    if (is_looked_at(topology, finding.cluster.id, parts_.monitor.judgements())) {
+      consider(finding);
+    }
+  }
+}
+
+// Others see a master that this node has lost: they would notice its death, and this one would not.
+asio::awaitable<void> Supervisor::Impl::hand_over(std::shared_ptr<Impl> self, InstanceKey master) {
+  constexpr std::chrono::seconds patience{1};
+  const auto held = self->parts_.hold();
+  const auto deadline = steady_clock::now() + patience;
+  const auto views = co_await self->parts_.monitor.ask_voters(master, deadline);
+  const auto count = [&](VoterView::Word word) { return std::ranges::count(views, word, &VoterView::word); };
+  using Word = VoterView::Word;
+  if (self->stopped_ || count(Word::master_answers) <= count(Word::master_lost)) {
+    co_return;
+  }
+  self->parts_.log.warning({}, "only this node cannot reach {}: another one shall lead", master.to_string());
+  const auto yielded = co_await self->parts_.store.yield_leadership();
+  if (!yielded) {
+    self->parts_.log.warning({}, "nobody takes over: {}", yielded.error().message());
+  }
+}
+
+// ---- Responding ----------------------------------------------------------------------------------------------------
+
+// A picture that shows a server as dead is second to the detector, which has looked at it just now.
+bool Supervisor::Impl::is_confirmed(const Finding& finding) {
+  const bool is_cut_off = finding.code == AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead;
+  const bool is_read_only = kind_of(finding) == RecoveredKind::read_only_master;
+  if (!is_cut_off && !is_read_only) {
+    return parts_.monitor.is_dead(finding.key);
+  }
+  if (is_read_only && active_->is_new_master(finding.key)) {
+    return false;  // it has been opened, and the picture is older
+  }
+  const auto now = steady_clock::now();
+  const auto since = lasting_.try_emplace({finding.key, finding.code}, now).first->second;
+  const auto limit = is_cut_off ? cut_off_limit : read_only_patience(*parts_.discovery.topology(), finding.key);
+  return now - since >= limit;
+}
+
+// A probe may fail just before the detector's verdict. The hooks would then run twice for one crash.
+bool Supervisor::Impl::is_being_judged(const Finding& finding) {
+  constexpr std::chrono::seconds longest_wait{1};
+  if (finding.code != AnalysisCode::unreachable_master || parts_.monitor.judgements().contains(finding.key)) {
+    return false;
+  }
+  const auto now = steady_clock::now();
+  return now - lasting_.try_emplace({finding.key, finding.code}, now).first->second < longest_wait;
+}
+
+// Nobody may write to two servers, not even on an operator's word.
+std::string Supervisor::Impl::reason_to_stay_read_only(const Finding& finding) const {
+  if (kind_of(finding) != RecoveredKind::read_only_master) {
+    return {};
+  }
+  if (operations_->holds(finding.cluster.id)) {
+    return "a planned operation has not ended in its cluster";
+  }
+  if (active_->may_be_deposed(finding.key)) {
+    return "another server has taken the place of " + finding.key.to_string();
+  }
+  const auto rival = rival_of(*parts_.discovery.topology(), finding.key);
+  return rival.empty() ? "" : finding.key.to_string() + " may not be the master: " + rival;
+}
+
+std::vector<Blocker> Supervisor::Impl::obstacles(const Finding& finding, GlobalRecoveries recoveries) const {
+  auto blockers = obstacles_to(finding, recoveries);
+  auto reason = kind_of(finding) == RecoveredKind::master ? active_->reason_not_to_replace(finding.key)
+                                                          : reason_to_stay_read_only(finding);
+  if (!reason.empty()) {
+    blockers.push_back({Blocker::Kind::not_actionable, std::move(reason), ""});
+  }
+  return blockers;
+}
+
+bool Supervisor::Impl::may_begin(const Finding& finding) {
+  if (active_->is_resting(finding)) {
+    return false;
+  }
+  if (kind_of(finding) == RecoveredKind::read_only_master) {
+    return true;
+  }
+  const auto reason = active_->reason_to_wait(finding);
+  if (!reason.empty() && waiting_.insert(finding.key).second) {
+    parts_.log.warning({.cluster = finding.cluster.alias, .instance = finding.key.to_string()},
+                       "recovery of cluster {} waits: {}", finding.cluster.alias, reason);
+  }
+  return reason.empty();
+}
+
+void Supervisor::Impl::consider(const Finding& finding) {
+  const bool is_handled = finding.recovery == RecoveryKind::none || active_->is_busy(finding.cluster.id) ||
+                          active_->replaced().contains(finding.key) || considered_.contains(finding.key);
+  // Stopped replicas and a read-only master are what a planned operation looks like.
+  const bool is_planned = !can_replace(finding) && operations_->holds(finding.cluster.id);
+  if (is_handled || is_planned || is_being_judged(finding)) {
+    return;
+  }
+  const auto known = announced_.find(finding.key);
+  const bool is_known = known != announced_.end() && known->second == finding.code;
+  const bool confirmed = is_confirmed(finding);
+  const bool recovers = confirmed && obstacles(finding, GlobalRecoveries::enabled).empty();
+  if (recovers ? !may_begin(finding) : is_known || (can_recover(finding) && !confirmed)) {
+    return;
+  }
+  considered_.insert(finding.key);
+  asio::co_spawn(executor_, respond(shared_from_this(), finding), asio::detached);
+}
+
+asio::awaitable<GlobalRecoveries> Supervisor::Impl::global_recoveries() {
+  const auto question = [](StoreView& view) { return view.recoveries_disabled(); };
+  const auto disabled = co_await parts_.store.ask(question);
+  if (!disabled) {
+    co_return GlobalRecoveries::unknown;
+  }
+  co_return *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
+}
+
+asio::awaitable<void> Supervisor::Impl::respond(std::shared_ptr<Impl> self, Finding finding) {
+  const auto held = self->parts_.hold();
+  const auto recoveries = co_await self->global_recoveries();
+  const auto obstacles = self->obstacles(finding, recoveries);
+  self->considered_.erase(finding.key);
+  if (self->stopped_ || self->active_->is_busy(finding.cluster.id)) {
+    co_return;
+  }
+  if (obstacles.empty()) {
+    if (self->may_begin(finding)) {  // others may have begun meanwhile
+      self->active_->begin(std::move(finding));
+    }
+    co_return;
+  }
+  const auto known = self->announced_.find(finding.key);
+  const bool is_news = known == self->announced_.end() || known->second != finding.code;
+  self->announced_[finding.key] = finding.code;
+  if (!is_news) {
+    co_return;
+  }
+  if (can_recover(finding)) {
+    self->parts_.log.warning({.cluster = finding.cluster.alias, .instance = finding.key.to_string()},
+                             "cluster {}: {} is not recovered: {}", finding.cluster.alias, finding.key.to_string(),
+                             to_text(obstacles));
+  }
+  if (!finding.skippable_due_to_downtime) {
+    co_await announce_failure(self->active_->tools(), finding);
+  }
+}
+
+void Supervisor::Impl::stop() {
+  if (std::exchange(stopped_, true)) {
+    return;
+  }
+  timer_.cancel();
+  readiness_->stop();
+  operations_->stop();
+  if (started_) {
+    parts_.monitor.follow();
+  }
+  active_->stop();
+  if (own_monitor_) {
+    own_monitor_->stop();
+  }
+}
+
+void Supervisor::Impl::reconfigure(SupervisorPolicy policy) {
+  policy_ = std::move(policy);
+  watched_ = nullptr;
+  active_->reconfigure();
+  readiness_->reconfigure(policy_);
+  if (own_monitor_) {
+    own_monitor_->reconfigure(policy_);
+  }
+  timer_.cancel();
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,82 @@
+// The state of a supervisor. supervisor.cpp responds to failures, requests.cpp to operators.
+#pragma once
+
+#include <boost/asio/steady_timer.hpp>
+#include <map>
+#include <set>
+
+#include "policy/obstacles.hpp"
+#include "supervisor/active_recoveries.hpp"
+#include "supervisor/lost_replicas.hpp"
+#include "supervisor/marker_injection.hpp"
+#include "supervisor/planned_operations.hpp"
+#include "supervisor/readiness_service.hpp"
+#include "topology/supervisor.hpp"
+
+namespace topology::supervisor {
+
+class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
+ public:
+  Impl(boost::asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy, SupervisorPorts ports);
+
+  // Once, before anything else.
+  void prepare();
+  void start();
+  void stop();
+  void reconfigure(SupervisorPolicy policy);
+  void wake() { timer_.cancel(); }
+
+  std::vector<Finding> findings(Healthy healthy = Healthy::left_out) const;
+
+  // The server's failure or, if `may_live`, its presumed death.
+  [[nodiscard]] Result<Finding> failure_at(const InstanceKey& key, bool may_live) const;
+  static boost::asio::awaitable<Result<recovery::RecoveryReport>> recover(std::shared_ptr<Impl> self,
+                                                                          InstanceKey failed, RecoveryOrder order);
+  static boost::asio::awaitable<Result<RecoveryPlan>> plan(std::shared_ptr<Impl> self, Result<Finding> failure,
+                                                           RecoveryOrder order);
+
+ private:
+  friend class Supervisor;
+
+  static boost::asio::awaitable<void> run(std::shared_ptr<Impl> self);
+  static boost::asio::awaitable<void> respond(std::shared_ptr<Impl> self, Finding finding);
+  static boost::asio::awaitable<void> hand_over(std::shared_ptr<Impl> self, InstanceKey master);
+  [[nodiscard]] std::string reason_to_stay_read_only(const Finding& finding) const;
+  [[nodiscard]] std::vector<Blocker> obstacles(const Finding& finding, GlobalRecoveries recoveries) const;
+  void look();
+  void master_returned(const InstanceKey& master);
+  void reconnect_replicas(const InstanceKey& master);
+  void reconnect_all_replicas();
+  void look_at_findings(const Topology& topology);
+  void consider(const Finding& finding);
+  [[nodiscard]] bool is_confirmed(const Finding& finding);
+  [[nodiscard]] bool is_being_judged(const Finding& finding);
+  [[nodiscard]] bool may_begin(const Finding& finding);
+
+  [[nodiscard]] boost::asio::awaitable<GlobalRecoveries> global_recoveries();
+
+  boost::asio::any_io_executor executor_;
+  SupervisorPolicy policy_;
+  std::unique_ptr<MasterMonitor> own_monitor_;
+  RecoveryParts parts_;
+  boost::asio::steady_timer timer_;
+  std::shared_ptr<ActiveRecoveries> active_;
+  std::shared_ptr<LostReplicas> lost_replicas_;
+  std::shared_ptr<PlannedOperations> operations_;
+  std::shared_ptr<MarkerInjection> markers_;
+  std::unique_ptr<ReadinessService> readiness_;
+  std::shared_ptr<const Topology> watched_;        // the picture that the monitor got last
+  std::set<InstanceKey> considered_;               // failures that are being responded to
+  std::map<InstanceKey, AnalysisCode> announced_;  // failures that hooks and log know of
+  std::set<InstanceKey> waiting_;                  // failures of which the log says what they wait for
+  // Since when something is so that counts only when it lasts.
+  std::map<std::pair<InstanceKey, AnalysisCode>, std::chrono::steady_clock::time_point> lasting_;
+  StaleCoordinatesByInstance stale_coordinates_;
+  std::chrono::steady_clock::time_point next_hand_over_{};
+  std::function<void()> wake_;
+  bool has_reconnected_replicas_ = false;
+  bool started_ = false;
+  bool stopped_ = false;
+};
+
+}  // namespace topology::supervisor

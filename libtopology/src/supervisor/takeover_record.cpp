@@ -1,0 +1,182 @@
+// The record is made at the end: until then the journal of the operation says what is left to do.
+#include "supervisor/takeover_record.hpp"
+
+#include "topology/cluster_info.hpp"
+#include "topology/recovery/journal.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+
+namespace {
+
+Finding takeover_finding(const InstanceKey& master, const Topology& topology, const AnalysisPolicy& policy) {
+  Finding finding;
+  finding.key = master;
+  finding.code = AnalysisCode::dead_master;
+  finding.recovery = RecoveryKind::master;
+  finding.is_actionable = finding.facts.is_master = true;
+  finding.evidence = {"an operator has asked for a takeover"};
+  if (const auto index = topology.find(master)) {
+    const auto& cluster = topology.cluster_of(topology.node(*index));
+    finding.cluster = cluster_info(topology, cluster);
+    finding.cluster.has_automated_master_recovery = policy.recovers_master(cluster);
+    finding.cluster.has_automated_intermediate_master_recovery = policy.recovers_intermediate_master(cluster);
+    for (const auto replica : topology.node(*index).replicas) {
+      finding.replicas.push_back(topology.node(replica).key());
+    }
+  }
+  return finding;
+}
+
+JournalTerms with_uid(JournalTerms terms, const std::string& uid) {
+  terms.recovery.uid = uid;
+  return terms;
+}
+
+recovery::RecoveryReport as_recovery(const InstanceKey& master, const operations::Report& report) {
+  recovery::RecoveryReport result{
+      .failed = master, .may_be_writable = report.may_be_writable, .steps = report.steps, .errors = report.errors};
+  if (report.is_promoted) {
+    result.end = recovery::RecoveryEnd::recovered;
+    result.successor = report.successor;
+    result.successor_coordinates = report.coordinates.to_string();
+  }
+  for (const auto& replica : report.replicas) {
+    if (replica.key != master) {
+      (replica.error.empty() ? result.followers : result.lost).push_back(replica.key);
+    }
+  }
+  return result;
+}
+
+}  // namespace
+
+TakeoverRecord::TakeoverRecord(ActiveRecoveries& active, const operations::Request& request, const std::string& uid)
+    : active_(active),
+      tools_(active.tools()),
+      before_(tools_.parts.discovery.topology()),
+      finding_(takeover_finding(request.instance, *before_, tools_.policy.analysis)),
+      run_{.order = {.command = request.operation, .candidate = request.destination, .force = request.force}},
+      journal_(tools_.parts.store, with_uid(journal_terms(finding_, run_, tools_), uid)),
+      live_(tools_.live_steps.add(uid, journal_.origin())),
+      hooks_(*live_, hook_terms(finding_, run_, tools_, journal_)) {}
+
+void TakeoverRecord::connect(operations::Ports& ports) {
+  ports.run_hooks = [this](HookMoment moment, const operations::Report& report) { return run_hooks(moment, report); };
+  ports.publish = [this](InstanceKey successor) { return publish(std::move(successor)); };
+  ports.record = [this](const operations::Report& report) { return record(report); };
+}
+
+asio::awaitable<Result<bool>> TakeoverRecord::run_hooks(HookMoment moment, const operations::Report& report) {
+  const bool is_reverted = moment == HookMoment::post_takeover_window && !report.is_promoted;
+  const auto master = is_reverted ? finding_.key : report.successor.value_or(finding_.key);
+  hooks_.set_successor(master, report.is_promoted ? report.coordinates.to_string() : "");
+  if (moment == HookMoment::pre_takeover_window) {
+    const auto released = co_await release(master);
+    if (!released) {
+      co_return released.error();
+    }
+  }
+  auto ran = co_await hooks_.run_list(moment);
+  if (!ran && moment == HookMoment::on_failure_detection &&
+      !(tools_.policy.detection_hooks_can_veto && !run_.order.force)) {
+    tools_.parts.log.warning({}, "{}; this prevents no takeover", ran.error().context);
+    co_return true;
+  }
+  co_return ran;
+}
+
+// A former master that has only just rejoined may still be on the fence list, of this leader or the next.
+asio::awaitable<Result<void>> TakeoverRecord::release(InstanceKey candidate) {
+  const auto* const fenced = active_.deposed().find(candidate);
+  if (fenced == nullptr) {
+    co_return Result<void>();
+  }
+  std::vector<Command> commands;
+  commands.emplace_back(RecordRecoveryStep{
+      settlement_remark(*fenced, Settlement::rejoined, format("{} replicates from its cluster again", candidate))});
+  const auto stored = co_await tools_.parts.store.apply(std::move(commands));
+  if (!stored) {
+    co_return stored.error();
+  }
+  active_.deposed().remove(candidate);
+  co_return Result<void>();
+}
+
+asio::awaitable<Result<void>> TakeoverRecord::publish(InstanceKey successor) {
+  active_.note_takeover(finding_.key, successor);
+  auto published = Result<void>();
+  if (tools_.parts.publish) {
+    published = co_await tools_.parts.publish(finding_.cluster.alias, successor);
+  }
+  co_return published;
+}
+
+// The identities, by which the fence list knows the servers.
+recovery::JournalEntry TakeoverRecord::evidence(const operations::Report& report) const {
+  const auto identity = [this](const InstanceKey& key) {
+    const auto index = before_->find(key);
+    const auto* const instance = index ? before_->node(*index).instance() : nullptr;
+    return instance == nullptr ? std::nullopt : std::optional(identity_of(*instance));
+  };
+  const auto candidate = report.successor.value_or(InstanceKey());
+  const recovery::JournaledReplica replica{
+      .key = candidate, .source = finding_.key, .identity = identity(candidate), .tls = report.tls};
+  recovery::JournalEntry entry{
+      .step = recovery::Step::save_evidence, .message = "planned takeover", .facts = journal_facts(replica)};
+  if (const auto master = identity(finding_.key)) {
+    std::ranges::move(recovery::journal_facts(*master), std::back_inserter(entry.facts));
+  }
+  return entry;
+}
+
+asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& report) {
+  const auto question = [uid = journal_.recovery().uid](StoreView& view) { return view.recoveries({.uid = uid}); };
+  const auto known = co_await tools_.parts.store.ask(question);
+  if (known && !known->empty() && !known->front().is_running()) {
+    co_return Result<void>();  // before the operation was interrupted
+  }
+  const auto epoch = co_await journal_.claim();
+  if (!epoch) {
+    co_return epoch.error();
+  }
+  auto done = co_await journal_.record(evidence(report));
+  auto result = as_recovery(finding_.key, report);
+  result.uid = journal_.recovery().uid;
+  result.epoch = *epoch;
+  const bool has_rejoined = std::ranges::count(report.replicas, finding_.key, &operations::ReplicaResult::key) > 0;
+  if (has_rejoined) {
+    journal_.add_last_remark(settlement_remark({.key = finding_.key, .recovery_uid = result.uid}, Settlement::rejoined,
+                                               format("{} replicates from its successor", finding_.key)));
+  }
+  if (done) {
+    done = co_await journal_.finish(result);
+  }
+  if (!done) {
+    co_return done;
+  }
+  auto fenced = deposed_by(journal_.recovery(), result.may_be_writable, read_journal(journal_.entries()));
+  for (auto& server : fenced) {
+    server.is_demoted = server.was_master;
+  }
+  active_.deposed().add(fenced);
+  if (has_rejoined) {
+    active_.deposed().remove(finding_.key);
+  }
+  recorded_ = std::move(result);
+  co_return done;
+}
+
+asio::awaitable<Result<bool>> TakeoverRecord::run_post_hooks() {
+  if (!recorded_ || !journal_.has_post_hooks()) {
+    co_return false;
+  }
+  auto ran = co_await hooks_.run(recovery::Step::post_hooks, *recorded_);
+  if (!hooks_.was_cut_off()) {
+    co_await journal_.post_hooks_ended();
+  }
+  co_return ran;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,42 @@
+// Connects a takeover with hooks, publication, the history of recoveries and the fence list.
+#pragma once
+
+#include "supervisor/active_recoveries.hpp"
+#include "supervisor/recovery_terms.hpp"
+#include "topology/operations/run.hpp"
+
+namespace topology::supervisor {
+
+// The history has a takeover as an acknowledged recovery of a dead master, as in the Go program. The recoveries outlive
+// it.
+class TakeoverRecord {
+ public:
+  TakeoverRecord(ActiveRecoveries& active, const operations::Request& request, const std::string& uid);
+  TakeoverRecord(const TakeoverRecord&) = delete;
+  TakeoverRecord& operator=(const TakeoverRecord&) = delete;
+
+  // This object outlives the ports.
+  void connect(operations::Ports& ports);
+  [[nodiscard]] bool is_recorded() const noexcept { return recorded_.has_value(); }
+  // The hooks after a recovery, if one was recorded.
+  [[nodiscard]] boost::asio::awaitable<Result<bool>> run_post_hooks();
+
+ private:
+  boost::asio::awaitable<Result<bool>> run_hooks(HookMoment moment, const operations::Report& report);
+  boost::asio::awaitable<Result<void>> release(InstanceKey candidate);
+  boost::asio::awaitable<Result<void>> publish(InstanceKey successor);
+  boost::asio::awaitable<Result<void>> record(const operations::Report& report);
+  [[nodiscard]] recovery::JournalEntry evidence(const operations::Report& report) const;
+
+  ActiveRecoveries& active_;
+  RecoveryTools tools_;
+  std::shared_ptr<const Topology> before_;
+  Finding finding_;
+  RecoveryRun run_;
+  StoredJournal journal_;
+  std::shared_ptr<LiveRecovery> live_;
+  RecoveryHooks hooks_;
+  std::optional<recovery::RecoveryReport> recorded_;
+};
+
+}  // namespace topology::supervisor
