@@ -22,3 +22,7 @@ target_link_libraries(example_recover_topology PRIVATE topology::recovery)
 add_executable(example_follow_master haproxy/follow_master.cpp)
 orchestrator_configure_target(example_follow_master)
 target_link_libraries(example_follow_master PRIVATE kvstore::consul)
+
+add_executable(example_supervise_topology supervise_topology.cpp)
+orchestrator_configure_target(example_supervise_topology)
+target_link_libraries(example_supervise_topology PRIVATE topology::supervisor kvstore::consul)

@@ -57,6 +57,7 @@ asio::awaitable<void> recover(std::vector<topology::InstanceKey> servers, int& s
   recovery::MasterFailure failure;
   failure.uid = "example";
   failure.lost.key = servers.front();
+  failure.may_live = true;  // if it answers after all, it is made read-only first
   for (std::size_t at = 1; at < servers.size(); ++at) {
     topology::mysql::InstanceProber prober(executor, servers[at], settings);
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);

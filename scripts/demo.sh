@@ -12,6 +12,7 @@ demo_ports=()      # where they serve HTTP
 demo_raft_ports=() # where they serve each other; none of a server by itself
 demo_others=()     # processes of proxies and clients
 demo_sandbox=''
+demo_proxy_socket='' # of the HAProxy that holds connections during a takeover
 successor='' # of the master that was killed
 
 # Ends everything the demo started; also on Ctrl-C. The sandbox removes its servers when its standard input ends.
@@ -81,6 +82,7 @@ write_demo_configuration() {
   nodes=$(printf '127.0.0.1:%d\n' "${demo_raft_ports[@]}")
   jq --arg listen "127.0.0.1:${demo_ports[$1]}" --arg directory "$directory" --arg prefix "$DEMO_PREFIX" \
     --arg alias "$DEMO_ALIAS" --arg node "node$1" --arg raft "127.0.0.1:${demo_raft_ports[$1]:-0}" \
+    --arg hold "$ROOT/examples/haproxy/hold.sh" --arg proxy "$demo_proxy_socket" \
     --arg nodes "$nodes" --argjson is_group "$((${#demo_raft_ports[@]} > 0))" '{
       ListenAddress: $listen,
       MySQLTopologyUser: .accounts.recovery.name,
@@ -98,7 +100,10 @@ write_demo_configuration() {
       KVClusterMasterPrefix: $prefix,
       ConsulAddress: (.consul // ""),
       ConsulKVStoreProvider: "consul-txn"
-    } + if $is_group == 0 then {} else {
+    } + if $proxy == "" then {} else {
+      PreTakeoverWindowProcesses: [[$hold, "begin", $proxy] | @sh],
+      PostTakeoverWindowProcesses: [[$hold, "end", $proxy] | @sh]
+    } end + if $is_group == 0 then {} else {
       RaftEnabled: true,
       RaftNodeId: $node,
       RaftDataDir: "\($directory)/raft",
@@ -335,12 +340,14 @@ demo() {
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
   start_demo_sandbox "${options[@]}"
+  if ((haproxy)); then demo_proxy_socket=$demo_directory/program/socket; fi
   start_demo_servers "$nodes"
   discover_demo
   say "from nothing to the tree: $(seconds_since "$started")"
   publish_demo
   if ((nodes > 2)); then survive_demo; fi
   if ((haproxy)); then start_haproxy_demo; fi
+  if ((haproxy)); then take_over_demo; fi
   if ((servers > 1)); then fail_over_demo; fi
   if ((haproxy)); then report_haproxy_gaps; fi
   if ((ends)); then

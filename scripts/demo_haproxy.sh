@@ -26,6 +26,8 @@ keep_writing() {
   while [[ -d $2 && ! -e $2/stop ]]; do
     if master=$(sql_through "$1" 'INSERT INTO app.demo VALUES (NULL); SELECT @@port'); then
       printf '%s %s\n' "$(now)" "$master" >>"$2/writes"
+    else
+      now >>"$2/failures"
     fi
   done
 }
@@ -62,6 +64,22 @@ start_haproxy_demo() {
     say "a client writes through HAProxy at 127.0.0.1:$port, which follows Consul by a $way"
     ((++port))
   done
+}
+
+# Moves the master to a replica and back, while the first proxy holds new connections.
+take_over_demo() {
+  local number master way
+  for number in 1 0; do
+    master=$(sandbox_says ".servers[$number]"' | "\(.host):\(.port)"')
+    say "a planned switch: orchestrator-client -c graceful-master-takeover-auto -alias $DEMO_ALIAS -d $master"
+    client -c graceful-master-takeover-auto -alias "$DEMO_ALIAS" -d "$master" || demo_failed "the takeover failed"
+    for way in "${HAPROXY_WAYS[@]}"; do
+      : >"$demo_directory/$way/writes"
+      wait_for 10 grep -q " ${master##*:}\$" "$demo_directory/$way/writes" || demo_failed "HAProxy did not follow by a $way"
+    done
+  done
+  [[ ! -e $demo_directory/program/failures ]] || demo_failed "a connection failed during the takeovers"
+  say "no connection through the first HAProxy failed"
 }
 
 # After the failover: from the last write that the old master acknowledged to the first one of the new master.

@@ -64,7 +64,13 @@ asio::awaitable<void> follow(kvstore::KvStore& store, std::string key, std::stri
   while (true) {
     const auto revision = co_await store.watch(key, seen, std::chrono::steady_clock::now() + 2s);
     const auto entries = co_await store.list(key, std::chrono::steady_clock::now() + 2s);  // all five at one moment
-    if (const auto named = entries ? master_in(*entries, key) : std::nullopt) master = named;
+    const auto named = entries ? master_in(*entries, key) : std::nullopt;
+    if (named && master && named != master) {
+      // In one line, so that hold.sh cannot let clients in between the two.
+      command(socket, "shutdown sessions server mysql/master; set server mysql/master addr " + *named);
+      std::cout << "the master is " << *named << '\n' << std::flush;
+    }
+    if (named) master = named;
     if (master) point_at(socket, *master);
     seen = revision && entries ? *revision : kvstore::Revision::none;
     if (seen == kvstore::Revision::none) {

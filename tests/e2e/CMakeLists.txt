@@ -51,6 +51,16 @@ orchestrator_add_test(e2e_replaced_master_test LABELS e2e SOURCES replaced_maste
   TIMEOUT 180)
 orchestrator_add_test(e2e_mass_failure_test LABELS e2e SOURCES mass_failure_test.cpp DEPENDS failover_harness TIMEOUT 180)
 
+orchestrator_add_test(e2e_planned_operations_test LABELS e2e SOURCES operations/planned_operations_test.cpp
+  DEPENDS failover_harness TIMEOUT 300)
+if(TARGET example_supervise_topology)
+  orchestrator_add_test(example_supervise_topology_test LABELS e2e SOURCES operations/supervisor_example_test.cpp
+    DEPENDS failover_harness TIMEOUT 180)
+  target_compile_definitions(example_supervise_topology_test PRIVATE
+    EXAMPLE_PROGRAM="$<TARGET_FILE:example_supervise_topology>")
+  add_dependencies(example_supervise_topology_test example_supervise_topology)
+endif()
+
 # What looks into the nodes' stores, or makes them.
 add_library(e2e_storage STATIC compacted_log.cpp damaged_file.cpp kept_state.cpp seeded_node.cpp)
 target_link_libraries(e2e_storage PUBLIC e2e_harness orchestrator_group orchestrator_state PRIVATE consensus::storage SQLiteCpp SQLite::SQLite3)

@@ -44,6 +44,7 @@ class Fleet {
   virtual boost::asio::awaitable<topology::Result<void>> recorded() = 0;
   virtual boost::asio::awaitable<topology::Result<topology::InstanceKey>> resolve(topology::InstanceKey key) = 0;
   [[nodiscard]] virtual topology::InstanceKey resolved(const topology::InstanceKey& key) const = 0;
+  virtual void expire_resolved_names() {}
   // Never null.
   [[nodiscard]] virtual std::shared_ptr<const topology::Topology> topology() = 0;
   [[nodiscard]] virtual std::vector<ProbeRecord> probes(std::chrono::seconds last) const = 0;

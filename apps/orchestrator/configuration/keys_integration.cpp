@@ -114,12 +114,13 @@ constexpr Key pseudo_gtid_keys[] = {
 
 template <auto M>
 constexpr Key graphite(std::string_view name, std::string_view meaning) {
-  return Key{name, field<&Configuration::graphite, M>, meaning}.without_effect();
+  return Key{name, field<&Configuration::graphite, M>, meaning};
 }
 using G = GraphiteSettings;
 constexpr Key graphite_keys[] = {
     graphite<&G::address>("GraphiteAddr", "Graphite server, host:port; metrics are sent there."),
-    graphite<&G::path>("GraphitePath", "Prefix of the metrics; {hostname} stands for this host."),
+    graphite<&G::path>("GraphitePath",
+                       "Prefix of the metrics; {hostname} stands for this host. Nothing is sent while it is empty."),
     graphite<&G::convert_hostname_dots_to_underscores>("GraphiteConvertHostnameDotsToUnderscores",
                                                        "Write the host name with underscores."),
     graphite<&G::poll_interval>("GraphitePollSeconds", "Time between two sendings; 0 is never."),

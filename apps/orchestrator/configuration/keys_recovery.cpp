@@ -67,7 +67,7 @@ constexpr Key recovery_keys[] = {
         "MaxLostTransactions",
         "How many transactions that were seen on a lost master may be missing in the best replica; with more, only an "
         "operator can have it promoted."),
-    recovery<&R::reduce_analysis_count>("ReduceReplicationAnalysisCount", "Analyse only instances that may matter.")
+    recovery<&R::reduce_analysis_count>("ReduceReplicationAnalysisCount", "Not needed: the analysis runs in memory.")
         .without_effect(),
     recovery<&R::detection_block>("FailureDetectionPeriodBlockMinutes", "How long a detected failure stays active."),
     recovery<&R::recovery_block_minutes>("RecoveryPeriodBlockMinutes",
@@ -88,7 +88,7 @@ constexpr Key recovery_keys[] = {
         "FailureDetectionHooksCanVeto",
         "A failing command of OnFailureDetectionProcesses prevents the recovery, and runs again at each attempt."),
     recovery<&R::recover_non_writeable_master>(
-        "RecoverNonWriteableMaster", "Make a read-only master writable: at once after its restart, else after 10 s."),
+        "RecoverNonWriteableMaster", "Make a read-only master writable: at once after its restart, else after 3 s."),
     recovery<&R::co_master_must_promote_other_co_master>("CoMasterRecoveryMustPromoteOtherCoMaster",
                                                          "Promote only the other co-master of a dead one."),
     recovery<&R::detach_lost_replicas>("DetachLostSlavesAfterMasterFailover",

@@ -24,7 +24,7 @@ constexpr Key connection_keys[] = {
     Key{"MySQLTopologyUseMixedTLS", topology<&TopologyConnectionSettings::use_mixed_tls>,
         "Connect plainly, and with TLS to the servers and accounts that demand it."},
     Key{"MySQLTopologyMaxAllowedPacket", topology<&TopologyConnectionSettings::max_allowed_packet>,
-        "Largest packet in bytes; -1 is the client's default, 0 asks the server."}
+        "Not needed: the client library takes packets of up to 1 GiB."}
         .range(-1, 1 << 30)
         .without_effect(),
     Key{"TLSCacheTTLFactor", topology<&TopologyConnectionSettings::tls_cache_ttl_factor>,
@@ -40,8 +40,7 @@ constexpr Key connection_keys[] = {
         "Not needed: each statement of an operation has its own limit."}
         .without_effect(),
     Key{"MySQLConnectionLifetimeSeconds", topology<&TopologyConnectionSettings::connection_lifetime>,
-        "Age at which a connection is replaced; 0 is never."}
-        .without_effect(),
+        "Age at which a connection is replaced; 0 is never."},
     Key{"DefaultInstancePort", topology<&TopologyConnectionSettings::default_instance_port>,
         "Port of an instance that is named without one."},
 };
@@ -85,15 +84,14 @@ constexpr Key discovery_keys[] = {
         "Age at which an instance that was not seen is forgotten."}
         .range(1, 876600),
     Key{"SnapshotTopologiesIntervalHours", discovery<&DiscoverySettings::snapshot_interval>,
-        "Time between two kept copies of the topologies; 0 is never."}
-        .without_effect(),
+        "Time between two kept copies of the topologies; 0 is never."},
     Key{"DiscoveryMaxConcurrency", discovery<&DiscoverySettings::max_concurrency>, "Probes at once."}.range(1, 100000),
     Key{"DiscoveryQueueCapacity", discovery<&DiscoverySettings::queue_capacity>,
         "Not needed: each instance has its own poll loop."}
         .without_effect(),
     Key{"DiscoveryQueueMaxStatisticsSize", discovery<&DiscoverySettings::queue_max_statistics_size>,
         "Seconds of queue statistics kept."}
-        .without_effect(),
+        .restart(),
     Key{"DiscoveryCollectionRetentionSeconds", discovery<&DiscoverySettings::metrics_retention>,
         "How long the metrics of each probe are kept."},
     Key{"DiscoverySeeds", discovery<&DiscoverySettings::seeds>,

@@ -29,6 +29,7 @@ struct GeneralSettings {
   std::chrono::days audit_purge_age{7};
   std::string prepend_messages_with_identity;
   std::string custom_identity;
+  std::vector<std::string> extra_config_directories;
 };
 
 struct HttpSettings {

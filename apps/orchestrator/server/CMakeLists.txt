@@ -6,6 +6,7 @@ add_library(orchestrator_server STATIC
   backend_watch.cpp
   command_line.cpp
   disaster_commands.cpp
+  graphite_sender.cpp
   group_watch.cpp
   housekeeping.cpp
   http_service.cpp

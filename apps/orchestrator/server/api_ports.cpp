@@ -98,6 +98,12 @@ InstanceKey DiscoveredFleet::resolved(const InstanceKey& key) const {
   return leader_services ? leader_services->discovery().resolved(key) : key;
 }
 
+void DiscoveredFleet::expire_resolved_names() {
+  if (const auto leader_services = leader_services_()) {
+    leader_services->discovery().expire_resolved_names();
+  }
+}
+
 DiscoveredFleet::Picture DiscoveredFleet::topology() {
   const auto leader_services = leader_services_();
   return leader_services ? leader_services->discovery().topology() : standby_();

@@ -35,6 +35,7 @@ class DiscoveredFleet final : public api::Fleet {
   boost::asio::awaitable<topology::Result<void>> recorded() override;
   boost::asio::awaitable<topology::Result<topology::InstanceKey>> resolve(topology::InstanceKey key) override;
   [[nodiscard]] topology::InstanceKey resolved(const topology::InstanceKey& key) const override;
+  void expire_resolved_names() override;
   [[nodiscard]] Picture topology() override;
   [[nodiscard]] std::vector<api::ProbeRecord> probes(std::chrono::seconds last) const override;
 

@@ -76,6 +76,7 @@ class Housekeeping::Impl {
   Configuration configuration_;
   asio::steady_timer timer_;
   steady_clock::time_point next_of_the_rest_ = steady_clock::now() + interval;
+  steady_clock::time_point last_picture_ = steady_clock::now();
   bool stopped_ = false;
 };
 
@@ -86,11 +87,17 @@ asio::awaitable<void> Housekeeping::Impl::look() {
   }
   const auto expire = limits(configuration_, std::chrono::system_clock::now());
   const auto now = steady_clock::now();
-  if (now < next_of_the_rest_ && !is_due(*operators_.annotations(), expire)) {
+  const auto snapshot_interval = configuration_.discovery.snapshot_interval;
+  const bool takes_picture = snapshot_interval.count() > 0 && now >= last_picture_ + snapshot_interval;
+  if (!takes_picture && now < next_of_the_rest_ && !is_due(*operators_.annotations(), expire)) {
     co_return;
   }
   std::vector<state::Command> commands;
   commands.emplace_back(expire);
+  if (takes_picture) {
+    commands.emplace_back(state::TakeTopologyPicture{expire.now, expire.now - state::picture_lifetime});
+    last_picture_ = now;
+  }
   const auto applied = co_await operators_.apply(std::move(commands));
   if (!applied) {
     spdlog::warn("cannot purge expired records: {}", applied.error().message());

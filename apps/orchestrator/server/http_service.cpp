@@ -43,7 +43,9 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       group_watch_(executor_, parts.configuration, parts.health),
       recovery_watch_(
           executor_, [this] { return parts_.controller.leader_services(); }, parts.operators),
-      node_{parts.configuration, parts.group, parts.controller, parts.health, backend_, recovery_watch_} {}
+      node_{parts.configuration, parts.group, parts.controller, parts.health, backend_, recovery_watch_},
+      graphite_(executor_, parts.configuration.graphite, parts.hostname,
+                [this] { return parts_.metrics.legacy_json(node_.figures()); }) {}
 
 std::shared_ptr<const api::ApiServices> HttpService::make_services() {
   api::ApiServices services{.fleet = fleet_,
@@ -111,6 +113,7 @@ http::Result<void> HttpService::start() {
   asio::co_spawn(executor_, count_queue(), asio::detached);
   backend_.start();
   recovery_watch_.start();
+  graphite_.start();
   if (configuration.raft.enabled) {
     group_watch_.start();
   }
@@ -195,6 +198,7 @@ asio::awaitable<void> HttpService::stop() {
   backend_.stop();
   group_watch_.stop();
   recovery_watch_.stop();
+  graphite_.stop();
   if (server_ && request_drain_) {
     co_await request_drain_->end(*server_);
   }

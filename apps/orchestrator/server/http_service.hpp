@@ -21,6 +21,7 @@
 #include "recovery/supervisor_events.hpp"
 #include "server/api_ports.hpp"
 #include "server/backend_watch.hpp"
+#include "server/graphite_sender.hpp"
 #include "server/group_watch.hpp"
 #include "server/leadership_controller.hpp"
 #include "server/local_access.hpp"
@@ -92,6 +93,7 @@ class HttpService {
   GroupWatch group_watch_;
   RecoveryWatch recovery_watch_;
   NodeMetrics node_;
+  GraphiteSender graphite_;
   std::shared_ptr<const api::ApiServices> services_;
   std::optional<http::Application> application_;
   std::unique_ptr<http::Server> server_;

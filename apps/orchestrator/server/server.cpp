@@ -115,8 +115,8 @@ class Server {
   asio::awaitable<bool> start();
   asio::awaitable<bool> start_group();
   asio::awaitable<bool> serve();
-  std::string reload();
-  std::string take_configuration();
+  std::string reload(const std::filesystem::path& extra_file = {});
+  std::string take_configuration(const ConfigurationFiles& files);
   std::string reload_as_asked(const std::string& file);
   asio::awaitable<void> hand_over();
   asio::awaitable<void> stop();
@@ -339,15 +339,19 @@ asio::awaitable<bool> Server::serve() {
 }
 
 // What is wrong with the configuration; "" when it is in use.
-std::string Server::reload() {
+std::string Server::reload(const std::filesystem::path& extra_file) {
+  auto files = files_;
+  if (!extra_file.empty()) {
+    files.paths.push_back(extra_file);
+  }
   notifier_.on_reloading();
-  const auto errors = take_configuration();
+  const auto errors = take_configuration(files);
   notifier_.on_ready();
   return errors;
 }
 
-std::string Server::take_configuration() {
-  const auto outcome = reload_configuration(configuration_, files_, process_environment());
+std::string Server::take_configuration(const ConfigurationFiles& files) {
+  const auto outcome = reload_configuration(configuration_, files, process_environment());
   log(outcome.diagnostics);
   if (!outcome.configuration) {
     spdlog::error("the configuration cannot be used; orchestrator keeps its configuration");
@@ -367,10 +371,19 @@ std::string Server::take_configuration() {
 // Who may use the API shall not have the server read any file, whose hooks it would run.
 std::string Server::reload_as_asked(const std::string& file) {
   const bool is_read = std::ranges::find(files_.paths, std::filesystem::path(file)) != files_.paths.end();
-  if (!file.empty() && !is_read) {
-    return file + " is not among the files that this server was started with";
+  if (file.empty() || is_read) {
+    return reload();
   }
-  return reload();
+  std::error_code error;
+  const auto path = std::filesystem::canonical(file, error);
+  const auto has_it = [&](const std::string& directory) {
+    return std::filesystem::equivalent(directory, path.parent_path(), error);
+  };
+  if (error || !std::filesystem::is_regular_file(path, error) ||
+      std::ranges::none_of(configuration_.general.extra_config_directories, has_it)) {
+    return file + " is not among the files that this server was started with, nor a file in ExtraConfigDirectories";
+  }
+  return reload(path);
 }
 
 // ---- stopping ------------------------------------------------------------------------------------------------------

@@ -65,6 +65,8 @@ struct PutKeyValue {
 struct DeleteKeyValue {
   std::string key{};
 };
+// The legacy program kept them by the minute.
+inline constexpr std::chrono::hours picture_lifetime{24 * 7};
 // Keeps where every known instance is now; pictures taken before a time are forgotten.
 struct TakeTopologyPicture {
   Time at{};

@@ -161,6 +161,9 @@ class Discovery {
   // The same from what is known already; the key itself when nothing is.
   [[nodiscard]] InstanceKey resolved(const InstanceKey& key) const;
 
+  // Host names are looked up again at their next use.
+  void expire_resolved_names();
+
   // The aliases that users set by hand, all of them; they win over every other.
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
 

@@ -66,6 +66,10 @@ InstanceKey Discovery::resolved(const InstanceKey& key) const {
   return fleet_->resolved(key);
 }
 
+void Discovery::expire_resolved_names() {
+  fleet_->expire_resolved_names();
+}
+
 void Discovery::set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases) {
   fleet_->set_alias_overrides(std::move(aliases));
 }

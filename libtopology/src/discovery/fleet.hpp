@@ -59,6 +59,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   boost::asio::awaitable<Result<InstanceKey>> identify(InstanceKey key);
   boost::asio::awaitable<Result<InstanceKey>> resolve(InstanceKey key, NameAsker asker);
   InstanceKey resolved(const InstanceKey& key) const;
+  void expire_resolved_names() { resolver_.expire(); }
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
   void grant_claimed_alias(const Cluster& cluster);
   std::shared_ptr<const Topology> topology();

@@ -8,7 +8,7 @@ namespace topology::supervisor {
 namespace {
 
 constexpr std::chrono::minutes just_started{1};
-constexpr std::chrono::seconds patience{10};
+constexpr std::chrono::seconds patience{3};
 
 }  // namespace
 

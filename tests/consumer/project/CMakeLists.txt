@@ -13,4 +13,8 @@ if(NOT ORCHESTRATOR_SOURCE)
   target_sources(consumer PRIVATE recovery_calls.cpp)
   target_compile_definitions(consumer PRIVATE HAS_RECOVERY)
   target_link_libraries(consumer PRIVATE topology::recovery)
+
+  add_executable(supervise_topology ../../../examples/supervise_topology.cpp)
+  target_link_libraries(supervise_topology PRIVATE topology::supervisor kvstore::consul)
+  add_dependencies(consumer supervise_topology)
 endif()

@@ -183,8 +183,8 @@ TEST_CASE("The first pattern that matches a cluster's name or alias decides how 
 }
 
 TEST_CASE("Keys without effect in this release are listed in one remark") {
-  CHECK(apply(R"({"GraphiteAddr": "h:1", "Debug": true, "WebMessage": "hello"})").lines ==
-        "info: without effect in this release: WebMessage, GraphiteAddr\n");
+  CHECK(apply(R"({"SeedAcceptableBytesDiff": 1, "Debug": true, "WebMessage": "hello"})").lines ==
+        "info: without effect in this release: WebMessage, SeedAcceptableBytesDiff\n");
 }
 
 }  // namespace orchestrator

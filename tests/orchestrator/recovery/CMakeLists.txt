@@ -17,3 +17,6 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   DEPENDS orchestrator_recovery)
 target_include_directories(recovery_decisions_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology"
   "${PROJECT_SOURCE_DIR}/libtopology/src")
+
+orchestrator_add_test(store_contract_test LABELS integration SOURCES store_contract_test.cpp
+  DEPENDS orchestrator_server sandbox)

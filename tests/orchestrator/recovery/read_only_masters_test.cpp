@@ -25,7 +25,7 @@ TEST_CASE("A master that has just started is opened at once, any other after a w
   fleet["db1"].uptime = 3s;
   CHECK(read_only_patience(fleet.build(), key("db1")) == 0s);
   fleet["db1"].uptime = 24h;
-  CHECK(read_only_patience(fleet.build(), key("db1")) == 10s);
+  CHECK(read_only_patience(fleet.build(), key("db1")) == 3s);
 }
 
 TEST_CASE("A read-only master has no rival unless another server could be meant by its cluster's name") {

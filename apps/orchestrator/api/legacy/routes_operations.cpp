@@ -1,4 +1,6 @@
 // The routes of planned operations, made from their table, with the legacy answers.
+#include <map>
+
 #include "api/instance_document.hpp"
 #include "api/legacy/missing_routes.hpp"
 #include "api/operation_order.hpp"
@@ -115,6 +117,23 @@ asio::awaitable<Response> operate(const ApiServices& services, RequestContext co
   co_return answer->is_ok ? call.envelope.ok(answer->message, details) : call.envelope.error(answer->message, details);
 }
 
+// The host names of instances and of their sources, each with the name that the fleet uses.
+Response resolved_names(const Call& call, const RequestContext& /*context*/) {
+  std::map<std::string, std::string> names;
+  for (const auto& node : call.topology->nodes()) {
+    names.emplace(node.key().hostname, node.key().hostname);
+    if (node.master && node.instance() != nullptr && node.instance()->is_replica()) {
+      names.emplace(node.instance()->master_key().hostname, call.topology->node(*node.master).key().hostname);
+    }
+  }
+  JsonWriter out;
+  out.begin_object();
+  for (const auto& [name, resolved] : names) {
+    out.key(name).begin_object().key("Object").text(resolved).key("Expiration").number(0).end_object();
+  }
+  return call.envelope.ok("Cache retrieved", out.end_object().take());
+}
+
 // What follows the operation's name.
 std::vector<std::string> paths_of(const OperationRow& row) {
   using operations::Value;
@@ -159,6 +178,11 @@ void add_operation_routes(RouteTable& routes) {
     return call.envelope.ok("", running_json(call.services.operations.running()));
   });
   add_schema_change_routes(routes);
+  routes.read("hostname-resolve-cache", resolved_names);
+  routes.change("reset-hostname-resolve-cache", [](const Call& call, const RequestContext&) {
+    call.services.fleet.expire_resolved_names();
+    return call.envelope.ok("Hostname cache cleared");
+  });
 }
 
 }  // namespace orchestrator::api

@@ -94,15 +94,12 @@ asio::awaitable<Response> set_cluster_alias(const ApiServices& services, Request
   co_return call.envelope.ok("Cluster " + context.parameters["clusterName"] + " now has alias '" + alias + "'");
 }
 
-// The legacy program kept them by the minute.
-constexpr std::chrono::hours picture_lifetime{24 * 7};
-
 asio::awaitable<Response> snapshot_topologies(const ApiServices& services, RequestContext) {
   const auto start = std::chrono::steady_clock::now();
   const Call before(services);
   const auto now = request_time(before);
   std::vector<state::Command> commands;
-  commands.emplace_back(state::TakeTopologyPicture{now, now - picture_lifetime});
+  commands.emplace_back(state::TakeTopologyPicture{now, now - state::picture_lifetime});
   const auto taken = co_await services.operators.apply(std::move(commands));
   const auto took = json_text("Took " + go_duration(std::chrono::steady_clock::now() - start));
   const Call call(services);

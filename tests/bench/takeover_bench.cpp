@@ -1,0 +1,65 @@
+// Prints the longest gap between acknowledged writes of a client that follows Consul, for each of many takeovers, and
+// beside it what the servers' own statements take. ORCHESTRATOR_SANDBOX_MYSQL chooses the version of MySQL.
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+
+#include "operations/supervised_cluster.hpp"
+
+namespace {
+
+using namespace std::chrono_literals;
+using Milliseconds = std::chrono::duration<double, std::milli>;
+
+// Without checks, a journal or publication.
+double bare_statements(e2e::SupervisedCluster& shop, std::size_t master, std::size_t candidate) {
+  const bool is_mysql = shop[master].flavour() == sandbox::Flavour::mysql;
+  const auto begun = std::chrono::steady_clock::now();
+  shop[master].execute("SET GLOBAL read_only = 1");
+  const auto end = shop[master].query(is_mysql ? "SELECT @@gtid_executed" : "SELECT @@gtid_binlog_pos").scalar();
+  static_cast<void>(shop[candidate].query(
+      (is_mysql ? "SELECT WAIT_FOR_EXECUTED_GTID_SET('" : "SELECT MASTER_GTID_WAIT('") + end + "', 5)"));
+  shop[candidate].execute(is_mysql ? "STOP REPLICA IO_THREAD" : "STOP SLAVE");
+  shop[candidate].execute("SET GLOBAL read_only = 0");
+  return Milliseconds(std::chrono::steady_clock::now() - begun).count();
+}
+
+void measure(sandbox::Flavour flavour, sandbox::SemiSync semi_sync, std::size_t runs) {
+  e2e::SupervisedCluster shop({.flavour = flavour, .semi_sync = semi_sync});
+  std::vector<double> gaps;
+  for (std::size_t run = 0; run < runs; ++run) {
+    e2e::Client client(shop.consul, "shop",
+                       {.lookup = e2e::ClientOptions::Lookup::after_errors,
+                        .first_row = 1 + run * 1'000'000,
+                        .pause_between_rows = 1ms});
+    const auto answer = client.makes_progress(100, 20s)
+                            ? shop.order("graceful-master-takeover-auto", {run % 3, (run + 1) % 3})
+                            : "no writes";
+    if (!answer.starts_with(R"({"Code":"OK")") || !client.makes_progress(50, 20s)) throw std::runtime_error(answer);
+    client.stop();
+    if (!shop.has_rows_of(client, (run + 1) % 3)) throw std::runtime_error("an acknowledged row is lost");
+    gaps.push_back(Milliseconds(client.longest_pause()).count());
+  }
+  std::ranges::sort(gaps);
+  std::printf("%s, %s, %zu takeovers: median %.0f ms, 90 %% %.0f ms, worst %.0f ms; the bare statements %.1f ms\n",
+              flavour == sandbox::Flavour::mysql ? "MySQL" : "MariaDB",
+              semi_sync == sandbox::SemiSync::on ? "wait count 1" : "asynchronous", runs, gaps[runs / 2],
+              gaps[(runs - 1) * 9 / 10], gaps.back(), bare_statements(shop, runs % 3, (runs + 1) % 3));
+}
+
+}  // namespace
+
+int main(int argc, char* argv[]) {
+  try {
+    if (argc != 1 && (argc != 3 || std::string_view(argv[1]) != "--runs"))
+      throw std::invalid_argument("usage: takeover_bench [--runs N]");
+    const auto runs = argc == 3 ? std::max(1UL, std::stoul(argv[2])) : 30;
+    for (const auto flavour : {sandbox::Flavour::mariadb, sandbox::Flavour::mysql}) {
+      for (const auto semi_sync : {sandbox::SemiSync::off, sandbox::SemiSync::on}) measure(flavour, semi_sync, runs);
+    }
+  } catch (const std::exception& error) {
+    std::fprintf(stderr, "takeover_bench: %s\n", error.what());
+    return 1;
+  }
+  return 0;
+}

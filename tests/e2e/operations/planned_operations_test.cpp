@@ -1,0 +1,170 @@
+// Takeovers and moves through the server: hooks, history, the fence list, failovers beside them, and a dying leader.
+#include <filesystem>
+#include <fstream>
+#include <future>
+
+#include "catch.hpp"
+#include "operations/supervised_cluster.hpp"
+
+namespace {
+
+using namespace std::chrono_literals;
+using Catch::Matchers::Contains;
+using Catch::Matchers::StartsWith;
+using e2e::SupervisedCluster;
+
+const std::string answer_ok = R"({"Code":"OK")";
+
+// Stops at the hook until the test lets it go on.
+class HookGate {
+ public:
+  [[nodiscard]] std::string hook() const {
+    return R"(["cd )" + directory_.path().string() +
+           R"( && touch reached && timeout 60 sh -c 'until [ -e open ]; do sleep 0.02; done'"])";
+  }
+  [[nodiscard]] bool is_reached() const {
+    return support::wait_until([&] { return std::filesystem::exists(directory_.path() / "reached"); }, 30s);
+  }
+  void open() const { std::ofstream(directory_.path() / "open").put('\n'); }
+
+ private:
+  sandbox::TemporaryDirectory directory_;
+};
+
+// The answer is lost when the server dies.
+std::future<void> take_over_in_background(SupervisedCluster& shop, std::size_t candidate) {
+  const auto path =
+      "graceful-master-takeover-auto/shop/" + shop[candidate].host() + "/" + std::to_string(shop[candidate].port());
+  return std::async(std::launch::async, [&server = shop.server(), path] { static_cast<void>(server.get(path)); });
+}
+
+TEST_CASE("takeovers there and back lose no row, run their hooks in order, and do not block a failover") {
+  const sandbox::TemporaryDirectory directory;
+  const auto notes = directory.path() / "notes";
+  e2e::Settings hooks;
+  for (const std::string list : {"PreGracefulTakeover", "PreFailover", "PreTakeoverWindow", "PostTakeoverWindow",
+                                 "PostMasterFailover", "PostFailover", "PostGracefulTakeover"}) {
+    hooks[list + "Processes"] = "[" + e2e::quoted("echo " + list + " {successorPort} >> " + notes.string()) + "]";
+  }
+  const auto flavour = GENERATE(sandbox::Flavour::mariadb, sandbox::Flavour::mysql);
+  SupervisedCluster shop({.flavour = flavour, .semi_sync = sandbox::SemiSync::on}, hooks);
+  e2e::Client client(shop.consul, "shop", {.pause_between_rows = 2ms});
+  REQUIRE(client.makes_progress(20, 20s));
+
+  CHECK_THAT(shop.order("graceful-master-takeover-auto", {0, 1}, "?dry-run=true"),
+             StartsWith(answer_ok) && Contains("read_only"));
+  CHECK_FALSE(std::filesystem::exists(notes));
+  REQUIRE_THAT(shop.order("graceful-master-takeover-auto", {0, 1}),
+               StartsWith(answer_ok) && Contains(R"("IsSuccessful":true)") && Contains(R"("Acknowledged":true)"));
+  const auto port = " " + std::to_string(shop[1].port()) + "\n";
+  CHECK_THAT(sandbox::last_lines(notes, 20) + "\n",
+             StartsWith("PreGracefulTakeover" + port + "PreFailover" + port + "PreTakeoverWindow" + port +
+                        "PostTakeoverWindow" + port + "PostMasterFailover" + port + "PostFailover" + port +
+                        "PostGracefulTakeover" + port));
+  REQUIRE_THAT(shop.order("graceful-master-takeover-auto", {1, 0}), StartsWith(answer_ok));
+  REQUIRE(shop.publishes(0));
+  REQUIRE(client.makes_progress(200, 20s));
+  CHECK(shop.is_writable(0));
+
+  shop[0].kill();
+  REQUIRE(support::wait_until([&] { return shop.is_writable(1) || shop.is_writable(2); }, 30s));
+  REQUIRE(client.makes_progress(20, 30s));
+  client.stop();
+  INFO(shop.server().log());
+  CHECK(shop.has_rows_of(client, 1));
+  CHECK(shop.has_rows_of(client, 2));
+  CHECK(e2e::occurrences(shop.server().log(), "auditType:graceful-master-takeover-auto") == 2);
+  CHECK(support::wait_until([&] { return e2e::contains(shop.server().log(), "auditType:automatic-recovery"); }, 20s));
+}
+
+TEST_CASE("a demoted master stays stopped and fenced, also after restarts") {
+  SupervisedCluster shop({}, {{"AutoRejoinDeposedMaster", "true"}});
+  REQUIRE_THAT(shop.order("graceful-master-takeover", {0, 2}), StartsWith(answer_ok));
+  CHECK_THAT(shop.order("set-writeable", {0}), Contains("is fenced because " + shop[2].endpoint()));
+  CHECK_FALSE(shop.is_writable(0));
+  REQUIRE(shop.server().stop() == 0);
+  shop.server().start();
+  REQUIRE(support::wait_until([&] { return e2e::contains(shop.server().log(), "answers and is read-only"); }, 20s));
+  CHECK_THAT(shop.order("set-writeable", {0}), Contains("is fenced"));
+  CHECK_FALSE(sandbox::replication_runs(shop[0]));
+  CHECK_THAT(shop.order("start-replica", {0}), StartsWith(answer_ok) && Contains(R"("Slave_IO_Running":true)"));
+  CHECK(shop.publishes(2));
+}
+
+TEST_CASE("moves are answered with the new state, wait for each other, and respect maintenance") {
+  SupervisedCluster shop({.servers = 4});
+  e2e::Client client(shop.consul, "shop");
+  const auto path = [&](std::size_t replica, std::size_t source) {
+    return "relocate/" + shop[replica].host() + "/" + std::to_string(shop[replica].port()) + "/" + shop[source].host() +
+           "/" + std::to_string(shop[source].port());
+  };
+  auto& server = shop.server();
+  auto other = std::async(std::launch::async, [&server, opposite = path(2, 1)] { return server.get(opposite).status; });
+  const auto status = server.get(path(1, 2)).status;
+  CHECK(status + other.get() == 200 + 500);  // both together would be a cycle
+
+  CHECK_THAT(shop.order("relocate", {3, 1}),
+             StartsWith(answer_ok) && Contains(R"("MasterKey":{"Hostname":")" + shop[1].host() + R"(","Port":)" +
+                                               std::to_string(shop[1].port())));
+  CHECK_THAT(shop.order("begin-maintenance", {3}, "/ann/backup"), StartsWith(answer_ok));
+  CHECK_THAT(shop.order("relocate", {3, 0}), Contains("is in maintenance by ann"));
+  CHECK_THAT(shop.order("relocate", {3, 0}, "?force=true"), StartsWith(answer_ok));
+  CHECK_THAT(shop.order("stop-slave", {3}), Contains(R"("Slave_SQL_Running":false)"));
+  CHECK_THAT(shop.order("start-slave", {3}), Contains(R"("Slave_SQL_Running":true)"));
+  CHECK(e2e::occurrences(server.get("cluster-osc-replicas/shop").body, R"("ServerID")") == 3);
+  REQUIRE(client.makes_progress(10, 20s));
+  client.stop();
+  for (const std::size_t number : {1U, 2U, 3U}) CHECK(shop.has_rows_of(client, number));
+}
+
+TEST_CASE("a master that dies during a takeover is replaced by a failover") {
+  const HookGate gate;
+  SupervisedCluster shop({}, {{"PreTakeoverWindowProcesses", gate.hook()}});
+  auto takeover = take_over_in_background(shop, 1);
+  REQUIRE(gate.is_reached());
+  CHECK_THAT(shop.server().get("running-operations").body, Contains("graceful-master-takeover-auto"));
+  shop[0].kill();
+  REQUIRE(support::wait_until([&] { return shop.is_writable(1) || shop.is_writable(2); }, 30s));
+  gate.open();
+  takeover.wait();
+  INFO(shop.server().log());
+  const std::size_t master = shop.is_writable(1) ? 1 : 2;
+  CHECK(shop.publishes(master));
+  CHECK(support::wait_until([&] { return sandbox::replication_runs(shop[3 - master]); }, 20s));
+  CHECK(shop.is_writable(master));
+  CHECK_FALSE(shop.is_writable(3 - master));
+}
+
+TEST_CASE("the next leader finishes a takeover whose candidate takes writes, and undoes an earlier one") {
+  const bool is_committed = GENERATE(true, false);
+  const HookGate gate;
+  SupervisedCluster shop({.semi_sync = sandbox::SemiSync::on},
+                         {{is_committed ? "PostTakeoverWindowProcesses" : "PreTakeoverWindowProcesses", gate.hook()}},
+                         SupervisedCluster::Nodes::three);
+  e2e::Client client(shop.consul, "shop");
+  REQUIRE(client.makes_progress(10, 20s));
+  auto& first = shop.server();
+  auto takeover = take_over_in_background(shop, 1);
+  REQUIRE(gate.is_reached());
+  first.kill();
+  gate.open();
+  takeover.wait();
+
+  const std::size_t master = is_committed ? 1 : 0;
+  auto& next = shop.server();
+  CHECK(support::wait_until([&] { return e2e::contains(next.log(), "resumed graceful-master-takeover-auto"); }, 30s));
+  INFO(next.log());
+  REQUIRE(shop.publishes(master));
+  REQUIRE(client.makes_progress(10, 30s));
+  client.stop();
+  for (const std::size_t number : {0U, 1U, 2U}) {
+    CAPTURE(number);
+    CHECK(shop.is_writable(number) == (number == master));
+    CHECK(shop.has_rows_of(client, number));
+    if (number != master)
+      CHECK(sandbox::replication_status(shop[number]).text("Master_Port") == std::to_string(shop[master].port()));
+  }
+  CHECK(e2e::occurrences(next.get("audit-recovery").body, R"("IsSuccessful":true)") == (is_committed ? 1 : 0));
+}
+
+}  // namespace
