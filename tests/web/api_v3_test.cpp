@@ -75,6 +75,26 @@ TEST_CASE("a page begins and ends a downtime") {
   CHECK(fixture.operators.annotations()->downtimes.empty());
 }
 
+TEST_CASE("an operation gets its options from the body, and an unknown one changes nothing") {
+  struct Port final : api::Operations {
+    boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
+        topology::operations::Request request, api::RunMode mode) override {
+      asked += request.operation + " " + request.value + (mode == api::RunMode::dry_run ? " dry" : "");
+      topology::supervisor::OperationResult result;
+      result.report.end = topology::operations::End::done;
+      co_return result;
+    }
+    std::string asked;
+  } port;
+  ApiFixture fixture;
+  fixture.operations = &port;
+  constexpr auto delay = "operations/delay-replication/db2.example.com/3306";
+  CHECK(send(fixture, delay, {.body = R"({"value":"60","dryrun":true})"}).status == 400);
+  CHECK(send(fixture, "operations/nonsense/db2.example.com/3306", {}).status == 404);
+  CHECK(send(fixture, delay, {.body = R"({"value":"60","dryRun":true})"}).status == 200);
+  CHECK(port.asked == "delay-replication 60 dry");
+}
+
 TEST_CASE("a page acknowledges a recovery") {
   ApiFixture fixture;
   fixture.operators.propose(

@@ -16,6 +16,7 @@
 #include "api/timestamps.hpp"
 #include "api/v3/adapted_routes.hpp"
 #include "api/v3/login_routes.hpp"
+#include "api/v3/operation_routes.hpp"
 #include "http/problem.hpp"
 #include "web/embedded_assets.hpp"
 
@@ -258,6 +259,7 @@ void add_api_v3(http::Router& router, const std::shared_ptr<const api::ApiServic
   routes.read("openapi.json", description, http::Answers::here);
   routes.add_async("recoveries/:uid/candidates", http::Access::anyone, http::Effect::reads, candidates_of);
   routes.add_async("recoveries/:uid/steps", http::Access::anyone, http::Effect::reads, steps_of);
+  add_operation_actions(routes);
   add_login_routes(router, services, paths);
   add_adapted_routes(router, paths.url_prefix);
 }
