@@ -12,21 +12,32 @@ add_library(orchestrator_client STATIC
   src/client/json_access.cpp
   src/client/leader.cpp
   src/client/nearest.cpp
+  src/client/operation_commands.cpp
+  src/client/option_check.cpp
   src/client/options.cpp
   src/client/pattern.cpp
   src/client/profile.cpp
+  src/client/progress.cpp
   src/client/readiness.cpp
   src/client/recoveries.cpp
+  src/client/report.cpp
+  src/client/request_path.cpp
   src/client/run.cpp
+  src/client/server_program.cpp
   src/client/shell_reader.cpp
   src/client/shell_values.cpp
   src/client/stores.cpp
   src/client/uri.cpp)
 orchestrator_configure_target(orchestrator_client)
 target_include_directories(orchestrator_client PUBLIC src)
+# For the table of operations, which is header-only: the client does not link the MySQL library.
+target_include_directories(orchestrator_client PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/include")
 target_link_libraries(orchestrator_client PUBLIC orchestrator_shared Boost::headers PRIVATE orchestrator::net Boost::json OpenSSL::Crypto re2::re2)
 set_source_files_properties(src/client/run.cpp PROPERTIES
   COMPILE_DEFINITIONS "ORCHESTRATOR_VERSION=\"${PROJECT_VERSION}\"")
+
+# orchestrator -c COMMAND
+target_link_libraries(orchestrator PRIVATE orchestrator_client)
 
 add_executable(orchestrator-client src/main.cpp)
 orchestrator_configure_target(orchestrator-client)

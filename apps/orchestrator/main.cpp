@@ -13,6 +13,7 @@
 
 #include "configuration/loader.hpp"
 #include "doctor/examination.hpp"
+#include "server/client_command.hpp"
 #include "server/command_line.hpp"
 #include "server/disaster_commands.hpp"
 #include "server/local_access.hpp"
@@ -164,6 +165,20 @@ int execute(const RefoundCommand& command) {
   return found_group("refound", command.config_file, refound_group);
 }
 
+int execute(const ClientCommand& command) {
+  return run_client_command(command, files_of(command.config_file));
+}
+
+int execute(const DumpConfigurationCommand& command) {
+  const auto outcome = load_for_this_machine(files_of(command.config_file));
+  say(stderr, to_lines(outcome.diagnostics));
+  if (!outcome.configuration) {
+    return 1;
+  }
+  say(stdout, dump_configuration(*outcome.configuration));
+  return 0;
+}
+
 int execute(const VersionCommand&) {
   say(stdout, program_version() + "\n");
   return 0;
@@ -179,7 +194,7 @@ int execute(const CompletionCommand& command) {
     say(stderr, fmt::format("orchestrator: there is no completion for {}; there is one for bash\n", command.shell));
     return 1;
   }
-  say(stdout, completion_script());
+  say(stdout, completion_script(command_names()));
   return 0;
 }
 

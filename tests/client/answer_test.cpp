@@ -235,6 +235,26 @@ TEST_CASE("texts are printed as lines", "[client]") {
   CHECK(printed("snapshot-topologies", envelope(R"("Took 1.5ms")")) == "Took 1.5ms\n");
 }
 
+TEST_CASE("control characters are escaped, and SQL keeps its quotes", "[client]") {
+  CHECK(printed("tags", R"(["a=1\nb=\u001b[2J\u009b\u00e9"])") == "a=1\\nb=\\x1B[2J\\xC2\\x9B\u00e9\n");
+  CHECK(printed("topology", envelope(R"("db1\r\n+ db2\u0007")")) == "db1\\r\n+ db2\\x07\n");
+  CHECK(printed("discover", R"({"Code":"ERROR","Message":"'db2'\u001b: run GRANT SUPER ON *.* TO 'o'@'%'"})") ==
+        "error: db2\\x1B: run GRANT SUPER ON *.* TO 'o'@'%'");
+}
+
+TEST_CASE("replicas for schema changes, host names and API tokens are listed", "[client]") {
+  CHECK(printed("which-cluster-osc-running-replicas", list({replica, broken})) == "db2:3307\n");
+  CHECK(printed("get-cluster-heuristic-lag", R"({"HeuristicLag":7})") == "7\n");
+  CHECK(printed("active-nodes", envelope(R"({"AvailableNodes":[{"Hostname":"n1"}]})")) == "n1\n");
+  CHECK(printed("show-resolve-hosts", envelope(R"({"a":{"Object":"b","Expiration":0}})")) == "a b\n");
+  CHECK(printed("show-unresolve-hosts", R"([{"Key":{"Hostname":"a"},"UnresolvedHostname":"v"}])") == "a v\n");
+  CHECK(printed(
+            "api-tokens",
+            envelope(
+                R"([{"Name":"ci","Role":"viewer","Clusters":"","CreatedBy":"me","CreatedAt":"1","ExpiresAt":"2"}])")) ==
+        "ci\tviewer\t\tme\t1\t2\n");
+}
+
 TEST_CASE("the leader of the group is named, or it is a failure", "[client]") {
   CHECK(printed("raft-leader", R"("node1:10008")") == "node1:10008\n");
   CHECK(printed("raft-leader", R"("")") == "error: Cannot determine raft state: it knows of no leader");

@@ -1,6 +1,7 @@
 // Tests of the command table: names, paths, needed options.
 #include "client/commands.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include "catch.hpp"
@@ -30,7 +31,9 @@ TEST_CASE("each command requests its path", "[client]") {
                         .hostname = "db2",
                         .file = "state.backup",
                         .key = "mysql/master/a",
-                        .store = "dc2"};
+                        .store = "dc2",
+                        .name = "ci",
+                        .role = "viewer"};
   const std::vector<std::pair<std::string, std::string>> expected{
       {"access-token", "access-token?owner=me"},
       {"api", "clusters-info?x=1"},
@@ -93,7 +96,22 @@ TEST_CASE("each command requests its path", "[client]") {
       {"recover-lite", "recover-lite/db1/3307/db4/3306"},
       {"force-master-failover", "force-master-failover/db1:3307"},
       {"force-master-takeover", "force-master-takeover/db1:3307/db4/3306"},
-      {"rejoin", "rejoin/db1/3307"},
+      {"make-master", "make-master/db1/3307"},
+      {"create-api-token", "create-api-token?name=ci&role=viewer"},
+      {"api-tokens", "api-tokens"},
+      {"revoke-api-token", "revoke-api-token?name=ci"},
+      {"resolve", "resolve/db1/3307"},
+      {"show-resolve-hosts", "hostname-resolve-cache"},
+      {"show-unresolve-hosts", "all-instances"},
+      {"reset-hostname-resolve-cache", "reset-hostname-resolve-cache"},
+      {"which-cluster-osc-replicas", "cluster-osc-replicas/db1:3307"},
+      {"which-cluster-osc-running-replicas", "cluster-osc-replicas/db1:3307"},
+      {"which-cluster-gh-ost-replicas", "cluster-gh-ost-replicas/db1:3307"},
+      {"get-cluster-heuristic-lag", "cluster-info/db1:3307"},
+      {"which-heuristic-domain-instance", "master/db1:3307"},
+      {"set-heuristic-domain-instance", "master/db1:3307"},
+      {"instance-status", "instance/db1/3307"},
+      {"active-nodes", "health"},
       {"ack-all-recoveries", "ack-all-recoveries?comment=new%20disk"},
       {"ack-cluster-recoveries", "ack-recovery/cluster/db1:3307?comment=new%20disk"},
       {"ack-instance-recoveries", "ack-recovery/instance/db1/3307?comment=new%20disk"},
@@ -117,7 +135,37 @@ TEST_CASE("each command requests its path", "[client]") {
     CHECK(path_of(name, options) == path);
   }
   // help and which-api request nothing.
-  CHECK(commands().size() == expected.size() + 2);
+  const auto others = std::ranges::count_if(commands(), [](const Command& each) { return each.operation == nullptr; });
+  CHECK(static_cast<std::size_t>(others) == expected.size() + 2);
+}
+
+TEST_CASE("an operation's path follows from its row", "[client]") {
+  const Options all{
+      .instance = "db1", .destination = "db2", .query = "DO 1", .binlog = "bin.07:4", .seconds = "5", .process = "9"};
+  for (const Command& command : commands()) {
+    if (command.operation == nullptr) continue;
+    CHECK_THAT(path_of(command.name, all),
+               Catch::StartsWith(std::string(command.name) + "/db1") && Catch::Contains("?report=true"));
+  }
+  CHECK(path_of("rejoin", all) == "rejoin/db1/3306?report=true");
+  CHECK(path_of("relocate-below", all) == "relocate/db1/3306/db2/3306?report=true");
+  CHECK(path_of("graceful-master-takeover", all) == "graceful-master-takeover/db1/db2/3306?report=true");
+  CHECK(path_of("graceful-master-takeover", {.alias = "a"}) == "graceful-master-takeover/a?report=true");
+  CHECK(path_of("delay-replication", all) == "delay-replication/db1/3306/5?report=true");
+  CHECK(path_of("kill-query", all) == "kill-query/db1/3306/9?report=true");
+  CHECK(path_of("master-equivalent", all) == "master-equivalent/db1/3306/bin.07/4?report=true");
+  CHECK(path_of("master-pos-wait", all) == "master-pos-wait/db1/3306?report=true&value=bin.07:4");
+  CHECK(path_of("find-binlog-entry", all) == "find-binlog-entry/db1/3306?report=true&value=DO%201");
+  CHECK(path_of("purge-binary-logs", {.instance = "db1", .binlog = "latest"}) ==
+        "purge-binary-logs/db1/3306/latest?report=true");
+  CHECK(path_of("move-up-replicas",
+                {.instance = "db1", .pattern = "a|b", .channel = "c", .dry_run = true, .force = true}) ==
+        "move-up-replicas/db1/3306?report=true&channel=c&pattern=a%7Cb&dry-run=true&force=true");
+  CHECK(path_of("relocate", {.instance = "db1"}) == "error: destination must be provided (-d HOST[:PORT])");
+  CHECK(path_of("master-equivalent", {.instance = "db1", .binlog = "bin.07"}) ==
+        "error: coordinates must be provided (-n FILE:POSITION)");
+  CHECK(path_of("make-master", {.instance = "db1", .dry_run = true}) ==
+        "error: Command 'make-master' has no --dry-run; nothing was done");
 }
 
 TEST_CASE("every part of a path is encoded", "[client]") {
@@ -202,7 +250,9 @@ TEST_CASE("a missing option is named before anything is sent", "[client]") {
 TEST_CASE("old names are understood", "[client]") {
   CHECK(find_command("which-slaves").value().name == "which-replicas");
   CHECK(find_command("which-broken-slaves").value().name == "which-broken-replicas");
-  CHECK(find_command("stop-slave").error().message == "Command 'stop-slave' is not available in this release");
+  CHECK(find_command("stop-slave").value().name == "stop-replica");
+  CHECK(find_command("enslave-master").value().name == "take-master");
+  CHECK(find_command("detach-slave").value().name == "detach-replica-master-host");
 }
 
 TEST_CASE("a command that does not exist names the nearest", "[client]") {
@@ -212,13 +262,15 @@ TEST_CASE("a command that does not exist names the nearest", "[client]") {
         "Unknown command 'make-coffee-please'. orchestrator-client --help lists the commands");
   CHECK(find_command("").error().message ==
         "No command given. Use -c <command>; orchestrator-client --help lists the commands");
-  CHECK(find_command("take-master").error().message == "Command 'take-master' is not available in this release");
+  CHECK(find_command("regroup-slaves-bls").error().message ==
+        "Command 'regroup-slaves-bls' is not available: binlog servers are not supported; use regroup-replicas");
 }
 
 TEST_CASE("a command is either available or not, once", "[client]") {
   std::set<std::string_view> names;
   for (const Command& command : commands()) CHECK(names.insert(command.name).second);
-  for (const std::string_view name : unavailable_commands()) {
+  for (const UnavailableCommand& command : unavailable_commands()) {
+    const std::string_view name = command.name;
     CAPTURE(name);
     CHECK(names.insert(name).second);
     CHECK(name.find("slave") == std::string_view::npos);

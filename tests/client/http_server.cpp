@@ -41,11 +41,16 @@ struct HttpServer::Listener {
 HttpServer::HttpServer(Answering answering)
     : answering_(std::move(answering)), listener_(std::make_unique<Listener>()), thread_([this] { serve(); }) {}
 
-HttpServer::HttpServer(Answering answering, const std::string& certificate, const std::string& key)
+HttpServer::HttpServer(Answering answering, const std::string& certificate, const std::string& key,
+                       const std::string& client_certificate)
     : answering_(std::move(answering)), listener_(std::make_unique<Listener>()) {
   listener_->tls = std::make_unique<asio::ssl::context>(asio::ssl::context::tls_server);
   listener_->tls->use_certificate(asio::buffer(certificate), asio::ssl::context::pem);
   listener_->tls->use_private_key(asio::buffer(key), asio::ssl::context::pem);
+  if (!client_certificate.empty()) {
+    listener_->tls->add_certificate_authority(asio::buffer(client_certificate));
+    listener_->tls->set_verify_mode(asio::ssl::verify_peer | asio::ssl::verify_fail_if_no_peer_cert);
+  }
   thread_ = std::thread([this] { serve(); });
 }
 

@@ -28,8 +28,9 @@ inline std::string json(std::string_view body) {
 class HttpServer {
  public:
   explicit HttpServer(Answering answering);
-  // With TLS, from a PEM certificate with its key.
-  HttpServer(Answering answering, const std::string& certificate, const std::string& key);
+  // With TLS, from a PEM certificate with its key. With a client certificate (PEM), only its owner is served.
+  HttpServer(Answering answering, const std::string& certificate, const std::string& key,
+             const std::string& client_certificate = {});
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
   ~HttpServer();

@@ -117,6 +117,14 @@ TEST_CASE("a recovery can be tried, and may lose data only when that is said", "
   CHECK(parsed({"-d", "db2"}).destination == "db2");
 }
 
+TEST_CASE("-s is -d, and a shortened name keeps its meaning beside newer options", "[client]") {
+  CHECK(parsed({"-s", "db2"}).destination == "db2");
+  CHECK(problem({"-s", "db2", "-d", "db3"}) == "Options -d and -s name different servers; give only one");
+  CHECK(problem({"-S", "-1"}) == "Invalid value of -S: expected a whole number");
+  CHECK(parsed({"--pro", "prefer"}).promotion_rule == "prefer");
+  CHECK(parsed({"--prog"}).progress);
+}
+
 TEST_CASE("an empty variable is no value", "[client]") {
   CHECK(parsed({}, {{"ORCHESTRATOR_API", ""}}).api == "http://localhost:3000");
   CHECK(parsed({}, {{"ORCHESTRATOR_INSECURE", "0"}}).certificate_check == CertificateCheck::required);

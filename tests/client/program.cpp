@@ -41,7 +41,7 @@ bool read_some(int descriptor, std::string& text) {
 }  // namespace
 
 Program::Program(const Invocation& invocation) : start_(std::chrono::steady_clock::now()) {
-  std::vector<std::string> arguments{CLIENT_PROGRAM};
+  std::vector<std::string> arguments{invocation.executable == Executable::client ? CLIENT_PROGRAM : SERVER_PROGRAM};
   arguments.insert(arguments.end(), invocation.arguments.begin(), invocation.arguments.end());
   std::vector<std::string> environment{"ORCHESTRATOR_CLIENT_PROFILE=/nonexistent"};
   environment.insert(environment.begin(), invocation.environment.begin(), invocation.environment.end());

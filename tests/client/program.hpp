@@ -19,10 +19,13 @@ struct Finished {
 
 enum class StandardOutput { captured, full_disk, closed_pipe };
 
+enum class Executable { client, server };
+
 struct Invocation {
   std::vector<std::string> arguments;
   std::vector<std::string> environment = {};  // NAME=value; nothing else is inherited
   StandardOutput output = StandardOutput::captured;
+  Executable executable = Executable::client;
 };
 
 // A running client; killed at destruction, and when the test dies.

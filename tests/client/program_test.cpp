@@ -55,9 +55,9 @@ TEST_CASE("what the user got wrong is said on standard error with exit status 1"
   const auto option = run({{"--comand", "clusters"}});
   CHECK(option.exit_status == 1);
   CHECK_THAT(option.errors, Catch::Contains("Did you mean '--command'?"));
-  const auto later = run({{"-c", "graceful-master-takeover", "-a", "main", "-d", "db2"}});
+  const auto later = run({{"-c", "custom-command"}});
   CHECK(later.exit_status == 1);
-  CHECK(later.errors == complaint(later, "Command 'graceful-master-takeover' is not available in this release"));
+  CHECK_THAT(later.errors, Catch::Contains("Command 'custom-command' is not available: agents are not supported; "));
 }
 
 TEST_CASE("the environment names the server and the instance", "[client]") {
@@ -138,6 +138,22 @@ TEST_CASE("credentials come from the environment or from the URL", "[client]") {
   CHECK_THAT(requests[0], Catch::Contains("\r\nX-Forwarded-User: dba\r\n"));
   CHECK_THAT(requests[1], Catch::Contains("\r\nAuthorization: Basic ZGJhOnMzY3JldA==\r\n"));
   CHECK_THAT(requests[2], !Catch::Contains("Authorization"));
+}
+
+TEST_CASE("an API token comes from the environment or from a file", "[client]") {
+  HttpServer server([](const std::string&) { return json("[]"); });
+  const std::vector<std::string> environment{"ORCHESTRATOR_API=" + server.url(), "ORCHESTRATOR_TOKEN=one"};
+  const TemporaryFile file("two\n");
+  const TemporaryFile broken("s3cret\r\nX: y");
+  run({{"-c", "clusters"}, environment});
+  run({{"-c", "clusters", "--token-file", file.path()}, environment});
+  const auto refused = run({{"-c", "clusters", "--token-file", broken.path()}, environment});
+  CHECK(refused.errors == complaint(refused, "Invalid token in " + broken.path() + ": expected one word"));
+  CHECK(run({{"-c", "clusters", "--token-file", file.path() + "x"}, environment}).exit_status == 1);
+  const auto requests = server.requests();
+  REQUIRE(requests.size() == 2);
+  CHECK_THAT(requests[0], Catch::Contains("\r\nAuthorization: Bearer one\r\n"));
+  CHECK_THAT(requests[1], Catch::Contains("\r\nAuthorization: Bearer two\r\n"));
 }
 
 TEST_CASE("a result that cannot be written is a failure", "[client]") {

@@ -47,6 +47,20 @@ TEST_CASE("a certificate of another host is refused", "[client]") {
   CHECK(server.requests().empty());
 }
 
+TEST_CASE("a client certificate is shown to a server that requires one", "[client]") {
+  const Certificate own = make_certificate("IP:127.0.0.1");
+  const Certificate client = make_certificate("DNS:client.example");
+  const TemporaryFile certificate(client.certificate);
+  const TemporaryFile key(client.key);
+  HttpServer server(answer, own.certificate, own.key, client.certificate);
+  std::vector<std::string> arguments{"-c", "clusters", "-U", server.url(), "--insecure"};
+  CHECK(run({arguments}).exit_status == 1);
+  arguments.insert(arguments.end(), {"--cert-file", certificate.path()});
+  CHECK_THAT(run({arguments}).errors, Catch::Contains("Cannot read the private key from "));
+  arguments.insert(arguments.end(), {"--key-file", key.path()});
+  CHECK(run({arguments}).output == "db1:3306\n");
+}
+
 TEST_CASE("a CA file that cannot be read is named", "[client]") {
   const auto finished = run({{"-c", "clusters", "-U", "https://127.0.0.1:1", "--ca-file", "/nonexistent.pem"}});
   CHECK(finished.exit_status == 1);

@@ -24,7 +24,8 @@ using namespace orchestrator::client;
 constexpr const char* default_profile = "/etc/profile.d/orchestrator-client.sh";
 constexpr std::array variable_names{
     "ORCHESTRATOR_API",     "ORCHESTRATOR_INSTANCE",         "ORCHESTRATOR_AUTH_USER", "ORCHESTRATOR_AUTH_PASSWORD",
-    "ORCHESTRATOR_CA_FILE", "ORCHESTRATOR_AUTH_USER_HEADER", "ORCHESTRATOR_TIMEOUT",   "ORCHESTRATOR_INSECURE"};
+    "ORCHESTRATOR_CA_FILE", "ORCHESTRATOR_AUTH_USER_HEADER", "ORCHESTRATOR_TIMEOUT",   "ORCHESTRATOR_INSECURE",
+    "ORCHESTRATOR_TOKEN",   "ORCHESTRATOR_CERT_FILE",        "ORCHESTRATOR_KEY_FILE"};
 
 void complain(const std::string& message) {
   std::fprintf(stderr, "orchestrator-client[%ld]: %s\n", static_cast<long>(getpid()), message.c_str());
@@ -76,9 +77,10 @@ int report(const Failure& failure) {
 int main(int count, char* arguments[]) try {
   std::signal(SIGPIPE, SIG_IGN);
   const std::vector<std::string> words(arguments + (count > 0 ? 1 : 0), arguments + count);
-  const auto options = parse_options(words, read_variables());
+  auto options = parse_options(words, read_variables());
   if (!options) return report(options.error());
   for (const std::size_t secret : options->secret_arguments) overwrite(arguments[secret + 1]);
+  if (isatty(STDERR_FILENO) != 0) options->progress = true;
   const auto output = run(*options, complain);
   if (!output) return report(output.error());
   return print(*output) ? EXIT_SUCCESS : EXIT_FAILURE;

@@ -20,6 +20,7 @@ enum class Flag {
   command,
   owner,
   noop,
+  for_command,
   without_effect,
   version,
   help,
@@ -62,6 +63,11 @@ constexpr std::array commands{
                        "have the server of this configuration, which runs here, generate an access token, and print "
                        "it; only the server's user and root can. A browser acquires it at "
                        "<URLPrefix>/web/access-token?publicToken=..."},
+    CommandDescription{"[-config FILE] -c dump-config", "-c dump-config",
+                       "print the effective configuration as JSON, with secrets redacted"},
+    CommandDescription{"[-config FILE] -c COMMAND [flags]", "-c COMMAND",
+                       "have the running server of this configuration carry out a command of orchestrator-client; "
+                       "-c help lists them, and help COMMAND describes one"},
 };
 
 constexpr std::array flags{
@@ -74,15 +80,36 @@ constexpr std::array flags{
     FlagRow{"debug", Flag::debug, Takes::yes_or_no, {}, "log still more"},
     FlagRow{"log-format", Flag::log_format, Takes::text, "FORMAT",
             "text (the usual one) or json: one object a line; without it LogFormat decides"},
-    FlagRow{"c", Flag::command, Takes::text, "COMMAND", "access-token; all other commands are orchestrator-client's"},
-    FlagRow{"owner", Flag::owner, Takes::text, "NAME", "whose access token it is; the user that asks for it"},
+    FlagRow{"c", Flag::command, Takes::text, "COMMAND", "the command to carry out"},
+    FlagRow{"i", Flag::for_command, Takes::text, "HOST[:PORT]",
+            "the instance, or several separated by commas; without it, this machine"},
+    FlagRow{"d", Flag::for_command, Takes::text, "HOST[:PORT]", "the destination"},
+    FlagRow{"s", Flag::for_command, Takes::text, "HOST[:PORT]", "the same as -d"},
+    FlagRow{"alias", Flag::for_command, Takes::text, "ALIAS", "the cluster"},
+    FlagRow{"owner", Flag::owner, Takes::text, "NAME",
+            "the owner of an access token, downtime or maintenance; without it, the calling user"},
+    FlagRow{"reason", Flag::for_command, Takes::text, "TEXT",
+            "the reason for downtime, maintenance or an acknowledgement"},
+    FlagRow{"duration", Flag::for_command, Takes::text, "TIME",
+            "how long downtime lasts: a number with s, m, h, d or w"},
+    FlagRow{"pattern", Flag::for_command, Takes::text, "PATTERN", "selects replicas, instances or a binary log event"},
+    FlagRow{"pool", Flag::for_command, Takes::text, "POOL", "the name of a pool"},
+    FlagRow{"hostname", Flag::for_command, Takes::text, "HOST", "the virtual name for register-hostname-unresolve"},
+    FlagRow{"tag", Flag::for_command, Takes::text, "TAG", "name or name=value"},
+    FlagRow{"binlog", Flag::for_command, Takes::text, "FILE[:POS]", "a binary log, or coordinates in one"},
+    FlagRow{"statement", Flag::for_command, Takes::text, "SQL", "the statement for restart-replica-statements"},
+    FlagRow{"promotion-rule", Flag::for_command, Takes::text, "RULE",
+            "prefer (the default), neutral, prefer_not or must_not"},
+    FlagRow{"channel", Flag::for_command, Takes::text, "NAME", "the replication channel"},
+    FlagRow{"noop", Flag::noop, Takes::yes_or_no, {}, "change nothing; print what a recovery or an operation would do"},
+    FlagRow{"force", Flag::for_command, Takes::nothing, {}, "override refusals that lose no transaction"},
+    FlagRow{"accept-data-loss", Flag::for_command, Takes::nothing, {}, "continue even if transactions are lost"},
     FlagRow{"completion", Flag::completion, Takes::text, "SHELL", "print a completion script; bash"},
     FlagRow{"manual", Flag::manual, Takes::text, "PAGE",
             "print the source of a manual page, orchestrator or orchestrator.conf.json, for man -l -"},
     FlagRow{"version", Flag::version, Takes::nothing, {}, "print the version"},
     FlagRow{"help", Flag::help, Takes::nothing, {}, "print this text"},
     FlagRow{"h", Flag::help, Takes::nothing},
-    FlagRow{"noop", Flag::noop, Takes::yes_or_no},
     // Start scripts go on giving these.
     FlagRow{"stack", Flag::without_effect, Takes::yes_or_no},
     FlagRow{"strict", Flag::without_effect, Takes::yes_or_no},
@@ -95,27 +122,12 @@ constexpr std::array flags{
     FlagRow{"skip-unresolve-check", Flag::without_effect, Takes::yes_or_no},
 };
 
-// Flags of the legacy program whose work the client does here.
-constexpr std::array client_flags{
-    std::string_view("i"),
-    std::string_view("d"),
-    std::string_view("s"),
-    std::string_view("alias"),
-    std::string_view("reason"),
-    std::string_view("duration"),
-    std::string_view("pattern"),
-    std::string_view("pool"),
-    std::string_view("hostname"),
-    std::string_view("tag"),
-    std::string_view("binlog"),
-    std::string_view("statement"),
-    std::string_view("promotion-rule"),
-};
-
 struct Parsed {
   ServeCommand serve;
   std::string command;  // of -c
   std::string owner;
+  std::vector<std::string> command_flags;  // as the client takes them
+  std::string_view first_command_flag;
   bool noop = false;
   std::string completion;
   std::string manual;
@@ -138,8 +150,14 @@ void set_verbosity(Parsed& parsed, Verbosity verbosity, bool on) {
   parsed.serve.verbosity = on ? verbosity : Verbosity::normal;
 }
 
-void apply(Parsed& parsed, Flag flag, std::string_view text, bool on) {
-  switch (flag) {
+void keep_for_command(Parsed& parsed, const FlagRow& row, std::string_view text) {
+  if (parsed.command_flags.empty()) parsed.first_command_flag = row.name;
+  parsed.command_flags.push_back(fmt::format("-{}", row.name == "statement" ? "query" : row.name));
+  if (row.takes == Takes::text) parsed.command_flags.emplace_back(text);
+}
+
+void apply(Parsed& parsed, const FlagRow& row, std::string_view text, bool on) {
+  switch (row.flag) {
     case Flag::config:
       parsed.serve.config_file = text;
       return;
@@ -165,7 +183,9 @@ void apply(Parsed& parsed, Flag flag, std::string_view text, bool on) {
       return;
     case Flag::owner:
       parsed.owner = text;
-      return;
+      return keep_for_command(parsed, row, text);
+    case Flag::for_command:
+      return keep_for_command(parsed, row, text);
     case Flag::completion:
       parsed.completion = text;
       return;
@@ -181,14 +201,6 @@ void apply(Parsed& parsed, Flag flag, std::string_view text, bool on) {
   }
 }
 
-UsageError unknown_flag(std::string_view name) {
-  const bool is_known = name == "c" || name == "owner";  // for one command
-  if (is_known || std::find(client_flags.begin(), client_flags.end(), name) != client_flags.end()) {
-    return {fmt::format("-{} belongs to orchestrator-client: use orchestrator-client -c <command>", name)};
-  }
-  return {fmt::format("unknown flag -{}; orchestrator -help lists the flags", name)};
-}
-
 // Reads one flag at arguments[at] and returns the index behind it.
 std::variant<std::size_t, UsageError> read_flag(Parsed& parsed, std::span<const std::string_view> arguments,
                                                 std::size_t at) {
@@ -198,7 +210,7 @@ std::variant<std::size_t, UsageError> read_flag(Parsed& parsed, std::span<const 
   const auto name = text.substr(0, equals);
   const auto row = std::find_if(flags.begin(), flags.end(), [&](const auto& f) { return f.name == name; });
   if (row == flags.end()) {
-    return unknown_flag(name);
+    return UsageError{fmt::format("unknown flag -{}; orchestrator -help lists the flags", name)};
   }
   std::optional<std::string_view> value;
   if (equals != std::string_view::npos) {
@@ -213,6 +225,9 @@ std::variant<std::size_t, UsageError> read_flag(Parsed& parsed, std::span<const 
   if (row->flag == Flag::log_format && value != "text" && value != "json") {
     return UsageError{fmt::format("-{} takes text or json, not '{}'", name, *value)};
   }
+  if (row->flag == Flag::for_command && row->takes == Takes::nothing && value) {
+    return UsageError{fmt::format("-{} takes no value", name)};
+  }
   bool on = true;
   if (row->takes == Takes::yes_or_no && value) {
     const auto answer = parse_yes_or_no(*value);
@@ -221,20 +236,30 @@ std::variant<std::size_t, UsageError> read_flag(Parsed& parsed, std::span<const 
     }
     on = *answer;
   }
-  apply(parsed, row->flag, value.value_or(""), on);
+  apply(parsed, *row, value.value_or(""), on);
   return at + 1;
 }
 
 // Nothing when the words are the command.
 std::optional<CommandLine> command_of_flags(const Parsed& parsed) {
-  const bool is_cli = !parsed.words.empty() && parsed.words.front() == "cli";  // accepted before -c, as ever
-  if (parsed.command == "access-token" && parsed.words.size() == (is_cli ? 1 : 0)) {
-    return AccessTokenCommand{parsed.serve.config_file, parsed.owner};
+  const auto& config_file = parsed.serve.config_file;
+  if (parsed.command.empty()) {
+    if (parsed.words.size() == 2 && parsed.words.front() == "help") {
+      return ClientCommand{config_file, std::string(parsed.words[1]), {"-help"}};
+    }
+    if (parsed.command_flags.empty()) return std::nullopt;
+    return UsageError{fmt::format("-{} needs a command: orchestrator -c <command>", parsed.first_command_flag)};
   }
-  if (!parsed.command.empty()) {
-    return unknown_flag("c");
+  const std::size_t accepted = !parsed.words.empty() && parsed.words.front() == "cli" ? 1 : 0;  // as ever
+  if (parsed.words.size() > accepted) {
+    return UsageError{fmt::format("unexpected '{}' with -c", parsed.words[accepted])};
   }
-  return parsed.owner.empty() ? std::nullopt : std::optional<CommandLine>(unknown_flag("owner"));
+  if (parsed.command == "access-token") return AccessTokenCommand{config_file, parsed.owner};
+  if (parsed.command == "dump-config") return DumpConfigurationCommand{config_file};
+  ClientCommand command{config_file, parsed.command, parsed.command_flags};
+  if (parsed.noop) command.arguments.emplace_back("-dry-run");
+  if (parsed.help) command.arguments.emplace_back("-help");
+  return command;
 }
 
 CommandLine command_of(const Parsed& parsed) {
@@ -313,7 +338,7 @@ std::string wrapped(std::string_view text, std::size_t indentation) {
 }
 
 std::string entry(std::string_view term, std::string_view text) {
-  constexpr std::size_t indentation = 21;
+  constexpr std::size_t indentation = 24;
   return fmt::format("  {:<{}}{}\n", term, indentation - 2, wrapped(text, indentation));
 }
 
@@ -371,7 +396,7 @@ std::string usage_text() {
   text += wrapped("Accepted for start scripts, without effect: " + without_effect, 0) + "\n\n";
   text += wrapped(
       "No configuration is needed to start: the server then listens on port 3000 and keeps what it knows in "
-      "orchestrator.sqlite3 in the working directory. Commands for topologies are given with orchestrator-client.",
+      "orchestrator.sqlite3 in the working directory.",
       0);
   return text + "\n";
 }

@@ -60,6 +60,18 @@ struct RefoundCommand {
   std::string config_file;
 };
 
+// orchestrator [-config FILE] -c COMMAND [flags]: has the running server of this configuration carry a command out.
+struct ClientCommand {
+  std::string config_file;
+  std::string name;
+  std::vector<std::string> arguments;  // for client::parse_options(), without the name
+};
+
+// orchestrator [-config FILE] -c dump-config: prints the effective configuration, secrets redacted.
+struct DumpConfigurationCommand {
+  std::string config_file;
+};
+
 struct VersionCommand {};
 struct HelpCommand {};
 // orchestrator -completion SHELL: prints the completion script.
@@ -76,9 +88,10 @@ struct UsageError {
   std::string message;
 };
 
-using CommandLine = std::variant<ServeCommand, CheckConfigurationCommand, DoctorCommand, CheckStartCommand,
-                                 ReloadCommand, AccessTokenCommand, RestoreCommand, RefoundCommand, VersionCommand,
-                                 HelpCommand, CompletionCommand, ManualCommand, UsageError>;
+using CommandLine =
+    std::variant<ServeCommand, CheckConfigurationCommand, DoctorCommand, CheckStartCommand, ReloadCommand,
+                 AccessTokenCommand, RestoreCommand, RefoundCommand, VersionCommand, HelpCommand, ClientCommand,
+                 DumpConfigurationCommand, CompletionCommand, ManualCommand, UsageError>;
 
 // Flags take one or two dashes, "-x value" or "-x=value", and come before the word, as the legacy program has it.
 // Arguments without the program's name. Pure.

@@ -95,7 +95,7 @@ std::optional<std::string> manual_page(std::string_view name, std::string_view v
   return std::nullopt;
 }
 
-std::string completion_script() {
+std::string completion_script(std::string_view command_words) {
   std::string words;
   for (const auto& command : describe_commands()) {
     if (!command.name.starts_with('-')) words += std::string(command.name) + " ";
@@ -108,7 +108,7 @@ std::string completion_script() {
   local word=${{COMP_WORDS[COMP_CWORD]}} previous=${{COMP_WORDS[COMP_CWORD-1]}}
   case $previous in
     -config|--config|restore) compopt -o filenames; mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
-    -c) mapfile -t COMPREPLY < <(compgen -W 'access-token' -- "$word") ;;
+    -c) mapfile -t COMPREPLY < <(compgen -W '{}' -- "$word") ;;
     -completion) mapfile -t COMPREPLY < <(compgen -W 'bash' -- "$word") ;;
     -manual) mapfile -t COMPREPLY < <(compgen -W 'orchestrator orchestrator.conf.json' -- "$word") ;;
     *) mapfile -t COMPREPLY < <(compgen -W '{}' -- "$word") ;;
@@ -116,7 +116,7 @@ std::string completion_script() {
 }}
 complete -F _orchestrator orchestrator
 )",
-                     words);
+                     command_words, words);
 }
 
 }  // namespace orchestrator

@@ -11,6 +11,6 @@ namespace orchestrator {
 [[nodiscard]] std::optional<std::string> manual_page(std::string_view name, std::string_view version);
 
 // For bash.
-[[nodiscard]] std::string completion_script();
+[[nodiscard]] std::string completion_script(std::string_view command_words = "access-token");
 
 }  // namespace orchestrator

@@ -91,8 +91,7 @@ TEST_CASE("flags that start scripts carry are accepted") {
   CHECK(std::get<ServeCommand>(command).config_file == "a.json");
   CHECK_THAT(usage_error({"-noop", "http"}),
              Catch::StartsWith("-noop does not exist here, and without it dead masters"));
-  CHECK(usage_error({"-tag", "a", "http"}) ==
-        "-tag belongs to orchestrator-client: use orchestrator-client -c <command>");
+  CHECK(usage_error({"-tag", "a", "http"}) == "-tag needs a command: orchestrator -c <command>");
 }
 
 TEST_CASE("mistakes are named") {
@@ -101,18 +100,28 @@ TEST_CASE("mistakes are named") {
   CHECK(usage_error({"-debug=maybe", "http"}) == "-debug takes true or false, not 'maybe'");
   CHECK(usage_error({"htp"}) == "unknown word 'htp'; the server is started with: orchestrator http");
   CHECK(usage_error({"http", "now"}) == "unexpected 'now' after 'http'; flags come before the word");
-  CHECK(usage_error({"-c", "discover"}) == "-c belongs to orchestrator-client: use orchestrator-client -c <command>");
+  CHECK(usage_error({"-c", "recover", "-force=false"}) == "-force takes no value");
 }
 
-TEST_CASE("an access token is asked for with -c, as ever; other commands are the client's") {
+TEST_CASE("an access token is asked for with -c, as ever") {
   const auto command = parse({"-config", "a.json", "-c", "access-token", "-owner", "me"});
   CHECK(std::get<AccessTokenCommand>(command).config_file == "a.json");
   CHECK(std::get<AccessTokenCommand>(command).owner == "me");
   CHECK(std::holds_alternative<AccessTokenCommand>(parse({"cli", "-c", "access-token"})));
-  const std::string of_client = " belongs to orchestrator-client: use orchestrator-client -c <command>";
-  CHECK(usage_error({"-c", "access-token", "http"}) == "-c" + of_client);
-  CHECK(usage_error({"-owner", "me", "http"}) == "-owner" + of_client);
+  CHECK(usage_error({"-c", "access-token", "http"}) == "unexpected 'http' with -c");
+  CHECK(usage_error({"-owner", "me", "http"}) == "-owner needs a command: orchestrator -c <command>");
   CHECK(usage_error({"-c"}) == "-c needs a value");
+}
+
+TEST_CASE("the flags of a command become the client's options") {
+  const auto command = parse({"-config=a.json", "-c", "relocate", "-i", "db2", "--s=db3", "-statement", "-x", "-noop",
+                              "-force", "-debug", "cli"});
+  const auto& client = std::get<ClientCommand>(command);
+  CHECK(client.config_file == "a.json");
+  CHECK(client.name == "relocate");
+  CHECK(client.arguments == std::vector<std::string>{"-i", "db2", "-s", "db3", "-query", "-x", "-force", "-dry-run"});
+  CHECK(std::get<ClientCommand>(parse({"help", "relocate"})).arguments == std::vector<std::string>{"-help"});
+  CHECK(std::holds_alternative<DumpConfigurationCommand>(parse({"-c", "dump-config"})));
 }
 
 TEST_CASE("help, manual page and completion are asked for by flags, and help names every command and flag") {

@@ -2,6 +2,7 @@
 #include "client/answer.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/json.hpp>
 #include <cctype>
 #include <map>
@@ -14,6 +15,7 @@
 #include "client/pattern.hpp"
 #include "client/readiness.hpp"
 #include "client/recoveries.hpp"
+#include "client/report.hpp"
 #include "client/stores.hpp"
 
 namespace orchestrator::client {
@@ -57,15 +59,44 @@ std::string line_if_any(const std::string& text) {
 
 // A tab or a line end within a name would look like one between names.
 std::string field_between_tabs(const json::value& value, std::string_view name) {
-  std::string text = text_member(value, name);
+  std::string text = raw_text_of(member(value, name));
   const auto is_control = [](char letter) { return static_cast<unsigned char>(letter) < 0x20; };
   std::replace_if(text.begin(), text.end(), is_control, ' ');
-  return text;
+  return escaped(text);
 }
 
 std::string pool_line(const json::value& entry) {
   return field_between_tabs(entry, "ClusterName") + "\t" + field_between_tabs(entry, "ClusterAlias") + "\t" +
          field_between_tabs(entry, "Pool") + "\t" + key_text(entry);
+}
+
+std::string token_line(const json::value& token) {
+  std::string line = text_member(token, "Name");
+  for (const char* name : {"Role", "Clusters", "CreatedBy", "CreatedAt", "ExpiresAt"}) {
+    line += "\t" + text_member(token, name);
+  }
+  return line;
+}
+
+std::string resolved_lines(const json::value& cache) {
+  if (cache.is_null()) return {};
+  if (!cache.is_object()) stop_at_shape("an object was expected");
+  std::string lines;
+  for (const auto& entry : cache.get_object()) {
+    lines += escaped(entry.key()) + " " + text_member(entry.value(), "Object") + "\n";
+  }
+  return lines;
+}
+
+std::string unresolved_lines(const json::value& known) {
+  std::map<std::string, std::string> names;  // a host may have several instances
+  for (const json::value& instance : list_of(known)) {
+    const std::string name = text_member(instance, "UnresolvedHostname");
+    if (!name.empty()) names[text_member(member(instance, "Key"), "Hostname")] = name;
+  }
+  std::string lines;
+  for (const auto& [host, name] : names) lines += host + " " + name + "\n";
+  return lines;
 }
 
 constexpr int thread_stopped = 0;
@@ -92,10 +123,15 @@ std::string most_frequent(const json::array& list, std::string_view field) {
 }
 
 // The code, or the first structure warning when there is nothing else to say: the legacy line.
-std::string analysis_line(const json::value& finding) {
+// The server program lists all of them.
+std::string analysis_line(const json::value& finding, Dialect dialect) {
   std::string code = text_member(finding, "Analysis");
   const json::array& warnings = list_of(member(finding, "StructureAnalysis"));
   if (code == "NoProblem" && !warnings.empty()) code = text_of(warnings.front());
+  if (dialect == Dialect::server_program) {
+    const std::size_t first = member(finding, "Analysis") == "NoProblem" ? 1 : 0;
+    for (std::size_t at = first; at < warnings.size(); ++at) code += ", " + text_of(warnings[at]);
+  }
   return key_text(member(finding, "AnalyzedInstanceKey")) + " (cluster " +
          text_member(member(finding, "ClusterDetails"), "ClusterName") + "): " + code;
 }
@@ -135,7 +171,8 @@ std::string lines_of(const Command& command, const Options& options, const json:
       if (options.dry_run) return plan_lines(member(value, "Details"));
       return key_text(member(member(value, "Details"), "SuccessorKey")) + "\n";
     case Output::analysis:
-      return line_each(list_of(member(value, "Details")), analysis_line);
+      return line_each(list_of(member(value, "Details")),
+                       [&](const auto& finding) { return analysis_line(finding, options.dialect); });
     case Output::explanation:
       return explanation_lines(member(value, "Details"));
     case Output::recoveries:
@@ -155,12 +192,14 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::details_line_if_any:
       return line_if_any(text_member(value, "Details"));
     case Output::details_text:
+      return block_of(member(value, "Details")) + "\n";
     case Output::details_line:
       return text_member(value, "Details") + "\n";
     case Output::details_pairs:
       return line_each(list_of(member(value, "Details")),
                        [](const auto& pair) { return text_member(pair, "Key") + ":" + text_member(pair, "Value"); });
     case Output::key:
+    case Output::status:  // run() looks for this key in the tree
       return key_of(value) + "\n";
     case Output::keys:
       return line_each(list_of(value), key_of);
@@ -179,12 +218,15 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::master_key:
       return key_text(member(value, "MasterKey")) + "\n";
     case Output::field:
+      // A GTID set has a line for each source.
+      if (command.field == "GtidErrant") return block_of(member(value, command.field)) + "\n";
       return text_member(value, command.field) + "\n";
     case Output::field_of_each:
       return line_each(list_of(value), [&](const auto& element) { return text_member(element, command.field); });
     case Output::names_and_aliases:
-      return line_each(list_of(value), [](const auto& cluster) {
-        return text_member(cluster, "ClusterName") + "," + text_member(cluster, "ClusterAlias");
+      return line_each(list_of(value), [&](const auto& cluster) {
+        const char* separator = options.dialect == Dialect::client ? "," : "\t";
+        return text_member(cluster, "ClusterName") + separator + text_member(cluster, "ClusterAlias");
       });
     case Output::most_frequent_field:
       return most_frequent(list_of(value), command.field);
@@ -205,6 +247,19 @@ std::string lines_of(const Command& command, const Options& options, const json:
       return group_lines(value);
     case Output::message:
       return text_member(value, "Message") + "\n";
+    case Output::keys_replicating:
+      return keys_where(list_of(value), [](const auto& each) { return both_threads_are(each, thread_running); });
+    case Output::nodes:
+      return line_each(list_of(member(member(value, "Details"), "AvailableNodes")),
+                       [](const auto& node) { return text_member(node, "Hostname"); });
+    case Output::resolved_names:
+      return resolved_lines(member(value, "Details"));
+    case Output::unresolved_names:
+      return unresolved_lines(value);
+    case Output::tokens:
+      return line_each(list_of(member(value, "Details")), token_line);
+    case Output::report:
+      return report_lines(*command.operation, options, value);
   }
   return {};
 }
@@ -224,18 +279,29 @@ std::size_t length_of_kept_value(std::string_view message, std::size_t quote) {
   return is_literal || value.empty() || is_blank(value.front()) || is_blank(value.back()) ? value.size() + 2 : 0;
 }
 
+// Where the first SQL statement begins; npos when there is none.
+std::size_t start_of_statement(std::string_view message) {
+  constexpr std::array openings{"ALTER ",  "CHANGE ", "CREATE ", "DROP ", "GRANT ", "INSTALL ", "PURGE ", "RESET ",
+                                "REVOKE ", "SELECT ", "SET ",    "SHOW ", "START ", "STOP ",    "XA "};
+  std::size_t start = std::string_view::npos;
+  for (const char* opening : openings) start = std::min(start, message.find(opening));
+  return start;
+}
+
 // The message as shells have always seen it: blanks and line ends squeezed, and no single quotes but those around a
-// value that needs them.
+// value that needs them. From the first SQL statement on all quotes stay, so that it can be pasted.
 std::string one_line(std::string_view message) {
   std::string line;
   bool pending_blank = false;
+  const std::size_t statement = start_of_statement(message);
   for (std::size_t at = 0; at < message.size(); ++at) {
     if (is_blank(message[at])) {
       pending_blank = !line.empty();
       continue;
     }
-    const auto quoted = message[at] == '\'' ? length_of_kept_value(message, at) : 0;
-    if (message[at] == '\'' && quoted == 0) continue;
+    const bool is_loose_quote = message[at] == '\'' && at < statement;
+    const auto quoted = is_loose_quote ? length_of_kept_value(message, at) : 0;
+    if (is_loose_quote && quoted == 0) continue;
     if (pending_blank) line += ' ';
     pending_blank = false;
     std::string text(message.substr(at, std::max<std::size_t>(quoted, 1)));
@@ -243,7 +309,7 @@ std::string one_line(std::string_view message) {
     line += text;
     at += text.size() - 1;
   }
-  return line;
+  return escaped(line);
 }
 
 bool is_error_envelope(const json::value& value) {
@@ -253,19 +319,22 @@ bool is_error_envelope(const json::value& value) {
 }
 
 // A dry run that finds no successor is an error, too, and its details say why.
-std::string failure_output(const Options& options, const json::value& details) {
+std::string failure_output(const Command& command, const Options& options, const json::value& details) {
+  if (command.operation != nullptr && is_report(details))
+    return failed_report_lines(*command.operation, options, details);
   const json::object* object = details.if_object();
   const bool is_plan = options.dry_run && object != nullptr && object->contains("Verdicts");
   return is_plan ? plan_lines(details) : json::serialize(details) + "\n";
 }
 
-Failure server_failure(const Options& options, const json::value& envelope) {
+Failure server_failure(const Command& command, const Options& options, const json::value& envelope) {
   const json::object& object = envelope.get_object();
   const json::value* message = object.if_contains("Message");
   const json::value* details = object.if_contains("Details");
-  Failure failure{.message = message == nullptr ? std::string("error without a message") : one_line(text_of(*message)),
-                  .speaker = Speaker::server};
-  if (details != nullptr && !details->is_null()) failure.output = failure_output(options, *details);
+  Failure failure{
+      .message = message == nullptr ? std::string("error without a message") : one_line(raw_text_of(*message)),
+      .speaker = Speaker::server};
+  if (details != nullptr && !details->is_null()) failure.output = failure_output(command, options, *details);
   return failure;
 }
 
@@ -291,16 +360,32 @@ Result<std::string> raw(const HttpAnswer& answer, const json::value& value) {
 
 }  // namespace
 
-std::string warning_in(const Command& command, const HttpAnswer& answer) {
-  if (command.effect != Effect::recovers) return {};
+json::value json_of(const HttpAnswer& answer) {
   json::parse_options parsing;
   parsing.max_depth = deepest_json;
   parsing.allow_invalid_utf8 = true;
   boost::system::error_code error;
-  const json::value value = json::parse(answer.body, error, {}, parsing);
-  const json::value* message = value.is_object() ? value.get_object().if_contains("Message") : nullptr;
-  const std::string text = message != nullptr && message->is_string() ? text_of(*message) : std::string();
-  return text.find(", with errors: ") == std::string::npos ? std::string() : one_line(text);
+  return json::parse(answer.body, error, {}, parsing);
+}
+
+std::string warning_in(const Command& command, const HttpAnswer& answer) {
+  if (command.effect != Effect::recovers) return {};
+  const json::value value = json_of(answer);
+  const std::string text = raw_text_of(member_or_null(value, "Message"));
+  if (is_error_envelope(value) || text.find(", with errors: ") == std::string::npos) return {};
+  return one_line(text);
+}
+
+std::vector<std::string> notes_in(const Command& command, const Options& options, const HttpAnswer& answer) {
+  if (command.operation == nullptr) {
+    const std::string warning = warning_in(command, answer);
+    return warning.empty() ? std::vector<std::string>() : std::vector{warning};
+  }
+  try {
+    return report_notes(*command.operation, options, json_of(answer));
+  } catch (const Stop& stop) {
+    return {stop.failure.message};
+  }
 }
 
 Result<std::string> render(const Command& command, const Options& options, const HttpAnswer& answer) {
@@ -318,7 +403,7 @@ Result<std::string> render(const Command& command, const Options& options, const
   }
   if (command.output == Output::raw_json) return raw(answer, value);
   try {
-    if (is_error_envelope(value)) return server_failure(options, value);
+    if (is_error_envelope(value)) return server_failure(command, options, value);
     if (!is_success) return Failure{status_text(answer)};
     return lines_of(command, options, value);
   } catch (const Stop& stop) {

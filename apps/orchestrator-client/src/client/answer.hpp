@@ -1,8 +1,10 @@
 // From the server's answer to what the command prints.
 #pragma once
 
+#include <boost/json/fwd.hpp>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "client/commands.hpp"
 #include "client/failure.hpp"
@@ -25,5 +27,11 @@ Result<std::string> render(const Command& command, const Options& options, const
 
 // The server's message if a recovery succeeded and parts of it failed; "" otherwise.
 std::string warning_in(const Command& command, const HttpAnswer& answer);
+
+// What goes to standard error beside the result or the failure: that warning, and an operation's warnings and errors.
+std::vector<std::string> notes_in(const Command& command, const Options& options, const HttpAnswer& answer);
+
+// The body as JSON; null when it is none.
+boost::json::value json_of(const HttpAnswer& answer);
 
 }  // namespace orchestrator::client

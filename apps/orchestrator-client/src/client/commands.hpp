@@ -9,6 +9,10 @@
 #include "client/failure.hpp"
 #include "client/options.hpp"
 
+namespace topology::operations {
+struct OperationRow;
+}
+
 namespace orchestrator::client {
 
 // What a command prints on standard output, made of the server's answer.
@@ -52,6 +56,13 @@ enum class Output {
   group,                // the members of the group and its findings; a failure when one is an error
   backup,               // a line about the file that the answer was written to
   message,              // the answer's Message
+  keys_replicating,     // host:port of each instance whose replication threads both run
+  status,               // the bracket of the instance's line in its cluster's tree
+  nodes,                // host name of each node in the answer of health
+  resolved_names,       // each cached host name and what it resolves to
+  unresolved_names,     // each host that has a virtual name, and that name
+  tokens,               // the fields of each API token between tabs
+  report,               // what the operation's row says, or the plan of a dry run
 };
 
 enum class Effect {
@@ -70,19 +81,31 @@ struct Command {
   // {owner}, {reason}, {duration}, {rule}, {tag}, {pool}, {/pool}, {hostname}, {key} and {store} are the options of
   // that name;
   // {?cluster,pool} = those that are given, as a query; {destination} and {/destination} = host/port of -d; {?recovery}
-  // = --dry-run, --accept-data-loss and --force, as a query.
+  // = --dry-run, --accept-data-loss and --force, as a query. {seconds}, {binlog}, {coordinates}, {process}, {name} and
+  // {role} are options, too. {&x} continues a query with option x if it is given; {&text} = -q, else -pattern, one of
+  // which is required.
   std::string_view endpoint;
   Output output;
   std::string_view field;  // for the outputs that name a field
   std::string_view summary;
+  const topology::operations::OperationRow* operation = nullptr;  // set for Output::report
+
+  [[nodiscard]] bool has(std::string_view placeholder) const noexcept {
+    return endpoint.find(placeholder) != std::string_view::npos;
+  }
 };
 
 std::span<const Command> commands();
 
-// Commands of earlier releases that the server cannot carry out yet.
-std::span<const std::string_view> unavailable_commands();
+// A command of the Go release that is not supported, and what to do instead.
+struct UnavailableCommand {
+  std::string_view name;
+  std::string_view advice;
+};
+std::span<const UnavailableCommand> unavailable_commands();
 
-// Finds a command by name; `slave` in a name means `replica`. The failure of an unknown one names the nearest.
+// Finds a command by name or synonym; `slave` in a name means `replica`. The failure of an unknown one names the
+// nearest.
 Result<Command> find_command(std::string_view name);
 
 // The path that the command requests with these options, encoded. Fails when a needed option is missing or malformed,

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "client/json_access.hpp"
+#include "client/report.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -53,10 +54,7 @@ std::string step_lines(const json::value& plan) {
   const json::array& steps = list_of(member(plan, "Steps"));
   std::string lines = steps.empty() ? "" : "Steps:\n";
   for (const json::value& step : steps) {
-    const json::value& key = member(step, "Key");
-    lines += std::string(indent) + text_member(step, "Name") + (key.is_null() ? "" : " " + key_text(key));
-    const std::string message = text_member(step, "Message");
-    lines += (message.empty() ? "" : ": " + message) + "\n";
+    lines += std::string(indent) + step_line(step) + "\n";
   }
   return lines;
 }
@@ -107,7 +105,7 @@ std::string explanation_lines(const json::value& explanation) {
 
 std::string plan_lines(const json::value& plan) {
   std::string lines = "Dry run, nothing was changed: " + result_line(plan);
-  lines += candidate_lines(plan) + step_lines(plan);
+  lines += candidate_lines(plan) + step_lines(plan) + effect_lines(plan);
   const std::string blockers = blocker_lines(plan);
   return lines + (blockers.empty() ? "" : "It does not happen by itself:\n" + blockers);
 }

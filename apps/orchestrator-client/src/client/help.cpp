@@ -9,6 +9,7 @@
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
 #include "client/options.hpp"
+#include "client/report.hpp"
 #include "shared/manual_page.hpp"
 
 namespace orchestrator::client {
@@ -38,8 +39,17 @@ std::string cell(std::string_view text) {
   return result;
 }
 
-std::string_view output_text(Output output) {
-  switch (output) {
+std::string_view output_text(const Command& command) {
+  switch (command.output) {
+    case Output::report:
+      return describe_report(*command.operation);
+    case Output::status:
+      return "`[lag,status,version,...]`";
+    case Output::resolved_names:
+    case Output::unresolved_names:
+      return "`host name` lines";
+    case Output::tokens:
+      return "name, role, clusters, creator, creation and expiry time between tabs, a line each";
     case Output::help:
       return "options and commands";
     case Output::api_url:
@@ -67,6 +77,7 @@ std::string_view output_text(Output output) {
     case Output::details_line_if_any:
       return "`host:port` if so, else nothing (exit 0)";
     case Output::texts:
+    case Output::nodes:
       return "one line each";
     case Output::rules:
       return "`host:port rule` lines";
@@ -79,6 +90,7 @@ std::string_view output_text(Output output) {
     case Output::keys_matching:
     case Output::keys_broken:
     case Output::keys_lost:
+    case Output::keys_replicating:
       return "`host:port` lines";
     case Output::promoted_key:
     case Output::successor_key:
@@ -130,26 +142,28 @@ std::string argument_text(const Command& command) {
                                         Argument{"{pool}", "-l"},
                                         Argument{"{/pool}", "[-l]"},
                                         Argument{"{?cluster,pool}", "[-alias or -i] [-l]"},
-                                        Argument{"{hostname}", "-H"}};
+                                        Argument{"{hostname}", "-H"},
+                                        Argument{"{seconds}", "-S"},
+                                        Argument{"{binlog}", "-n"},
+                                        Argument{"{coordinates}", "-n"},
+                                        Argument{"{&binlog}", "[-n]"},
+                                        Argument{"{&query}", "[-q]"},
+                                        Argument{"{&text}", "-q"},
+                                        Argument{"{process}", "--process"},
+                                        Argument{"{&pattern}", "[-pattern]"},
+                                        Argument{"{key}", "--key"},
+                                        Argument{"{store}", "--store"},
+                                        Argument{"{name}", "--name"},
+                                        Argument{"{role}", "--role"},
+                                        Argument{"{&clusters}", "[--clusters]"},
+                                        Argument{"{&duration}", "[-u]"}};
   if (command.output == Output::keys_matching) return "-pattern or -i";
   std::string text;
   for (const auto& [placeholder, words] : arguments) {
-    if (command.endpoint.find(placeholder) == std::string_view::npos) continue;
+    if (!command.has(placeholder)) continue;
     text += (text.empty() ? "" : " ") + std::string(words);
   }
   return text;
-}
-
-// The options that scripts may go on giving.
-std::string accepted_options() {
-  std::string text = "Accepted for scripts, used by no command of this release:";
-  std::string_view separator = " ";
-  for (const OptionDescription& option : describe_options()) {
-    if (option.standing != Standing::accepted) continue;
-    text += std::string(separator) + "-" + option.letter + "/--" + std::string(option.name);
-    separator = ", ";
-  }
-  return text + ".";
 }
 
 constexpr std::string_view usage =
@@ -183,7 +197,33 @@ constexpr std::string_view page_head =
     "is\n"
     "  never sent twice. The whole command ends within `--timeout`.\n"
     "- Redirects are errors, and `http_proxy` and the like are not used.\n"
-    "- A password on the command line is overwritten as soon as it is read. The variables are the better place.\n\n"
+    "- A password on the command line is overwritten as soon as it is read. The variables are the better place.\n"
+    "- Control characters in the server's texts are printed as `\\n`, `\\t`, `\\r` or `\\xHH`; `-c api` prints exact "
+    "values.\n"
+    "- A command that changes something is refused before it is sent if it does not use a given `-i`, `-d`, `-alias`,\n"
+    "  `-pattern`, `--channel`, `--dry-run`, `--force` or `--accept-data-loss`. With both `-i` and `-alias`, the "
+    "instance\n"
+    "  must be in that cluster. Other unused options cause a warning; an unused `ORCHESTRATOR_INSTANCE` does not.\n\n"
+    "## Operations\n\n"
+    "The commands under \"Planned operations\" change or inspect MySQL servers, and take `--channel`.\n\n"
+    "- `--dry-run` changes nothing, and prints the statements and the resulting tree. `rejoin` prints them on "
+    "standard\n"
+    "  error, and the master on standard output.\n"
+    "- Warnings and the error of each replica go to standard error. If only some replicas were moved, they are "
+    "printed\n"
+    "  and the exit status is 1.\n"
+    "- After a second, the steps are shown on standard error if it is a terminal, or with `--progress`.\n"
+    "- A refused `rejoin` prints the transactions that only the old master has, as a JSON list.\n\n"
+    "## orchestrator -c\n\n"
+    "`orchestrator [-config FILE] -c COMMAND` runs the same commands with the flags and output of the Go binary. It "
+    "asks\n"
+    "the running server at the configuration's `ListenSocket` or `ListenAddress`, with `URLPrefix`, `UseSSL`,\n"
+    "`UseMutualTLS`, `HTTPAuthUser` and `HTTPAuthPassword`; the certificate of a server on the same machine is not\n"
+    "checked. Under `AuthenticationMethod` `token` or `proxy`, set `ORCHESTRATOR_TOKEN` or "
+    "`ORCHESTRATOR_AUTH_USER_HEADER`.\n\n"
+    "- Without `-i` and `-alias`, the instance is this machine. A list in `-i` runs the command for each instance.\n"
+    "- `-noop` is `--dry-run`, and `-statement` is `-q`. Errors are `TIME FATAL message` on standard error.\n"
+    "- `-c dump-config` prints the effective configuration with secrets redacted, and needs no server.\n\n"
     "## Settings file\n\n"
     "`/etc/profile.d/orchestrator-client.sh`, or the file that `ORCHESTRATOR_CLIENT_PROFILE` names, gives the "
     "variables\n"
@@ -199,28 +239,40 @@ constexpr std::string_view page_head =
     "cluster's name (the two differ only after a failover); `async-discover` prints the instance rather than `:null`;\n"
     "`-h` works; `recover` asks once, not twice; every part of a path is percent-encoded; IPv6 addresses work; a\n"
     "stray argument, an unknown option and a value that cannot be right are refused; `-c api` exits 1 for any HTTP\n"
-    "error status; nothing is sent twice; curl and jq are not needed.\n";
+    "error status; `restart-replica-statements` prints lines, not JSON;\n"
+    "nothing is sent twice; curl and jq are not needed.\n";
 
 }  // namespace
 
 std::string help_text() {
   constexpr std::size_t option_width = 30;
-  constexpr std::size_t command_width = 40;
-  constexpr std::size_t argument_width = 16;
   std::string text(usage);
   text += "\nOptions (long names with one dash or two):\n";
   for (const OptionDescription& option : describe_options()) {
-    if (option.standing == Standing::accepted) continue;
     text += "  " + padded(option_names(option), option_width) + " " + std::string(option.summary);
     if (!option.variable.empty()) text += " [" + std::string(option.variable) + "]";
     text += "\n";
   }
-  text += accepted_options() + "\n";
+  return text + command_list();
+}
+
+std::string help_text(const Command& command) {
+  std::string text = "Usage: orchestrator-client -c " + std::string(command.name);
+  if (const std::string arguments = argument_text(command); !arguments.empty()) text += " " + arguments;
+  if (command.has("{&channel}")) text += " [--channel]";
+  if (command.has("recovery}")) text += " [--dry-run] [--force] [--accept-data-loss]";
+  return text + "\n" + std::string(command.summary) + ".\nPrints " + std::string(output_text(command)) + ".\n";
+}
+
+std::string command_list() {
+  constexpr std::size_t command_width = 40;
+  constexpr std::size_t argument_width = 20;
+  std::string text;
   std::string_view section;
   for (const Command& command : commands()) {
     if (command.section != section) text += "\n" + std::string(command.section) + ":\n";
     section = command.section;
-    text += "  " + padded(command.name, command_width) + padded(argument_text(command), argument_width) +
+    text += "  " + padded(command.name, command_width) + padded(argument_text(command) + " ", argument_width) +
             std::string(command.summary) + "\n";
   }
   return text;
@@ -230,12 +282,11 @@ std::string reference_page() {
   std::string page(page_head);
   page += "\n## Options\n\n| option | variable | meaning |\n|---|---|---|\n";
   for (const OptionDescription& option : describe_options()) {
-    if (option.standing == Standing::accepted) continue;
     std::string names = option_names(option);
     names.erase(0, names.find_first_not_of(' '));
     page += "| `" + names + "` | " + std::string(option.variable) + " | " + cell(option.summary) + " |\n";
   }
-  page += "\n" + accepted_options() + "\n\n## Commands\n";
+  page += "\n## Commands\n";
   std::string_view section;
   for (const Command& command : commands()) {
     if (command.section != section) {
@@ -244,16 +295,14 @@ std::string reference_page() {
     }
     section = command.section;
     page += "| `" + std::string(command.name) + "` | " + argument_text(command) + " | " + cell(command.summary) +
-            " | " + std::string(output_text(command.output)) + " | " +
+            " | " + std::string(output_text(command)) + " | " +
             (command.endpoint.empty() ? std::string() : "`" + std::string(command.endpoint) + "`") + " |\n";
   }
-  page += "\n### Not available in this release\n\nThese commands of earlier releases end with a message and exit 1: ";
-  std::string_view separator;
-  for (const std::string_view name : unavailable_commands()) {
-    page += std::string(separator) + std::string(name);
-    separator = ", ";
+  page += "\n### Not available\n\nThese commands of the Go release end with a message and exit 1.\n\n";
+  for (const UnavailableCommand& command : unavailable_commands()) {
+    page += "- `" + std::string(command.name) + "`: " + std::string(command.advice) + ".\n";
   }
-  return page + ".\n";
+  return page;
 }
 
 std::string manual_page(std::string_view version) {
@@ -265,11 +314,9 @@ std::string manual_page(std::string_view version) {
   page.section("Options");
   page.paragraph("Long names take one dash or two, and may be shortened while they are unambiguous.");
   for (const OptionDescription& option : describe_options()) {
-    if (option.standing == Standing::accepted) continue;
     const std::string variable = option.variable.empty() ? "" : " [" + std::string(option.variable) + "]";
     page.entry(trimmed(option_names(option)), std::string(option.summary) + variable);
   }
-  page.paragraph(accepted_options());
   std::string_view section;
   for (const Command& command : commands()) {
     if (command.section != section) page.section(command.section);
@@ -306,8 +353,8 @@ Result<std::string> completion_script(std::string_view shell) {
          "  case $previous in\n"
          "    -c|-command|--command) " +
          offer(command_words.substr(1)) + "    -R|-promotion-rule|--promotion-rule) " +
-         offer("prefer neutral prefer_not must_not") +
-         "    -ca-file|--ca-file) compopt -o filenames; mapfile -t COMPREPLY < <(compgen -f -- \"$word\") ;;\n"
+         offer("prefer neutral prefer_not must_not") + "    -role|--role) " + offer("viewer operator admin") +
+         "    -*-file) compopt -o filenames; mapfile -t COMPREPLY < <(compgen -f -- \"$word\") ;;\n"
          "    *) " +
          offer("-c -i -alias" + option_words) +
          "  esac\n"

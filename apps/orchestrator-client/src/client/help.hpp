@@ -4,12 +4,19 @@
 #include <string>
 #include <string_view>
 
+#include "client/commands.hpp"
 #include "client/failure.hpp"
 
 namespace orchestrator::client {
 
 // What --help prints.
 std::string help_text();
+
+// What --help prints with -c.
+std::string help_text(const Command& command);
+
+// The list of commands by section.
+std::string command_list();
 
 // The reference page docs/reference/client-commands.md.
 std::string reference_page();

@@ -10,8 +10,10 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <exception>
+#include <fstream>
 #include <thread>
 
+#include "client/instance_argument.hpp"
 #include "net/http_connection.hpp"
 
 namespace orchestrator::client {
@@ -50,6 +52,7 @@ net::HttpRequest make_message(const HttpRequest& request, const Credentials& cre
   const std::string& user = own ? credentials.user : request.endpoint.user;
   const std::string& password = own ? credentials.password : request.endpoint.password;
   if (!user.empty()) message.set("Authorization", "Basic " + base64(user + ":" + password));
+  if (!credentials.token.empty()) message.set("Authorization", "Bearer " + credentials.token);
   if (!credentials.header.empty()) {
     const std::size_t colon = credentials.header.find(':');
     std::string_view value = std::string_view(credentials.header).substr(colon + 1);
@@ -111,6 +114,24 @@ asio::awaitable<void> exchange(Attempt& attempt, net::Deadline connect_deadline,
   }
 }
 
+// Errors never repeat the token.
+Result<std::string> api_token(const Options& options) {
+  std::string text = options.token;
+  if (!options.token_file.empty()) {
+    constexpr std::streamsize longest = 8192;
+    std::ifstream file(options.token_file, std::ios::binary);
+    text.resize(longest);
+    text.resize(static_cast<std::size_t>(file.read(text.data(), longest).gcount()));
+    if (trimmed(text).empty()) return Failure{"Cannot read a token from " + options.token_file};
+  }
+  const std::string_view token = trimmed(text);
+  if (std::ranges::any_of(token, [](char letter) { return letter <= ' ' || letter > '~'; })) {
+    const std::string place = options.token_file.empty() ? "ORCHESTRATOR_TOKEN" : options.token_file;
+    return Failure{"Invalid token in " + place + ": expected one word"};
+  }
+  return std::string(token);
+}
+
 std::string message_of(const std::exception_ptr& problem) {
   try {
     std::rethrow_exception(problem);
@@ -127,6 +148,7 @@ struct HttpClient::State {
   Credentials credentials;
   net::CertificateCheck check = net::CertificateCheck::required;
   std::shared_ptr<asio::ssl::context> tls;
+  std::string socket_path;
 
   // Ends when all requests have their outcome, or one has an answer that is enough.
   std::vector<HttpOutcome> ask(const std::vector<HttpRequest>& requests, net::Deadline connect_deadline,
@@ -134,7 +156,7 @@ struct HttpClient::State {
     std::vector<Attempt> attempts;
     for (const HttpRequest& request : requests) {
       const Endpoint& endpoint = request.endpoint;
-      net::HttpServer server{.address = {endpoint.host, endpoint.port}, .check = check};
+      net::HttpServer server{.address = {endpoint.host, endpoint.port}, .check = check, .socket_path = socket_path};
       if (endpoint.scheme == Scheme::https) server.tls = tls;
       attempts.push_back({std::move(server), make_message(request, credentials)});
     }
@@ -159,13 +181,23 @@ HttpClient::HttpClient(HttpClient&&) noexcept = default;
 HttpClient& HttpClient::operator=(HttpClient&&) noexcept = default;
 HttpClient::~HttpClient() = default;
 
-Result<HttpClient> HttpClient::create(Credentials credentials, CertificateCheck check, const std::string& ca_file) {
+Result<HttpClient> HttpClient::create(const Options& options) {
+  const auto token = api_token(options);
+  if (!token) return token.error();
+  if (options.cert_file.empty() && !options.key_file.empty()) return Failure{"Option --key-file needs --cert-file"};
   auto state = std::make_unique<State>();
-  state->credentials = std::move(credentials);
-  const bool verifies = check != CertificateCheck::skipped;
+  state->credentials = {options.user, options.password, options.header, *token};
+  state->socket_path = options.socket_path;
+  const bool verifies = options.certificate_check != CertificateCheck::skipped;
   if (!verifies) state->check = net::CertificateCheck::none;
-  auto tls = net::make_tls_context({.check = state->check, .ca_file = verifies ? ca_file : std::string()});
-  if (!tls) return Failure{"Cannot read certificates from " + ca_file + ": " + tls.error().code.message()};
+  auto tls = net::make_tls_context({.check = state->check,
+                                    .ca_file = verifies ? options.ca_file : std::string(),
+                                    .certificate_file = options.cert_file,
+                                    .key_file = options.key_file});
+  if (!tls) {
+    const std::string what = tls.error().file == net::TlsFileError::File::key ? "the private key" : "certificates";
+    return Failure{"Cannot read " + what + " from " + tls.error().path + ": " + tls.error().code.message()};
+  }
   state->tls = std::move(*tls);
   return HttpClient(std::move(state));
 }

@@ -19,6 +19,7 @@ struct Credentials {
   std::string user;  // basic authentication; empty means the endpoint's own, if it has one
   std::string password;
   std::string header;  // a complete header line; empty means none
+  std::string token;   // sent instead of user and password
 };
 
 struct HttpRequest {
@@ -44,8 +45,8 @@ class HttpClient {
  public:
   using Clock = std::chrono::steady_clock;
 
-  // Fails when the CA file cannot be read.
-  static Result<HttpClient> create(Credentials credentials, CertificateCheck check, const std::string& ca_file);
+  // With the credentials and TLS settings of the options. Fails when a file that they name cannot be used.
+  static Result<HttpClient> create(const Options& options);
   HttpClient(HttpClient&&) noexcept;
   HttpClient& operator=(HttpClient&&) noexcept;
   ~HttpClient();

@@ -28,7 +28,47 @@ const json::value& member(const json::value& value, std::string_view name) {
   return *found;
 }
 
+const json::value& member_or_null(const json::value& value, std::string_view name) {
+  static const json::value none;
+  const json::value* found = value.is_object() ? value.get_object().if_contains(name) : nullptr;
+  return found == nullptr ? none : *found;
+}
+
+std::string escaped(std::string_view text) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  const auto byte_at = [&](std::size_t at) { return at < text.size() ? static_cast<unsigned char>(text[at]) : 0U; };
+  // U+0080 to U+009F in UTF-8; some terminals obey them.
+  const auto is_c1 = [&](std::size_t at) { return byte_at(at) == 0xC2 && (byte_at(at + 1) & 0xE0U) == 0x80; };
+  std::string shown;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const unsigned byte = byte_at(at);
+    if (const auto named = std::string_view("\n\t\r").find(text[at]); named != std::string_view::npos) {
+      shown += {'\\', "ntr"[named]};
+    } else if (byte < 0x20 || byte == 0x7F || is_c1(at) || (at > 0 && is_c1(at - 1))) {
+      shown += {'\\', 'x', digits[byte >> 4U], digits[byte & 0x0FU]};
+    } else {
+      shown += text[at];
+    }
+  }
+  return shown;
+}
+
+std::string block_of(const json::value& value) {
+  const std::string raw = raw_text_of(value);
+  std::string_view rest = raw;
+  std::string block;
+  for (auto end = rest.find('\n'); end != std::string_view::npos; end = rest.find('\n')) {
+    block += escaped(rest.substr(0, end)) + "\n";
+    rest.remove_prefix(end + 1);
+  }
+  return block + escaped(rest);
+}
+
 std::string text_of(const json::value& value) {
+  return escaped(raw_text_of(value));
+}
+
+std::string raw_text_of(const json::value& value) {
   if (const json::string* text = value.if_string()) return std::string(*text);
   return json::serialize(value);
 }

@@ -17,10 +17,14 @@ enum class Secrecy { open, secret };
 // Stores a value and returns what is wrong with it, or nothing.
 using Store = std::optional<std::string> (*)(Options&, std::string_view);
 
+// A shortened name that fits an option of each rank means the first, so that adding an option breaks no script.
+enum class Rank { first, second };
+
 struct Row {
   OptionDescription description;
   Store store;
   Secrecy secrecy = Secrecy::open;
+  Rank rank = Rank::first;
 };
 
 template <auto member>
@@ -42,7 +46,23 @@ std::optional<std::string> turn_on(Options& options, std::string_view) {
   return std::nullopt;
 }
 
-std::optional<std::string> ignore(Options&, std::string_view) {
+std::optional<std::string> keep_instance(Options& options, std::string_view value) {
+  options.instance = trimmed(value);
+  options.is_instance_default = false;
+  return std::nullopt;
+}
+
+std::optional<std::string> keep_duration(Options& options, std::string_view value) {
+  options.duration = trimmed(value);
+  options.is_duration_given = true;
+  return std::nullopt;
+}
+
+template <auto member>
+std::optional<std::string> keep_number(Options& options, std::string_view value) {
+  value = trimmed(value);
+  if (value.find_first_not_of("0123456789") != std::string_view::npos) return "expected a whole number";
+  options.*member = value;
   return std::nullopt;
 }
 
@@ -58,6 +78,7 @@ std::optional<std::string> keep_user_and_password(Options& options, std::string_
   if (colon == std::string_view::npos || colon == 0) return "expected user:password";
   options.user = value.substr(0, colon);
   options.password = value.substr(colon + 1);
+  options.token.clear();  // the command line wins over the environment
   return std::nullopt;
 }
 
@@ -99,14 +120,15 @@ std::optional<std::string> skip_certificate_check(Options& options, std::string_
 // clang-format off
 constexpr std::array rows{
   Row{{'c', "command", "COMMAND", "", "What to do; see the commands"}, keep_name<&Options::command>},
-  Row{{'i', "instance", "HOST[:PORT]", "ORCHESTRATOR_INSTANCE", "The server, or any server of the cluster, or the text to search for"}, keep_name<&Options::instance>},
-  Row{{'d', "destination", "HOST[:PORT]", "", "The replica that is to take a failed server's place"}, keep_name<&Options::destination>},
+  Row{{'i', "instance", "HOST[:PORT]", "ORCHESTRATOR_INSTANCE", "The server, or any server of the cluster, or the text to search for"}, keep_instance},
+  Row{{'d', "destination", "HOST[:PORT]", "", "The new source of a move, or the replica to promote"}, keep_name<&Options::destination>},
+  Row{{'s', "sibling", "HOST[:PORT]", "", "The same as -d"}, keep_name<&Options::sibling>},
   Row{{'a', "alias", "ALIAS", "", "The cluster, by alias or name"}, keep_name<&Options::alias>},
-  Row{{'\0', "pattern", "PATTERN", "", "Regular expression for find; text for search"}, keep<&Options::pattern>},
+  Row{{'\0', "pattern", "PATTERN", "", "Regular expression for find, or that selects the replicas to move; text for search"}, keep<&Options::pattern>},
   Row{{'P', "path", "PATH", "", "The API path for -c api, sent as it is written"}, keep<&Options::path>},
   Row{{'o', "owner", "OWNER", "", "Who begins downtime or maintenance; the user that runs the client"}, keep<&Options::owner>},
   Row{{'r', "reason", "REASON", "", "Why downtime or maintenance begins, or a recovery is acknowledged"}, keep<&Options::reason>},
-  Row{{'u', "duration", "DURATION", "", "How long downtime lasts: a number with s, m, h, d or w; 10m"}, keep_name<&Options::duration>},
+  Row{{'u', "duration", "DURATION", "", "How long downtime (10m) or an API token lasts: a number with s, m, h, d or w"}, keep_duration},
   Row{{'R', "promotion-rule", "RULE", "", "prefer, neutral, prefer_not or must_not"}, keep_name<&Options::promotion_rule>},
   Row{{'t', "tag", "TAG", "", "name or name=value; for tagged also ~name and ~name=value, several separated by commas"}, keep<&Options::tag>},
   Row{{'l', "pool", "POOL", "", "Name of a pool of servers"}, keep_name<&Options::pool>},
@@ -114,24 +136,32 @@ constexpr std::array rows{
   Row{{'\0', "file", "FILE", "", "Where backup writes"}, keep<&Options::file>},
   Row{{'\0', "key", "KEY", "", "A key or a prefix in the key-value stores"}, keep_name<&Options::key>},
   Row{{'\0', "store", "STORE", "", "A key-value store or a Consul data center"}, keep_name<&Options::store>},
-  Row{{'\0', "dry-run", "", "", "Of recover, recover-lite and force-master-...: change nothing, print what would be done"}, turn_on<&Options::dry_run>},
-  Row{{'\0', "accept-data-loss", "", "", "Of the same: promote a replica even if transactions of the failed server are lost by it"}, turn_on<&Options::accept_data_loss>},
-  Row{{'\0', "force", "", "", "Of the same and of rejoin: override vetoes that lose no transaction, a failed fence included"}, turn_on<&Options::force>},
+  Row{{'q', "query", "TEXT", "", "A statement, or the text to find in the binary logs"}, keep<&Options::query>},
+  Row{{'n', "binlog", "FILE[:POSITION]", "", "A binary log, or coordinates in one"}, keep_name<&Options::binlog>},
+  Row{{'S', "seconds", "SECONDS", "", "The replication delay"}, keep_number<&Options::seconds>},
+  Row{{'\0', "process", "ID", "", "The session for kill-query"}, keep_number<&Options::process>, Secrecy::open, Rank::second},
+  Row{{'\0', "channel", "NAME", "", "The replication channel, on a replica that has several"}, keep<&Options::channel>, Secrecy::open, Rank::second},
+  Row{{'\0', "name", "NAME", "", "The name of an API token"}, keep_name<&Options::name>, Secrecy::open, Rank::second},
+  Row{{'\0', "role", "ROLE", "", "The role of an API token: viewer, operator or admin"}, keep_name<&Options::role>, Secrecy::open, Rank::second},
+  Row{{'\0', "clusters", "REGEX", "", "The clusters that an API token is limited to"}, keep<&Options::clusters>, Secrecy::open, Rank::second},
+  Row{{'\0', "dry-run", "", "", "For recoveries and operations: change nothing; print the statements and the resulting tree"}, turn_on<&Options::dry_run>},
+  Row{{'\0', "accept-data-loss", "", "", "For the same: continue even if transactions are lost"}, turn_on<&Options::accept_data_loss>},
+  Row{{'\0', "force", "", "", "For the same: override refusals that lose no transaction, a failed fence included"}, turn_on<&Options::force>},
+  Row{{'\0', "progress", "", "", "Show the steps of an operation that takes more than a second, even if standard error is not a terminal"}, turn_on<&Options::progress>, Secrecy::open, Rank::second},
   Row{{'D', "default-port", "PORT", "", "The port of a server given without one; 3306"}, keep_port},
   Row{{'U', "api", "URLS", "ORCHESTRATOR_API", "Where the API is: one URL, or several separated by blanks or commas, of which the leader is used; http://localhost:3000"}, keep<&Options::api>},
   Row{{'b', "auth", "USER:PASSWORD", "ORCHESTRATOR_AUTH_USER, ORCHESTRATOR_AUTH_PASSWORD", "Basic authentication; the variables keep the password out of the command line"}, keep_user_and_password, Secrecy::secret},
   Row{{'e', "headers-auth", "HEADER", "ORCHESTRATOR_AUTH_USER_HEADER", "A header line that names the user to an authenticating proxy, Name:user"}, keep_header, Secrecy::secret},
-  Row{{'\0', "timeout", "SECONDS", "ORCHESTRATOR_TIMEOUT", "The longest the whole command may take; 30, or 600 for one that recovers. Connecting gets at most 5 seconds of it"}, keep_timeout},
+  Row{{'\0', "token-file", "FILE", "ORCHESTRATOR_TOKEN", "A file that holds an API token; the variable holds the token itself. Replaces basic authentication"}, keep<&Options::token_file>, Secrecy::open, Rank::second},
+  Row{{'\0', "timeout", "SECONDS", "ORCHESTRATOR_TIMEOUT", "The longest the whole command may take; 30, or 600 for a recovery or an operation. Connecting gets at most 5 seconds of it"}, keep_timeout},
   Row{{'\0', "ca-file", "FILE", "ORCHESTRATOR_CA_FILE", "Certificates (PEM) that https servers are checked against, instead of the system's"}, keep<&Options::ca_file>},
+  Row{{'\0', "cert-file", "FILE", "ORCHESTRATOR_CERT_FILE", "The client certificate (PEM) for a server with UseMutualTLS"}, keep<&Options::cert_file>, Secrecy::open, Rank::second},
+  Row{{'\0', "key-file", "FILE", "ORCHESTRATOR_KEY_FILE", "Its private key (PEM, not encrypted), unless the certificate's file holds it"}, keep<&Options::key_file>, Secrecy::open, Rank::second},
   Row{{'\0', "insecure", "", "ORCHESTRATOR_INSECURE", "Do not check https certificates; the variable says 1 or true"}, skip_certificate_check},
-  Row{{'h', "help", "", "", "Print the options and the commands"}, turn_on<&Options::help>},
+  Row{{'h', "help", "", "", "Print the options and the commands; with -c, describe that command"}, turn_on<&Options::help>},
   Row{{'\0', "version", "", "", "Print the version"}, turn_on<&Options::version>},
   Row{{'\0', "completion", "SHELL", "", "Print a completion script; bash"}, keep<&Options::completion>},
   Row{{'\0', "manual", "", "", "Print the source of the manual page, for man -l -"}, turn_on<&Options::manual>},
-  Row{{'s', "sibling", "HOST[:PORT]", "", "", Standing::accepted}, ignore},
-  Row{{'q', "query", "QUERY", "", "", Standing::accepted}, ignore},
-  Row{{'n', "binlog", "BINLOG", "", "", Standing::accepted}, ignore},
-  Row{{'S', "seconds", "SECONDS", "", "", Standing::accepted}, ignore},
 };
 // clang-format on
 
@@ -144,16 +174,16 @@ const Row* find_by_letter(char letter) {
 
 // The row of that name, or the only one whose name begins so.
 const Row* find_by_name(std::string_view name) {
-  const Row* found = nullptr;
-  std::size_t matches = 0;
-  for (const Row& row : rows) {
-    if (row.description.name == name) return &row;
-    if (name.size() > 1 && row.description.name.starts_with(name)) {
-      found = &row;
-      ++matches;
-    }
+  const auto exact = std::ranges::find(rows, name, [](const Row& row) { return row.description.name; });
+  if (exact != rows.end()) return &*exact;
+  for (const Rank rank : {Rank::first, Rank::second}) {
+    const auto fits = [&](const Row& row) {
+      return row.rank == rank && name.size() > 1 && row.description.name.starts_with(name);
+    };
+    const auto matches = std::ranges::count_if(rows, fits);
+    if (matches > 0) return matches == 1 ? &*std::ranges::find_if(rows, fits) : nullptr;
   }
-  return matches == 1 ? found : nullptr;
+  return nullptr;
 }
 
 struct Match {
@@ -207,6 +237,10 @@ std::optional<Failure> read_environment(const Variables& environment, Options& o
   const auto get = [&](std::string_view name) { return variable_or(environment, name, ""); };
   options.api = variable_or(environment, "ORCHESTRATOR_API", options.api);
   options.instance = trimmed(get("ORCHESTRATOR_INSTANCE"));
+  options.is_instance_default = !options.instance.empty();
+  options.token = get("ORCHESTRATOR_TOKEN");
+  options.cert_file = get("ORCHESTRATOR_CERT_FILE");
+  options.key_file = get("ORCHESTRATOR_KEY_FILE");
   options.user = get("ORCHESTRATOR_AUTH_USER");
   options.password = get("ORCHESTRATOR_AUTH_PASSWORD");
   options.ca_file = get("ORCHESTRATOR_CA_FILE");
@@ -259,6 +293,10 @@ Result<Options> parse_options(std::span<const std::string> arguments, const Vari
     const std::string_view value = takes_value ? std::string_view(*match->value) : std::string_view();
     if (takes_value && is_secret(*match->row, value)) options.secret_arguments.push_back(at);
     if (auto failure = apply(*match->row, match->shown, value, options)) return *std::move(failure);
+  }
+  if (options.destination.empty()) options.destination = options.sibling;
+  if (!options.sibling.empty() && options.sibling != options.destination) {
+    return Failure{"Options -d and -s name different servers; give only one"};
   }
   return options;
 }

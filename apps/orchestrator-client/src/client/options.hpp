@@ -17,6 +17,9 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 
 enum class CertificateCheck { required, skipped };
 
+// Whose output is printed where the Go release's two programs differ.
+enum class Dialect { client, server_program };
+
 struct Options {
   std::string command = {};
   std::string instance = {};     // as the user wrote it; -i or ORCHESTRATOR_INSTANCE
@@ -34,16 +37,34 @@ struct Options {
   std::string file = {};
   std::string key = {};
   std::string store = {};
+  std::string sibling = {};  // -s; parse_options() copies it to destination
+  std::string query = {};
+  std::string binlog = {};
+  std::string seconds = {};
+  std::string process = {};
+  std::string channel = {};
+  std::string name = {};  // of an API token, like role and clusters
+  std::string role = {};
+  std::string clusters = {};
+  bool is_instance_default = false;  // instance does not come from the command line
+  bool is_duration_given = false;
   std::uint16_t default_port = 3306;
   std::string api = "http://localhost:3000";  // one URL or several, separated by blanks or commas
   std::string user = {};                      // basic authentication; empty means none
   std::string password = {};
   std::string header = {};  // a complete `Name: value` line; empty means none
+  std::string token = {};   // an API token; replaces basic authentication
+  std::string token_file = {};
+  std::string socket_path = {};  // a Unix socket to connect to instead of the API's host
   std::string ca_file = {};
+  std::string cert_file = {};
+  std::string key_file = {};
   CertificateCheck certificate_check = CertificateCheck::required;
-  bool dry_run = false;                                // of a recovery: say what it would do
-  bool accept_data_loss = false;                       // of a recovery
-  bool force = false;                                  // of a recovery
+  bool dry_run = false;
+  bool accept_data_loss = false;
+  bool force = false;
+  bool progress = false;
+  Dialect dialect = Dialect::client;
   std::chrono::milliseconds timeout{30000};            // for the whole command
   std::chrono::milliseconds recovery_timeout{600000};  // the same of a command that recovers, which waits for its hooks
   std::string completion = {};                         // the shell whose completion script is wanted
@@ -54,9 +75,6 @@ struct Options {
   std::vector<std::size_t> secret_arguments = {};
 };
 
-// Whether a command of this release looks at an option, or scripts may only go on giving it.
-enum class Standing { used, accepted };
-
 // One row of the option table, for help, the reference page and the completion.
 struct OptionDescription {
   char letter;                // '\0' when there is only the long name
@@ -64,7 +82,6 @@ struct OptionDescription {
   std::string_view value;     // what stands for the value in help; empty for a switch
   std::string_view variable;  // the environment variable that gives its default; may be empty
   std::string_view summary;
-  Standing standing = Standing::used;
 };
 std::vector<OptionDescription> describe_options();
 

@@ -2,6 +2,7 @@
 #include "client/run.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <thread>
 
 #include "client/answer.hpp"
@@ -9,7 +10,10 @@
 #include "client/endpoint.hpp"
 #include "client/help.hpp"
 #include "client/http.hpp"
+#include "client/instance_argument.hpp"
 #include "client/leader.hpp"
+#include "client/option_check.hpp"
+#include "client/progress.hpp"
 #include "client/shell_values.hpp"
 
 namespace orchestrator::client {
@@ -28,9 +32,10 @@ Failure no_such_path(const Endpoint& endpoint, std::string_view path) {
                  "' (404 Not Found): its release lacks that, or the URL is not that of its API"};
 }
 
-Failure explain(const Command& command, const Endpoint& endpoint, const HttpFailure& failure) {
+Failure explain(const Command& command, const Options& options, const Endpoint& endpoint, const HttpFailure& failure) {
   const bool unknown = command.effect != Effect::reads && failure.delivery == Delivery::maybe_sent;
-  return cannot_access(endpoint, failure.reason + (unknown ? "; whether the server did it is unknown" : ""));
+  const std::string socket = options.socket_path.empty() ? "" : options.socket_path + ": ";
+  return cannot_access(endpoint, socket + failure.reason + (unknown ? "; whether the server did it is unknown" : ""));
 }
 
 // The server changed nothing, because its group has no leader at the moment.
@@ -45,52 +50,108 @@ bool is_not_reached(const HttpOutcome& outcome) {
   return failure != nullptr && failure->delivery == Delivery::not_sent && failure->may_pass;
 }
 
-}  // namespace
-
-Result<std::string> run(const Options& options, const std::function<void(const std::string&)>& warn) {
-  if (!options.completion.empty()) return completion_script(options.completion);
-  if (options.manual) return manual_page(ORCHESTRATOR_VERSION);
-  if (options.version) return std::string(ORCHESTRATOR_VERSION) + "\n";
-  if (options.help) return help_text();
-  const auto command = find_command(options.command);
-  if (!command) return command.error();
-  if (command->output == Output::help) return help_text();
-  Options complete = options;
-  if (complete.owner.empty()) complete.owner = user_name();
-  const auto path = request_path(*command, complete);
-  if (!path) return path.error();
+Result<std::string> send(const Command& command, const Options& options, const std::string& path, const Warn& warn) {
   const auto endpoints = parse_endpoints(options.api);
   if (!endpoints) return endpoints.error();
-
   const auto start = HttpClient::Clock::now();
-  const bool takes_long = command->effect == Effect::recovers || command->output == Output::backup;
+  const bool takes_long =
+      command.effect == Effect::recovers || command.output == Output::backup || command.output == Output::report;
   const auto deadline = start + (takes_long ? options.recovery_timeout : options.timeout);
-  auto http =
-      HttpClient::create({options.user, options.password, options.header}, options.certificate_check, options.ca_file);
+  auto http = HttpClient::create(options);
   if (!http) return http.error();
+  const bool shows_progress = options.progress && warn && !options.dry_run && command.output == Output::report &&
+                              command.effect != Effect::reads;
   const auto give_up = std::min(deadline, start + election_limit);
   for (;;) {
     const auto leader = find_leader(*http, *endpoints, deadline);
     if (!leader) return leader.error();
-    if (command->output == Output::api_url) return display(*leader) + "\n";
+    if (command.output == Output::api_url) return display(*leader) + "\n";
 
+    std::optional<Progress> progress;
+    if (shows_progress) progress.emplace(options, *leader, warn);
+    const HttpRequest request{*leader, progress ? path + "&tag=" + progress->tag() : path};
     // Where there are others, one that goes away is not waited for.
     const std::chrono::milliseconds patience = endpoints->size() > 1 ? connect_limit_of_many : connect_limit;
-    const HttpOutcome outcome = http->get(HttpRequest{*leader, *path}, HttpClient::Clock::now() + patience, deadline);
+    const HttpOutcome outcome = http->get(request, HttpClient::Clock::now() + patience, deadline);
+    progress.reset();
     const auto next = HttpClient::Clock::now() + election_pause;
     const bool again = says_ask_again(outcome) || (endpoints->size() > 1 && is_not_reached(outcome));
     if (again && next < give_up) {
       std::this_thread::sleep_until(next);
       continue;
     }
-    if (const auto* failure = std::get_if<HttpFailure>(&outcome)) return explain(*command, *leader, *failure);
+    if (const auto* failure = std::get_if<HttpFailure>(&outcome)) return explain(command, options, *leader, *failure);
     const auto& answer = std::get<HttpAnswer>(outcome);
-    auto result = render(*command, options, answer);
-    if (const auto warning = warning_in(*command, answer); result && warn && !warning.empty()) warn(warning);
-    if (command->output == Output::backup && answer.status == 200) return result;  // the file failed, not the server
+    auto result = render(command, options, answer);
+    if (warn) std::ranges::for_each(notes_in(command, options, answer), warn);
+    if (command.output == Output::backup && answer.status == 200) return result;  // the file failed, not the server
     if (result || result.error().speaker == Speaker::server) return result;
-    return answer.status == 404 ? no_such_path(*leader, *path) : cannot_access(*leader, result.error().message);
+    return answer.status == 404 ? no_such_path(*leader, path) : cannot_access(*leader, result.error().message);
   }
+}
+
+// The output of a command that reads a cluster.
+Result<std::string> ask_about(std::string_view name, std::string_view cluster, Options options) {
+  options.alias = cluster;
+  const Command command = find_command(name).value();
+  const auto path = request_path(command, options);
+  return path ? send(command, options, *path, {}) : path.error();
+}
+
+// Fails unless the server says that the instance is in the cluster of -alias.
+std::optional<Failure> check_membership(const Command& command, const Options& options) {
+  std::string instance = options.instance;
+  if (const auto parsed = parse_instance(instance, options.default_port); parsed && command.has("{instance}")) {
+    instance = display_key(parsed->host, std::to_string(parsed->port));
+  }
+  const auto named = ask_about("which-cluster", options.alias, options);
+  const auto own = named ? ask_about("which-cluster", instance, options) : named;
+  if (!own) {
+    return Failure{"Cannot check that " + instance + " is in cluster " + options.alias + ": " + own.error().message +
+                   "; nothing was done"};
+  }
+  if (*own == *named) return std::nullopt;
+  return Failure{instance + " is in cluster " + std::string(trimmed(*own)) + ", not in " + options.alias +
+                 "; nothing was done"};
+}
+
+// The bracket at the end of the instance's line in the tree.
+Result<std::string> status_of(std::string_view key, const Options& options) {
+  const auto tree = ask_about("topology", key, options);
+  if (!tree) return tree.error();
+  for (std::size_t start = 0, end = 0; (end = tree->find('\n', start)) != std::string::npos; start = end + 1) {
+    const std::string line = " " + tree->substr(start, end - start);
+    const auto bracket = line.rfind(" [");
+    if (line.find(" " + std::string(key) + " ") < bracket && bracket != std::string::npos) {
+      return line.substr(bracket + 1) + "\n";
+    }
+  }
+  return Failure{std::string(key) + " is not in the tree of its cluster"};
+}
+
+}  // namespace
+
+Result<std::string> run(const Options& options, const Warn& warn) {
+  if (!options.completion.empty()) return completion_script(options.completion);
+  if (options.manual) return manual_page(ORCHESTRATOR_VERSION);
+  if (options.version) return std::string(ORCHESTRATOR_VERSION) + "\n";
+  const auto command = find_command(options.command);
+  if (command && command->output == Output::help) return help_text();
+  if (options.help) return command ? help_text(*command) : help_text();
+  if (!command) return command.error();
+  Options complete = options;
+  if (complete.owner.empty()) complete.owner = user_name();
+  const auto path = request_path(*command, complete);
+  if (!path) return path.error();
+  const auto checked = check_options(*command, options);
+  if (!checked) return checked.error();
+  if (warn) std::ranges::for_each(checked->warnings, warn);
+  if (checked->needs_membership_check) {
+    if (auto failure = check_membership(*command, options)) return *std::move(failure);
+  }
+  auto result = send(*command, options, *path, warn);
+  if (result && command->output == Output::status) return status_of(trimmed(*result), options);
+  return result;
 }
 
 }  // namespace orchestrator::client

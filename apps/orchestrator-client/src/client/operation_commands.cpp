@@ -1,0 +1,61 @@
+// Derives each operation's endpoint from its row.
+#include "client/operation_commands.hpp"
+
+#include <string>
+
+#include "topology/operations/table.hpp"
+
+namespace orchestrator::client {
+namespace {
+
+namespace operations = topology::operations;
+
+// The value's segments or parameter, around the beginning of the query.
+std::string value_and_query(const operations::OperationRow& row) {
+  using operations::Value;
+  const bool is_required = row.value == operations::Given::required;
+  switch (row.value_kind) {
+    case Value::none:
+      break;
+    case Value::seconds:
+      return "/{seconds}?report=true";
+    case Value::process:
+      return "/{process}?report=true";
+    case Value::coordinates:
+      return "/{coordinates}?report=true";
+    case Value::log:
+      return is_required ? "/{binlog}?report=true" : "?report=true{&binlog}";
+    case Value::statement:
+      return is_required ? "?report=true{&text}" : "?report=true{&query}";
+  }
+  return "?report=true";
+}
+
+std::string operation_endpoint(const operations::OperationRow& row) {
+  std::string endpoint(row.name);
+  endpoint += row.kind == operations::Kind::takeover ? "/{cluster}" : "/{instance}";
+  if (row.destination == operations::Given::required) endpoint += "/{destination}";
+  if (row.destination == operations::Given::optional) endpoint += "{/destination}";
+  endpoint += value_and_query(row) + "{&channel}";
+  if (row.scope == operations::Scope::replicas) endpoint += "{&pattern}";
+  if (row.changes_servers()) endpoint += "{&recovery}";
+  return endpoint;
+}
+
+}  // namespace
+
+std::vector<Command> operation_commands() {
+  static const std::vector<std::string> endpoints = [] {
+    std::vector<std::string> all;
+    for (const auto& row : operations::table) all.push_back(operation_endpoint(row));
+    return all;
+  }();
+  std::vector<Command> planned;
+  for (const auto& row : operations::table) {
+    planned.push_back({row.name, "Planned operations", row.changes_servers() ? Effect::recovers : Effect::reads,
+                       endpoints[planned.size()], Output::report, "", row.help, &row});
+  }
+  return planned;
+}
+
+}  // namespace orchestrator::client

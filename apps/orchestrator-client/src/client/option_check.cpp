@@ -1,0 +1,71 @@
+// Compares the given options with the placeholders of a command's endpoint.
+#include "client/option_check.hpp"
+
+#include <array>
+
+namespace orchestrator::client {
+namespace {
+
+struct OptionUse {
+  std::string_view option;
+  bool is_given;
+  bool is_used;
+  bool selects_target = false;
+};
+
+}  // namespace
+
+Result<OptionCheck> check_options(const Command& command, const Options& options) {
+  const bool changes = command.effect != Effect::reads;
+  const bool has_instance = !options.instance.empty() && !options.is_instance_default;
+  const bool has_alias = !options.alias.empty();
+  const bool takes_cluster = command.has("cluster}") || command.has("{?cluster,pool}");
+  const bool takes_alias = takes_cluster || command.has("{/alias");
+  const bool takes_instance = command.has("{instance}");
+  const bool searches = command.has("{search}") || command.output == Output::keys_matching;
+  OptionCheck check;
+  check.needs_membership_check = changes && has_alias && (takes_instance || (takes_alias && has_instance));
+  const bool uses_instance = takes_instance || command.has("{instances}") || (takes_cluster && !has_alias) ||
+                             (searches && options.pattern.empty());
+  const bool uses_pattern = searches || command.has("{&pattern}") || (command.has("{&text}") && options.query.empty());
+  const bool can_be_tried = command.has("recovery}");  // request_path() refuses these three for other changes
+  const std::array uses{
+      OptionUse{"-i", has_instance, uses_instance || check.needs_membership_check, true},
+      OptionUse{"-alias", has_alias, takes_alias || check.needs_membership_check, true},
+      OptionUse{options.sibling.empty() ? "-d" : "-s", !options.destination.empty(), command.has("destination}"), true},
+      OptionUse{"-pattern", !options.pattern.empty(), uses_pattern, true},
+      OptionUse{"--channel", !options.channel.empty(), command.has("{&channel}"), true},
+      OptionUse{"--dry-run", options.dry_run, can_be_tried},
+      OptionUse{"--force", options.force, can_be_tried},
+      OptionUse{"--accept-data-loss", options.accept_data_loss, can_be_tried},
+      OptionUse{"--path", !options.path.empty(), command.has("{path}")},
+      OptionUse{"--owner", !options.owner.empty(), command.has("{owner}")},
+      OptionUse{"--reason", !options.reason.empty(), command.has("{reason}")},
+      OptionUse{"--duration", options.is_duration_given, command.has("duration}")},
+      OptionUse{"--promotion-rule", !options.promotion_rule.empty(), command.has("{rule}")},
+      OptionUse{"--tag", !options.tag.empty(), command.has("{tag}")},
+      OptionUse{"--pool", !options.pool.empty(), command.has("pool}")},
+      OptionUse{"--hostname", !options.hostname.empty(), command.has("{hostname}")},
+      OptionUse{"--file", !options.file.empty(), command.output == Output::backup},
+      OptionUse{"--key", !options.key.empty(), command.has("{key}")},
+      OptionUse{"--store", !options.store.empty(), command.has("{store}")},
+      OptionUse{"--query", !options.query.empty(), command.has("{&query}") || command.has("{&text}")},
+      OptionUse{"--binlog", !options.binlog.empty(), command.has("binlog}") || command.has("{coordinates}")},
+      OptionUse{"--seconds", !options.seconds.empty(), command.has("{seconds}")},
+      OptionUse{"--process", !options.process.empty(), command.has("{process}")},
+      OptionUse{"--name", !options.name.empty(), command.has("{name}")},
+      OptionUse{"--role", !options.role.empty(), command.has("{role}")},
+      OptionUse{"--clusters", !options.clusters.empty(), command.has("{&clusters}")},
+  };
+  for (const OptionUse& use : uses) {
+    if (!use.is_given || use.is_used) continue;
+    const std::string text = "Command '" + std::string(command.name) + "' does not use " + std::string(use.option);
+    // The path of -c api is its whole target.
+    if (changes && use.selects_target && command.output != Output::raw_json)
+      return Failure{text + "; nothing was done"};
+    check.warnings.push_back(text + "; ignored");
+  }
+  return check;
+}
+
+}  // namespace orchestrator::client
