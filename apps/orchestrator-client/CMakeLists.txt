@@ -37,7 +37,7 @@ set_source_files_properties(src/client/run.cpp PROPERTIES
   COMPILE_DEFINITIONS "ORCHESTRATOR_VERSION=\"${PROJECT_VERSION}\"")
 
 # orchestrator -c COMMAND
-target_link_libraries(orchestrator PRIVATE orchestrator_client)
+target_link_libraries(orchestrator_server PRIVATE orchestrator_client)
 
 add_executable(orchestrator-client src/main.cpp)
 orchestrator_configure_target(orchestrator-client)

@@ -16,6 +16,7 @@
 #include "server/client_command.hpp"
 #include "server/command_line.hpp"
 #include "server/disaster_commands.hpp"
+#include "server/go_state.hpp"
 #include "server/local_access.hpp"
 #include "server/logging.hpp"
 #include "server/manual.hpp"
@@ -54,6 +55,15 @@ int execute(const ServeCommand& command) {
     return 1;
   }
   try {
+    const auto imported = import_go_state(*outcome.configuration);
+    if (!imported) {
+      say(stderr, early_log_line("cannot import the Go program's state: " + imported.error().message(), format));
+      return 1;
+    }
+    if (!imported->empty()) {
+      const Diagnostic note{.file = {}, .key = "SQLite3DataFile", .message = *imported};
+      say(stderr, early_log_lines({note}, format));
+    }
     return serve(command, std::move(*outcome.configuration), files);
   } catch (const std::exception& error) {
     say(stderr, early_log_line(error.what(), format));
@@ -64,8 +74,8 @@ int execute(const ServeCommand& command) {
 // What keeps a server with a configuration that can be used from starting all the same.
 bool has_usable_state(const Configuration& configuration) {
   const auto& backend = configuration.backend;
-  const auto examined =
-      backend.kind == BackendKind::sqlite ? state::examine_sqlite(backend.sqlite_file) : state::Result<void>();
+  const auto examined = backend.kind == BackendKind::sqlite ? state::examine_sqlite(sqlite_state_file(configuration))
+                                                            : state::Result<void>();
   if (!examined) {
     say(stdout, fmt::format("error: SQLite3DataFile: {}\n", examined.error().message()));
   }
@@ -81,13 +91,24 @@ int execute(const CheckConfigurationCommand& command) {
   return outcome.configuration && has_usable_state(*outcome.configuration) ? 0 : 1;
 }
 
+// The Go program's file is no fault when the state is kept beside it.
+doctor::Findings accepting_go_file(doctor::Findings findings, const Configuration& configuration) {
+  const std::string& named = configuration.backend.sqlite_file;
+  if (sqlite_state_file(configuration) == named) return findings;
+  if (const auto examined = state::examine_sqlite(named); !examined) {
+    std::erase_if(findings, [&](const doctor::Finding& each) { return each.message == examined.error().message(); });
+  }
+  return findings;
+}
+
 int execute(const DoctorCommand& command) {
   const auto outcome = load_for_this_machine(files_of(command.config_file));
   say(stderr, to_lines(outcome.diagnostics));
   if (!outcome.configuration) {
     return 1;
   }
-  const auto findings = doctor::examine(*outcome.configuration, program_version());
+  const auto findings =
+      accepting_go_file(doctor::examine(*outcome.configuration, program_version()), *outcome.configuration);
   say(stdout, doctor::report_of(findings));
   return doctor::is_well(findings) ? 0 : 1;
 }
@@ -98,7 +119,7 @@ int execute(const CheckStartCommand& command) {
   if (!outcome.configuration) {
     return 1;
   }
-  const auto findings = doctor::examine_start(*outcome.configuration);
+  const auto findings = accepting_go_file(doctor::examine_start(*outcome.configuration), *outcome.configuration);
   say(stdout, doctor::report_of(findings));
   return doctor::is_well(findings) ? 0 : 1;
 }

@@ -15,3 +15,8 @@ orchestrator_add_test(client_program_test LABELS e2e TIMEOUT 120
 add_dependencies(client_program_test orchestrator orchestrator-client)
 target_compile_definitions(client_program_test PRIVATE CLIENT_PROGRAM="$<TARGET_FILE:orchestrator-client>"
   SERVER_PROGRAM="$<TARGET_FILE:orchestrator>")
+
+# orchestrator -c without a server, and the Go program's state, on real servers.
+orchestrator_add_test(client_go_state_test LABELS e2e TIMEOUT 120 OWN_PROGRAM
+  SOURCES go_state_test.cpp
+  DEPENDS e2e_harness SQLiteCpp SQLite::SQLite3)

@@ -115,6 +115,13 @@ TEST_CASE("a recovery prints the successor, a dry run the plan", "[client]") {
   }
 }
 
+TEST_CASE("the dry run of a recovery ends with its statements and the resulting tree", "[client]") {
+  const std::string details = R"({"Statements":[{"Key":)" + std::string(db2) +
+                              R"(,"Statement":"STOP SLAVE"}],"Tree":"db2:3306\n",)" + plan(db2, "").substr(1);
+  CHECK_THAT(answered("recover", envelope("OK", details), {.dry_run = true}).value(),
+             Catch::EndsWith("Statements:\n  db2:3306: STOP SLAVE\nResulting topology:\ndb2:3306\n"));
+}
+
 TEST_CASE("a dry run without a successor fails and still says why", "[client]") {
   const auto failed =
       answered("recover", envelope("ERROR", plan("null", "they have diverged", blockers, "[]")), {.dry_run = true});

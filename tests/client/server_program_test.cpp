@@ -10,9 +10,10 @@ using namespace client_test;
 namespace {
 
 Finished from_cron(const HttpServer& server, std::vector<std::string> arguments) {
-  const TemporaryFile configuration(R"({"ListenAddress":":)" + std::to_string(server.port()) +
-                                    R"(","URLPrefix":"/orc","DefaultInstancePort":3307,"AuthenticationMethod":"basic",)"
-                                    R"("HTTPAuthUser":"dba","HTTPAuthPassword":"s3cret"})");
+  const TemporaryFile configuration(
+      R"({"ListenAddress":":)" + std::to_string(server.port()) +
+      R"(","URLPrefix":"/orc","SQLite3DataFile":":memory:","DefaultInstancePort":3307,"AuthenticationMethod":"basic",)"
+      R"("HTTPAuthUser":"dba","HTTPAuthPassword":"s3cret"})");
   arguments.insert(arguments.begin(), {"-config", configuration.path()});
   return run({.arguments = std::move(arguments), .environment = {"HOSTNAME=here"}, .executable = Executable::server});
 }

@@ -13,6 +13,7 @@
 #include "configuration/address.hpp"
 #include "group/damaged_log.hpp"
 #include "group/node_ports.hpp"
+#include "server/go_state.hpp"
 #include "server/state_access.hpp"
 #include "settings/group_settings.hpp"
 #include "state/mysql/mysql_settings.hpp"
@@ -26,7 +27,7 @@ using group::has_log;
 state::Result<std::unique_ptr<state::Database>> open_database(const Configuration& configuration,
                                                               const StateOwner& owner) {
   if (configuration.backend.kind == BackendKind::sqlite) {
-    return state::open_sqlite({.file = configuration.backend.sqlite_file});
+    return state::open_sqlite({.file = sqlite_state_file(configuration)});
   }
   return state::open_mysql(database_options(configuration, owner));
 }
@@ -66,7 +67,7 @@ state::Result<std::string> set_aside(const Configuration& configuration, const S
   const auto& settings = configuration.backend;
   switch (settings.kind) {
     case BackendKind::sqlite:
-      return set_file_aside(settings.sqlite_file);
+      return set_file_aside(sqlite_state_file(configuration));
     case BackendKind::mysql:
       return set_tables_aside(settings, database_options(configuration, owner));
   }
@@ -171,10 +172,13 @@ state::Result<std::unique_ptr<state::State>> open_state(const Configuration& con
     return opened;
   }
   if (!can_be_made_anew) {
-    return state::make_error(state::Errc::invalid_argument,
-                             fmt::format("{} has a state, but {} has no log of it; put that directory back, or remove "
-                                         "the state to begin without it",
-                                         backend_name(configuration.backend), log_folder.string()));
+    const bool is_file = configuration.backend.kind == BackendKind::sqlite;
+    return state::make_error(
+        state::Errc::invalid_argument,
+        fmt::format("{} has a state, but {} has no log of it; put that directory back, or remove "
+                    "the state to begin without it",
+                    is_file ? sqlite_state_file(configuration) : backend_name(configuration.backend),
+                    log_folder.string()));
   }
   opened->reset();
   return begin_anew(configuration, log_folder, owner, log_folder.string() + " has no log");

@@ -8,10 +8,12 @@
 #include <csignal>
 #include <cstdio>
 #include <ctime>
+#include <optional>
 
 #include "client/commands.hpp"
 #include "client/server_program.hpp"
 #include "configuration/address.hpp"
+#include "server/temporary_server.hpp"
 #include "settings/raft_addresses.hpp"
 
 namespace orchestrator {
@@ -47,13 +49,23 @@ bool is_local_host(const std::string& host) {
   return !addresses.empty() && std::ranges::all_of(addresses, network.is_own);
 }
 
+HostPort listening_address(const Configuration& configuration) {
+  HostPort address = parse_listen_address(configuration.http.listen_address).value_or(HostPort{"", 3000});
+  const bool is_everywhere = address.host.empty() || address.host == "0.0.0.0" || address.host == "::";
+  if (is_everywhere || !configuration.http.listen_socket.empty()) address.host = "127.0.0.1";
+  return address;
+}
+
+bool needs_temporary_server(const Configuration& configuration) {
+  const HostPort address = listening_address(configuration);
+  return !configuration.raft.enabled && is_local_host(address.host) &&
+         is_nobody_listening(configuration, address.host, address.port);
+}
+
 client::Options pointed_at_server(client::Options options, const Configuration& configuration) {
   const auto& tls = configuration.api_tls;
-  HostPort address = parse_listen_address(configuration.http.listen_address).value_or(HostPort{"", 3000});
+  const HostPort address = listening_address(configuration);
   options.socket_path = configuration.http.listen_socket;
-  if (address.host.empty() || address.host == "0.0.0.0" || address.host == "::" || !options.socket_path.empty()) {
-    address.host = "127.0.0.1";
-  }
   const bool is_secure = tls.use_ssl && options.socket_path.empty();
   const std::string authority = options.socket_path.empty() ? to_text(address) : "localhost";
   options.api = (is_secure ? "https://" : "http://") + authority + configuration.http.url_prefix + "/api";
@@ -74,19 +86,24 @@ client::Options pointed_at_server(client::Options options, const Configuration& 
 
 }  // namespace
 
-int run_client_command(const ClientCommand& command, const ConfigurationFiles& files) {
+int run_client_command(const ClientCommand& command, const ConfigurationFiles& files) try {
   std::signal(SIGPIPE, SIG_IGN);
   auto options = client::parse_options(command.arguments, credential_variables());
   if (!options) return fatal(options.error().message);
   options->command = command.name;
   options->progress = isatty(STDERR_FILENO) != 0;
-  if (!options->help && command.name != "help") {
-    const auto outcome = load_configuration(files, process_environment());
+  std::optional<TemporaryServer> temporary;
+  if (!options->help && command.name != "help" && client::find_command(command.name)) {
+    auto outcome = load_configuration(files, process_environment());
     if (!outcome.configuration) {
       std::fputs(to_lines(outcome.diagnostics).c_str(), stderr);
       return fatal("the configuration cannot be used");
     }
+    if (needs_temporary_server(*outcome.configuration)) {
+      outcome.configuration->http.listen_socket = temporary.emplace(*outcome.configuration, files).socket();
+    }
     *options = pointed_at_server(*options, *outcome.configuration);
+    if (temporary) client::probe_instances_for(*options);
   }
   const auto result = client::run_as_server_program(*options, [](const std::string& text) { log_line("INFO", text); });
   const std::string& output = result ? *result : result.error().output;
@@ -94,6 +111,8 @@ int run_client_command(const ClientCommand& command, const ConfigurationFiles& f
     return fatal("cannot write the result");
   }
   return result ? 0 : fatal(result.error().message);
+} catch (const std::exception& error) {
+  return fatal(error.what());
 }
 
 std::string command_names() {

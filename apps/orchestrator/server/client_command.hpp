@@ -8,7 +8,8 @@
 
 namespace orchestrator {
 
-// Prints the result and returns the exit status. Blocks like client::run().
+// Prints the result and returns the exit status. Blocks like client::run(). If no server runs and Raft is off,
+// a TemporaryServer answers, so call it before any thread is started.
 [[nodiscard]] int run_client_command(const ClientCommand& command, const ConfigurationFiles& files);
 
 // What may follow -c, separated by spaces.

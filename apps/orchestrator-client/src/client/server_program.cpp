@@ -2,6 +2,7 @@
 #include "client/server_program.hpp"
 
 #include <algorithm>
+#include <future>
 #include <vector>
 
 #include "client/answer.hpp"
@@ -9,6 +10,7 @@
 #include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
 #include "client/shell_values.hpp"
+#include "client/uri.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -79,6 +81,28 @@ Result<std::string> run_once(const Command& command, const Options& options, con
 }
 
 }  // namespace
+
+void probe_instances_for(const Options& options) {
+  const auto ask = [&options](const char* command, const std::string& path) {
+    Options question = options;
+    question.command = command;
+    question.path = path;
+    question.dry_run = question.force = question.accept_data_loss = false;
+    return run(question);
+  };
+  auto known = ask("which-cluster-instances", "");
+  if (!known) known = ask("all-instances", "");
+  if (!known) return;
+  constexpr std::size_t at_once = 32;
+  std::vector<std::future<Result<std::string>>> probes;
+  for (const std::string& key : words_of(*known, "\n")) {
+    const auto instance = parse_instance(key, options.default_port);
+    if (!instance) continue;
+    if (probes.size() == at_once) probes.clear();  // waits for them
+    const auto path = "refresh/" + percent_encode(instance->host) + "/" + std::to_string(instance->port);
+    probes.push_back(std::async(std::launch::async, ask, "api", path));
+  }
+}
 
 Result<std::string> run_as_server_program(Options options, const Warn& warn) {
   options.dialect = Dialect::server_program;
