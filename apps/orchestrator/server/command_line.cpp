@@ -245,6 +245,10 @@ std::optional<CommandLine> command_of_flags(const Parsed& parsed) {
   const auto& config_file = parsed.serve.config_file;
   if (parsed.command.empty()) {
     if (parsed.words.size() == 2 && parsed.words.front() == "help") {
+      const auto is_it = [&](const CommandDescription& own) {
+        return own.name == parsed.words[1] || own.name == fmt::format("-c {}", parsed.words[1]);
+      };
+      if (std::ranges::any_of(commands, is_it)) return HelpCommand{};
       return ClientCommand{config_file, std::string(parsed.words[1]), {"-help"}};
     }
     if (parsed.command_flags.empty()) return std::nullopt;

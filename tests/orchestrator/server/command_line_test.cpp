@@ -61,6 +61,7 @@ TEST_CASE("no arguments, -help and help ask for help") {
   CHECK(std::holds_alternative<HelpCommand>(parse({"--help"})));
   CHECK(std::holds_alternative<HelpCommand>(parse({"-h"})));
   CHECK(std::holds_alternative<HelpCommand>(parse({"help"})));
+  CHECK(std::holds_alternative<HelpCommand>(parse({"help", "http"})));
 }
 
 TEST_CASE("check-config keeps the file") {
