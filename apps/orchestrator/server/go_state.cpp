@@ -66,7 +66,7 @@ state::Result<void> write_imported(const Configuration& configuration, const std
 std::string sqlite_state_file(const Configuration& configuration) {
   const std::string& named = configuration.backend.sqlite_file;
   if (configuration.backend.kind != BackendKind::sqlite || named == ":memory:") return named;
-  const std::string beside = named + ".state";
+  std::string beside = named + ".state";
   std::error_code ignored;
   // Once it exists, the Go program's file may be deleted.
   if (std::filesystem::exists(beside, ignored) && !std::filesystem::exists(named, ignored)) return beside;
