@@ -86,7 +86,7 @@ function(orchestrator_add_version_runs vendor)
   endforeach()
 endfunction()
 
-foreach(part IN ITEMS net sandbox topology topology/mysql topology/discovery topology/analysis topology/detection topology/control topology/recovery topology/rejoin topology/workflow kvstore consensus conformance mutants long orchestrator orchestrator/server orchestrator/leader orchestrator/settings orchestrator/hooks orchestrator/recovery client web e2e e2e/detection e2e/publishing e2e/fencing e2e/groups e2e/health orchestrator/service package fuzz consumer docs lint)
+foreach(part IN ITEMS net sandbox topology topology/mysql topology/discovery topology/analysis topology/detection topology/control topology/recovery topology/rejoin topology/operations topology/workflow kvstore consensus conformance mutants long orchestrator orchestrator/server orchestrator/leader orchestrator/settings orchestrator/hooks orchestrator/recovery client web e2e e2e/detection e2e/publishing e2e/fencing e2e/groups e2e/health orchestrator/service package fuzz consumer docs lint)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
   endif()

@@ -106,7 +106,11 @@ std::optional<bool> is_in_effect(const Change& change, const ServerState& state)
           [&](const SemiSyncReplica& replica) -> Known { return semi_sync.replica_enabled == replica.enabled; },
           [&](const SetEventScheduler& set) -> Known { return state.event_scheduler == set.enabled; },
           [&](const InjectEmpty& inject) -> Known { return state.executed.contains(inject.transactions); },
-          [&](const ResetGtids& reset) -> Known { return state.purged == reset.executed; },
+          [&](const ResetGtids& reset) -> Known {
+            const auto applies = [](const ReplicationChannel& each) { return is_started(each.sql_thread); };
+            return state.purged == reset.executed &&
+                   (state.executed == reset.executed || std::ranges::any_of(state.channels, applies));
+          },
           [](const auto&) { return Known(); }},
       change);
 }

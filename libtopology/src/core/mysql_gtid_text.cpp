@@ -14,6 +14,12 @@ namespace {
 
 constexpr std::size_t max_tag_length = 32;
 
+bool is_blank(char letter) noexcept {
+  return letter == ' ' || (letter >= '\t' && letter <= '\r');
+}
+bool is_digit(char letter) noexcept {
+  return letter >= '0' && letter <= '9';
+}
 bool is_hex(char letter) noexcept {
   return is_digit(letter) || (lower_case(letter) >= 'a' && lower_case(letter) <= 'f');
 }

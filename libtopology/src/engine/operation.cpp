@@ -9,6 +9,14 @@ namespace topology::operations {
 
 using Task = boost::asio::awaitable<void>;
 
+namespace {
+
+Task try_to_read(Server& server) {
+  [[maybe_unused]] const auto done = co_await server.read();
+}
+
+}  // namespace
+
 std::string text_of(const Error& error) {
   const bool says_all = error.code == Errc::unsupported || error.code == Errc::invalid_argument ||
                         error.code == Errc::canceled || error.code == Errc::query_failed ||
@@ -64,10 +72,9 @@ std::vector<Server*> Operation::replicas_of(const InstanceKey& master) {
 }
 
 Task Operation::read_all(std::vector<Server*> servers) {
-  const auto read = [](Server& server) -> Task { [[maybe_unused]] const auto done = co_await server.read(); };
   std::vector<Task> tasks;
   for (auto* each : servers) {
-    tasks.push_back(read(*each));
+    tasks.push_back(try_to_read(*each));
   }
   return recovery::run_all(std::move(tasks));
 }
@@ -119,8 +126,22 @@ Done Operation::check_relay_log(Server& server, const mysql::Change& change) {
       server.key(), holders.back()->key());
 }
 
+// After a lost connection it is sent once more, unless a repetition could have another effect.
 Done Operation::change(Server& server, mysql::Change change, Repetition repetition,
                        std::optional<Clock::time_point> deadline) {
+  const bool is_repeatable =
+      !std::holds_alternative<mysql::LockCommits>(change) && !std::holds_alternative<mysql::ApplyUntil>(change) &&
+      !std::holds_alternative<mysql::KillQuery>(change) && !std::holds_alternative<mysql::FlushLogs>(change);
+  auto done = co_await change_once(server, change, repetition, deadline);
+  if (!done && done.error().code == Errc::connection_lost && is_repeatable && server.is_read() &&
+      !server.has_restarted()) {
+    done = co_await change_once(server, std::move(change), repetition, deadline);
+  }
+  co_return done;
+}
+
+Done Operation::change_once(Server& server, mysql::Change change, Repetition repetition,
+                            std::optional<Clock::time_point> deadline) {
   // Coordinates and credentials of a source cannot be compared.
   const bool is_comparable = repetition == Repetition::again || !std::holds_alternative<mysql::SourceChange>(change);
   if (is_comparable && is_in_effect(change, server.state) == true) {
@@ -221,6 +242,8 @@ Done Operation::commit(Server& server, Changes changes) {
   }
   if (!done && !is_retryable(done.error()) && !is_left) {
     pending = std::move(undo);
+  } else if (!done) {
+    has_committed_ = true;  // what is pending is finished later
   }
   co_return done;
 }
@@ -282,6 +305,7 @@ Done Operation::settle(Server& server) {
     if (!done && (is_left || is_retryable(done.error()))) {
       break;
     }
+    has_committed_ = has_committed_ || !done;  // it is not as it was
     // The applier must not start on a server whose executed GTIDs are incomplete.
     const bool is_essential = !done && std::holds_alternative<mysql::ResetGtids>(pending.front());
     pending.erase(pending.begin(), is_essential ? pending.end() : pending.begin() + 1);
@@ -323,7 +347,8 @@ Done Operation::save() {
   while (is_saving_) {
     co_await wait_on(saved_);
   }
-  if (!ports.save) {
+  // The journal of an operation that is left belongs to whoever resumes it.
+  if (!ports.save || is_left) {
     co_return Result<void>();
   }
   OperationJournal journal{request, {}, takeover};

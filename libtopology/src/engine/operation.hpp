@@ -79,6 +79,8 @@ class Operation {
   enum class Repetition { first, again };
   [[nodiscard]] Done change(Server& server, mysql::Change change, Repetition repetition,
                             std::optional<Clock::time_point> deadline);
+  [[nodiscard]] Done change_once(Server& server, mysql::Change change, Repetition repetition,
+                                 std::optional<Clock::time_point> deadline);
   [[nodiscard]] Done check_relay_log(Server& server, const mysql::Change& change);
   [[nodiscard]] Done check_lease();
   [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,

@@ -111,6 +111,10 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
     return now == nullptr || !is_started(now->io_thread) || has_failed(*now) ||
            (now->io_thread == ThreadState::running && !now->read_coordinates.empty());
   };
+  // The model connects a receiver only to a server that it has.
+  if (const auto* now = replica.state.channel(channel); now != nullptr && replica.connect_options().model) {
+    [[maybe_unused]] const auto read = co_await operation.source_of(*now).read();
+  }
   const auto deadline = Clock::now() + operation.options.start_timeout;
   const auto decided = co_await await_state(operation, replica, std::move(is_decided), deadline);
   auto done = decided ? Result<void>() : Result<void>(decided.error());

@@ -165,6 +165,7 @@ void ServerModel::replicate() {
   for (std::size_t pass = 0; pass < std::min<std::size_t>(servers.size(), 8); ++pass) {
     for (auto& [key, server] : servers) {
       server.state.semi_sync.master_clients = 0;
+      server.state.semi_sync.replica_status = server.state.semi_sync.replica_status && !server.state.channels.empty();
     }
     for (auto& [key, server] : servers) {
       for (auto& channel : server.state.channels) {

@@ -100,8 +100,11 @@ boost::asio::awaitable<Result<Method>> Mover::choose_method(const Move& move) {
   if (!master.is_read()) {
     [[maybe_unused]] const auto read = co_await master.read();
   }
-  const bool is_sibling = channel_from(operation_, target_, master) != nullptr;
-  const bool is_above = master.is_read() && channel_from(operation_, master, target_) != nullptr;
+  // In a ring a writable server logs its own transactions before its source does, so its sample would not match.
+  const bool feeds_master = master.is_read() && channel_from(operation_, master, target_) != nullptr;
+  const bool is_sibling =
+      channel_from(operation_, target_, master) != nullptr && (by_gtid || !feeds_master || target_.state.read_only);
+  const bool is_above = feeds_master && (by_gtid || master.state.read_only || !is_below(master));
   const bool may_match = has_markers && wanted != Variant::position;
   // Without their master, siblings cannot be brought to the same position.
   if (is_above || (is_sibling && (master.is_read() || !may_match))) {
@@ -109,6 +112,9 @@ boost::asio::awaitable<Result<Method>> Mover::choose_method(const Move& move) {
   }
   if (may_match) {
     co_return Method::pseudo_gtid;
+  }
+  if (feeds_master) {
+    co_return refusal("that and its master are both writable co-masters; make one of them read-only first");
   }
   co_return refusal("that is neither a sibling nor its master's master{}",
                     wanted == Variant::position
@@ -389,7 +395,7 @@ Done switch_source(Operation& operation, Server& replica, mysql::SourceChange ch
   if (done && is_verified) {
     done = co_await verify_receiving(operation, replica, before.name);
   }
-  if (done && !can_return) {
+  if (done && !can_return && is_started(before.sql_thread)) {
     auto start = mysql::start_as_before(before);
     done = co_await operation.commit(replica, std::move(start));
   }
@@ -404,7 +410,7 @@ Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel chan
     done = co_await operation.apply(replica, std::move(stop));
     const auto* now = replica.state.channel(channel.name);
     auto retrieved = TransactionSet::parse(Flavour::mariadb, now == nullptr ? "" : now->retrieved_gtid_set);
-    if (done && retrieved && !target.state.executed.contains(*retrieved)) {
+    if (done && retrieved && !transactions_of(target).contains(*retrieved)) {
       Target passed(std::move(*retrieved));
       const auto deadline = Clock::now() + operation.options.catch_up_timeout;
       done = co_await wait_until_applied(operation, target, std::move(passed), deadline);

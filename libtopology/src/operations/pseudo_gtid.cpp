@@ -116,7 +116,7 @@ boost::asio::awaitable<Result<Marker>> find_last_marker(ServerControl& server, L
       }
       const auto digest = digests.next(event);
       if (settings.is_marker(event.info)) {
-        marker = {{*file, event.position, end.coordinates.type}, event.info, {}};
+        marker = {{*file, event.position, end.coordinates.type}, event.info, {}, end.own_server_id};
       } else if (digest && event.server_id != end.own_server_id) {
         marker.following.push_back(*digest);
       }
@@ -152,7 +152,7 @@ boost::asio::awaitable<Result<BinlogCoordinates>> match_marker(ServerControl& ta
   auto at = std::ssize(*files) - 1;
   const std::function<bool(const LogEvent&)> visit = [&](const LogEvent& event) {
     const auto digest = digests.next(event);
-    if (reached.empty() ? event.info.starts_with(text) : digest.has_value()) {
+    if (reached.empty() ? event.info.starts_with(text) : digest && event.server_id != marker.own_server_id) {
       differs = !reached.empty() && *digest != marker.following[matched++];
       reached = {(*files)[static_cast<std::size_t>(at)], differs ? event.position : event.end};
     }

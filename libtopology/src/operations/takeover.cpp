@@ -54,7 +54,11 @@ class Takeover {
  private:
   Done read_position();
   Done close();
-  Done attach_as_acker();
+  Done attach_as_acker(BinlogCoordinates start);
+  [[nodiscard]] bool connects_before_lock() const {
+    return setup_.old_master_acknowledges && !plan_.by_gtid && master_.state.version.is_mariadb() &&
+           master_.state.channels.size() <= (master_.state.channel(plan_.channel) == nullptr ? 0U : 1U);
+  }
   Done await_ackers();
   Done confirm_closed();
   [[nodiscard]] Target position() const {
@@ -98,7 +102,7 @@ Done Takeover::read_position() {
   const auto position = co_await master_.ask(&ServerControl::read_log_position);
   const auto read = co_await master_.read();
   plan_.final_position = position ? *position : BinlogCoordinates();
-  plan_.final_transactions = master_.state.executed;
+  plan_.final_transactions = transactions_of(master_);
   co_return position ? read : position.error();
 }
 
@@ -124,19 +128,28 @@ Done Takeover::catch_up() {
 }
 
 // Other writers queue behind a waiting read-only, so it gets about a second, the least that MySQL allows. MariaDB
-// cannot demote a master under the lock.
+// cannot demote a master under the lock, nor connect a receiver by file and position: that one starts before, and skips
+// its server's own transactions in the candidate's log.
 Done Takeover::close() {
   const auto begun = Clock::now();
-  const auto limit = std::min(deadline_, begun + 1200ms);
+  const auto limit = std::min(deadline_, begun + std::max(1200ms, operation_.options.window_timeout / 4));
   const bool attaches = setup_.old_master_acknowledges && plan_.by_gtid;
   Changes changes{SetWriteAccess{WriteAccess::super_read_only}};
   if (attaches) {
     changes.emplace_back(setup_.attachment);
   }
-  if (setup_.needs_lock) {
-    changes.emplace_back(mysql::LockCommits());
-  }
   auto done = co_await operation_.apply(master_, std::move(changes), limit);
+  if (done && connects_before_lock()) {
+    const auto start = co_await candidate_.ask(&ServerControl::read_log_position);
+    done = start ? done : start.error();
+    if (done) {
+      done = co_await attach_as_acker(*start);
+    }
+  }
+  if (done && setup_.needs_lock) {
+    Changes lock{mysql::LockCommits()};
+    done = co_await operation_.apply(master_, std::move(lock), limit);
+  }
   if (!done) {
     co_return Error{Errc::unsupported,
                     format("{} could not be made read-only, perhaps because of a lock or a running write: {}",
@@ -148,10 +161,10 @@ Done Takeover::close() {
 }
 
 // Only the receiver: the applier would wait for acknowledgements of its own.
-Done Takeover::attach_as_acker() {
+Done Takeover::attach_as_acker(BinlogCoordinates start) {
   Changes changes{mysql::StartThreads{plan_.channel, ReplicationThreads::receiver}};
   if (!plan_.by_gtid) {
-    setup_.attachment.coordinates = plan_.start_position;
+    setup_.attachment.coordinates = std::move(start);
     changes.insert(changes.begin(), setup_.attachment);
   }
   auto done = co_await operation_.apply(master_, std::move(changes), deadline_);
@@ -161,6 +174,7 @@ Done Takeover::attach_as_acker() {
   co_return done;
 }
 
+// The role is switched on when they are connected: with wait_no_replica off, it would begin as asynchronous otherwise.
 // The replicas are asked too: MySQL's count of clients still includes one that has stopped.
 Done Takeover::await_ackers() {
   const auto begun = Clock::now();
@@ -169,16 +183,22 @@ Done Takeover::await_ackers() {
     std::ranges::transform(*list, std::back_inserter(ackers), &Sibling::server);
   }
   const auto count = ackers.size();
-  const std::function<bool(const ServerState&)> is_waiting = [count](const ServerState& state) {
-    return state.semi_sync.master_status && state.semi_sync.master_clients >= count;
+  const std::function<bool(const ServerState&)> has_clients = [count](const ServerState& state) {
+    return state.semi_sync.master_clients >= count;
   };
-  const auto is_ready = co_await await_state(operation_, candidate_, is_waiting, deadline_);
+  const auto is_ready = co_await await_state(operation_, candidate_, has_clients, deadline_);
   if (!is_ready) {
     co_return is_ready.error();
   }
+  Changes role{mysql::SemiSyncSource{true, setup_.wait_count}};
+  const auto done = co_await operation_.apply(candidate_, std::move(role), deadline_);
+  if (!done) {
+    co_return done;
+  }
   co_await operation_.read_all(ackers);
   const auto acknowledges = [&](const Server* each) { return each->is_read() && each->state.semi_sync.replica_status; };
-  if (!*is_ready || !std::ranges::all_of(ackers, acknowledges)) {
+  const bool waits = candidate_.state.semi_sync.master_status || count < setup_.wait_count;  // fewer only by force
+  if (!*is_ready || !waits || !std::ranges::all_of(ackers, acknowledges)) {
     co_return refusal("{} has not got its {} semi-sync replicas in time", candidate_.key(), count);
   }
   operation_.step(Step::promote, begun, candidate_.key(), format("has {} semi-sync replicas", count));
@@ -192,7 +212,7 @@ Done Takeover::confirm_closed() {
     done = held ? done : held.error();
   }
   if (done &&
-      (!recovery::refuses_writes(master_.state) || !plan_.final_transactions.contains(master_.state.executed))) {
+      (!recovery::refuses_writes(master_.state) || !plan_.final_transactions.contains(transactions_of(master_)))) {
     co_return refusal("{} has taken writes after it was made read-only", master_.key());
   }
   co_return done;
@@ -211,9 +231,6 @@ Done Takeover::window() {
   operation_.step(Step::apply, begun, candidate_.key(), "has all transactions of " + master_.key().to_string());
   const auto threads = candidate_.state.version.is_mariadb() ? ReplicationThreads::both : ReplicationThreads::receiver;
   Changes changes{mysql::StopThreads{plan_.channel, threads}};
-  if (setup_.uses_semi_sync) {
-    changes.emplace_back(mysql::SemiSyncSource{true, setup_.wait_count});
-  }
   done = co_await operation_.apply(candidate_, std::move(changes), deadline_);
   if (!done) {
     co_return done;
@@ -224,11 +241,13 @@ Done Takeover::window() {
   }
   plan_.start_position = *start;
   std::vector<Done> ackers;
-  for (const auto& acker : setup_.late_ackers) {
-    ackers.push_back(follow_candidate(operation_, plan_, acker, deadline_));
+  for (auto acker : setup_.late_ackers) {
+    // Its coordinates in the old master's log are valid for an undo only until its applier runs.
+    acker.channel.sql_thread = acker.channel.uses_gtid() ? acker.channel.sql_thread : ThreadState::stopped;
+    ackers.push_back(follow_candidate(operation_, plan_, std::move(acker), deadline_));
   }
-  if (setup_.old_master_acknowledges) {
-    ackers.push_back(attach_as_acker());
+  if (setup_.old_master_acknowledges && !connects_before_lock()) {
+    ackers.push_back(attach_as_acker(plan_.start_position));
   }
   done = co_await all_of(std::move(ackers));
   if (done && setup_.uses_semi_sync) {
@@ -268,7 +287,8 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
     co_return true;
   }
   operation.report.may_be_writable.assign(1, plan.candidate);
-  auto recorded = Result<void>();
+  Result<void> recorded =
+      refusal("{} does not answer and may be writable, so {} stays read-only", plan.candidate, master.key());
   if (operation.ports.record) {
     recorded = co_await operation.ports.record(operation.report);
   }
@@ -289,7 +309,14 @@ Done conclude(Operation& operation, Server& master, std::optional<mysql::SourceC
       opened = refusal("{} was lost while it was made writable; it is fenced when it answers", plan.candidate);
     }
   }
-  if ((!opened && !plan.is_open) || operation.is_left) {
+  if (operation.is_left) {
+    co_return opened;
+  }
+  // Once the undo has begun, the candidate's state no longer tells whether it was opened.
+  if (!opened && !plan.is_open) {
+    operation.takeover.reset();
+    const auto saved = co_await operation.save();
+    operation.is_left = !saved;
     co_return opened;
   }
   if (!std::exchange(plan.is_open, true)) {
@@ -398,6 +425,9 @@ Done resume_takeover(Operation& operation, Server& master) {
   const auto read = co_await master.read();
   if (!read) {
     master.state.executed = operation.takeover->final_transactions;
+  }
+  if (operation.takeover->is_open) {
+    [[maybe_unused]] const auto answered = co_await operation.server(operation.takeover->candidate).read();
   }
   Result<void> interrupted = refusal("the takeover by {} was interrupted", operation.takeover->candidate);
   const auto done = co_await conclude(operation, master, std::nullopt, std::move(interrupted));

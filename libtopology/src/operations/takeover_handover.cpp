@@ -80,7 +80,8 @@ Handover::Task Handover::release_old_master() {
     }
   }
   old_.unlock();
-  if (!done && done.error().code == Errc::access_denied) {
+  constexpr unsigned kill_denied = 1095;  // MySQL: a session with SYSTEM_USER
+  if (!done && (done.error().code == Errc::access_denied || done.error().number == kill_denied)) {
     operation_.report.warnings.push_back("not all client sessions could be ended: " + text_of(done.error()));
   } else {
     note(Step::fence, begun, old_, done, "its client sessions are ended");
@@ -110,6 +111,10 @@ Handover::Task Handover::move_sibling(Server& sibling) {
     if (!done) {
       [[maybe_unused]] const auto undone = co_await operation_.settle(sibling);
     }
+  } else if (const auto* early = channel_from(operation_, sibling, new_);
+             done && early != nullptr && !early->uses_gtid()) {
+    Changes start{mysql::StartThreads{early->name}};  // it was moved in the window, without its applier
+    done = co_await operation_.commit(sibling, std::move(start));
   }
   operation_.keep(sibling);
   operation_.report.replicas.push_back(
@@ -128,7 +133,7 @@ Done Handover::attach_old_master() {
   const auto* channel = channel_from(operation_, old_, new_);
   const bool is_attached = channel != nullptr && is_started(channel->io_thread);
   const bool is_applying = channel != nullptr && is_started(channel->sql_thread);
-  const bool has_written = plan_.by_gtid ? !plan_.final_transactions.contains(old_.state.executed)
+  const bool has_written = plan_.by_gtid ? !plan_.final_transactions.contains(transactions_of(old_))
                                          : logged && *logged != plan_.final_position;
   if (has_written && !is_applying) {
     co_return refusal("{} has logged transactions of its own after {}, which {} lacks; it is not made a replica",

@@ -36,6 +36,7 @@ struct Marker {
   BinlogCoordinates coordinates;
   std::string text;
   std::vector<std::size_t> following;  // digests of the events between it and the end
+  std::uint32_t own_server_id = 0;     // see LogEnd
 };
 
 // The sessions and settings outlive the calls.

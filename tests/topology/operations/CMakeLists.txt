@@ -1,0 +1,14 @@
+# Planned operations: every fault at every change on the model, and each operation on real servers under writes.
+orchestrator_add_test(operation_faults_test LABELS unit SOURCES operation_faults_test.cpp DEPENDS topology::recovery
+  TIMEOUT 240)
+target_include_directories(operation_faults_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
+
+foreach(server IN ITEMS mariadb mysql)
+  set(name operations_${server}_test)
+  orchestrator_add_test(${name} LABELS integration SOURCES takeover_test.cpp moves_test.cpp switches_test.cpp
+    DEPENDS topology::recovery sandbox TIMEOUT 480)
+  target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
+  orchestrator_add_long_test(operations_long_${server}
+    "$<TARGET_FILE:$<TARGET_PROPERTY:${name},orchestrator_program>>" "[long]")
+endforeach()
+target_compile_definitions(operations_mysql_test PRIVATE TEST_WITH_MYSQL)

@@ -1,0 +1,250 @@
+// A refusal, a lost request, a lost reply and a crash at every change of an operation, on the model.
+#include "catch.hpp"
+#include "event_loop.hpp"
+#include "topology/mysql/server_model.hpp"
+#include "topology/operations/run.hpp"
+
+using namespace topology;
+using namespace topology::operations;
+using namespace std::chrono_literals;
+using mysql::ServerModel;
+using Fault = ServerModel::Fault;
+
+namespace {
+
+template <class Value>
+boost::asio::awaitable<Value> answer(Value value) {
+  co_return value;
+}
+
+InstanceKey db(int number) {
+  return {"db" + std::to_string(number), 3306};
+}
+
+struct Variation {
+  bool is_mariadb = false;
+  bool by_gtid = true;
+  bool semi_sync = false;
+  int servers = 3;
+};
+
+// db0 is the master of all others.
+class Modeled {
+ public:
+  explicit Modeled(const Variation& variation) : variation_(variation) {
+    TopologyInputs inputs;
+    for (int number = 0; number < variation.servers; ++number) {
+      auto server = make_server(number);
+      Instance instance;
+      instance.key = db(number);
+      instance.version = server.state.version;
+      instance.gtid_mode = "ON";
+      instance.channels = server.state.channels;
+      instance.read_only = server.state.read_only;
+      inputs.observations.push_back(std::make_shared<const Observation>(
+          Observation{db(number), std::make_shared<const Instance>(std::move(instance)), {}, {}}));
+      model->add(std::move(server));
+    }
+    topology_ = std::make_shared<const Topology>(Topology::build(inputs));
+    options_.connect_options = [this](const InstanceKey& key) {
+      mysql::ConnectOptions connect;
+      connect.server = key;
+      connect.model = model;
+      return connect;
+    };
+    options_.credentials_query = "SELECT account";
+    options_.catch_up_timeout = options_.start_timeout = 1s;
+    ports.save = [this](std::string text) {
+      journal = std::move(text);
+      return answer(Result<void>());
+    };
+    ports.publish = [this](InstanceKey master) {
+      published = std::move(master);
+      return answer(Result<void>());
+    };
+    model->before_change = [this](const InstanceKey& key, const mysql::Change& change) {
+      CHECK(writable().size() <= 1);
+      return changes++ == faulty_change ? fault(key, change) : Fault::none;
+    };
+  }
+
+  Report run(const Request& request) { return loop_.run(operations::run(request, topology_, options_, ports)); }
+  Report resume() {
+    ports.handle = std::make_shared<Handle>();
+    return loop_.run(operations::resume(journal, topology_, options_, ports));
+  }
+  void crash_after(int allowed) {
+    ports.may_act = [allowed]() mutable { return answer(allowed-- > 0); };
+  }
+
+  [[nodiscard]] std::vector<InstanceKey> writable() const {
+    std::vector<InstanceKey> keys;
+    for (const auto& [key, server] : model->servers) {
+      if (!server.state.read_only) {
+        keys.push_back(key);
+      }
+    }
+    return keys;
+  }
+
+  [[nodiscard]] std::string settings() const {
+    std::ostringstream text;
+    for (const auto& [key, server] : model->servers) {
+      const auto& state = server.state;
+      text << key.hostname << " read_only " << state.read_only << state.super_read_only << " locked "
+           << (server.lock_holder != 0) << " semi-sync " << state.semi_sync.master_enabled
+           << state.semi_sync.replica_enabled << state.semi_sync.replica_status;
+      for (const auto& channel : state.channels) {
+        text << " source " << channel.source.hostname << " threads " << is_started(channel.io_thread)
+             << is_started(channel.sql_thread) << " gtid " << channel.uses_gtid() << " delay "
+             << channel.sql_delay.count();
+      }
+      text << "\n";
+    }
+    return text.str();
+  }
+
+  const std::shared_ptr<ServerModel> model = std::make_shared<ServerModel>();
+  Ports ports;
+  std::string journal;
+  InstanceKey published = db(0);
+  int changes = 0;
+  int faulty_change = -1;
+  std::function<Fault(const InstanceKey&, const mysql::Change&)> fault;
+
+ private:
+  [[nodiscard]] ServerModel::Server make_server(int number) const {
+    ServerModel::Server server;
+    auto& state = server.state;
+    state.key = db(number);
+    state.version = parse_server_version(variation_.is_mariadb ? "10.11.9-MariaDB" : "8.4.2", "");
+    state.server_id = static_cast<std::uint32_t>(number + 1);
+    state.log_bin = state.log_replica_updates = state.semi_sync.available = true;
+    state.executed = state.received =
+        TransactionSet::parse(state.version.flavour,
+                              variation_.is_mariadb ? "0-1-9" : "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-9")
+            .value();
+    state.read_only = number > 0;
+    state.semi_sync.master_enabled = state.semi_sync.master_status = variation_.semi_sync && number == 0;
+    state.semi_sync.replica_enabled = variation_.semi_sync && number > 0;
+    state.semi_sync.master_wait_for_replica_count = 1;
+    server.log_position = {"db" + std::to_string(number) + ".000001", 900};
+    if (number > 0) {
+      auto& channel = state.channels.emplace_back();
+      channel.source = db(0);
+      channel.user = "repl";
+      channel.io_thread = channel.sql_thread = ThreadState::running;
+      channel.auto_position = variation_.by_gtid && !variation_.is_mariadb;
+      channel.mariadb_using_gtid = !variation_.is_mariadb ? "" : variation_.by_gtid ? "Slave_Pos" : "No";
+    }
+    auto& grants = server.answers["SHOW GRANTS"] = mysql::ResultSet({"Grants"});
+    grants.add_row({"GRANT ALL PRIVILEGES ON *.* TO model"});
+    auto& account = server.answers["SELECT account"] = mysql::ResultSet({"user", "password"});
+    account.add_row({"repl", "secret"});
+    return server;
+  }
+
+  Variation variation_;
+  test::EventLoop loop_;
+  std::shared_ptr<const Topology> topology_;
+  Options options_;
+};
+
+void try_every_fault(const Variation& variation, const Request& request) {
+  CAPTURE(request.operation, variation.is_mariadb, variation.by_gtid, variation.semi_sync, variation.servers);
+  Modeled undisturbed(variation);
+  const auto before = undisturbed.settings();
+  const auto whole = undisturbed.run(request);
+  INFO(whole.message);
+  REQUIRE(whole.end == End::done);
+  const auto after = undisturbed.settings();
+  for (int at = 0; at < undisturbed.changes; ++at) {
+    // Fault::none stands for a crash.
+    for (const auto fault : {Fault::refused, Fault::not_arrived, Fault::reply_lost, Fault::none}) {
+      Modeled cluster(variation);
+      cluster.faulty_change = at;
+      cluster.fault = [fault](const InstanceKey&, const mysql::Change&) { return fault; };
+      cluster.crash_after(fault == Fault::none ? at : 1000);
+      auto report = cluster.run(request);
+      CHECK_THAT(cluster.journal, !Catch::Contains("secret"));
+      if (report.end == End::unfinished) {
+        cluster.ports.may_act = {};
+        report = cluster.resume();
+      }
+      const auto now = cluster.settings();
+      CAPTURE(at, fault, to_string(report.end), report.message, before, after, now);
+      CHECK(cluster.journal.empty());
+      CHECK(cluster.writable() == std::vector{cluster.published});
+      if (cluster.published != db(0)) {
+        CHECK((now == after || (report.end == End::partial && fault == Fault::refused)));
+      } else if (report.end == End::done) {
+        CHECK(now == after);
+      } else if (report.end == End::partial || fault == Fault::none) {
+        CHECK((now == before || now == after || fault == Fault::refused));
+      } else {
+        CHECK(now == before);
+      }
+    }
+  }
+}
+
+const Request takeover("graceful-master-takeover-auto", db(0), db(1));
+
+bool opens(const mysql::Change& change) {
+  const auto* access = std::get_if<mysql::SetWriteAccess>(&change);
+  return access != nullptr && access->access == mysql::WriteAccess::writable;
+}
+
+}  // namespace
+
+TEST_CASE("A takeover leaves one writable server whichever change fails") {
+  const bool is_mariadb = GENERATE(false, true);
+  const bool by_gtid = GENERATE(true, false);
+  try_every_fault({is_mariadb, by_gtid, false, 3}, takeover);
+  try_every_fault({is_mariadb, by_gtid, true, 3}, takeover);
+  try_every_fault({is_mariadb, by_gtid, true, 2}, takeover);
+}
+
+TEST_CASE("A move and a change of one server are made or undone whichever change fails") {
+  const bool is_mariadb = GENERATE(false, true);
+  const bool by_gtid = GENERATE(true, false);
+  Request delay("delay-replication", db(1));
+  delay.value = "60";
+  for (const auto& request : {Request("relocate", db(2), db(1)), delay, Request("disable-semi-sync-replica", db(1)),
+                              Request("restart-replica", db(1)), Request("detach-replica", db(1))}) {
+    try_every_fault({is_mariadb, by_gtid, true, 3}, request);
+  }
+}
+
+TEST_CASE("The old master stays read-only until a candidate that may be writable is recorded") {
+  Modeled cluster({});
+  cluster.model->before_change = [&](const InstanceKey& key, const mysql::Change& change) {
+    if (auto& candidate = cluster.model->servers.at(db(1)); key == db(1) && opens(change)) {
+      cluster.model->apply(candidate, change);
+      candidate.is_dead = true;
+    }
+    return Fault::none;
+  };
+  CHECK(cluster.run(takeover).end == End::unfinished);
+  CHECK(cluster.writable() == std::vector{db(1)});
+  cluster.model->servers.at(db(1)).is_dead = false;
+  CHECK(cluster.resume().end == End::done);
+  CHECK(cluster.writable() == std::vector{db(1)});
+}
+
+TEST_CASE("A takeover whose undo has begun is never finished") {
+  Modeled cluster({});
+  const auto before = cluster.settings();
+  std::string journal;
+  cluster.model->before_change = [&](const InstanceKey& key, const mysql::Change& change) {
+    journal = cluster.journal;
+    return key == db(1) && opens(change) ? Fault::refused : Fault::none;
+  };
+  REQUIRE(cluster.run(takeover).end == End::undone);
+  // As if the journal had not been ended, and the candidate had applied a write made after its master was read.
+  cluster.journal = journal;
+  auto& executed = cluster.model->servers.at(db(1)).state.executed;
+  executed = TransactionSet::parse(Flavour::mysql, "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-10").value();
+  CHECK(cluster.resume().end == End::undone);
+  CHECK(cluster.settings() == before);
+}

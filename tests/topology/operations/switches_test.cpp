@@ -1,0 +1,141 @@
+// The operations on one server, on real servers.
+#include "operated_cluster.hpp"
+
+using namespace test;
+using namespace std::chrono_literals;
+
+TEST_CASE("The replication of one server is changed under writes") {
+  const auto positioning = GENERATE(Positioning::gtid, Positioning::file_position);
+  CAPTURE(positioning);
+  auto& cluster = arranged("-0", positioning);
+  cluster.start_writes();
+  const auto after = [&](const Request& request) {
+    positioning == Positioning::gtid&& request.operation != "disable-gtid" ? cluster.must_as_in_dry_run(request)
+                                                                           : cluster.expect(End::done, request);
+    return cluster.probe(1)->channels.at(0);
+  };
+  CHECK_FALSE(after(cluster.request("stop-replica", 1)).is_replicating());
+  CHECK(after(cluster.request("start-replica", 1)).is_replicating());
+  const auto drained = after(cluster.request("stop-replica-nice", 1));
+  CHECK(drained.sql_thread == topology::ThreadState::stopped);
+  CHECK(after(cluster.request("restart-replica", 1)).is_replicating());
+  CHECK(after(cluster.request("delay-replication", 1, "3600")).sql_delay == 1h);
+  cluster.await_writes();
+  CHECK(after(cluster.request("delay-replication", 1, "0")).sql_delay == 0s);
+  cluster.expect(End::refused, cluster.request("delay-replication", 1, "soon"), "must be a number");
+  CHECK(after(cluster.request("detach-replica-master-host", 1)).source.is_detached());
+  CHECK(after(cluster.request("reattach-replica-master-host", 1)).is_replicating());
+  CHECK_FALSE(after(cluster.request("disable-gtid", 1)).uses_gtid());
+  cluster.await_writes();
+  CHECK(after(cluster.request("enable-gtid", 1)).uses_gtid());
+  cluster.must("master-pos-wait", 1, cluster.probe(0)->self_coordinates.to_string());
+  CHECK(cluster.must("restart-replica-statements", 1, std::string("DO 1")).lines.size() == 5);
+  CHECK(cluster.must("can-replicate-from-gtid", 1, 0U).message == "true");
+  CHECK(cluster.must("can-replicate-from", 1, 1U).message == "false");
+  cluster.expect(End::refused, cluster.request("stop-replica", 0), "is not a replica");
+  cluster.check_data();
+  cluster.must("reset-replica", 1);
+  CHECK(cluster.shape() == "--");
+}
+
+TEST_CASE("The role and the logs of one server are changed") {
+  auto& cluster = arranged("-0");
+  const auto after = [&](std::string_view name, std::size_t index) {
+    cluster.must_as_in_dry_run(cluster.request(name, index));
+    return cluster.probe(index);
+  };
+  CHECK(after("enable-semi-sync-replica", 1)->semi_sync.replica_enabled);
+  CHECK(after("enable-semi-sync-master", 0)->semi_sync.master_enabled);
+  cluster.check_data();
+  CHECK_FALSE(after("disable-semi-sync-master", 0)->semi_sync.master_enabled);
+  CHECK_FALSE(after("disable-semi-sync-replica", 1)->semi_sync.replica_enabled);
+  CHECK(after("set-read-only", 0)->read_only);
+  CHECK_FALSE(after("set-writeable", 0)->read_only);
+  cluster.options.use_super_read_only = true;
+  CHECK(after("set-read-only", 1)->super_read_only == is_mysql);
+
+  cluster.must("stop-replica", 1);
+  CHECK(after("flush-binary-logs", 0)->self_coordinates.file == "binlog.000002");
+  cluster.must("flush-binary-logs", 0, std::string("binlog.000004"));
+  const auto purge = cluster.request("purge-binary-logs", 0, "binlog.000003");
+  cluster.expect(End::refused, purge, "has not applied");
+  cluster.must("start-replica", 1);
+  cluster.check_data();
+  if (const auto report = cluster.run(purge); report.end != End::done) {
+    cluster.grant_as_told(report.message);
+  }
+  // MariaDB keeps a log until its checkpoint is written.
+  CHECK(support::wait_until(
+      [&] {
+        cluster.expect(End::done, purge);
+        return cluster[0].query("SHOW BINARY LOGS").scalar() == "binlog.000003";
+      },
+      generous_timeout));
+  cluster.check_data();
+}
+
+TEST_CASE("kill-query ends a statement") {
+  auto& cluster = arranged("-");
+  auto session = cluster[0].connect(sandbox::application_account());
+  const auto id = session.query("SELECT CONNECTION_ID()").scalar();
+  cluster.must("kill-query", 0, id);
+  CHECK(cluster.run(cluster.request("kill-query", 0, "999999")).end != End::done);
+}
+
+TEST_CASE("A broken replica stays broken when it is moved, and skip-query repairs it") {
+  auto& cluster = arranged("-00", GENERATE(Positioning::gtid, Positioning::file_position));
+  cluster.expect(End::refused, cluster.request("skip-query", 1), "has not stopped on an error");
+  OperatedCluster::unlogged(cluster[1], "INSERT INTO app.t VALUES (-1)");
+  cluster[0].execute("INSERT INTO app.t VALUES (-1)");
+  cluster.start_writes();
+  REQUIRE(support::wait_until(
+      [&] { return cluster.probe(1)->channels.at(0).sql_thread == topology::ThreadState::stopped; }, generous_timeout));
+  cluster.expect(End::refused, cluster.request("graceful-master-takeover", 0, 1U), "replication is not running");
+  cluster.run(cluster.request("relocate", 1, 2U));
+  cluster.run(cluster.request("start-replica", 1));
+  REQUIRE(support::wait_until(
+      [&] {
+        const auto channel = cluster.probe(1)->channels.at(0);
+        return channel.sql_thread == topology::ThreadState::stopped && channel.last_sql_errno != 0;
+      },
+      generous_timeout));
+  if (const auto report = cluster.run(cluster.request("skip-query", 1)); report.end != End::done) {
+    cluster.grant_as_told(report.message);
+    cluster.must("skip-query", 1);
+  }
+  cluster.check_data();
+}
+
+#ifdef TEST_WITH_MYSQL
+
+TEST_CASE("Errant GTIDs are located, injected and reset") {
+  auto& cluster = arranged("-00");
+  const auto write_errant = [&](std::size_t index) { cluster[index].execute("DROP TABLE IF EXISTS app.none"); };
+  const auto has_errant = [&](std::size_t index) {
+    return cluster.run(cluster.request("locate-gtid-errant", index)).end == End::done;
+  };
+  cluster.expect(End::refused, cluster.request("gtid-errant-reset-master", 1), "has no errant");
+  cluster.start_writes();
+  cluster.must("flush-binary-logs", 1);
+  write_errant(1);
+  cluster.must("flush-binary-logs", 1);
+  CHECK(cluster.must("locate-gtid-errant", 1).lines == std::vector<std::string>{"binlog.000002"});
+  cluster.expect(End::refused, cluster.request("graceful-master-takeover", 0, 1U), "lacks");
+  cluster.must_as_in_dry_run(cluster.request("gtid-errant-inject-empty", 1));
+  CHECK_FALSE(has_errant(1));
+  write_errant(2);
+  cluster[2].execute("SET GLOBAL super_read_only = 1");
+  cluster.must("gtid-errant-reset-master", 2);
+  CHECK_FALSE(has_errant(2));
+  cluster.check_data();
+  // Now the errant transaction is the only one in its binary logs.
+  for (int round = 0; round < 2; ++round) {
+    cluster[2].execute("SET GLOBAL super_read_only = 0");
+    write_errant(2);
+    cluster.must("gtid-errant-reset-master", 2);
+    CHECK_FALSE(has_errant(2));
+  }
+  cluster.check_data();
+}
+
+#endif

@@ -1,0 +1,243 @@
+// Graceful takeovers on real servers under writes.
+#include "operated_cluster.hpp"
+
+using namespace test;
+using namespace std::chrono_literals;
+using topology::HookMoment;
+
+namespace {
+
+constexpr std::string_view takeover = "graceful-master-takeover-auto";
+
+template <class Value>
+boost::asio::awaitable<Value> answer(Value value) {
+  co_return value;
+}
+
+void before_window(OperatedCluster& cluster, const std::function<void()>& action) {
+  cluster.ports.run_hooks = [action](HookMoment moment, const Report&) {
+    if (moment == HookMoment::pre_takeover_window) {
+      action();
+    }
+    return answer(topology::Result<bool>(false));
+  };
+}
+
+void there_and_back(OperatedCluster& cluster, const std::string& there, const std::string& back) {
+  cluster.must(takeover, 0, 1U);
+  CHECK(cluster.shape() == there);
+  cluster.await_writes();
+  cluster.must(takeover, 1, 0U);
+  CHECK(cluster.shape() == back);
+  cluster.check_data();
+}
+
+}  // namespace
+
+TEST_CASE("A takeover loses no row, twice in a row") {
+  auto& cluster = arranged("-002", GENERATE(Positioning::gtid, Positioning::file_position));
+  cluster.start_writes();
+  there_and_back(cluster, "1-12", "-002");
+}
+
+TEST_CASE("A takeover under semi-sync lets no commit through asynchronously") {
+  struct Case {
+    std::string shape;
+    int wait_count;
+    Positioning positioning;
+  };
+  const auto each = GENERATE(Case{"-00", 1, Positioning::gtid}, Case{"-0", 1, Positioning::gtid},
+                             Case{"-00", 1, Positioning::file_position}, Case{"-0", 1, Positioning::file_position},
+                             Case{"-00", 2, Positioning::gtid}, Case{"-000", 2, Positioning::gtid});
+  if (each.wait_count > 1 && !is_mysql) {
+    return;
+  }
+  CAPTURE(each.shape, each.wait_count, each.positioning);
+  auto& cluster = arranged(each.shape, each.positioning);
+  cluster.enable_semi_sync(each.wait_count);
+  // So a missing replica shows as an asynchronous commit instead of a wait.
+  const std::string waits = is_mysql ? "rpl_semi_sync_source_wait_no_replica" : "rpl_semi_sync_master_wait_no_slave";
+  cluster[1].execute("SET GLOBAL " + waits + " = 0");
+  cluster.cleanups[&cluster[1]].push_back("SET GLOBAL " + waits + " = 1");
+  cluster.start_writes();
+  cluster.must(takeover, 0, 1U);
+  cluster.check_data();
+  const auto role = cluster.probe(1)->semi_sync;
+  CHECK(role.master_status);
+  CHECK(role.master_no_transactions == 0);
+  CHECK((!is_mysql || std::cmp_equal(role.master_wait_for_replica_count, each.wait_count)));
+  CHECK(cluster.probe(0)->semi_sync.replica_status);
+  CHECK_FALSE(cluster.probe(0)->semi_sync.master_enabled);
+}
+
+TEST_CASE("Without -auto the old master's replication stays stopped, and the dry run lists the same statements") {
+  auto& cluster = arranged("-00");
+  cluster.expect(End::refused, cluster.request("graceful-master-takeover", 0), "name one with -d");
+  cluster.expect(End::refused, cluster.request(takeover, 0, 0U), "is the master already");
+  cluster.start_writes();
+  cluster.must_as_in_dry_run(cluster.request("graceful-master-takeover", 0, 2U));
+  CHECK(cluster.shape() == "22-");
+  CHECK_FALSE(replication_runs(cluster[0]));
+  cluster.expect(End::refused, cluster.request(takeover, 0, 2U), "not a direct replica");
+  cluster.must("start-replica", 0);
+  cluster.must_as_in_dry_run(cluster.request(takeover, 2));
+  cluster.check_data();
+}
+
+TEST_CASE("A takeover waits for the last write of a master that has a leftover channel") {
+  auto& cluster = arranged("-0");
+  start_replication(cluster[0], cluster[1]);
+  REQUIRE(support::wait_until([&] { return replication_runs(cluster[0]); }, generous_timeout));
+  cluster.check_data();
+  stop_replication(cluster[0]);
+  cluster.start_writes();
+  before_window(cluster, [&] {
+    cluster[1].execute("STOP REPLICA SQL_THREAD");
+    cluster.await_writes();
+  });
+  cluster.expect(End::undone, cluster.request(takeover, 0, 1U), "has not applied");
+  cluster.must("start-replica", 1);
+  cluster.ports.run_hooks = {};
+  cluster.must(takeover, 0, 1U);
+  cluster.check_data();
+}
+
+TEST_CASE("A takeover names a blocker, and is undone when one comes later") {
+  auto& cluster = arranged("-00");
+  auto session = cluster[0].connect(sandbox::application_account());
+  session.execute("XA START 'x'");
+  session.execute("INSERT INTO app.t VALUES (-1)");
+  session.execute("XA END 'x'");
+  session.execute("XA PREPARE 'x'");
+  if (is_mysql && !is_mysql_before(cluster[0].programs(), 8, 0)) {
+    cluster.grant("XA_RECOVER_ADMIN");
+  }
+  cluster.options.catch_up_timeout = 200ms;
+  cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "prepared XA");
+  session.execute("XA COMMIT 'x'");
+  cluster.options.catch_up_timeout = 30s;
+  cluster.options.window_timeout = 4s;
+  before_window(cluster, [&] { session.execute("LOCK TABLES app.t WRITE"); });
+  cluster.expect(End::undone, cluster.request(takeover, 0, 1U), "could not be made read-only");
+  session.execute("UNLOCK TABLES");
+  CHECK(cluster.shape() == "-00");
+  cluster.check_data();
+  // With XA in use MySQL needs the lock too.
+  cluster.ports.run_hooks = {};
+  cluster.options.window_timeout = 30s;
+  cluster.start_writes();
+  cluster.must(takeover, 0, 1U);
+  cluster.check_data();
+  if (is_mysql) {
+    cluster[0].restart();  // resets its XA counters
+  }
+}
+
+TEST_CASE("A takeover is refused when a privilege is missing or a sibling could not follow") {
+  auto& cluster = arranged("-00");
+  OperatedCluster::unlogged(cluster[1], "REVOKE RELOAD ON *.* FROM recovery");
+  cluster.cleanups[&cluster[1]].emplace_back("GRANT RELOAD ON *.* TO recovery");
+  cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "GRANT RELOAD");
+  cluster[1].kill();
+  cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "does not answer");
+  cluster.expect(End::refused, cluster.request(takeover, 0, 2U), "could not follow");
+}
+
+TEST_CASE("A takeover moves the enabled events, and keeps their definer") {
+  auto& cluster = arranged("-0");
+  cluster[0].execute("CREATE EVENT app.yes ON SCHEDULE EVERY 1 DAY DO SET @a = 1");
+  cluster[0].execute("CREATE EVENT app.no ON SCHEDULE EVERY 1 DAY DISABLE DO SET @a = 1");
+  for (const std::size_t at : {0U, 1U}) {
+    cluster.cleanups[&cluster[at]] = {"DROP EVENT app.yes", "DROP EVENT app.no", "SET GLOBAL event_scheduler = OFF"};
+  }
+  cluster[0].execute("SET GLOBAL event_scheduler = ON");
+  const auto dry = cluster.loop.run(
+      topology::operations::dry_run(cluster.request(takeover, 0), cluster.snapshot(), cluster.options));
+  REQUIRE(dry.warnings.size() == 1);
+  const bool is_old = is_mysql_before(cluster[0].programs(), 8, 0);
+  is_old ? cluster.grant("EVENT") : cluster.grant_as_told(dry.warnings.front());
+  if (!is_old) {
+    cluster.grant(is_mysql ? "SYSTEM_USER" : "SUPER");
+  }
+  cluster.must(takeover, 0);
+  cluster.check_data();
+  const std::string enabled =
+      "SELECT GROUP_CONCAT(EVENT_NAME, ' ', DEFINER) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'";
+  CHECK(cluster[0].query(enabled).scalar().empty());
+  CHECK(cluster[1].query(enabled).scalar() == "yes root@%");
+  CHECK(cluster[1].query("SELECT @@event_scheduler").scalar() == "ON");
+}
+
+TEST_CASE("A takeover that is interrupted at any change is undone or finished", "[.long]") {
+  const auto positioning = GENERATE(Positioning::gtid, Positioning::file_position);
+  const std::string shape = GENERATE("-0", "-00");
+  for (int allowed = 0;; ++allowed) {
+    CAPTURE(positioning, shape, allowed);
+    auto& cluster = arranged(shape, positioning);
+    cluster.enable_semi_sync(1);
+    cluster.start_writes();
+    cluster.ports.may_act = [left = allowed]() mutable { return answer(left-- > 0); };
+    const auto first = cluster.run(cluster.request(takeover, 0, 1U));
+    INFO(described(first));
+    if (first.end == End::done) {
+      break;
+    }
+    REQUIRE(first.end == End::unfinished);
+    cluster.ports.may_act = {};
+    const auto report = cluster.loop.run(
+        topology::operations::resume(cluster.journal, cluster.snapshot(), cluster.options, cluster.ports));
+    INFO(described(report));
+    REQUIRE(report.end == (cluster.master == 0 ? End::undone : End::done));
+    CHECK(cluster.shape() == (cluster.master == 0 ? shape : std::string("1-1").substr(0, shape.size())));
+    cluster.check_data();
+  }
+}
+
+TEST_CASE("The old master takes writes again when the candidate freezes", "[.long]") {
+  auto& cluster = arranged("-00");
+  cluster.options.connect_timeout = cluster.options.statement_timeout = 3s;
+  cluster.start_writes();
+  before_window(cluster, [&] { cluster[1].freeze(); });
+  cluster.expect(End::undone, cluster.request(takeover, 0, 1U));
+  cluster.await_writes();
+  cluster[1].thaw();
+  cluster.check_data();
+}
+
+#ifdef TEST_WITH_MYSQL
+
+TEST_CASE("A takeover and a move need no gtid_mode", "[.long]") {
+  OperatedCluster cluster(3, {"gtid-mode=OFF"});
+  cluster.arrange("-00", Positioning::file_position);
+  cluster.start_writes();
+  cluster.must("relocate", 2, 1U);
+  cluster.must("move-up", 2);
+  there_and_back(cluster, "1-1", "-00");
+}
+
+#else
+
+TEST_CASE("A takeover loses no row of a privileged writer") {
+  const std::string shape = GENERATE("-00", "-0");
+  auto& cluster = arranged(shape);
+  for (std::size_t at = 0; at < shape.size(); ++at) {
+    OperatedCluster::unlogged(cluster[at], "GRANT ALL ON *.* TO admin IDENTIFIED BY 'admin password'");
+  }
+  cluster.enable_semi_sync(1);
+  cluster.start_writes({"admin", "admin password"});
+  there_and_back(cluster, std::string("1-1").substr(0, shape.size()), shape);
+}
+
+TEST_CASE("A takeover needs no log_slave_updates") {
+  OperatedCluster cluster(3, {"log-slave-updates=OFF", "gtid-strict-mode=ON"});
+  cluster.arrange("-00");
+  cluster.must(takeover, 0, 1U);
+  cluster.must(takeover, 1, 0U);
+  cluster.start_writes();
+  there_and_back(cluster, "1-1", "-00");
+  cluster.enable_semi_sync(1);
+  cluster.start_writes();
+  there_and_back(cluster, "1-1", "-00");
+}
+
+#endif
