@@ -106,7 +106,8 @@ std::string why_cannot_follow(const Contender& replica, const Contender& source,
     return "log_bin is off on " + name;
   }
   if (lacks_gtids(replica) || lacks_gtids(source)) {
-    return "cannot find its position in the binary log of " + name + " without gtid_mode=ON";
+    return "cannot find its position in the binary log of " + name +
+           " without gtid_mode=ON, unless it is at exactly the same position or there are Pseudo-GTID markers";
   }
   if (rejects_row_events(replica, source)) {
     return "its binlog_format is STATEMENT, that of " + name + " is " + source.instance->binlog_format;

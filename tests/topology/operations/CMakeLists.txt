@@ -12,3 +12,6 @@ foreach(server IN ITEMS mariadb mysql)
     "$<TARGET_FILE:$<TARGET_PROPERTY:${name},orchestrator_program>>" "[long]")
 endforeach()
 target_compile_definitions(operations_mysql_test PRIVATE TEST_WITH_MYSQL)
+target_sources(operations_mysql_test PRIVATE without_gtid_test.cpp)
+target_include_directories(operations_mysql_test PRIVATE
+  "${PROJECT_SOURCE_DIR}/tests/topology/control" "${PROJECT_SOURCE_DIR}/tests/topology/workflow")

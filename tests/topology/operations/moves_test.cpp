@@ -79,28 +79,26 @@ TEST_CASE("Each move gives its tree and loses no row") {
 }
 
 TEST_CASE("Pseudo-GTID moves a replica anywhere, also away from a dead master") {
-  auto& cluster = arranged("-0012", Positioning::file_position);
-  cluster.expect(End::refused, cluster.request("relocate", 3, 4U), "without GTID or Pseudo-GTID");
+  auto& cluster = arranged("-0140", Positioning::file_position);
+  cluster.expect(End::refused, cluster.request("relocate", 2, 3U), "without GTID or Pseudo-GTID");
   use_markers(cluster);
   cluster.start_writes();
-  CHECK(cluster.must("relocate", 3, 4U).replicas.at(0).method == "by Pseudo-GTID");
+  CHECK(cluster.must("relocate", 2, 3U).replicas.at(0).method == "by Pseudo-GTID");
   cluster.must("flush-binary-logs", 0);
-  cluster.must("flush-binary-logs", 3);
-  cluster.must("match-up", 3);
-  cluster.must("rematch", 3);
-  CHECK(cluster.shape() == "-0022");
-  CHECK_THAT(cluster.must("last-pseudo-gtid", 3).lines.at(0), Catch::Contains("_asc:"));
-  CHECK(cluster.must("find-binlog-entry", 3, std::string("_asc:")).lines.size() == 1);
+  cluster.must("flush-binary-logs", 2);
+  cluster.must("match-up", 2);
+  cluster.must("rematch", 2);
+  CHECK(cluster.shape() == "-0440");
+  CHECK_THAT(cluster.must("last-pseudo-gtid", 2).lines.at(0), Catch::Contains("_asc:"));
+  CHECK(cluster.must("find-binlog-entry", 2, std::string("_asc:")).lines.size() == 1);
   CHECK(cluster.must("last-executed-relay-entry", 1).lines.size() == 1);
   cluster.check_data();
-  CHECK(cluster.must("correlate-binlog-pos", 3, 0U).lines.at(0) == cluster.probe(0)->self_coordinates.to_string());
+  CHECK(cluster.must("correlate-binlog-pos", 2, 0U).lines.at(0) == cluster.probe(0)->self_coordinates.to_string());
+  cluster[4].kill();
   cluster.start_writes();
-  cluster[2].stop();
-  cluster.must("match-replicas", 2, 1U);
-  cluster[2].start();
-  cluster.must("set-read-only", 2);
-  cluster.must("start-replica", 2);
-  CHECK(cluster.shape() == "-0011");
+  cluster.must("match-replicas", 4, 1U);
+  cluster.forget_last();
+  CHECK(cluster.shape() == "-011");
   cluster.check_data();
 }
 

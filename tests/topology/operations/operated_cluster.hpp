@@ -55,7 +55,7 @@ class OperatedCluster {
   void arrange(std::string_view sources, Positioning positioning = Positioning::gtid) {
     stop_writes();
     acknowledged_.clear();
-    for (std::size_t at = std::max(count_, sources.size()); at-- > 0;) {
+    for (std::size_t at = std::max(std::exchange(arranged_, sources.size()), sources.size()); at-- > 0;) {
       clear(servers_[at]);
     }
     count_ = sources.size();
@@ -77,6 +77,9 @@ class OperatedCluster {
     };
     check_data();
   }
+
+  // Leaves it out until the next arrange().
+  void forget_last() { --count_; }
 
   // For each server the index of its source, or "-": "-001" is a master with two replicas, the first with one more.
   std::string shape() {
@@ -308,14 +311,19 @@ class OperatedCluster {
     for (const auto& statement : std::exchange(cleanups[&server], {})) {
       unlogged(server, statement);
     }
-    unlogged(server, "DELETE FROM app.t");
-    // On MariaDB this spares the reset a wait for the next flush.
-    server.execute(is_mysql ? "SET GLOBAL rpl_semi_sync_source_wait_for_replica_count = 1" : "FLUSH LOCAL ENGINE LOGS");
+    if (is_mysql) {
+      server.execute("SET GLOBAL rpl_semi_sync_source_wait_for_replica_count = 1");
+    }
     // MariaDB refuses RESET MASTER while it still has the thread of a former replica.
     for (const auto& row :
          server.query("SELECT ID FROM information_schema.processlist WHERE COMMAND LIKE 'Binlog Dump%'").rows) {
       static_cast<void>(succeeds(server, "KILL " + row.front().value_or("")));
     }
+    // A durable commit spares MariaDB's reset the wait for the next flush.
+    server.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
+    unlogged(server, "INSERT INTO app.t VALUES (0)");
+    unlogged(server, "DELETE FROM app.t");
+    server.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 0");
     REQUIRE(support::wait_until(
         [&] { return succeeds(server, is_mysql ? "RESET BINARY LOGS AND GTIDS" : "RESET MASTER"); }, generous_timeout));
     if (!is_mysql) {
@@ -351,6 +359,7 @@ class OperatedCluster {
   }
 
   sandbox::Topology servers_;
+  std::size_t arranged_ = 0;
   std::size_t count_ = 0;
   std::map<std::size_t, std::shared_ptr<const topology::Instance>> seen_;
   std::thread writer_;

@@ -204,18 +204,7 @@ TEST_CASE("The old master takes writes again when the candidate freezes", "[.lon
   cluster.check_data();
 }
 
-#ifdef TEST_WITH_MYSQL
-
-TEST_CASE("A takeover and a move need no gtid_mode", "[.long]") {
-  OperatedCluster cluster(3, {"gtid-mode=OFF"});
-  cluster.arrange("-00", Positioning::file_position);
-  cluster.start_writes();
-  cluster.must("relocate", 2, 1U);
-  cluster.must("move-up", 2);
-  there_and_back(cluster, "1-1", "-00");
-}
-
-#else
+#ifndef TEST_WITH_MYSQL
 
 TEST_CASE("A takeover loses no row of a privileged writer") {
   const std::string shape = GENERATE("-00", "-0");

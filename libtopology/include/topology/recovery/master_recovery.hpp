@@ -13,6 +13,7 @@
 #include "topology/mysql/connect_options.hpp"
 #include "topology/recovery/choice.hpp"
 #include "topology/recovery/ports.hpp"
+#include "topology/recovery/pseudo_gtid.hpp"
 #include "topology/views.hpp"
 
 namespace topology::recovery {
@@ -45,6 +46,8 @@ struct RecoveryOptions {
   // Called once the successor is promoted, before it is published and the other replicas are moved: the moment to begin
   // fencing the old master. May be empty. Must not block or throw.
   std::function<void(const RecoveryReport&)> on_promoted = {};
+  // For MySQL without gtid_mode=ON. Without markers only replicas at exactly the successor's position follow it.
+  PseudoGtid pseudo_gtid = {};
 };
 
 // What braces become in a call: see topology/views.hpp.

@@ -231,6 +231,15 @@ asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
   const bool must_move = replica.is_usable() && !replica.names_source(successor);
   auto obstacle = must_move ? succession_.obstacle_to(replica) : "";
   auto moved = Result<void>();
+  std::optional<BinlogCoordinates> position;
+  if (replica.is_usable() && obstacle.empty() && succession_.follows_by_position(replica)) {
+    auto found = Result<BinlogCoordinates>();
+    if (must_move) {
+      found = co_await succession_.find_position(replica);
+    }
+    position = found ? *found : BinlogCoordinates();
+    obstacle = found ? "" : found.error().context;
+  }
   // The move deletes the relay log, except that of a running applier with auto-positioning.
   if (must_move && obstacle.empty() && replica.is_applying() && !replica.channel()->auto_position &&
       !succession_.can_continue(replica.contender().state.executed)) {
@@ -242,7 +251,7 @@ asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
     co_await lose(replica, begun, std::move(obstacle));
     co_return;
   }
-  moved = co_await replica.follow(successor);
+  moved = co_await replica.follow(successor, std::move(position));
   if (moved) {
     replicas_.report_follower(replica, successor, begun);
   } else {

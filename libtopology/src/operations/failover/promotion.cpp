@@ -1,5 +1,6 @@
 // The part of a succession that makes the chosen replica the master, also after another program began to.
 #include <algorithm>
+#include <array>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -61,6 +62,7 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
     co_return done;
   }
   if (options_.promotion == Promotion::chosen) {
+    start_ = co_await successor_->log_position();
     attempt = Attempt::succeeded;
     co_return done;
   }
@@ -71,8 +73,8 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
   const auto count = static_cast<std::uint32_t>(ackers);
   ackers_.reset();
   co_await set_semi_sync(count);
-  const auto position = co_await successor_->log_position();
-  report_.successor_coordinates = position.empty() ? "" : position.to_string();
+  start_ = co_await successor_->log_position();
+  report_.successor_coordinates = start_.empty() ? "" : start_.to_string();
   done = co_await make_writable();
   if (done) {
     attempt = Attempt::succeeded;
@@ -164,7 +166,52 @@ std::string Succession::obstacle_to(const ReplicaSession& replica) const {
   if (has_uncounted_relay_log(state, lost_) && !why_cannot_apply(replica.contender(), lost_).empty()) {
     return "its relay log may hold transactions that " + successor + " lacks";
   }
-  return why_cannot_follow(replica.contender(), promoted_, lost_);
+  if (!follows_by_position(replica)) {
+    return why_cannot_follow(replica.contender(), promoted_, lost_);
+  }
+  // All other rules hold as with GTIDs.
+  const auto as_with_gtids = [](Contender server) {
+    auto instance = *server.instance;
+    instance.gtid_mode = "ON";
+    server.instance = std::make_shared<const Instance>(std::move(instance));
+    return server;
+  };
+  return why_cannot_follow(as_with_gtids(replica.contender()), as_with_gtids(promoted_), lost_);
+}
+
+bool Succession::follows_by_position(const ReplicaSession& replica) const {
+  return std::ranges::any_of(std::array{&replica.contender(), &promoted_}, [](const Contender* server) {
+    return !server->instance->gtid_mode.empty() && !server->instance->supports_mysql_gtid();
+  });
+}
+
+// After an interruption the successor may have taken writes before start_ was read.
+asio::awaitable<Result<BinlogCoordinates>> Succession::find_position(ReplicaSession& replica) {
+  const auto successor = successor_->key().to_string();
+  if (!replica.is_applying()) {
+    co_return make_error(Errc::unsupported,
+                         "it is stopped or delayed, and has no GTIDs by which to follow " + successor);
+  }
+  const auto applied = co_await replica.apply_received(ReplicaSession::OnStall::give_way);
+  if (!applied) {
+    co_return applied.error();
+  }
+  const auto end_of = [this](const Contender& server) {
+    const auto* channel = source_channel(server.state, lost_);
+    const bool is_final =
+        channel != nullptr && is_from(*channel, lost_) && channel->exec_coordinates == channel->read_coordinates;
+    return is_final ? channel->exec_coordinates : BinlogCoordinates();
+  };
+  const auto own = end_of(replica.contender());
+  if (!is_resumed_ && !start_.empty() && !own.empty() && own == end_of(promoted_)) {
+    co_return start_;
+  }
+  if (!options_.pseudo_gtid.is_marker || !promoted_.state.log_replica_updates) {
+    co_return make_error(Errc::unsupported, "it is not at exactly the position of " + successor +
+                                                ", and neither GTID nor Pseudo-GTID can tell where to continue");
+  }
+  const auto matched = co_await replica.match(successor_->key());
+  co_return matched;
 }
 
 // ---- After another program -----------------------------------------------------------------------------------------
@@ -212,6 +259,7 @@ asio::awaitable<bool> Succession::replace_lost_successor() {
 
 asio::awaitable<bool> Succession::resume(const std::vector<InstanceKey>& promoted) {
   const auto begun = steady_clock::now();
+  is_resumed_ = true;
   for (const auto& key : promoted) {
     successor_ = replicas_.find(key);
     if (successor_ != nullptr && key != promoted.back()) {

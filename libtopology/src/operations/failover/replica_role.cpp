@@ -100,7 +100,27 @@ ReplicaSession::Done ReplicaSession::verify_following(const InstanceKey& source)
   co_return Result<void>();
 }
 
-ReplicaSession::Done ReplicaSession::follow(InstanceKey source) {
+boost::asio::awaitable<Result<BinlogCoordinates>> ReplicaSession::match(InstanceKey source) {
+  const auto& state = contender_.state;
+  LogEnd end{channel()->relay_coordinates, before_.channel, state.server_id};
+  if (state.log_bin && state.log_replica_updates) {
+    end.coordinates = co_await log_position();
+  }
+  const auto marker = co_await find_last_marker(*control_, std::move(end), options_.pseudo_gtid);
+  if (!marker) {
+    co_return marker.error();
+  }
+  auto options = options_.connect_options(source);
+  const auto deadline = statement_deadline();
+  const auto target = co_await mysql::ServerControl::connect(executor_, std::move(options), deadline);
+  if (!target) {
+    co_return target.error();
+  }
+  const auto matched = co_await match_marker(**target, *marker, options_.pseudo_gtid);
+  co_return matched;
+}
+
+ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<BinlogCoordinates> coordinates) {
   if (!is_usable()) {
     co_return make_error(Errc::connection_failed, contender_.trouble);
   }
@@ -108,7 +128,13 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source) {
   [[maybe_unused]] const auto suspended = co_await suspend_semi_sync();
   moved_ = true;
   auto next = change_to(source);
-  auto done = co_await change(std::move(next));
+  if (coordinates) {
+    next.positioning = mysql::Positioning::coordinates;
+    next.coordinates = *coordinates;
+  }
+  auto step = coordinates && names_source(source) ? mysql::Change(mysql::StartThreads{before_.channel})
+                                                  : mysql::Change(std::move(next));
+  auto done = co_await change(std::move(step));
   // MySQL changes the source while the applier runs, which somebody had stopped before the recovery.
   if (done && applier_ == Applier::started && !contender_.state.version.is_mariadb()) {
     done = co_await stop_applier();

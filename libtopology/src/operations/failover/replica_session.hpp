@@ -113,7 +113,10 @@ class ReplicaSession {
   [[nodiscard]] Done set_semi_sync(mysql::SemiSyncSource source);
   [[nodiscard]] Done forget_source();
   // Changes the source, and reads back that the threads which ran before run again and that the source accepts it.
-  [[nodiscard]] Done follow(InstanceKey source);
+  // With coordinates by file and position; a replica that names the source already keeps its own.
+  [[nodiscard]] Done follow(InstanceKey source, std::optional<BinlogCoordinates> coordinates = std::nullopt);
+  // By Pseudo-GTID: where the source's binary log continues after what it has applied, which must be final.
+  [[nodiscard]] boost::asio::awaitable<Result<BinlogCoordinates>> match(InstanceKey source);
   // Why it has lost its role as a semi-sync source, though it follows; "" when it has not.
   [[nodiscard]] const std::string& semi_sync_trouble() const noexcept { return semi_sync_trouble_; }
   // Names a source that does not exist. Not before it has applied what it received, which the change would delete.

@@ -42,6 +42,10 @@ class Succession {
   [[nodiscard]] bool can_continue(const TransactionSet& position) const;
   // Why the replica cannot follow it without losing something; "" when it can.
   [[nodiscard]] std::string obstacle_to(const ReplicaSession& replica) const;
+  // Whether one of the two is a MySQL without gtid_mode=ON.
+  [[nodiscard]] bool follows_by_position(const ReplicaSession& replica) const;
+  // Lets such a replica apply its relay log, and finds where the successor's binary log continues from there.
+  [[nodiscard]] boost::asio::awaitable<Result<BinlogCoordinates>> find_position(ReplicaSession& replica);
   // Makes it wait for no more replicas than have been seen to follow it, and for as many as it may.
   [[nodiscard]] boost::asio::awaitable<void> match_semi_sync_to_followers();
 
@@ -80,7 +84,9 @@ class Succession {
   RecoveryContext& context_;
   RecoveryReport& report_;
   ReplicaSession* successor_ = nullptr;
-  Contender promoted_;                   // the successor as a replica, just before it was opened
+  Contender promoted_;       // the successor as a replica, just before it was opened
+  BinlogCoordinates start_;  // its binary log before its first write; empty when that is not known
+  bool is_resumed_ = false;
   TransactionSet has_;                   // what the successor had when it was opened
   bool master_lives_ = false;            // and is fenced
   std::vector<InstanceKey> checked_;     // for locks
