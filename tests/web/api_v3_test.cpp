@@ -90,6 +90,7 @@ TEST_CASE("the options of a recovery are booleans in the body") {
   const std::string path = "clusters/db1.example.com:3306/take-over";
   const std::string candidate = R"({"designatedHost":"db2.example.com","designatedPort":"3306",)";
   CHECK(send(fixture, path, {.body = candidate + R"("force":"yes"})"}).status == 400);
+  CHECK_THAT(send(fixture, path, {.body = candidate + R"("dry-run":true})"}).body, Contains("Unknown field dry-run"));
   CHECK(fixture.recoveries.orders.empty());
   static_cast<void>(send(fixture, path, {.body = candidate + R"("force":true,"dryRun":true})"}));
   const auto& order = fixture.recoveries.orders.at(0);
@@ -198,23 +199,25 @@ TEST_CASE("audit lines are found by text, instance and time") {
 TEST_CASE("audit lines name the user") {
   ApiFixture fixture;
   fixture.authentication.method = http::AuthenticationMethod::proxy;
-  Sent sent{.body = R"({"owner":"bob","reason":"r","duration":"1h","tag":"t","promotionRule":"prefer","alias":"a"})"};
+  Sent sent;
   sent.headers.add("X-Forwarded-User", "ann");
   const std::string db1 = "instances/db1.example.com/3306/";
-  const std::vector<std::string> actions{db1 + "begin-downtime",
-                                         db1 + "end-downtime",
-                                         db1 + "begin-maintenance",
-                                         db1 + "end-maintenance",
-                                         db1 + "tag",
-                                         db1 + "set-promotion-rule",
-                                         "clusters/db1.example.com:3306/set-alias",
-                                         "automation/disable",
-                                         "automation/enable",
-                                         "group/members/node2/remove",
-                                         db1 + "forget"};
+  const std::vector<std::pair<std::string, std::string>> actions{
+      {db1 + "begin-downtime", R"({"owner":"bob","reason":"r","duration":"1h"})"},
+      {db1 + "end-downtime", "{}"},
+      {db1 + "begin-maintenance", R"({"owner":"bob","reason":"r"})"},
+      {db1 + "end-maintenance", "{}"},
+      {db1 + "tag", R"({"tag":"t"})"},
+      {db1 + "set-promotion-rule", R"({"promotionRule":"prefer"})"},
+      {"clusters/db1.example.com:3306/set-alias", R"({"alias":"a"})"},
+      {"automation/disable", "{}"},
+      {"automation/enable", "{}"},
+      {"group/members/node2/remove", "{}"},
+      {db1 + "forget", "{}"}};
   std::size_t lines = 0;
-  for (const auto& action : actions) {
+  for (const auto& [action, body] : actions) {
     CAPTURE(action);
+    sent.body = body;
     CHECK(send(fixture, action, sent).status == 200);
     CHECK(boost::json::parse(get(fixture, "audit?actor=ann").body).as_array().size() == ++lines);
   }
@@ -249,7 +252,11 @@ TEST_CASE("an access token logs its owner in, once, and not from another site") 
   logged_in.headers.add("Cookie", cookie.substr(0, cookie.find(';')));
   CHECK_THAT(send(fixture, "caller", logged_in).body, Contains(R"("user":"ann","mayChange":true)"));
   CHECK_FALSE(send(fixture, "logout", {.site = "cross-site"}).headers.find("Set-Cookie"));
-  CHECK(send(fixture, "logout", {}).headers.find("Set-Cookie").value_or("").ends_with("Max-Age=0"));
+  CHECK(send(fixture, "logout", {.headers = logged_in.headers})
+            .headers.find("Set-Cookie")
+            .value_or("")
+            .ends_with("Max-Age=0"));
+  CHECK_THAT(send(fixture, "caller", logged_in).body, Contains(R"("user":"","mayChange":false)"));
 }
 
 TEST_CASE("the live steps of a recovery follow the recorded ones, and none comes twice") {

@@ -21,6 +21,7 @@ target_link_libraries(orchestrator_json PUBLIC orchestrator_shared orchestrator_
 add_library(orchestrator_api STATIC
   access_token.cpp
   addressing.cpp
+  api_token.cpp
   legacy/api.cpp
   audit_line.cpp
   change_feed.cpp
@@ -39,10 +40,12 @@ add_library(orchestrator_api STATIC
   legacy/reload_route.cpp
   rejoin.cpp
   request_values.cpp
+  route_rules.cpp
   legacy/routes_access.cpp
   legacy/routes_acknowledgement.cpp
   legacy/routes_analysis.cpp
   legacy/routes_annotation.cpp
+  legacy/routes_api_token.cpp
   legacy/routes_cluster.cpp
   legacy/routes_discovery.cpp
   legacy/routes_events.cpp
@@ -62,4 +65,4 @@ add_library(orchestrator_api STATIC
   tag_expression.cpp)
 orchestrator_configure_target(orchestrator_api)
 target_link_libraries(orchestrator_api PUBLIC orchestrator_http orchestrator_json orchestrator_state topology::core
-  PRIVATE orchestrator_logging topology::mysql OpenSSL::Crypto)
+  PRIVATE orchestrator_configuration orchestrator_logging Boost::json topology::mysql OpenSSL::Crypto)

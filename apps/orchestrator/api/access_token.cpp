@@ -14,6 +14,9 @@
 namespace orchestrator::api {
 namespace {
 
+// The state cannot delete one access token, so a row of key_value marks it until the token expires.
+constexpr std::string_view ended_session_rows = "ended-session/";
+
 using Bytes = std::array<unsigned char, 32>;
 
 std::string hexadecimal(const Bytes& bytes) {
@@ -61,6 +64,11 @@ boost::asio::awaitable<std::optional<std::string>> token_owner(std::shared_ptr<c
   if (!token || !token->has_value() || !is_in_force(**token, claim.secret, services->now(), lifetime)) {
     co_return std::nullopt;
   }
+  auto key = std::string(ended_session_rows) + claim.public_token;
+  const auto ended = co_await services->operators.stored_value(std::move(key));
+  if (!ended || ended->has_value()) {
+    co_return std::nullopt;
+  }
   co_return (*token)->owner;
 }
 
@@ -91,6 +99,27 @@ boost::asio::awaitable<AcquiredToken> acquire_token(const ApiServices& services,
   auto line = audit_line(call, "access-token", {}, "acquired, of owner: " + call.actor);
   co_await record_audit(services, std::move(line));
   co_return AcquiredToken{.cookie_value = public_token + ":" + secret};
+}
+
+boost::asio::awaitable<std::string> revoke_session(const ApiServices& services, std::string public_token,
+                                                   std::string owner) {
+  const std::string prefix(ended_session_rows);
+  const auto rows = co_await services.operators.stored_values(prefix);
+  if (!rows) {
+    co_return rows.error().message();
+  }
+  std::vector<state::Command> commands;
+  for (const auto& row : *rows) {
+    auto earlier = row.key.substr(prefix.size());
+    const auto token = co_await services.operators.access_token(std::move(earlier));
+    if (token && !token->has_value()) {
+      commands.emplace_back(state::DeleteKeyValue{row.key});
+    }
+  }
+  commands.emplace_back(state::PutKeyValue{{prefix + public_token, "ended"}});
+  commands.push_back(audit_line(Call(services, owner), "access-token", {}, "revoked, of owner: " + owner));
+  const auto applied = co_await services.operators.apply(std::move(commands));
+  co_return applied ? std::string() : applied.error().message();
 }
 
 std::string token_cookie(const std::string& value, http::Peer::Transport transport) {

@@ -37,6 +37,10 @@ struct AcquiredToken {
 [[nodiscard]] boost::asio::awaitable<AcquiredToken> acquire_token(const ApiServices& services,
                                                                   std::string public_token);
 
+// Makes an acquired token invalid. Returns the error; empty on success.
+[[nodiscard]] boost::asio::awaitable<std::string> revoke_session(const ApiServices& services, std::string public_token,
+                                                                 std::string owner);
+
 // For Set-Cookie; an empty value removes the cookie. Scripts cannot read it, and other sites' pages cannot have it
 // sent.
 [[nodiscard]] std::string token_cookie(const std::string& value, http::Peer::Transport transport);

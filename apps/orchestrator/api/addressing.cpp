@@ -158,6 +158,28 @@ Result<ClusterIndex> cluster_index(const http::PathParameters& parameters, const
   return found;
 }
 
+Result<ClusterIndex> exact_cluster_index(const http::PathParameters& parameters, const Fleet& fleet,
+                                         const Topology& topology) {
+  auto found = cluster_index(parameters, fleet, topology);
+  const auto* const variable = parameters.has("clusterHint") ? "clusterHint" : "clusterName";
+  if (!found || !parameters.has(variable)) {
+    return found;
+  }
+  const std::string hint(without_blanks_around(parameters[variable]));
+  const auto& cluster = topology.cluster(*found);
+  const auto key = parse_instance_key(hint);
+  const auto is_named = [&](NodeIndex member) {
+    return match_host(topology.node(member).key().hostname, key ? key->hostname : hint) >= HostMatch::leading_labels;
+  };
+  if (cluster.name == hint || cluster.alias == hint || (key && topology.find(fleet.resolved(*key))) ||
+      std::ranges::any_of(cluster.members, is_named)) {
+    return found;
+  }
+  return make_error(Errc::invalid_argument,
+                    "Unable to determine cluster name. No cluster, alias or instance is named '" + hint +
+                        "'; part of a host name is not enough for this command");
+}
+
 topology::Result<std::optional<topology::ClusterIndex>> optional_cluster_index(const http::PathParameters& parameters,
                                                                                const Fleet& fleet,
                                                                                const topology::Topology& topology) {

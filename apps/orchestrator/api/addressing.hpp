@@ -41,6 +41,12 @@ namespace orchestrator::api {
                                                                      const Fleet& fleet,
                                                                      const topology::Topology& topology);
 
+// The same for commands that change something: a cluster hint must be a name, an alias or an instance's name (its
+// first labels are enough), never another part of a host name. :host/:port resolves as in cluster_index().
+[[nodiscard]] topology::Result<topology::ClusterIndex> exact_cluster_index(const http::PathParameters& parameters,
+                                                                           const Fleet& fleet,
+                                                                           const topology::Topology& topology);
+
 // For routes that mean all clusters when they have no :clusterHint: then nothing.
 [[nodiscard]] topology::Result<std::optional<topology::ClusterIndex>> optional_cluster_index(
     const http::PathParameters& parameters, const Fleet& fleet, const topology::Topology& topology);

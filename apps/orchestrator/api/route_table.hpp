@@ -94,10 +94,9 @@ class RouteTable {
       return handler(call, context);
     };
   }
+  // Gives the route its role, scope and audit entry, and the checks that go with them; see route_rules.cpp.
   void add(std::string_view pattern, http::Access access, http::Effect effect, http::Handler handler,
-           http::Answers answers) {
-    router_.add({base_ + std::string(pattern), access, effect, after_look_up(pattern, std::move(handler)), answers});
-  }
+           http::Answers answers);
   // The handler, which begins when the fleet has looked up the instances that the request names, if it must. Only for
   // patterns with variables that name instances; see named_instances.cpp.
   http::Handler after_look_up(std::string_view pattern, http::Handler handler) const;
@@ -117,6 +116,7 @@ void add_instance_routes(RouteTable& routes);
 void add_acknowledgement_routes(RouteTable& routes);
 void add_analysis_routes(RouteTable& routes);
 void add_annotation_routes(RouteTable& routes);
+void add_api_token_routes(RouteTable& routes);
 void add_cluster_routes(RouteTable& routes, const ApiPaths& paths);
 void add_group_routes(RouteTable& routes);
 void add_health_routes(RouteTable& routes);

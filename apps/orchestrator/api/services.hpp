@@ -104,6 +104,9 @@ class OperatorStore {
   virtual Outcome<std::vector<state::Audit>> audit(state::AuditQuery query) = 0;
   virtual Outcome<bool> recoveries_disabled() = 0;
   virtual Outcome<std::optional<state::AccessToken>> access_token(std::string public_token) = 0;
+  // Rows of the state's key_value table: one, and all whose key has the prefix.
+  virtual Outcome<std::optional<std::string>> stored_value(std::string key) = 0;
+  virtual Outcome<std::vector<state::KeyValue>> stored_values(std::string prefix) = 0;
   // The newest first.
   virtual Outcome<std::vector<state::Detection>> detections(state::DetectionQuery query) = 0;
   virtual Outcome<std::vector<state::Recovery>> recoveries(state::RecoveryQuery query) = 0;

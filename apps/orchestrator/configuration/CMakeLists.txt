@@ -2,10 +2,12 @@
 
 add_library(orchestrator_configuration STATIC
   address.cpp
+  advice.cpp
   codec.cpp
   credentials.cpp
   diagnostic.cpp
   dump.cpp
+  hook_check.cpp
   json_places.cpp
   key.cpp
   keys_integration.cpp

@@ -7,27 +7,26 @@ namespace {
 template <auto M>
 constexpr Field tls = field<&Configuration::api_tls, M>;
 constexpr Key tls_keys[] = {
-    Key{"UseSSL", tls<&ApiTlsSettings::use_ssl>, "Serve HTTPS."}.restart().refused(),
-    Key{"UseMutualTLS", tls<&ApiTlsSettings::use_mutual_tls>, "Demand a client certificate."}.restart().refused(),
-    Key{"SSLSkipVerify", tls<&ApiTlsSettings::skip_verify>, "Do not check certificates of other nodes."}
-        .restart()
-        .without_effect(),
-    Key{"SSLPrivateKeyFile", tls<&ApiTlsSettings::private_key_file>, "Key of the server's certificate, PEM."}
-        .restart()
-        .without_effect(),
-    Key{"SSLCertFile", tls<&ApiTlsSettings::cert_file>, "The server's certificate, PEM."}.restart().without_effect(),
-    Key{"SSLCAFile", tls<&ApiTlsSettings::ca_file>, "Authorities that client certificates are checked against, PEM."}
-        .restart()
-        .without_effect(),
+    Key{"UseSSL", tls<&ApiTlsSettings::use_ssl>, "Serve HTTPS."}.restart(),
+    Key{"UseMutualTLS", tls<&ApiTlsSettings::use_mutual_tls>, "Demand a client certificate."}.restart(),
+    Key{"SSLSkipVerify", tls<&ApiTlsSettings::skip_verify>, "Do not check certificates of other nodes."}.restart(),
+    Key{"SSLPrivateKeyFile", tls<&ApiTlsSettings::private_key_file>, "Key of the server's certificate, PEM."}.restart(),
+    Key{"SSLCertFile", tls<&ApiTlsSettings::cert_file>,
+        "The server's certificate, PEM. The three files are read again when they change."}
+        .restart(),
+    Key{"SSLCAFile", tls<&ApiTlsSettings::ca_file>,
+        "Authorities that the certificates of clients and of other nodes are checked against, PEM."}
+        .restart(),
     Key{"SSLValidOUs", tls<&ApiTlsSettings::valid_ous>, "Organizational units of client certificates that are let in."}
-        .restart()
-        .without_effect(),
+        .restart(),
 };
 
 template <auto M>
 constexpr Field auth = field<&Configuration::authentication, M>;
 constexpr Key authentication_keys[] = {
     Key{"ReadOnly", auth<&AuthenticationSettings::read_only>, "Refuse every request that would change something."},
+    Key{"StrictAuthorization", auth<&AuthenticationSettings::strict>,
+        "Tags, snapshots and submit-masters-to-kv-stores also need the right to make changes."},
     Key{"AuthenticationMethod", auth<&AuthenticationSettings::method>,
         "How users are told apart: basic (one account), multi (that account, or readonly with any password), proxy "
         "(a header set by a proxy), token; oauth is refused."}
@@ -42,6 +41,12 @@ constexpr Key authentication_keys[] = {
         "Users that may change something under proxy; \"*\" is everybody."},
     Key{"PowerAuthGroups", auth<&AuthenticationSettings::power_groups>,
         "Unix groups whose members may change something under proxy."},
+    Key{"AuthGroupsHeader", auth<&AuthenticationSettings::groups_header>,
+        "Header with the user's groups, separated by commas, for proxy. When set, the groups decide the role, and "
+        "PowerAuthUsers and PowerAuthGroups are ignored."},
+    Key{"AuthAdminGroups", auth<&AuthenticationSettings::admin_groups>, "Groups of that header with the role admin."},
+    Key{"AuthOperatorGroups", auth<&AuthenticationSettings::operator_groups>,
+        "Groups of that header with the role operator; all other users are viewers."},
     Key{"AccessTokenUseExpirySeconds", auth<&AuthenticationSettings::token_use_expiry>,
         "Time within which a new access token has to be claimed."},
     Key{"AccessTokenExpiryMinutes", auth<&AuthenticationSettings::token_expiry>, "Life of a claimed access token."},

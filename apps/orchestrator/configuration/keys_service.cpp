@@ -31,14 +31,15 @@ constexpr Key http_keys[] = {
     Key{"ListenAddress", http<&HttpSettings::listen_address>,
         "Address to serve HTTP on: \":3000\" for every local address, \"127.0.0.1:3000\", \"[::1]:3000\"."}
         .restart(),
-    Key{"ListenSocket", http<&HttpSettings::listen_socket>, "Unix socket to serve HTTP on instead of TCP."}
-        .restart()
-        .refused(),
+    Key{"ListenSocket", http<&HttpSettings::listen_socket>, "Unix socket to serve HTTP on instead of TCP."}.restart(),
     Key{"HTTPAdvertise", http<&HttpSettings::advertise>,
         "URL, with scheme, host and port only, under which the other nodes and clients reach this one. When empty: "
-        "http, "
+        "http (https with UseSSL), "
         "the host of RaftAdvertise and the port of ListenAddress."}
         .restart(),
+    Key{"HTTPAllowedHosts", http<&HttpSettings::allowed_hosts>,
+        "Host names that requests may use, against DNS rebinding; empty allows all. IP addresses, localhost and this "
+        "node's advertised name are always allowed."},
     Key{"URLPrefix", http<&HttpSettings::url_prefix>,
         "Path under which everything is served; a slash is put before it and taken from its end."}
         .restart(),
@@ -46,8 +47,7 @@ constexpr Key http_keys[] = {
         .restart(),
     Key{"StatusOUVerify", http<&HttpSettings::status_ou_verify>,
         "Demand a permitted client certificate for the status path too."}
-        .restart()
-        .refused(),
+        .restart(),
     Key{"WebMessage", http<&HttpSettings::web_message>, "Text shown on every web page."}.without_effect(),
     Key{"RemoveTextFromHostnameDisplay", http<&HttpSettings::remove_text_from_hostname_display>,
         "Text left out of host names on web pages."}

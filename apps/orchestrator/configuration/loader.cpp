@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <set>
 
+#include "configuration/advice.hpp"
 #include "configuration/credentials.hpp"
 #include "configuration/key.hpp"
 #include "configuration/parser.hpp"
@@ -19,10 +20,11 @@ namespace {
 
 constexpr std::size_t largest_credentials_file = 64 * 1024;
 
-// The keys whose value may be "${NAME}".
-std::array<std::pair<std::string_view, Secret*>, 5> expandable_secrets(Configuration& values) {
+// The keys whose value may be "${NAME}" or "${file:/path}".
+std::array<std::pair<std::string_view, Secret*>, 6> expandable_secrets(Configuration& values) {
   return {{{"MySQLOrchestratorPassword", &values.backend.password},
            {"MySQLTopologyPassword", &values.topology.password},
+           {"HTTPAuthPassword", &values.authentication.password},
            {"ConsulAclToken", &values.kv.consul_acl_token},
            {"EtcdPassword", &values.kv.etcd_password},
            {"ZkPassword", &values.kv.zk_password}}};
@@ -118,10 +120,20 @@ class Loader {
   void expand(std::string_view key, Secret& secret) {
     const auto name = variable_name(secret);
     if (!name) return;
+    if (name->starts_with("file:")) return read_secret(key, name->substr(name->find(':') + 1), secret);
     auto value = name->empty() ? std::nullopt : environment_(*name);
     if (!value) return report(Severity::error, key, fmt::format("the environment variable {} is not set", *name));
     if (value->empty()) report(Severity::warning, key, fmt::format("the environment variable {} is empty", *name));
     secret = Secret(std::move(*value));
+  }
+
+  void read_secret(std::string_view key, const std::string& path, Secret& secret) {
+    auto file = read_text_file(path, {.bytes = largest_credentials_file});
+    if (file.status != ReadStatus::ok) return report(Severity::error, key, fmt::format("{}: {}", path, file.error));
+    if (file.world_readable) report(Severity::warning, key, fmt::format("everybody can read {}", path));
+    while (file.text.ends_with('\n') || file.text.ends_with('\r')) file.text.pop_back();
+    if (file.text.empty()) report(Severity::warning, key, fmt::format("{} is empty", path));
+    secret = Secret(std::move(file.text));
   }
 
   // systemd tells a service where its StateDirectory= is; of several the first is taken.
@@ -232,7 +244,12 @@ LoadOutcome reload_configuration(const Configuration& current, const Configurati
 std::string report_of(const LoadOutcome& outcome) {
   const auto errors = std::count_if(outcome.diagnostics.begin(), outcome.diagnostics.end(),
                                     [](const Diagnostic& d) { return d.severity == Severity::error; });
-  return to_lines(outcome.diagnostics) +
+  auto diagnostics = outcome.diagnostics;
+  if (outcome.configuration) {
+    const auto advice = advice_on(*outcome.configuration);
+    diagnostics.insert(diagnostics.end(), advice.begin(), advice.end());
+  }
+  return to_lines(diagnostics) +
          (errors == 0 ? std::string("the configuration can be used\n")
                       : fmt::format("the configuration cannot be used: {} error{}\n", errors, errors == 1 ? "" : "s"));
 }

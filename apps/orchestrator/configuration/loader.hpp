@@ -51,7 +51,7 @@ LoadOutcome load_configuration(const ConfigurationFiles& files, const Environmen
 LoadOutcome reload_configuration(const Configuration& current, const ConfigurationFiles& files,
                                  const Environment& environment);
 
-// All diagnostics as lines, and a last line that says whether the configuration can be used.
+// All diagnostics and advice_on() as lines, and a last line that says whether the configuration can be used.
 [[nodiscard]] std::string report_of(const LoadOutcome& outcome);
 
 }  // namespace orchestrator

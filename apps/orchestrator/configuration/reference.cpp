@@ -21,9 +21,8 @@ former, and skips those that do not exist; with none of them it runs on the defa
   has at most 1 MiB.
 - Of a name that comes again the last value counts, with a warning that says which that is. Comments are members whose
   name begins with no letter (`"#"`, `"_comment"`) or has *comment* in it; they may come as often as you like.
-- The values `${NAME}` of the two MySQL passwords, `ConsulAclToken`, `EtcdPassword` and `ZkPassword`
-  are taken from the environment, when
-  that is the whole value; a variable that is not set is an error.
+- A password or token whose whole value is `${NAME}` is taken from the environment, and one whose whole value is
+  `${file:/path}` from that file, without its final line break. A missing variable or file is an error.
 - A credentials file has the form of a MySQL option file: `user` and `password` in a `[client]` section. What it has
   replaces the keys of the configuration file; what it lacks leaves them alone.
 - Regular expressions have the RE2 syntax, that of the Go program, and match anywhere in the text unless anchored.

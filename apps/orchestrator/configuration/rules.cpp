@@ -88,6 +88,9 @@ class Rules {
     if (tls.cert_file.empty()) error("SSLCertFile", "is needed by UseSSL and UseMutualTLS");
     if (tls.private_key_file.empty()) error("SSLPrivateKeyFile", "is needed by UseSSL and UseMutualTLS");
     if (tls.use_mutual_tls && tls.ca_file.empty()) error("SSLCAFile", "is needed by UseMutualTLS");
+    if (tls.use_mutual_tls && tls.valid_ous.empty()) error("SSLValidOUs", "is needed by UseMutualTLS");
+    if (!tls.use_ssl) error("UseSSL", "is needed by UseMutualTLS");
+    if (!values_.http.listen_socket.empty()) error("ListenSocket", "cannot be combined with UseSSL or UseMutualTLS");
   }
 
   void check_authentication() {

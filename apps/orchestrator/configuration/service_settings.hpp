@@ -35,6 +35,7 @@ struct HttpSettings {
   std::string listen_address = ":3000";
   std::string listen_socket;
   std::string advertise;
+  Strings allowed_hosts;
   std::string url_prefix;  // "" or "/path" without a slash at its end
   std::string status_endpoint = "/api/status";
   bool status_ou_verify = false;
@@ -75,6 +76,10 @@ struct AuthenticationSettings {
   std::string user_header = "X-Forwarded-User";
   Strings power_users{"*"};
   Strings power_groups;
+  std::string groups_header;
+  Strings admin_groups;
+  Strings operator_groups;
+  bool strict = false;
   std::chrono::seconds token_use_expiry{60};
   std::chrono::minutes token_expiry{1440};
 };

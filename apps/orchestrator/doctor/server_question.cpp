@@ -26,12 +26,13 @@ namespace {
 // Certificates are not verified: that of this machine's server seldom names the loopback address, and other nodes are
 // told nothing secret.
 http::LeaderAnswer exchange(const Configuration& configuration, const NodeAddress& address, http::Question question,
-                            std::chrono::seconds timeout) {
+                            std::chrono::seconds timeout, const std::string& unix_socket = {}) {
   asio::io_context context;
   http::LeaderAnswer answer =
       http::NoAnswer{http::NoAnswer::Outcome::unknown, fmt::format("no answer within {} s", timeout.count())};
   auto options = leader_client_options(configuration);
   options.tls.verification = http::ServerVerification::skipped;
+  options.unix_socket = unix_socket;
   auto client = http::LeaderClient::make(context.get_executor(), std::move(options));
   if (!client) {
     return http::NoAnswer{http::NoAnswer::Outcome::not_done, client.error().message()};
@@ -46,6 +47,10 @@ http::LeaderAnswer exchange(const Configuration& configuration, const NodeAddres
 
 NodeAddress own_address(const Configuration& configuration) {
   NodeAddress address;
+  if (!configuration.http.listen_socket.empty()) {
+    address.host = "localhost";
+    return address;
+  }
   address.scheme = configuration.api_tls.use_ssl ? NodeAddress::Scheme::https : NodeAddress::Scheme::http;
   const auto listened = parse_listen_address(configuration.http.listen_address);
   const bool everywhere = !listened || listened->host.empty() || listened->host == "0.0.0.0" || listened->host == "::";
@@ -71,15 +76,17 @@ http::Question question_for(const Configuration& configuration, const std::strin
 
 ServerAnswer ask_server(const Configuration& configuration, const std::string& path, std::chrono::seconds timeout) {
   const auto address = own_address(configuration);
+  const auto& socket = configuration.http.listen_socket;
   // A configuration that was copied from another machine may name that machine in ListenAddress.
   auto question = is_on_this_machine(address)
                       ? member_question(configuration, path, std::chrono::steady_clock::time_point::max())
                       : question_for(configuration, path);
-  const auto answer = exchange(configuration, address, std::move(question), timeout);
+  const auto answer = exchange(configuration, address, std::move(question), timeout, socket);
   const auto* response = std::get_if<http::Response>(&answer);
   if (response == nullptr) {
     return {0, nullptr,
-            fmt::format("no answer at {}: {}", address.authority(), std::get<http::NoAnswer>(answer).cause)};
+            fmt::format("no answer at {}: {}", socket.empty() ? address.authority() : socket,
+                        std::get<http::NoAnswer>(answer).cause)};
   }
   boost::system::error_code code;
   ServerAnswer result{response->status, json::parse(response->body, code), ""};

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <utility>
@@ -38,6 +39,20 @@ std::vector<std::string> variables_of(const std::vector<HookText>& texts) {
   std::vector<std::string> variables;
   for (const auto& text : texts) variables.push_back(fmt::format("{}={}", text.variable, text.text));
   return variables;
+}
+
+// After a syntax error bash quotes the line, as in "hook: eval: line 1: `notify --password …'". Output is shown to
+// everybody who may read the API.
+void hide_command(std::string& output, std::string_view command) {
+  constexpr std::string_view hidden = "(command not shown)";
+  while (!command.empty()) {
+    const auto end = std::min(command.find('\n'), command.size());
+    const auto quoted = ": `" + std::string(command.substr(0, end)) + "'";
+    command.remove_prefix(std::min(end + 1, command.size()));
+    for (auto at = output.find(quoted); at != std::string::npos; at = output.find(quoted, at + hidden.size())) {
+      output.replace(at + 2, quoted.size() - 2, hidden);
+    }
+  }
 }
 
 // Ends the command when the coroutine that waits for it is destroyed.
@@ -78,6 +93,7 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
         result = self->start_in_background(shell, label);
       } else {
         result = co_await self->run_one(shell, list.time_limit);
+        hide_command(result.output, shell.text);
       }
       self->tell(label, result.to_string());
       const bool goes_on = result.ending == HookEnding::in_background && result.problem.empty();

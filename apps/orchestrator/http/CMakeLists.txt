@@ -1,14 +1,17 @@
 # An HTTP server that knows nothing of topologies, and the way from it to another one that leads.
 add_library(orchestrator_http STATIC
   application.cpp
+  application_access.cpp
   authentication.cpp
   compression.cpp
+  failed_logins.cpp
   forwarding.cpp
   leader_client.cpp
   listener.cpp
   message.cpp
   node_address.cpp
   problem.cpp
+  request_origin.cpp
   request_reader.cpp
   response_text.cpp
   router.cpp

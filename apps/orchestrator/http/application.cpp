@@ -45,7 +45,7 @@ std::string_view to_string(Method method) {
 Response not_allowed(const Route* route) {
   auto response = text_response(405, "405 method not allowed");
   const bool takes_post = route != nullptr && route->effect == Effect::writes;
-  response.headers.add("Allow", takes_post ? "GET, HEAD, POST" : "GET, HEAD");
+  response.headers.add("Allow", takes_post ? "GET, POST" : "GET, HEAD");
   return response;
 }
 
@@ -60,11 +60,6 @@ bool allows(const Route& route, Method method) {
       return false;
   }
   return false;
-}
-
-// Looking a token up costs a query. What anybody may change is still audited with a name.
-bool needs_identity(const Route& route) {
-  return route.access == Access::authorized || route.access == Access::identified || route.effect == Effect::writes;
 }
 
 bool is_cancellation(const std::exception& error) {
@@ -167,10 +162,9 @@ asio::awaitable<Response> Application::handle(Request request) {
 asio::awaitable<Response> Application::answer(Request request, RunningRequest& running) {
   auto match = router_.find(request.path);
   running.route = match ? match->route : nullptr;
-  const bool is_open = match && match->route->access == Access::unauthenticated;
-  auto identity = is_open ? Identity{} : authenticator_.identify(request);
-  if (!identity) {
-    co_return authenticator_.refusal(request);
+  auto caller = authenticate(request, running.route);
+  if (auto* refusal = std::get_if<Response>(&caller)) {
+    co_return std::move(*refusal);
   }
   if (!match) {
     co_return request.method == Method::other ? not_allowed(nullptr) : not_found(request);
@@ -178,6 +172,9 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
   const Route& route = *match->route;
   if (!allows(route, request.method)) {
     co_return not_allowed(&route);
+  }
+  if (auto refusal = refusal_of_action(route, request)) {
+    co_return std::move(*refusal);
   }
   if (forwarding_ && route.answers == Answers::leader) {
     const auto leadership = forwarding_->leadership();
@@ -190,15 +187,18 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
       co_return response;
     }
   }
-  if (identity->claim && needs_identity(route)) {
-    auto claim = std::move(*identity->claim);
-    const auto owner = co_await hooks_.token_owner(std::move(claim));
-    identity = Identity{owner.value_or(""), owner.has_value()};
+  auto claimed = std::get<Identity>(std::move(caller));
+  const auto identity = co_await verified(route, std::move(claimed));
+  if (!identity) {
+    auto refusal = text_response(401, "Not Authorized: the API token is unknown, expired or revoked");
+    refusal.headers.add("WWW-Authenticate", "Bearer");
+    co_return refusal;
   }
-  if (route.access == Access::authorized && !identity->may_change) {
-    co_return wants_problems(request.path) ? problem(403, "Unauthorized") : hooks_.unauthorized();
+  if (!is_permitted(route, *identity)) {
+    co_return unauthorized(request);
   }
-  RequestContext context{std::move(request), std::move(match->parameters), identity->user, identity->may_change};
+  RequestContext context{std::move(request),   std::move(match->parameters), identity->user,
+                         identity->may_change, identity->clusters,           identity->session};
   auto response = co_await call(route, std::move(context));
   co_return response;
 }

@@ -13,12 +13,15 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <variant>
 
 #include "http/authentication.hpp"
+#include "http/failed_logins.hpp"
 #include "http/leader_client.hpp"
 #include "http/leadership.hpp"
 #include "http/message.hpp"
 #include "http/router.hpp"
+#include "http/server.hpp"
 
 namespace orchestrator::http {
 
@@ -42,6 +45,8 @@ struct LeaderTrouble {
 };
 
 [[nodiscard]] boost::asio::awaitable<std::optional<std::string>> nobodys_claim(AccessClaim claim);
+
+[[nodiscard]] boost::asio::awaitable<std::optional<Identity>> no_api_tokens(std::string token);
 
 // A request whose answer is being made.
 struct RunningRequest {
@@ -67,6 +72,8 @@ struct ApplicationHooks {
   std::optional<std::string> problems_below{};
   // The owner of the token; nothing when the claim is false. Must not throw, but when cancelled.
   std::function<boost::asio::awaitable<std::optional<std::string>>(AccessClaim)> token_owner = nobodys_claim;
+  // User, role and clusters of an API token; nothing when it is not valid. Throws only when cancelled.
+  std::function<boost::asio::awaitable<std::optional<Identity>>(std::string)> api_token_holder = no_api_tokens;
   // Told of each request that was answered. Must not block or throw.
   std::function<void(const RunningRequest&, unsigned status)> answered = [](const RunningRequest&, unsigned) {};
   // One line for the log: a handler threw or was cut off, or the leader gave no answer.
@@ -88,8 +95,9 @@ struct Forwarding {
 // Without Forwarding every route is answered here. With it, routes of the leader are answered here as well if this node
 // leads, or if nobody does and the route only reads; otherwise the request goes to the leader as it came (method,
 // target, fields, body) and its answer comes back, after this node's authentication and before any authorization: the
-// leader decides with the same credentials. A request that has been forwarded once is not forwarded again. When the
-// client goes away, the connection to the leader is closed; what the leader has begun it finishes.
+// leader decides with the same credentials. Only ReadOnly is enforced by both. A request that has been forwarded once
+// is not forwarded again. When the client goes away, the connection to the leader is closed; what the leader has begun
+// it finishes.
 //
 // Confined to one executor; must outlive the requests it handles.
 class Application {
@@ -106,6 +114,9 @@ class Application {
   // Never throws, except when the coroutine is cancelled. Its duration is the handler's, here or at the leader.
   [[nodiscard]] boost::asio::awaitable<Response> handle(Request request);
 
+  // For ServerOptions::admit: authenticates a request whose body has not been read.
+  [[nodiscard]] Admission admit(const Request& request);
+
   // For the requests that come from now on.
   void set_authentication(AuthenticationPolicy policy) { authenticator_ = Authenticator(std::move(policy)); }
 
@@ -116,6 +127,11 @@ class Application {
 
  private:
   [[nodiscard]] boost::asio::awaitable<Response> answer(Request request, RunningRequest& running);
+  [[nodiscard]] std::variant<Identity, Response> authenticate(const Request& request, const Route* route);
+  [[nodiscard]] std::optional<Response> refusal_of_action(const Route& route, const Request& request) const;
+  [[nodiscard]] boost::asio::awaitable<std::optional<Identity>> verified(const Route& route, Identity identity);
+  [[nodiscard]] bool is_permitted(const Route& route, const Identity& identity) const;
+  [[nodiscard]] Response unauthorized(const Request& request) const;
   [[nodiscard]] boost::asio::awaitable<Response> call(const Route& route, RequestContext context);
   [[nodiscard]] std::optional<LeaderTrouble> refusal_by_follower(const Route& route, const Request& request,
                                                                  const Leadership& leadership) const;
@@ -128,6 +144,7 @@ class Application {
 
   Router router_;
   Authenticator authenticator_;
+  FailedLogins failed_logins_;
   ApplicationHooks hooks_;
   std::optional<Forwarding> forwarding_;
   // Shared with requests that are cut off and end later than this.

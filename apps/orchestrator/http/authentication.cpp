@@ -92,6 +92,34 @@ std::string_view cookie(const Headers& headers, std::string_view name) {
   return {};
 }
 
+std::string_view api_token_of(const Request& request) {
+  constexpr std::string_view scheme = "Bearer ";
+  const auto header = request.headers.find("Authorization").value_or("");
+  if (!equal_without_case(header.substr(0, scheme.size()), scheme)) {
+    return {};
+  }
+  const auto token = trimmed(header.substr(scheme.size()));
+  return token.starts_with(api_token_prefix) ? token : std::string_view();
+}
+
+// A proxy writes the header once; a second one may be the client's.
+UserRole role_by_groups(const Request& request, const AuthenticationPolicy& policy) {
+  const auto headers = request.headers.find_all(policy.groups_header);
+  auto role = UserRole::viewer;
+  for (auto list = headers.size() == 1 ? headers.front() : std::string_view(); !list.empty();) {
+    const auto comma = std::min(list.find(','), list.size());
+    const auto name = trimmed(list.substr(0, comma));
+    list.remove_prefix(std::min(comma + 1, list.size()));
+    if (std::ranges::find(policy.admin_groups, name) != policy.admin_groups.end()) {
+      return UserRole::admin;
+    }
+    if (std::ranges::find(policy.operator_groups, name) != policy.operator_groups.end()) {
+      role = UserRole::operator_;
+    }
+  }
+  return role;
+}
+
 std::string group_name(gid_t id) {
   group entry{};
   group* found = nullptr;
@@ -156,10 +184,15 @@ std::optional<Identity> Authenticator::identify_multi(const Request& request) co
 Identity Authenticator::identify_proxy(const Request& request) const {
   const auto names = request.headers.find_all(policy_.user_header);
   if (std::adjacent_find(names.begin(), names.end(), std::not_equal_to<>()) != names.end()) {
-    return {};
+    return policy_.groups_header.empty() ? Identity{} : Identity{.role = UserRole::viewer};
   }
   Identity identity;
   identity.user = names.empty() ? std::string() : std::string(names.front());
+  if (!policy_.groups_header.empty()) {
+    identity.role = identity.user.empty() ? UserRole::viewer : role_by_groups(request, policy_);
+    identity.may_change = identity.role != UserRole::viewer;
+    return identity;
+  }
   const auto& users = policy_.power_users;
   const auto is_power_user = [&](const std::string& user) {
     return user == "*" || (!user.empty() && user == identity.user);
@@ -188,6 +221,9 @@ std::string basic_authorization(std::string_view user, std::string_view password
 std::optional<Identity> Authenticator::identify(const Request& request) const {
   if (!unit_is_valid(request)) {
     return std::nullopt;
+  }
+  if (const auto token = api_token_of(request); !token.empty()) {
+    return Identity{.api_token = std::string(token)};
   }
   std::optional<Identity> identity;
   switch (policy_.method) {

@@ -8,10 +8,13 @@
 #include <vector>
 
 #include "http/message.hpp"
+#include "http/user_role.hpp"
 
 namespace orchestrator::http {
 
 inline constexpr std::string_view access_token_cookie = "access-token";
+// Other bearer tokens, which a proxy may pass on, are ignored.
+inline constexpr std::string_view api_token_prefix = "orc_";
 
 enum class AuthenticationMethod { none, basic, multi, proxy, token, oauth };
 enum class Mutations { allowed, refused };
@@ -35,6 +38,14 @@ struct AuthenticationPolicy {
   std::vector<std::string> power_users{"*"};     // proxy
   std::vector<std::string> power_groups;         // proxy
   std::function<bool(const std::string&, const std::vector<std::string>&)> in_groups = user_in_groups;
+  // proxy: when set, this header's groups decide the role, instead of power_users and power_groups.
+  std::string groups_header;
+  std::vector<std::string> admin_groups;
+  std::vector<std::string> operator_groups;
+
+  bool is_strict = false;                  // every route that acts needs the right to change
+  std::vector<std::string> allowed_hosts;  // see is_allowed_host()
+
   // Mutual TLS: the client certificate must name one of these units, on every path but the exempt one.
   OrganizationalUnitCheck unit_check = OrganizationalUnitCheck::off;
   std::vector<std::string> valid_units;
@@ -51,6 +62,10 @@ struct Identity {
   std::string user{};  // "" when the method knows none
   bool may_change = false;
   std::optional<AccessClaim> claim{};  // with it he may change things although may_change is false, if it is true
+  std::string api_token{};             // not yet verified; it alone decides who the caller is
+  std::optional<UserRole> role{};      // nothing: may_change alone decides
+  std::string clusters{};
+  std::string session{};
 };
 
 // Pure decisions on one request; passwords are compared in constant time. Any number of threads.
@@ -62,6 +77,8 @@ class Authenticator {
   [[nodiscard]] std::optional<Identity> identify(const Request& request) const;
   // The 401 answer to a request that identify() refused.
   [[nodiscard]] Response refusal(const Request& request) const;
+
+  [[nodiscard]] const AuthenticationPolicy& policy() const noexcept { return policy_; }
 
  private:
   [[nodiscard]] bool unit_is_valid(const Request& request) const;

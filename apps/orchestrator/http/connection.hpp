@@ -18,6 +18,7 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/ssl/ssl_stream.hpp>
+#include <chrono>
 #include <cstdint>
 #include <exception>
 #include <memory>
@@ -43,7 +44,32 @@ struct Site {
   ServerOptions options;
   RequestHandler handler;
   std::shared_ptr<boost::asio::ssl::context> tls;
+  std::string tls_stamp;  // of the files that were last read
   bool stopping = false;  // no further requests
+  mutable std::size_t pending_body_bytes = 0;
+};
+
+// One request's share of Limits::pending_body_bytes. The site must outlive it.
+class BodyReservation {
+ public:
+  explicit BodyReservation(const Site& site) : site_(site) {}
+  ~BodyReservation() { site_.pending_body_bytes -= bytes_; }
+  BodyReservation(const BodyReservation&) = delete;
+  BodyReservation& operator=(const BodyReservation&) = delete;
+
+  // At most once. False when there is no room.
+  [[nodiscard]] bool take(std::size_t bytes) {
+    if (site_.pending_body_bytes + bytes > site_.options.limits.pending_body_bytes) {
+      return false;
+    }
+    bytes_ = bytes;
+    site_.pending_body_bytes += bytes;
+    return true;
+  }
+
+ private:
+  const Site& site_;
+  std::size_t bytes_ = 0;
 };
 
 // What the server knows of a connection whatever carries it.
@@ -63,6 +89,10 @@ class Connection {
   };
   [[nodiscard]] virtual Occupation occupation() noexcept = 0;
   [[nodiscard]] boost::asio::cancellation_signal& cancellation() noexcept { return cancellation_; }
+
+  // Since when the client has owed a request or the rest of one; nothing while the server has the turn. For a
+  // connection between requests the time lies in the future at first.
+  std::optional<std::chrono::steady_clock::time_point> stalled_since = std::chrono::steady_clock::now();
 
  protected:
   Occupation occupation_ = Occupation::fresh;
@@ -154,7 +184,9 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     RequestParser parser;
     parser.header_limit(static_cast<std::uint32_t>(limits().header_bytes));
     parser.body_limit(limits().body_bytes);
-    auto arrival = co_await read_request(parser);
+    BodyReservation reservation(*site_);
+    stalled_since = std::chrono::steady_clock::now();
+    auto arrival = co_await read_request(parser, reservation);
     if (!arrival.request && !arrival.refusal) {
       co_return false;
     }
@@ -171,6 +203,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     lowest().expires_never();
     auto request = std::move(*arrival.request);
     occupation_ = Occupation::answering;
+    stalled_since.reset();
     const auto response = co_await answer_to(std::move(request));
     occupation_ = Occupation::busy;
     if (site_->options.events && is_event_stream(response) && !head_only) {
@@ -181,6 +214,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     const bool stays = client_stays && !site_->stopping;
     const bool written = co_await write(response, stays ? keep_alive : KeepAlive::no, head_only);
     occupation_ = Occupation::idle;
+    stalled_since = std::chrono::steady_clock::now() + limits().header_time;
     co_return written&& stays;
   }
 
@@ -199,8 +233,26 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     co_return true;
   }
 
-  // The reference points into the caller's frame.
-  boost::asio::awaitable<Arrival> read_request(RequestParser& parser) {
+  // Nothing when the body may be read.
+  std::optional<Response> refusal_of_body(const Request& request, RequestParser& parser, BodyReservation& reservation) {
+    auto admission = site_->options.admit(request);
+    if (admission.refusal) {
+      return std::move(admission.refusal);
+    }
+    const auto most = admission.is_trusted ? limits().body_bytes : limits().small_body_bytes;
+    const auto size = parser.content_length().value_or(most);
+    if (size > most) {
+      return text_response(413, "413 request body too large");
+    }
+    parser.body_limit(most);
+    if (size > limits().small_body_bytes && !reservation.take(size)) {
+      return text_response(503, "503 too many request bodies are pending; try again");
+    }
+    return std::nullopt;
+  }
+
+  // The references point into the caller's frame.
+  boost::asio::awaitable<Arrival> read_request(RequestParser& parser, BodyReservation& reservation) {
     Arrival arrival;
     lowest().expires_after(limits().header_time);
     const auto [head_code, head_size] =
@@ -214,6 +266,12 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     auto request = request_of_head(parser.get(), peer_);
     if (!request) {
       arrival.refusal = text_response(400, "400 bad request: malformed target");
+      co_return arrival;
+    }
+    if (!parser.is_done()) {
+      arrival.refusal = refusal_of_body(*request, parser, reservation);
+    }
+    if (arrival.refusal) {
       co_return arrival;
     }
     lowest().expires_after(limits().body_time);

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "http/tls.hpp"
 #include "net/http_connection.hpp"
 
 namespace orchestrator::http {
@@ -200,6 +201,7 @@ class LeaderClient::Impl {
     auto connection = take_kept(leader);
     for (int attempt = 1;; ++attempt) {
       if (!connection) {
+        reload_certificates();
         connection = make_connection(leader);
         const auto failure = co_await connection->connect(Clock::now() + options_.connect_time);
         co_await throw_if_cancelled();
@@ -237,9 +239,23 @@ class LeaderClient::Impl {
     Clock::time_point since;
   };
 
+  // Files that cannot be used, as in the middle of a renewal, leave the previous ones in use.
+  void reload_certificates() {
+    const auto& files = options_.tls;
+    auto stamp = stamp_of_files({files.ca_file, files.certificate_file, files.private_key_file});
+    if (!tls_ || stamp == tls_stamp_) {
+      return;
+    }
+    tls_stamp_ = std::move(stamp);
+    if (auto made = make_client_tls_context(files)) {
+      tls_ = std::move(*made);
+    }
+  }
+
   ConnectionPtr make_connection(const NodeAddress& leader) const {
     const bool verifies = options_.tls.verification == ServerVerification::full;
     net::HttpServer server{.address = {leader.host, leader.port}, .vanished_after = options_.vanished_after};
+    server.socket_path = options_.unix_socket;
     server.check = verifies ? net::CertificateCheck::required : net::CertificateCheck::none;
     if (leader.scheme == NodeAddress::Scheme::https) {
       server.tls = tls_;
@@ -290,6 +306,7 @@ class LeaderClient::Impl {
   asio::any_io_executor executor_;
   LeaderClientOptions options_;
   TlsContext tls_;
+  std::string tls_stamp_;
   std::vector<Kept> kept_;
 };
 

@@ -37,7 +37,8 @@ struct LeaderClientOptions {
   std::size_t kept_connections = 16;
   std::uint64_t answer_bytes = 512 * 1024 * 1024;
   std::chrono::milliseconds recheck_interval{1'000};  // see Question::still_wanted
-  ClientTlsOptions tls;
+  ClientTlsOptions tls;                               // files that change are read again for new connections
+  std::string unix_socket;                            // when set, connected to instead of the node's address
 };
 
 struct Question {

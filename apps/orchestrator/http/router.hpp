@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "http/message.hpp"
+#include "http/user_role.hpp"
 
 namespace orchestrator::http {
 
@@ -25,6 +26,7 @@ class PathParameters {
   // Empty when the route has no such variable.
   [[nodiscard]] const std::string& operator[](std::string_view name) const noexcept;
   [[nodiscard]] bool has(std::string_view name) const noexcept;
+  [[nodiscard]] const std::vector<std::pair<std::string, std::string>>& all() const noexcept { return values_; }
 
  private:
   std::vector<std::pair<std::string, std::string>> values_;
@@ -35,6 +37,8 @@ struct RequestContext {
   PathParameters parameters;
   std::string user;         // empty when the authentication method knows no users
   bool may_change = false;  // known to routes of Access::identified and Access::authorized
+  std::string clusters{};   // the pattern of an API token; empty for all clusters
+  std::string session{};    // the public token of a valid access-token cookie
 };
 
 using AsyncHandler = std::function<boost::asio::awaitable<Response>(RequestContext)>;
@@ -49,12 +53,30 @@ enum class Effect { reads, writes };
 // Which node of a group answers: the one that was asked, or the leader, whichever was asked.
 enum class Answers { leader, here };
 
+// What a route is for, where Access and Effect do not tell. Logging in and out is open to every role and to browsers.
+enum class Purpose { usual, administration, session };
+
+// What a route concerns. A token that is limited to clusters cannot use Scope::fleet; with Scope::cluster the handler
+// checks RequestContext::clusters.
+enum class Scope { fleet, cluster, node };
+
 struct Route {
   std::string pattern;  // "/api/discover/:host/:port"
   Access access = Access::anyone;
   Effect effect = Effect::reads;
   Handler handler;
   Answers answers = Answers::leader;
+  Purpose purpose = Purpose::usual;
+  Scope scope = Scope::fleet;
+  std::string audit{};        // the type of its audit entry; empty when it writes none
+  bool handles_head = false;  // it writes, but its handler changes nothing for HEAD
+
+  [[nodiscard]] bool acts() const noexcept { return effect == Effect::writes && purpose != Purpose::session; }
+  // For callers that have a role.
+  [[nodiscard]] UserRole least_role() const noexcept {
+    if (purpose == Purpose::administration) return UserRole::admin;
+    return acts() || access == Access::authorized ? UserRole::operator_ : UserRole::viewer;
+  }
 };
 
 // ":name" stands for one segment, not empty. Segments are decoded after the path was split, so that a value may hold

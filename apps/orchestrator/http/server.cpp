@@ -59,6 +59,10 @@ void let_no_more_in(tcp::acceptor& acceptor) noexcept {
   static_cast<void>(::setsockopt(acceptor.native_handle(), SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter));
 }
 
+std::string stamp_of(const TlsOptions& tls) {
+  return stamp_of_files({tls.certificate_file, tls.private_key_file, tls.ca_file});
+}
+
 // Tells a client that there is no room, without waiting for him.
 template <class Socket>
 void turn_away(Socket socket, const std::string& server_name) {
@@ -207,6 +211,49 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
     }
   }
 
+  // Closes the connection that has been stalled longest if there is no room, so that stalled clients cannot keep
+  // health checks and operators out.
+  bool make_room() {
+    if (connections_.size() < site_->options.limits.connections) {
+      return true;
+    }
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= next_warning_) {
+      next_warning_ = now + std::chrono::minutes(1);
+      site_->options.log("the limit of " + std::to_string(site_->options.limits.connections) +
+                         " HTTP connections is reached; closing stalled ones to admit new ones");
+    }
+    Connection* oldest = nullptr;
+    auto since = now;
+    for (const auto& [pointer, connection] : connections_) {
+      if (pointer->stalled_since && *pointer->stalled_since <= since) {
+        since = *pointer->stalled_since;
+        oldest = pointer;
+      }
+    }
+    if (oldest != nullptr) {
+      oldest->stalled_since.reset();
+      oldest->close();
+    }
+    return oldest != nullptr;
+  }
+
+  void reload_certificates() {
+    const auto& tls = *site_->options.tls;
+    auto stamp = stamp_of(tls);
+    if (stamp == site_->tls_stamp) {
+      return;
+    }
+    site_->tls_stamp = std::move(stamp);
+    auto context = make_tls_context(tls);
+    if (context) {
+      site_->tls = std::move(*context);
+    } else {
+      site_->options.log("cannot reload the HTTPS certificate: " + context.error().message() +
+                         "; keeping the previous one");
+    }
+  }
+
   void welcome(tcp::socket socket) {
     error_code code;
     const auto peer = socket.remote_endpoint(code);
@@ -214,13 +261,14 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
       return;  // gone already
     }
     socket.set_option(tcp::no_delay(true), code);
-    if (connections_.size() >= site_->options.limits.connections) {
+    if (!make_room()) {
       if (!site_->tls) {
         turn_away(std::move(socket), site_->options.name);
       }
       return;
     }
     if (site_->tls) {
+      reload_certificates();
       launch(std::make_shared<StreamConnection<TlsStream>>(site_, TlsStream(std::move(socket), *site_->tls),
                                                            address_text(peer)));
     } else {
@@ -230,7 +278,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   void welcome(stream_protocol::socket socket) {
-    if (connections_.size() >= site_->options.limits.connections) {
+    if (!make_room()) {
       turn_away(std::move(socket), site_->options.name);
       return;
     }
@@ -240,7 +288,8 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   void launch(const std::shared_ptr<Connection>& connection) {
     auto* pointer = connection.get();
     connections_.emplace(pointer, connection);
-    auto ended = [self = shared_from_this(), connection](const std::exception_ptr&) {
+    // The TLS context outlives its connections, also when it is replaced.
+    auto ended = [self = shared_from_this(), connection, tls = site_->tls](const std::exception_ptr&) {
       connection->close();
       self->connections_.erase(connection.get());
       if (self->is_drained()) {
@@ -258,6 +307,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   std::optional<tcp::acceptor> tcp_;
   std::optional<stream_protocol::acceptor> local_;
   tcp::endpoint endpoint_;
+  std::chrono::steady_clock::time_point next_warning_;
   bool is_cut_ = false;
   int acceptors_ = 0;  // that still accept
   std::unordered_map<Connection*, std::shared_ptr<Connection>> connections_;
@@ -267,6 +317,7 @@ Result<std::unique_ptr<Server>> Server::start(asio::any_io_executor executor, Se
                                               RequestHandler handler) {
   auto site = std::make_shared<Site>();
   if (options.tls && options.unix_socket.empty()) {
+    site->tls_stamp = stamp_of(*options.tls);
     auto context = make_tls_context(*options.tls);
     if (!context) {
       return context.error();

@@ -22,7 +22,10 @@ struct Limits {
   std::size_t header_bytes = 16 * 1024;
   std::size_t target_bytes = 8 * 1024;
   std::size_t body_bytes = 1024 * 1024;
-  std::size_t connections = 1024;
+  // A body up to this size is always read. Larger ones need a trusted caller and share pending_body_bytes.
+  std::size_t small_body_bytes = 16 * 1024;
+  std::size_t pending_body_bytes = 32 * 1024 * 1024;
+  std::size_t connections = 1024;  // at the limit, a new one replaces the one that has been stalled longest
   std::chrono::milliseconds header_time{10'000};  // from a connection or a request's first byte to its last header
   std::chrono::milliseconds body_time{30'000};
   std::chrono::milliseconds idle_time{60'000};   // between requests
@@ -44,16 +47,24 @@ enum class SocketAccess { umask, owner };
 // Suspends until there is more of an answer that has no end yet; nothing when it has ended.
 using BodySource = std::function<boost::asio::awaitable<std::optional<std::string>>()>;
 
+// What is decided about a request before its body is read.
+struct Admission {
+  std::optional<Response> refusal{};
+  bool is_trusted = false;  // may send more than Limits::small_body_bytes
+};
+
 struct ServerOptions {
   std::string address = ":3000";  // see listen_tcp()
   std::string unix_socket;        // a path; takes the place of address and TLS when not empty
   SocketAccess unix_socket_access = SocketAccess::umask;
-  std::optional<TlsOptions> tls;  // TLS 1.2 or newer
+  std::optional<TlsOptions> tls;  // TLS 1.2 or newer; files that change are read again for new connections
   Limits limits;
   std::string name = "orchestrator";  // the Server field
   // What follows the body of an answer with status 200 and the type text/event-stream. Such an answer has no length: it
   // ends with its connection, which a server that stops closes at once. Without this it is an answer like any other.
   std::function<BodySource(const Response&, const Peer&)> events;
+  // Called for each request that has a body. Must not block or throw.
+  std::function<Admission(const Request&)> admit = [](const Request&) { return Admission{.is_trusted = true}; };
   // One line for the log: trouble with accepting, a handshake that failed.
   std::function<void(const std::string&)> log = [](const std::string&) {};
 };

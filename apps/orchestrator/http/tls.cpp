@@ -3,6 +3,7 @@
 
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
+#include <sys/stat.h>
 
 #include <utility>
 
@@ -49,6 +50,19 @@ Result<std::shared_ptr<ssl::context>> make_tls_context(const TlsOptions& options
   constexpr unsigned char session_context[] = "orchestrator";
   SSL_CTX_set_session_id_context(native, session_context, sizeof session_context - 1);
   return std::move(*made);
+}
+
+std::string stamp_of_files(const std::vector<std::string>& paths) {
+  std::string stamp;
+  for (const auto& path : paths) {
+    struct stat status{};
+    if (!path.empty() && ::stat(path.c_str(), &status) == 0) {
+      stamp += std::to_string(status.st_ino) + " " + std::to_string(status.st_size) + " " +
+               std::to_string(status.st_ctim.tv_sec) + "." + std::to_string(status.st_ctim.tv_nsec);
+    }
+    stamp += ';';
+  }
+  return stamp;
 }
 
 std::vector<std::string> organizational_units(SSL* session) {

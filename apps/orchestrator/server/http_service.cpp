@@ -99,6 +99,7 @@ http::Result<void> HttpService::start() {
   auto options = http_options(configuration);
   options.log = [](const std::string& line) { spdlog::warn("{}", line); };
   options.events = std::move(events);
+  options.admit = [this](const http::Request& request) { return application_->admit(request); };
   auto server = http::Server::start(executor_, std::move(options),
                                     [this](http::Request request) { return application_->handle(std::move(request)); });
   if (!server) {

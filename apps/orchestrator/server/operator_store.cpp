@@ -167,4 +167,19 @@ GroupOperatorStore::Outcome<std::vector<state::TopologyEvent>> GroupOperatorStor
   co_return found;
 }
 
+GroupOperatorStore::Outcome<std::optional<std::string>> GroupOperatorStore::stored_value(std::string key) {
+  const auto question = [key](state::State& state) { return state.value_of(key); };
+  auto found = co_await state_.ask(question);
+  co_return found;
+}
+
+GroupOperatorStore::Outcome<std::vector<state::KeyValue>> GroupOperatorStore::stored_values(std::string prefix) {
+  const auto question = [](state::State& state) { return state.all<state::KeyValue>(); };
+  auto found = co_await state_.ask(question);
+  if (found) {
+    std::erase_if(*found, [&prefix](const state::KeyValue& row) { return !row.key.starts_with(prefix); });
+  }
+  co_return found;
+}
+
 }  // namespace orchestrator

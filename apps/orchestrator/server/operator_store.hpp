@@ -26,6 +26,8 @@ class GroupOperatorStore final : public api::OperatorStore {
   Outcome<std::vector<state::Audit>> audit(state::AuditQuery query) override;
   Outcome<bool> recoveries_disabled() override;
   Outcome<std::optional<state::AccessToken>> access_token(std::string public_token) override;
+  Outcome<std::optional<std::string>> stored_value(std::string key) override;
+  Outcome<std::vector<state::KeyValue>> stored_values(std::string prefix) override;
   Outcome<std::vector<state::Detection>> detections(state::DetectionQuery query) override;
   Outcome<std::vector<state::Recovery>> recoveries(state::RecoveryQuery query) override;
   Outcome<std::vector<state::RecoveryStep>> recovery_steps(std::string recovery_uid) override;

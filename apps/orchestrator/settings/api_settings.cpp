@@ -1,9 +1,14 @@
 // The conversion of HTTP settings.
 #include "settings/api_settings.hpp"
 
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <boost/asio/ip/host_name.hpp>
 #include <utility>
 
 #include "hooks/hook_list.hpp"
+#include "http/node_address.hpp"
 #include "settings/recovery_policies.hpp"
 
 namespace orchestrator {
@@ -43,6 +48,19 @@ http::AuthenticationMethod method_of(AuthenticationMethod method) {
       return http::AuthenticationMethod::oauth;
   }
   return http::AuthenticationMethod::oauth;
+}
+
+// With the names by which the other nodes reach this one.
+std::vector<std::string> allowed_hosts(const Configuration& configuration) {
+  auto names = configuration.http.allowed_hosts;
+  if (names.empty()) {
+    return names;
+  }
+  boost::system::error_code ignored;
+  const auto advertised = http::parse_node_address(configuration.http.advertise);
+  names.insert(names.end(), {advertised ? advertised->host : boost::asio::ip::host_name(ignored),
+                             configuration.raft.advertise, configuration.http.listen_address});
+  return names;
 }
 
 std::vector<api::ShownHooks> shown_hooks(const HookSettings& settings) {
@@ -106,6 +124,11 @@ http::AuthenticationPolicy authentication_policy(const Configuration& configurat
   policy.user_header = from.user_header;
   policy.power_users = from.power_users;
   policy.power_groups = from.power_groups;
+  policy.groups_header = from.groups_header;
+  policy.admin_groups = from.admin_groups;
+  policy.operator_groups = from.operator_groups;
+  policy.is_strict = from.strict;
+  policy.allowed_hosts = allowed_hosts(configuration);
   if (configuration.api_tls.use_mutual_tls) {
     policy.unit_check = http::OrganizationalUnitCheck::on;
     policy.valid_units = configuration.api_tls.valid_ous;
@@ -118,6 +141,10 @@ http::ServerOptions http_options(const Configuration& configuration) {
   http::ServerOptions options;
   options.address = configuration.http.listen_address;
   options.unix_socket = configuration.http.listen_socket;
+  // Clients must leave file descriptors for probes and recoveries.
+  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+    options.limits.connections = std::min<std::size_t>(options.limits.connections, files.rlim_cur / 2);
+  }
   if (configuration.api_tls.use_ssl) {
     http::TlsOptions tls;
     tls.certificate_file = configuration.api_tls.cert_file;

@@ -4,6 +4,7 @@ orchestrator_add_test(api_json_test LABELS unit
   DEPENDS orchestrator_json)
 orchestrator_add_test(api_routes_test LABELS unit
   SOURCES access_token_test.cpp answered_here_test.cpp master_view_test.cpp missing_routes_test.cpp route_contract_test.cpp routes_access_test.cpp
+    route_rules_test.cpp
     routes_acknowledgement_test.cpp routes_analysis_test.cpp routes_recovery_test.cpp routes_recovery_record_test.cpp
     routes_rejoin_test.cpp
     routes_cluster_test.cpp reload_route_test.cpp routes_discovery_test.cpp routes_group_test.cpp

@@ -143,6 +143,12 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
     co_return state_.access_token(public_token);
   }
 
+  Outcome<std::optional<std::string>> stored_value(std::string key) override { co_return state_.value_of(key); }
+  Outcome<std::vector<orchestrator::state::KeyValue>> stored_values(std::string prefix) override {
+    auto rows = state_.all<orchestrator::state::KeyValue>().value();
+    std::erase_if(rows, [&prefix](const auto& row) { return !row.key.starts_with(prefix); });
+    co_return rows;
+  }
   Outcome<std::vector<orchestrator::state::Detection>> detections(orchestrator::state::DetectionQuery query) override {
     co_return state_.detections(query);
   }

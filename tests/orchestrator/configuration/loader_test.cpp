@@ -173,4 +173,37 @@ TEST_CASE("The state goes where systemd says unless the file says otherwise") {
   CHECK(load(named, environment).configuration->backend.sqlite_file == "x.db");
 }
 
+TEST_CASE("A secret comes from the environment or from a file") {
+  const TemporaryDirectory directory;
+  const auto password = [&](const std::string& value) {
+    const auto outcome = load_configuration(
+        only_configuration_file(directory.write("c.json", R"({"HTTPAuthPassword": ")" + value + "\"}")),
+        variables({{"WEB", "from-variable"}}));
+    return outcome.configuration ? outcome.configuration->authentication.password.reveal() : "refused";
+  };
+  CHECK(password("${WEB}") == "from-variable");
+  CHECK(password("${file:" + directory.write("secret", "from file\n").string() + "}") == "from file");
+  CHECK(password("${UNSET}") == "refused");
+  CHECK(password("${file:" + (directory.path() / "none").string() + "}") == "refused");
+}
+
+TEST_CASE("check-config warns of settings that prevent failovers or leave the server open") {
+  const TemporaryDirectory directory;
+  const auto report = [&](const std::string& keys) {
+    return report_of(load(directory.write("c.json", R"({"MySQLTopologyUser": "u", )" + keys + "}")));
+  };
+  for (const auto& [keys, warning] : std::map<std::string, std::string>{
+           {R"("PreFailoverProcesses": ["true", "/no/such/program"])", "the program of command 2 is missing"},
+           {R"("PostFailoverProcesses": ["echo {successorhost}"])", "did you mean {successorHost}?"},
+           {R"("RecoverMasterClusterFilters": ["*.prod"])", "is not a regular expression"},
+           {R"("RecoverMasterClusterFilters": ["alias=shop "])", "trailing space"},
+           {R"("HTTPAuthUser": "dba")", "is ignored without AuthenticationMethod"},
+           {R"("AuthenticationMethod": "proxy", "PowerAuthGroups": ["dba"])", "restricts nobody"},
+           {R"("ListenAddress": ":3000")", "DNS rebinding"}}) {
+    CHECK_THAT(report(keys), Catch::Matchers::Contains(warning));
+  }
+  CHECK(report(R"("HTTPAllowedHosts": ["orc"], "RecoverMasterClusterFilters": ["*", "alias=a(", "alias~=^a"])") ==
+        "the configuration can be used\n");
+}
+
 }  // namespace orchestrator

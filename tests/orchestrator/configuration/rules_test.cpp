@@ -63,7 +63,7 @@ TEST_CASE("Contradictions and missing partners are errors that name file and lin
            Case{R"({"URLPrefix": "/a b"})", "error: URLPrefix: expected a path"},
            Case{R"({"HTTPAdvertise": "http://h:1/x"})", "error: HTTPAdvertise: expected http://HOST:PORT"},
            Case{R"({"UseSSL": true})", "error: SSLCertFile: is needed by UseSSL"},
-           Case{R"({"UseSSL": true, "SSLCertFile": "c", "SSLPrivateKeyFile": "k"})", "error: UseSSL: is not possible"},
+           Case{R"({"UseMutualTLS": true})", "error: UseSSL: is needed by UseMutualTLS"},
            Case{R"({"AuthenticationMethod": "basic"})", "error: HTTPAuthUser: is needed by"},
            Case{R"({"AuthenticationMethod": "multi"})", "error: HTTPAuthUser: is needed by"},
            Case{R"({"AuthenticationMethod": "oauth"})", "error: AuthenticationMethod: oauth does not exist"},
@@ -110,7 +110,7 @@ TEST_CASE("Contradictions and missing partners are errors that name file and lin
            Case{R"({"EnforceExactSemiSyncReplicas": true})", "warning: EnforceExactSemiSyncReplicas: is true, but th"},
            Case{R"({"ProcessesShellCommand": ""})", "error: ProcessesShellCommand: is empty"},
            Case{R"({"ProcessesShellCommand": "/usr/bin/fish"})", "/usr/bin/fish is not known as a POSIX shell"},
-           Case{R"({"ListenSocket": "/run/x"})", "error: ListenSocket: is not possible in this release"},
+           Case{R"({"ListenSocket": "/run/x", "UseSSL": true})", "error: ListenSocket: cannot be combined"},
        }) {
     CAPTURE(text, message);
     CHECK(apply(text).lines.find(message) != std::string::npos);

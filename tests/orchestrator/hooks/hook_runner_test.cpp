@@ -14,6 +14,7 @@
 #include <optional>
 
 #include "catch.hpp"
+#include "configuration/hook_check.hpp"
 #include "temporary_directory.hpp"
 #include "wait_until.hpp"
 
@@ -291,6 +292,36 @@ TEST_CASE("The text of a command is not in the list of processes, which every us
   CHECK(seen.succeeded());
   CHECK(seen.output.find("bash") != std::string::npos);
   CHECK(seen.output.find("s3cret") == std::string::npos);
+}
+
+TEST_CASE("A syntax error does not put the command into the output") {
+  Hooks hooks;
+  const auto seen = hooks.run_one("true\nnotify --password s3cret {failedHost} )");
+  CHECK_FALSE(seen.succeeded());
+  CHECK(seen.output.find("(command not shown)") != std::string::npos);
+  CHECK(seen.output.find("s3cret") == std::string::npos);
+}
+
+TEST_CASE("Why a hook cannot run is known beforehand") {
+  CHECK(why_hooks_cannot_run("/no/bash", {}).empty());
+  CHECK(why_hooks_cannot_run("/no/bash", {"true"}).starts_with("the shell /no/bash"));
+  CHECK(why_hooks_cannot_run("bash", {"true", "echo 's3cret"}) == "command 2 has an unclosed quotation mark");
+  CHECK(why_hooks_cannot_run("bash", {"no-such-program s3cret"}).starts_with("the program of command 1 is missing"));
+  for (const std::string good : {"echo \"it's\" \\' # it's", "A=1 env", "if true; then :; fi", "cat <<E\nit's\nE",
+                                 "/no/such || true", "f () { :; }; f", "sleep 1 &"}) {
+    CAPTURE(good);
+    CHECK(why_hooks_cannot_run("bash", {good}).empty());
+  }
+}
+
+TEST_CASE("check-config knows every placeholder") {
+  for (const auto& text : hook_texts({.successor = HookSuccessor{}})) {
+    for (const auto name : text.placeholders) {
+      CAPTURE(name);
+      CHECK(misspelled_placeholder("{" + std::string(name) + "}").empty());
+      CHECK_FALSE(misspelled_placeholder("{" + std::string(name) + "_}").empty());
+    }
+  }
 }
 
 }  // namespace orchestrator

@@ -79,7 +79,7 @@ TEST_CASE("unknown paths are not found and unknown methods not allowed") {
   CHECK(status_of(deleted) == "HTTP/1.1 405 Method Not Allowed");
   CHECK_THAT(deleted, Contains("\r\nAllow: GET, HEAD\r\n"));
   CHECK(status_of(fixture.ask("POST /read/x")) == "HTTP/1.1 405 Method Not Allowed");
-  CHECK_THAT(fixture.ask("BREW /write"), Contains("\r\nAllow: GET, HEAD, POST\r\n"));
+  CHECK_THAT(fixture.ask("BREW /write"), Contains("\r\nAllow: GET, POST\r\n"));
 }
 
 TEST_CASE("routes that write answer GET and POST alike") {
@@ -141,4 +141,45 @@ TEST_CASE("who shows an access token may change things if it is true, and anybod
   policy.mutations = Mutations::refused;
   Fixture read_only(policy);
   CHECK(body_of(read_only.ask("GET /write", "Cookie: access-token=public:right\r\n")) == "Unauthorized\n");
+}
+
+TEST_CASE("ten different wrong passwords block an address, and one repeated password does not") {
+  AuthenticationPolicy policy;
+  policy.method = AuthenticationMethod::basic;
+  policy.user = "user";
+  policy.password = "secret";
+  Fixture fixture(policy);
+  const auto try_password = [&](const std::string& password) {
+    return status_of(fixture.ask("GET /write", "Authorization: " + basic_authorization("user", password) + "\r\n"));
+  };
+  for (int at = 0; at < 20; ++at) CHECK(try_password("old") == "HTTP/1.1 401 Unauthorized");
+  CHECK(try_password("secret") == "HTTP/1.1 200 OK");
+  for (int at = 0; at < 9; ++at) CHECK(try_password(std::to_string(at)) == "HTTP/1.1 401 Unauthorized");
+  CHECK_THAT(try_password("secret"), Contains("429"));
+
+  FailedLogins logins;
+  const FailedLogins::Time now;
+  for (int at = 0; at < 10; ++at) logins.record("a", std::to_string(at), now);
+  CHECK(logins.is_blocked("a", now));
+  CHECK_FALSE(logins.is_blocked("b", now));
+  CHECK_FALSE(logins.is_blocked("a", now + FailedLogins::period));
+}
+
+TEST_CASE("a request is admitted by its Host and its credentials before its body is read") {
+  AuthenticationPolicy policy;
+  policy.method = AuthenticationMethod::multi;
+  policy.user = "user";
+  policy.allowed_hosts = {"orc.example.com"};
+  Application application(sample_router(), policy, {});
+  Request request;
+  request.path = "/write";
+  CHECK(application.admit(request).refusal.value().status == 401);
+  request.headers.add("Authorization", basic_authorization("readonly", ""));
+  for (const auto* host : {"ORC.example.com:3000", "192.0.2.1", "[::1]:3000", "localhost"}) {
+    request.host = host;
+    CHECK_FALSE(application.admit(request).refusal);
+    CHECK_FALSE(application.admit(request).is_trusted);
+  }
+  request.host = "orc.example.com.example.net";
+  CHECK(application.admit(request).refusal.value().status == 403);
 }

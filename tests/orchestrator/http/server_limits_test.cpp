@@ -172,3 +172,36 @@ TEST_CASE("a hundred clients that connect and leave do not disturb the next one"
   }
   CHECK(status_for(server, get_a) == "HTTP/1.1 200 OK");
 }
+
+TEST_CASE("stalled clients make room for a new one") {
+  Limits limits;
+  limits.connections = 3;
+  RunningServer server(with(limits), echo);
+  std::deque<RawClient> stalled;
+  for (int at = 0; at < 10; ++at) {
+    stalled.emplace_back(server.port());
+    stalled.back().send("GET /a HTTP/1.1\r\nHo");
+  }
+  CHECK(status_for(server, get_a) == "HTTP/1.1 200 OK");
+}
+
+TEST_CASE("a large body needs a trusted caller and room among the pending ones") {
+  Limits limits;
+  limits.pending_body_bytes = 50'000;
+  auto options = with(limits);
+  options.admit = [](const orchestrator::http::Request& request) {
+    return orchestrator::http::Admission{.is_trusted = request.path == "/trusted"};
+  };
+  RunningServer server(options, echo);
+  const auto head = [](const std::string& path, int size) {
+    return "POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + std::to_string(size) + "\r\n\r\n";
+  };
+  CHECK_THAT(status_for(server, head("/a", 40'000)), StartsWith("HTTP/1.1 413"));
+  CHECK_THAT(status_for(server, head("/trusted", 50'001)), StartsWith("HTTP/1.1 503"));
+  CHECK(status_for(server, head("/a", 2) + "{}") == "HTTP/1.1 200 OK");
+  RawClient client(server.port());
+  for (int at = 0; at < 2; ++at) {  // the first gives its share back
+    client.send(head("/trusted", 40'000) + std::string(40'000, 'x'));
+    CHECK(status_of(client.response()) == "HTTP/1.1 200 OK");
+  }
+}

@@ -131,3 +131,21 @@ TEST_CASE("a TLS file that is missing, encrypted or of another key is named") {
   options.tls->ca_file = "/nonexistent-ca.pem";
   CHECK_THAT(start_error(options), Contains("CA file /nonexistent-ca.pem: "));
 }
+
+TEST_CASE("a renewed certificate is served without a restart, and half a renewal changes nothing") {
+  const Certificate first("server");
+  const Certificate renewed("renewed");
+  RunningServer server(tls_options(first), show_peer);
+  const auto trusting = [](const Certificate& certificate) {
+    ssl::context context(ssl::context::tls_client);
+    context.load_verify_file(certificate.certificate_file());
+    context.set_verify_mode(ssl::verify_peer);
+    return context;
+  };
+  auto old_client = trusting(first);
+  auto new_client = trusting(renewed);
+  std::filesystem::rename(renewed.certificate_file(), first.certificate_file());
+  CHECK(body_of(ask(server.port(), old_client)) == "tls");
+  std::filesystem::rename(renewed.key_file(), first.key_file());
+  CHECK(body_of(ask(server.port(), new_client)) == "tls");
+}

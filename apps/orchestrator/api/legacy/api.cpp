@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/access_token.hpp"
+#include "api/api_token.hpp"
 #include "api/route_table.hpp"
 
 namespace orchestrator::api {
@@ -28,6 +29,7 @@ http::Router make_router(const std::shared_ptr<const ApiServices>& services, con
   RouteTable routes(router, services, paths.url_prefix + "/api/");
   RouteTable pages(router, services, paths.url_prefix + "/web/");
   add_access_routes(routes, pages, paths);
+  add_api_token_routes(routes);
   add_discovery_routes(routes);
   add_instance_routes(routes);
   add_acknowledgement_routes(routes);
@@ -73,6 +75,7 @@ http::ApplicationHooks make_hooks(const std::shared_ptr<const ApiServices>& serv
     return response;
   };
   hooks.token_owner = [services](http::AccessClaim claim) { return token_owner(services, std::move(claim)); };
+  hooks.api_token_holder = [services](std::string token) { return api_token_holder(services, std::move(token)); };
   return hooks;
 }
 

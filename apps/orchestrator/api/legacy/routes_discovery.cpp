@@ -88,7 +88,7 @@ asio::awaitable<Response> forget(const ApiServices& services, RequestContext con
 
 asio::awaitable<Response> forget_cluster(const ApiServices& services, RequestContext context) {
   const Call call(services, context.user);
-  const auto index = cluster_index(context.parameters, services.fleet, *call.topology);
+  const auto index = exact_cluster_index(context.parameters, services.fleet, *call.topology);
   if (!index) {
     co_return call.envelope.error(index.error().context);
   }

@@ -14,7 +14,11 @@ using http::Effect;
 using http::RequestContext;
 using http::Response;
 
-asio::awaitable<Response> yield_to(const ApiServices& services, std::string member, Response done) {
+asio::awaitable<Response> yield_to(const ApiServices& services, std::string user, std::string member, Response done) {
+  // Beforehand: afterwards this node no longer leads.
+  auto line = audit_line(Call(services, std::move(user)), "raft-yield", {},
+                         "requested for " + (member.empty() ? "any member" : member));
+  co_await record_audit(services, std::move(line));
   const auto yielded = co_await services.control.yield(std::move(member));
   if (!yielded) {
     co_return Call(services).envelope.error(yielded.error().message());
@@ -22,17 +26,18 @@ asio::awaitable<Response> yield_to(const ApiServices& services, std::string memb
   co_return done;
 }
 
-asio::awaitable<Response> reelect(const ApiServices& services, const RequestContext&) {
-  return yield_to(services, "", Call(services).envelope.ok("Set re-elections"));
+asio::awaitable<Response> reelect(const ApiServices& services, const RequestContext& context) {
+  return yield_to(services, context.user, "", Call(services).envelope.ok("Set re-elections"));
 }
 
 asio::awaitable<Response> raft_yield(const ApiServices& services, const RequestContext& context) {
-  return yield_to(services, context.parameters["node"], Call(services).envelope.ok("Asynchronously yielded"));
+  return yield_to(services, context.user, context.parameters["node"],
+                  Call(services).envelope.ok("Asynchronously yielded"));
 }
 
 asio::awaitable<Response> raft_yield_hint(const ApiServices& services, const RequestContext& context) {
   const auto& hint = context.parameters["hint"];
-  return yield_to(services, hint,
+  return yield_to(services, context.user, hint,
                   Call(services).envelope.ok("Asynchronously yielded by hint " + hint, json_text(hint)));
 }
 

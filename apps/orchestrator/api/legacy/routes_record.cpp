@@ -66,7 +66,7 @@ asio::awaitable<Response> check_recoveries(const ApiServices& services, RequestC
 
 asio::awaitable<Response> set_cluster_alias(const ApiServices& services, RequestContext context) {
   const Call call(services, context.user);
-  const auto index = cluster_index(context.parameters, services.fleet, *call.topology);
+  const auto index = exact_cluster_index(context.parameters, services.fleet, *call.topology);
   if (!index) {
     co_return call.envelope.error(index.error().context);
   }
@@ -80,6 +80,13 @@ asio::awaitable<Response> set_cluster_alias(const ApiServices& services, Request
       commands.emplace_back(state::SetClusterAlias{{other, ""}});
     }
   }
+  std::string taken;
+  for (const auto& other : call.topology->clusters()) {
+    if (!alias.empty() && other.alias == alias && other.id != cluster.id) {
+      taken = "; it is taken from cluster " + other.name +
+              ", and so are the key-value entries and recovery filters that name it";
+    }
+  }
   commands.emplace_back(state::SetClusterAlias{{cluster.id, alias}});
   commands.push_back(cluster_audit_line(call, "set-cluster-alias", cluster, alias));
   const auto applied = co_await services.operators.apply(std::move(commands));
@@ -91,7 +98,7 @@ asio::awaitable<Response> set_cluster_alias(const ApiServices& services, Request
   if (!recorded) {
     co_return call.envelope.error(recorded.error().message());
   }
-  co_return call.envelope.ok("Cluster " + context.parameters["clusterName"] + " now has alias '" + alias + "'");
+  co_return call.envelope.ok("Cluster " + context.parameters["clusterName"] + " now has alias '" + alias + "'" + taken);
 }
 
 // The legacy program kept them by the minute.

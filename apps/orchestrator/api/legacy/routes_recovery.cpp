@@ -33,7 +33,7 @@ Result<InstanceKey> known_instance(const Call& call, const RequestContext& conte
 
 // The master of the cluster that the path means. Of two co-masters the instance that the path names, if it is one.
 Result<InstanceKey> master_of(const Call& call, const RequestContext& context) {
-  const auto index = cluster_index(context.parameters, call.services.fleet, *call.topology);
+  const auto index = exact_cluster_index(context.parameters, call.services.fleet, *call.topology);
   if (!index) {
     return index.error();
   }

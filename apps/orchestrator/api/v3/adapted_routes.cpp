@@ -1,6 +1,7 @@
 // One table says which legacy route does what; openapi.json describes the result.
 #include "api/v3/adapted_routes.hpp"
 
+#include <algorithm>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
@@ -87,6 +88,24 @@ std::string missing(const Adapter& action) {
   return names.empty() ? "The body must be a JSON object" : "The body must be a JSON object with the texts " + names;
 }
 
+// An ignored field, such as a misspelled dryRun, would make the action do what the caller did not ask for.
+std::string unknown_field(const Adapter& action, const json::object& body) {
+  auto known = action.in_path;
+  known.insert(known.end(), action.in_query.begin(), action.in_query.end());
+  known.insert(known.end(), action.flags.begin(), action.flags.end());
+  std::string names;
+  for (const auto& name : known) {
+    names += (names.empty() ? "" : ", ") + name;
+  }
+  for (const auto& field : body) {
+    const std::string name(field.key());
+    if (std::ranges::find(known, name) == known.end()) {
+      return "Unknown field " + name + "; this action takes " + (names.empty() ? "none" : names) + "; nothing was done";
+    }
+  }
+  return {};
+}
+
 asio::awaitable<Response> ask(const http::Handler& handler, RequestContext context) {
   if (const auto* immediate = std::get_if<http::SyncHandler>(&handler)) {
     co_return (*immediate)(context);
@@ -141,6 +160,9 @@ asio::awaitable<Response> carry_out(const Adapter& action, const http::Handler& 
     context.request.query[action.in_query[at]] = (*in_query)[at];
   }
   const auto body = json::parse(context.request.body);
+  if (const auto error = unknown_field(action, body.as_object()); !error.empty()) {
+    co_return problem(400, error);
+  }
   for (const auto& name : action.flags) {
     if (const auto* const flag = body.as_object().if_contains(name)) {
       if (!flag->is_bool()) {

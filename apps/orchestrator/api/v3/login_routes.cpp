@@ -66,9 +66,18 @@ boost::asio::awaitable<http::Response> log_in(Transport transport, const api::Ap
   co_return with_cookie(action_done("Logged in"), api::token_cookie(token.cookie_value, transport));
 }
 
-http::Response log_out(Transport transport, const http::RequestContext& context) {
-  return refusal_of_action(context.request)
-      .value_or(with_cookie(action_done("Logged out"), api::token_cookie("", transport)));
+boost::asio::awaitable<http::Response> log_out(Transport transport, const api::ApiServices& services,
+                                               http::RequestContext context) {
+  if (auto refused = refusal_of_action(context.request)) {
+    co_return std::move(*refused);
+  }
+  if (!context.session.empty()) {
+    const auto error = co_await api::revoke_session(services, context.session, context.user);
+    if (!error.empty()) {
+      co_return http::problem(503, "Cannot log out: " + error);
+    }
+  }
+  co_return with_cookie(action_done("Logged out"), api::token_cookie("", transport));
 }
 
 // A browser sends the same user and password until they are refused (seen in Chromium), so refusing `readonly` is the
@@ -95,10 +104,9 @@ void add_login_routes(http::Router& router, const std::shared_ptr<const api::Api
   // The leader decides who may act.
   router.add(
       {base + "caller", Access::identified, Effect::reads, http::SyncHandler(std::bind_front(caller, services))});
-  api::RouteTable(router, services, base)
-      .add_async("login", Access::anyone, Effect::writes, std::bind_front(log_in, paths.transport));
-  router.add({base + "logout", Access::anyone, Effect::writes,
-              http::SyncHandler(std::bind_front(log_out, paths.transport)), http::Answers::here});
+  api::RouteTable routes(router, services, base);
+  routes.add_async("login", Access::anyone, Effect::writes, std::bind_front(log_in, paths.transport));
+  routes.add_async("logout", Access::anyone, Effect::writes, std::bind_front(log_out, paths.transport));
   router.add({paths.url_prefix + "/web/switch-user", Access::identified, Effect::reads,
               http::SyncHandler(std::bind_front(switch_user, services)), http::Answers::here});
 }

@@ -1,0 +1,194 @@
+// Declares the permission and the audit entry of each route, and enforces what does not depend on its handler.
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "api/addressing.hpp"
+#include "api/api_token.hpp"
+#include "api/request_values.hpp"
+#include "api/route_table.hpp"
+
+namespace orchestrator::api {
+namespace {
+
+enum class RuleKind {
+  usual,           // the role operator, in the clusters that the path names
+  fleet_wide,      // the role operator, without a cluster pattern: it affects other clusters than the path names
+  recovery,        // as usual; the handler implements dry-run and HEAD
+  administration,  // the role admin
+  session,         // logs in or out
+};
+
+struct RouteRule {
+  std::string_view name;  // the first segment of the pattern
+  RuleKind kind;
+  std::string_view audit;
+};
+
+// For what scripts send every few minutes, and for what changes neither a server nor how it is recovered.
+constexpr std::string_view not_audited;
+
+// A route that acts and is not listed needs the role operator, implements dry-run, and audits under its own name.
+constexpr auto route_rules = std::to_array<RouteRule>({
+    {"access-token", RuleKind::administration, "access-token"},
+    {"ack-all-recoveries", RuleKind::usual, "ack-recovery"},
+    {"ack-recovery", RuleKind::usual, "ack-recovery"},
+    {"api-tokens", RuleKind::administration, not_audited},
+    {"async-discover", RuleKind::usual, not_audited},
+    {"begin-downtime", RuleKind::usual, "begin-downtime"},
+    {"begin-maintenance", RuleKind::usual, "begin-maintenance"},
+    {"create-api-token", RuleKind::administration, "create-api-token"},
+    {"deregister-hostname-unresolve", RuleKind::fleet_wide, not_audited},
+    {"disable-global-recoveries", RuleKind::usual, "disable-global-recoveries"},
+    {"discover", RuleKind::usual, not_audited},
+    {"enable-global-recoveries", RuleKind::usual, "enable-global-recoveries"},
+    {"end-downtime", RuleKind::usual, "end-downtime"},
+    {"end-maintenance", RuleKind::usual, "end-maintenance"},
+    {"force-master-failover", RuleKind::recovery, "force-master-failover"},
+    {"force-master-takeover", RuleKind::recovery, "force-master-takeover"},
+    {"forget", RuleKind::usual, "forget"},
+    {"forget-cluster", RuleKind::usual, "forget"},
+    {"login", RuleKind::session, "access-token"},
+    {"logout", RuleKind::session, "access-token"},
+    {"raft-add-peer", RuleKind::administration, not_audited},
+    {"raft-backup", RuleKind::administration, "raft-backup"},
+    {"raft-remove-peer", RuleKind::administration, "raft-remove-peer"},
+    {"raft-snapshot", RuleKind::administration, not_audited},
+    {"raft-yield", RuleKind::administration, "raft-yield"},
+    {"raft-yield-hint", RuleKind::administration, "raft-yield"},
+    {"recover", RuleKind::recovery, "recover"},
+    {"recover-lite", RuleKind::recovery, "recover-lite"},
+    {"reelect", RuleKind::administration, "raft-yield"},
+    {"refresh", RuleKind::usual, not_audited},
+    {"register-candidate", RuleKind::usual, "register-candidate"},
+    {"register-hostname-unresolve", RuleKind::fleet_wide, not_audited},
+    {"rejoin", RuleKind::recovery, "rejoin"},
+    {"reload", RuleKind::administration, not_audited},
+    {"reload-configuration", RuleKind::administration, "reload-configuration"},
+    {"reset-hostname-resolve-cache", RuleKind::usual, not_audited},
+    {"retire-kv-key", RuleKind::usual, "retire-kv-key"},
+    {"retire-kv-store", RuleKind::usual, "retire-kv-store"},
+    {"revoke-api-token", RuleKind::administration, "revoke-api-token"},
+    {"set-cluster-alias", RuleKind::fleet_wide, "set-cluster-alias"},
+    {"snapshot-topologies", RuleKind::usual, not_audited},
+    {"submit-masters-to-kv-stores", RuleKind::usual, not_audited},
+    {"submit-pool-instances", RuleKind::usual, not_audited},
+    {"tag", RuleKind::usual, "put-instance-tag"},
+    {"untag", RuleKind::usual, "delete-instance-tag"},
+    {"untag-all", RuleKind::usual, "delete-instance-tag"},
+});
+
+// What is checked of a request before its handler runs.
+struct RequestChecks {
+  bool refuses_dry_run = false;
+  bool limits_texts = false;
+};
+
+std::string text_too_long(const http::RequestContext& context) {
+  constexpr std::array<std::pair<std::string_view, std::size_t>, 7> limits{{{"tag", 1024},
+                                                                            {"tagName", 1024},
+                                                                            {"tagValue", 1024},
+                                                                            {"owner", 1024},
+                                                                            {"alias", 1024},
+                                                                            {"reason", 4096},
+                                                                            {"comment", 4096}}};
+  for (const auto& [name, most] : limits) {
+    if (context.parameters[name].size() > most || query_value(context, name).size() > most) {
+      return std::string(name) + " is longer than " + std::to_string(most) + " bytes; nothing was done";
+    }
+  }
+  return {};
+}
+
+// Every instance and cluster of the path must be known by a name that is not guessed, and match the pattern.
+bool is_within_clusters(const Call& call, const http::RequestContext& context) {
+  const auto& parameters = context.parameters;
+  const auto& known = *call.topology;
+  return std::ranges::all_of(parameters.all(), [&](const auto& parameter) {
+    const auto& [name, value] = parameter;
+    if (name.starts_with("cluster")) {
+      const auto index = exact_cluster_index(parameters, call.services.fleet, known);
+      return index && is_among_clusters(known.cluster(*index), context.clusters);
+    }
+    if (name != "host" && !name.ends_with("Host")) {
+      return true;
+    }
+    http::PathParameters instance;
+    instance.add("host", value);
+    instance.add("port", parameters[name == "host" ? "port" : name.substr(0, name.size() - 4) + "Port"]);
+    const auto raw = raw_key(instance);
+    const auto key = raw ? named_key(*raw, call.services.fleet, known) : std::nullopt;
+    const auto node = key ? known.find(*key) : std::nullopt;
+    return node && is_among_clusters(known.cluster_of(known.node(*node)), context.clusters);
+  });
+}
+
+// Empty when the handler may run.
+std::string failed_check(const ApiServices& services, RequestChecks checks, const http::RequestContext& context) {
+  if (!context.clusters.empty() && !is_within_clusters(Call(services), context)) {
+    return "Unauthorized: the API token is limited to known instances of the clusters " + context.clusters;
+  }
+  if (checks.refuses_dry_run) {
+    const auto dry_run = is_set(context.request.query, "dry-run");
+    if (!dry_run || *dry_run) {
+      return "this route has no dry run; nothing was done";
+    }
+  }
+  return checks.limits_texts ? text_too_long(context) : std::string();
+}
+
+boost::asio::awaitable<http::Response> ready_response(http::Response response) {
+  co_return response;
+}
+
+http::Handler with_checks(const std::shared_ptr<const ApiServices>& services, RequestChecks checks,
+                          http::Handler handler) {
+  if (auto* immediate = std::get_if<http::SyncHandler>(&handler)) {
+    return http::SyncHandler([services, checks, next = std::move(*immediate)](const http::RequestContext& context) {
+      const auto error = failed_check(*services, checks, context);
+      return error.empty() ? next(context) : Call(*services).envelope.error(error);
+    });
+  }
+  return http::AsyncHandler(
+      [services, checks, next = std::get<http::AsyncHandler>(std::move(handler))](http::RequestContext context) {
+        const auto error = failed_check(*services, checks, context);
+        return error.empty() ? next(std::move(context)) : ready_response(Call(*services).envelope.error(error));
+      });
+}
+
+http::Scope scope_of(std::string_view pattern, const http::Route& route) {
+  if (pattern.find(":host/") != std::string_view::npos || pattern.find(":cluster") != std::string_view::npos) {
+    return http::Scope::cluster;
+  }
+  // What clients ask to find the leader and to follow an operation.
+  const bool is_status =
+      route.answers == http::Answers::here || pattern == "routed-leader-check" || pattern == "running-operations";
+  return is_status && route.effect == http::Effect::reads ? http::Scope::node : http::Scope::fleet;
+}
+
+}  // namespace
+
+void RouteTable::add(std::string_view pattern, http::Access access, http::Effect effect, http::Handler handler,
+                     http::Answers answers) {
+  const auto name = pattern.substr(0, pattern.find('/'));
+  const auto listed = std::ranges::find(route_rules, name, &RouteRule::name);
+  const bool is_listed = listed != route_rules.end();
+  auto rule = is_listed ? *listed : RouteRule{name, RuleKind::usual, name};
+  if (base_.ends_with("/web/")) {
+    rule.kind = RuleKind::session;  // the link that acquires an access token
+  }
+  http::Route route{base_ + std::string(pattern), access, effect, {}, answers};
+  route.purpose = rule.kind == RuleKind::administration ? http::Purpose::administration
+                  : rule.kind == RuleKind::session      ? http::Purpose::session
+                                                        : http::Purpose::usual;
+  route.scope = rule.kind == RuleKind::fleet_wide ? http::Scope::fleet : scope_of(pattern, route);
+  route.audit = effect == http::Effect::writes ? rule.audit : not_audited;
+  route.handles_head = rule.kind == RuleKind::recovery;
+  // A tag that is too long can still be removed.
+  const RequestChecks checks{.refuses_dry_run = route.acts() && is_listed && rule.kind != RuleKind::recovery,
+                             .limits_texts = route.acts() && !name.starts_with("untag")};
+  route.handler = after_look_up(pattern, with_checks(services_, checks, std::move(handler)));
+  router_.add(std::move(route));
+}
+
+}  // namespace orchestrator::api

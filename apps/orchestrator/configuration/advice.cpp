@@ -1,0 +1,93 @@
+// Examines hooks, recovery filters and authentication.
+#include "configuration/advice.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "configuration/hook_check.hpp"
+
+namespace orchestrator {
+namespace {
+
+void advise(Diagnostics& advice, std::string_view key, std::string message) {
+  if (!message.empty()) advice.push_back({Severity::warning, {}, std::string(key), 0, 0, std::move(message)});
+}
+
+void advise_on_hooks(Diagnostics& advice, const HookSettings& hooks) {
+  const std::pair<std::string_view, const Strings*> lists[] = {
+      {"OnFailureDetectionProcesses", &hooks.on_failure_detection},
+      {"PreGracefulTakeoverProcesses", &hooks.pre_graceful_takeover},
+      {"PreFailoverProcesses", &hooks.pre_failover},
+      {"PostMasterFailoverProcesses", &hooks.post_master_failover},
+      {"PostIntermediateMasterFailoverProcesses", &hooks.post_intermediate_master_failover},
+      {"PostFailoverProcesses", &hooks.post_failover},
+      {"PostUnsuccessfulFailoverProcesses", &hooks.post_unsuccessful_failover},
+      {"PostGracefulTakeoverProcesses", &hooks.post_graceful_takeover},
+      {"PostTakeMasterProcesses", &hooks.post_take_master}};
+  for (const auto& [key, commands] : lists) {
+    advise(advice, key, why_hooks_cannot_run(hooks.shell, *commands));
+    for (const auto& command : *commands) advise(advice, key, misspelled_placeholder(command));
+  }
+}
+
+std::string filter_problem(const std::string& filter) {
+  if (filter == "*") return {};
+  const bool is_alias = filter.starts_with("alias=");
+  const auto value = is_alias || filter.starts_with("alias~=") ? filter.substr(filter.find('=') + 1) : filter;
+  if (value.starts_with(' ') || value.ends_with(' ')) {
+    return fmt::format("\"{}\" has a leading or trailing space, so it probably matches no cluster", filter);
+  }
+  const auto compiled = Pattern::compile(value);
+  if (is_alias || compiled.pattern) return {};
+  return fmt::format("\"{}\" is not a regular expression ({}), so it selects no cluster by pattern", filter,
+                     compiled.error);
+}
+
+void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
+  const auto& access = configuration.authentication;
+  const auto& served = configuration.http;
+  const bool is_open = access.method == AuthenticationMethod::none;
+  const bool is_proxy = access.method == AuthenticationMethod::proxy;
+  if (is_open && (!access.user.empty() || !access.password.empty())) {
+    advise(advice, "HTTPAuthUser", "is ignored without AuthenticationMethod: anybody may make changes");
+  }
+  const auto& address = served.listen_address;
+  const bool is_local = !served.listen_socket.empty() || address.starts_with("127.") || address.starts_with("[::1]") ||
+                        address.starts_with("localhost:");
+  if (is_open && !is_local && !configuration.api_tls.use_mutual_tls && served.allowed_hosts.empty()) {
+    advise(advice, "HTTPAllowedHosts",
+           "is not set, nor is AuthenticationMethod: a web page can control this server through DNS rebinding");
+  }
+  const bool is_everybody = std::ranges::find(access.power_users, "*") != access.power_users.end();
+  if (!access.power_groups.empty() && is_everybody && access.groups_header.empty()) {
+    advise(advice, "PowerAuthGroups", "restricts nobody while PowerAuthUsers has its default, [\"*\"]; set that to []");
+  }
+  if (!is_proxy && !access.groups_header.empty()) {
+    advise(advice, "AuthGroupsHeader", "is ignored unless AuthenticationMethod is proxy");
+  }
+  if (access.groups_header.empty() && !(access.admin_groups.empty() && access.operator_groups.empty())) {
+    advise(advice, "AuthGroupsHeader", "is not set, so AuthAdminGroups and AuthOperatorGroups are ignored");
+  }
+  if (configuration.raft.enabled && !served.listen_socket.empty() && served.advertise.empty()) {
+    advise(advice, "ListenSocket", "needs HTTPAdvertise in a group: other nodes cannot reach this one's socket");
+  }
+}
+
+}  // namespace
+
+Diagnostics advice_on(const Configuration& configuration) {
+  Diagnostics advice;
+  advise_on_hooks(advice, configuration.hooks);
+  for (const auto& filter : configuration.recovery.master_cluster_filters) {
+    advise(advice, "RecoverMasterClusterFilters", filter_problem(filter));
+  }
+  for (const auto& filter : configuration.recovery.intermediate_master_cluster_filters) {
+    advise(advice, "RecoverIntermediateMasterClusterFilters", filter_problem(filter));
+  }
+  advise_on_access(advice, configuration);
+  return advice;
+}
+
+}  // namespace orchestrator
