@@ -75,7 +75,10 @@ Membership examine_group(const Configuration& configuration, Findings& findings)
                         kind == "no-leader" ? "quorum" : "group", text_of(entry, "Message"), text_of(entry, "Remedy")});
     if (kind == "second-group") membership.foreign.insert(text_of(entry, "Address"));
   }
-  if (!leader.empty()) findings.push_back(compare_clocks(configuration, text_of(status.body, "LeaderURI")));
+  const bool has_only_a_socket = !configuration.raft.enabled && !configuration.http.listen_socket.empty();
+  if (!leader.empty() && !has_only_a_socket) {
+    findings.push_back(compare_clocks(configuration, text_of(status.body, "LeaderURI")));
+  }
   return membership;
 }
 
