@@ -32,7 +32,7 @@ Result<InstanceKey> discovered_key(const Call& call, const std::string& host, co
 }
 
 Result<InstanceKey> master_to_replace(const Call& call, const http::PathParameters& parameters) {
-  const auto index = cluster_index(parameters, call.services.fleet, *call.topology);
+  const auto index = exact_cluster_index(parameters, call.services.fleet, *call.topology);
   if (!index) {
     return index.error();
   }

@@ -5,6 +5,7 @@
 
 #include "api/addressing.hpp"
 #include "api/api_token.hpp"
+#include "api/legacy/missing_routes.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
 
@@ -50,6 +51,7 @@ constexpr auto route_rules = std::to_array<RouteRule>({
     {"forget-cluster", RuleKind::usual, "forget"},
     {"login", RuleKind::session, "access-token"},
     {"logout", RuleKind::session, "access-token"},
+    {"make-master", RuleKind::recovery, "recover"},
     {"raft-add-peer", RuleKind::administration, not_audited},
     {"raft-backup", RuleKind::administration, "raft-backup"},
     {"raft-remove-peer", RuleKind::administration, "raft-remove-peer"},
@@ -173,7 +175,8 @@ void RouteTable::add(std::string_view pattern, http::Access access, http::Effect
   const auto name = pattern.substr(0, pattern.find('/'));
   const auto listed = std::ranges::find(route_rules, name, &RouteRule::name);
   const bool is_listed = listed != route_rules.end();
-  auto rule = is_listed ? *listed : RouteRule{name, RuleKind::usual, name};
+  const auto* const operation = operation_of_route(pattern);
+  auto rule = is_listed ? *listed : RouteRule{name, RuleKind::usual, operation == nullptr ? name : operation->name};
   if (base_.ends_with("/web/")) {
     rule.kind = RuleKind::session;  // the link that acquires an access token
   }

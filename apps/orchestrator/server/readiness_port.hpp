@@ -10,13 +10,16 @@ namespace orchestrator {
 
 class LeaderReadiness final : public api::FailoverReadiness {
  public:
-  explicit LeaderReadiness(LeaderServicesNow leader_services) : leader_services_(std::move(leader_services)) {}
+  // The settings, which may change, outlive it.
+  LeaderReadiness(LeaderServicesNow leader_services, const HookSettings& hooks)
+      : leader_services_(std::move(leader_services)), hooks_(hooks) {}
 
   boost::asio::awaitable<topology::Result<Clusters>> readiness(std::optional<topology::ClusterId> cluster,
                                                                Settings settings) override;
 
  private:
   LeaderServicesNow leader_services_;
+  const HookSettings& hooks_;
 };
 
 }  // namespace orchestrator

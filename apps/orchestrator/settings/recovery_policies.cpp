@@ -137,6 +137,7 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.recovery = recovery_options(configuration);
   policy.operations = operation_options(configuration);
   policy.recovery.connect_options = policy.operations.connect_options = connect_options;
+  policy.recovery.pseudo_gtid = policy.operations.pseudo_gtid;
   policy.never_promotes = [patterns = from.promotion_ignore_hostname_filters](const topology::InstanceKey& key) {
     return any_matches(patterns, key.hostname);
   };

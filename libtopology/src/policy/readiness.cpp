@@ -212,6 +212,12 @@ class Assessment {
     return master_.replicas.size() < 2 || std::ranges::any_of(master_.replicas, by_gtid);
   }
 
+  [[nodiscard]] bool follows_by_markers(const Node& node) const {
+    const auto* const instance = node.instance();
+    return facts_.policy.recovery.pseudo_gtid.is_marker && instance != nullptr && !instance->version.is_mariadb() &&
+           !instance->supports_mysql_gtid();
+  }
+
   void add_server(const Node& node) {
     const bool is_downtimed = downtime_of(*facts_.view.annotations, node.key(), facts_.view.now) != nullptr;
     std::vector<Point> points;
@@ -222,11 +228,13 @@ class Assessment {
                                .settings = settings_of(node.key()),
                                .if_unfit = if_unfit(node),
                                .failover_time = time_to_replace_silent_master + patience,
-                               .cluster_uses_gtids = uses_gtids()});
+                               .cluster_uses_gtids = uses_gtids(),
+                               .follows_by_markers = follows_by_markers(node)});
     }
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
-        std::ranges::count(points, Kind::no_gtid, &Point::kind) == 0) {
+        std::ranges::count(points, Kind::no_gtid, &Point::kind) == 0 &&
+        !(follows_by_markers(node) && lost->reason.find("Pseudo-GTID") != std::string::npos)) {
       add(Severity::weakens, Kind::cannot_follow, node.key(),
           "it could not replicate from " + choice_.successor->to_string() + " and would be lost: " + lost->reason);
     }

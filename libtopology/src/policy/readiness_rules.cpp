@@ -52,10 +52,15 @@ std::optional<Point> no_gtid(const JudgedServer& server) {
     return std::nullopt;
   }
   const bool is_mariadb = instance.version.is_mariadb();
-  const auto* const remedy = is_mariadb ? "change it to MASTER_USE_GTID=slave_pos"
-                             : instance.supports_mysql_gtid()
-                                 ? "change it to SOURCE_AUTO_POSITION=1"
-                                 : "set gtid_mode=ON on all servers of the cluster, then SOURCE_AUTO_POSITION=1 on it";
+  if (server.follows_by_markers) {
+    return std::nullopt;
+  }
+  const auto* const remedy =
+      is_mariadb ? "change it to MASTER_USE_GTID=slave_pos"
+      : instance.supports_mysql_gtid()
+          ? "change it to SOURCE_AUTO_POSITION=1"
+          : "set gtid_mode=ON on all servers of the cluster, then SOURCE_AUTO_POSITION=1 on it, or use AutoPseudoGTID; "
+            "until then it follows only from exactly the successor's position";
   return point(server.cluster_uses_gtids ? Severity::weakens : Severity::prevents, Kind::no_gtid,
                "it does not replicate by GTID, so it could not follow a new master", remedy);
 }

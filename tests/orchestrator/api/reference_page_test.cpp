@@ -4,6 +4,7 @@
 #include <set>
 #include <sstream>
 
+#include "api/legacy/missing_routes.hpp"
 #include "api_fixture.hpp"
 #include "catch.hpp"
 
@@ -39,5 +40,9 @@ TEST_CASE("docs/reference/http-api.md lists the routes that there are") {
     REQUIRE((is_page || route.pattern.starts_with(base)));
     routes.insert(route.pattern.substr(is_page ? 1 : base.size()));
   }
+  // The page describes the routes of planned operations by their form; the client's reference lists them.
+  std::erase_if(routes, [](const std::string& route) {
+    return orchestrator::api::operation_of_route(route) != nullptr && !route.starts_with("rejoin/");
+  });
   CHECK(paths_on_page() == routes);
 }

@@ -1,6 +1,7 @@
 // The table of routes: every path that is promised is there, with the rights it needs.
 #include <set>
 
+#include "api/legacy/missing_routes.hpp"
 #include "api_fixture.hpp"
 #include "catch.hpp"
 
@@ -103,6 +104,13 @@ constexpr Promised promised[] = {
     {"/api/force-master-takeover/c/db2/3306", Access::authorized, Effect::writes},
     {"/api/force-master-takeover/db1/3306/db2/3306", Access::authorized, Effect::writes},
     {"/api/rejoin/db1/3306", Access::authorized, Effect::writes},
+    {"/api/make-master/db2/3306", Access::authorized, Effect::writes},
+    {"/api/running-operations", Access::anyone, Effect::reads},
+    {"/api/cluster-osc-replicas/c", Access::anyone, Effect::reads},
+    {"/api/cluster-osc-slaves/c", Access::anyone, Effect::reads},
+    {"/api/cluster-gh-ost-replicas/c", Access::anyone, Effect::reads},
+    {"/api/hostname-resolve-cache", Access::anyone, Effect::reads},
+    {"/api/reset-hostname-resolve-cache", Access::authorized, Effect::writes},
     {"/api/audit-recovery", Access::anyone, Effect::reads},
     {"/api/audit-recovery/1", Access::anyone, Effect::reads},
     {"/api/audit-recovery/id/1", Access::anyone, Effect::reads},
@@ -183,6 +191,15 @@ TEST_CASE("every promised route is there, with the rights it needs, and no other
     CHECK(match->route->effect == effect);
     reached.insert(match->route);
     CHECK(router.find(std::string(path) + "/").has_value());
+  }
+  for (const auto& route : router.routes()) {
+    const auto* const row =
+        orchestrator::api::operation_of_route(std::string_view(route.pattern).substr(std::string_view("/api/").size()));
+    if (row == nullptr) continue;
+    CAPTURE(route.pattern);
+    CHECK((route.effect == Effect::writes) == row->changes_servers());
+    CHECK((route.access == Access::authorized || !row->changes_servers()));
+    reached.insert(&route);
   }
   CHECK(reached.size() == router.routes().size());
 }

@@ -103,9 +103,9 @@ TEST_CASE("each form of path gives its operation the instance, the destination a
 
 TEST_CASE("an unknown server, or a pattern that would be ignored, changes nothing") {
   OperationFixture fixture;
-  for (const std::string path :
-       {"relocate/db2/3306/nobody/3306", "stop-replica/nobody/3306", "stop-replica/db2/3306?pattern=a",
-        "relocate-replicas/db1/3306/db2/3306?pattern=(", "graceful-master-takeover/nothing"}) {
+  for (const std::string path : {"relocate/db2/3306/nobody/3306", "stop-replica/nobody/3306",
+                                 "stop-replica/db2/3306?pattern=a", "relocate-replicas/db1/3306/db2/3306?pattern=(",
+                                 "graceful-master-takeover/nothing", "graceful-master-takeover/b1"}) {
     CAPTURE(path);
     CHECK(fixture.get("/api/" + path).status == 500);
   }

@@ -297,6 +297,12 @@ TEST_CASE("What a failover depends on or leaves behind is named") {
          for (const auto* name : {"db2", "db3"}) world.fleet[name].channels[0].auto_position = false;
        },
        "not ready db2; prevents no-gtid db2; prevents no-gtid db3"},
+      {"without GTIDs, but with markers",
+       [](World& world) {
+         for (const auto* name : {"db1", "db2", "db3"}) world.fleet[name].gtid_mode = "OFF";
+         world.configuration.pseudo_gtid.automatic = true;
+       },
+       "ready db2"},
       {"a replica that cannot pass anything on was probed later than its sibling",
        [](World& world) {
          world.fleet["db3"].log_bin = false;

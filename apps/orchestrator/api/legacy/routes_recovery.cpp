@@ -212,9 +212,37 @@ asio::awaitable<Response> recover(const ApiServices& services, RequestContext co
   co_return response;
 }
 
+// A recovery of the instance's master, with the instance as the candidate.
+asio::awaitable<Response> make_master(const ApiServices& services, RequestContext context) {
+  const Call call(services);
+  const auto key = known_instance(call, context, "host", "port");
+  const auto master = key ? call.topology->node(*call.topology->find(*key)).master : std::nullopt;
+  if (!master) {
+    co_return context.request.method == http::Method::head
+        ? json_response("")
+        : call.envelope.error(key ? key->to_string() + " is not a replica" : key.error().context);
+  }
+  const auto failed = call.topology->node(*master).key();
+  context.parameters = {};
+  context.parameters.add("host", failed.hostname);
+  context.parameters.add("port", std::to_string(failed.port));
+  context.parameters.add("candidateHost", key->hostname);
+  context.parameters.add("candidatePort", std::to_string(key->port));
+  const auto dry_run = is_set(context.request.query, "dry-run");
+  const bool is_dry_run = !dry_run || *dry_run || context.request.method == http::Method::head;
+  auto response = co_await recover(services, std::move(context), RecoveryCommand::recover);
+  const Call after(services);
+  if (const auto index = after.topology->find(*key); index && response.status == 200 && !is_dry_run) {
+    co_return after.envelope.ok("Instance " + key->to_string() + " now made master",
+                                instance_json(*after.topology, *index, after.view));
+  }
+  co_return response;
+}
+
 }  // namespace
 
 void add_recovery_routes(RouteTable& routes) {
+  routes.add_async("make-master/:host/:port", http::Access::authorized, http::Effect::writes, make_master);
   const auto add = [&](std::string_view pattern, RecoveryCommand command) {
     routes.add_async(pattern, http::Access::authorized, http::Effect::writes,
                      [command](const ApiServices& services, RequestContext context) {
