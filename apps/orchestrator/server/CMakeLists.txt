@@ -34,7 +34,7 @@ target_include_directories(orchestrator_server PUBLIC "${PROJECT_SOURCE_DIR}/app
 set_source_files_properties(program_version.cpp PROPERTIES COMPILE_DEFINITIONS ORCHESTRATOR_VERSION="${PROJECT_VERSION}")
 target_link_libraries(orchestrator_server
   PUBLIC orchestrator_leader
-  PRIVATE orchestrator_logging orchestrator_web Boost::json fmt::fmt spdlog::spdlog)
+  PRIVATE orchestrator_logging orchestrator_web Boost::json SQLiteCpp fmt::fmt spdlog::spdlog)
 
 add_executable(orchestrator ../main.cpp)
 orchestrator_configure_target(orchestrator)

@@ -108,16 +108,8 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return refused(format("{} is in maintenance by {}: {}; use end-maintenance or --force", request.instance,
                              maintenance->owner, maintenance->reason));
   }
-  const auto successor = active_->deposed().successor_of(request.instance);
-  if (row->name == "set-writeable" && successor && !request.force) {
-    const auto seen = tools_.parts.discovery.observation(*successor);
-    if (!seen || !seen->instance || !seen->instance->read_only) {
-      co_return refused(
-          format("{} is fenced because {} has taken its place; use rejoin, or --force to have two writable masters",
-                 request.instance, *successor));
-    }
-  }
-  if (row->kind != operations::Kind::rejoin) {
+  const bool opens = row->name == "set-writeable" && !request.force;
+  if (row->kind != operations::Kind::rejoin && !opens) {
     co_return Result<void>();
   }
   const auto masters = co_await tools_.parts.store.ask(read_deposed_masters);
@@ -125,6 +117,16 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return masters.error();
   }
   const auto found = std::ranges::find(*masters, request.instance, &DeposedMaster::key);
+  if (opens) {
+    const bool is_fenced = found != masters->end() && !found->is_settled;
+    const auto successor = is_fenced ? tools_.parts.discovery.observation(found->successor) : nullptr;
+    if (!is_fenced || (successor && successor->instance && successor->instance->read_only)) {
+      co_return Result<void>();
+    }
+    co_return refused(
+        format("{} is fenced because {} is the master; use rejoin, or --force to have two writable masters",
+               request.instance, found->successor));
+  }
   if (found == masters->end() || !found->is_replaced) {
     co_return refused(
         format("no recovery that is on record has replaced {}, or it is a master again", request.instance));
@@ -209,7 +211,8 @@ asio::awaitable<Result<void>> PlannedOperations::lock(Job& job) {
     const auto is_taken = [&](const InstanceKey& key) { return job.locks.exclusive.contains(key); };
     if (other->stage == Job::Stage::interrupted && std::ranges::any_of(other->locks.exclusive, is_taken) &&
         (!other->is_takeover() || job.request.force)) {
-      co_await abandon(other, job.request.operation + " has been run on its servers");
+      auto reason = job.request.operation + " has been run on its servers";
+      co_await abandon(other, std::move(reason));
     }
   }
   co_return Result<void>();
