@@ -81,7 +81,9 @@ add_dependencies(e2e_upgrade_test orchestrator-next)
 
 orchestrator_add_version_runs(MARIADB e2e_mariadb_versions_test)
 
-foreach(name IN ITEMS tls_reload_test group_tls_test backend_tls_test)
+orchestrator_add_test(e2e_https_group_test LABELS e2e SOURCES operations/https_group_test.cpp DEPENDS e2e_harness
+  TIMEOUT 180)
+foreach(name IN ITEMS tls_reload_test group_tls_test backend_tls_test https_group_test)
   target_sources(e2e_${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql/certificates.cpp")
   target_include_directories(e2e_${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
   target_link_libraries(e2e_${name} PRIVATE OpenSSL::Crypto)

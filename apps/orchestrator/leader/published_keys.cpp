@@ -132,8 +132,27 @@ bool PublishedKeys::is_at_limit(const topology::ClusterId& cluster) const {
   return std::cmp_greater_equal(std::ranges::count_if(entries_, is_its_name), max_name_keys);
 }
 
+// The keys of "shop" include "shop/port", which is also the first key of "shop/port". Whoever had it first keeps it.
+std::string PublishedKeys::holder_of_keys(const std::string& alias) const {
+  if (entries_.contains(alias)) {
+    return {};
+  }
+  for (const std::string suffix : {"/hostname", "/port", "/ipv4", "/ipv6"}) {
+    if (entries_.contains(alias + suffix)) {
+      return alias + suffix;
+    }
+    if (alias.ends_with(suffix) && entries_.contains(alias.substr(0, alias.size() - suffix.size()))) {
+      return alias.substr(0, alias.size() - suffix.size());
+    }
+  }
+  return {};
+}
+
 // An old master that returns writable is a cluster with the name that its successor's clients still look up.
 std::string PublishedKeys::blocker(const Cluster& cluster, const Topology& topology) const {
+  if (const auto holder = holder_of_keys(cluster.alias); !holder.empty()) {
+    return "one of its keys belongs to " + prefix_ + holder + "; give it another alias";
+  }
   if (has_alias(cluster)) {
     return {};
   }
@@ -213,7 +232,7 @@ PublishedKeys::Promotion PublishedKeys::promotion(const KeyPlace& place, const P
   const auto own = entries_.find(master.alias);
   const bool may_write =
       !is_name(master.alias) || id.empty() || (own == entries_.end() ? !is_at_limit(id) : own->second.cluster == id);
-  Promotion promotion{.writes_alias = may_write && (place.prefix == prefix_)};
+  Promotion promotion{.writes_alias = may_write && place.prefix == prefix_ && holder_of_keys(master.alias).empty()};
   for (const auto& [alias, entry] : entries_) {
     if (entry.cluster == id && entry.places.contains(place) && !(promotion.writes_alias && alias == master.alias)) {
       promotion.former.emplace(alias, entry.master);

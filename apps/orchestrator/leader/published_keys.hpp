@@ -84,6 +84,7 @@ class PublishedKeys {
     std::set<KeyPlace> places;
   };
   void assign(Entry& entry, const topology::Topology& topology, const topology::InstanceKey& master);
+  [[nodiscard]] std::string holder_of_keys(const std::string& alias) const;
   [[nodiscard]] bool is_at_limit(const topology::ClusterId& cluster) const;
 
   std::string prefix_;

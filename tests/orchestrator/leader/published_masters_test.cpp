@@ -217,6 +217,18 @@ TEST_CASE("a former key follows its cluster until another cluster has that alias
   CHECK(publish(keys, clusters_of({{"b", "x", "new"}, {"c", "y", "old"}})) == "new=b old=c ");
 }
 
+TEST_CASE("of two clusters whose keys overlap, the one that had them first keeps them") {
+  const auto both = clusters_of({{"a", "x", "shop"}, {"b", "y", "shop/port"}});
+  PublishedKeys keys(place.prefix);
+  CHECK(publish(keys, clusters_of({{"a", "x", "shop"}})) == "shop=a ");
+  CHECK(publish(keys, both) == "shop=a ");
+  CHECK(keys.warnings(both).size() == 1);
+  CHECK_FALSE(keys.promotion(place, {"shop/port", {"b", 3306}}, both).writes_alias);
+  PublishedKeys reversed(place.prefix);
+  CHECK(publish(reversed, clusters_of({{"b", "y", "shop/port"}})) == "shop/port=b ");
+  CHECK(publish(reversed, both) == "shop/port=b ");
+}
+
 TEST_CASE("an old master that returns writable does not get the key with its name until that is retired") {
   PublishedKeys keys(place.prefix);
   CHECK(publish(keys, clusters_of({{"a", "x"}})) == "a:3306=a ");

@@ -36,7 +36,7 @@ function ClusterActions({ cluster }: { cluster: ClusterInfo }) {
       <Permitted>
         <FoldedAction
           title="Set its alias"
-          effect="Its master is published under the new alias. The old keys stay, and no longer follow a failover."
+          effect="Its master is published under the new alias. A cluster that has this alias now loses it, with its keys and its recovery filters."
           path="/clusters/{clusterName}/set-alias"
           values={{ clusterName: name }}
           label="Set"
