@@ -1,5 +1,6 @@
 orchestrator_add_test(published_masters_test LABELS unit SOURCES published_masters_test.cpp DEPENDS orchestrator_leader)
 orchestrator_add_test(recording_test LABELS unit SOURCES recording_test.cpp DEPENDS orchestrator_leader)
+target_include_directories(recording_test PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/src")
 orchestrator_add_test(observation_log_test LABELS unit SOURCES observation_log_test.cpp DEPENDS orchestrator_leader)
 orchestrator_add_test(publishing_test LABELS integration SOURCES publishing_test.cpp DEPENDS orchestrator_leader sandbox)
 target_include_directories(publishing_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology" "${PROJECT_SOURCE_DIR}/tests/topology/mysql")

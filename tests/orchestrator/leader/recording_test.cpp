@@ -8,7 +8,7 @@
 
 #include "../../topology/fleet.hpp"
 #include "catch.hpp"
-#include "topology/supervisor/readiness.hpp"
+#include "policy/contenders.hpp"
 
 using namespace orchestrator;
 using namespace std::chrono_literals;
@@ -166,9 +166,10 @@ TEST_CASE("a replica is stale only if its master was seen alive after it stopped
     topology::TopologyInputs inputs;
     inputs.observations = {std::make_shared<Observation>(seen(master, noon + later)),
                            std::make_shared<Observation>(stopped)};
-    const FleetView view{std::make_shared<topology::Topology>(topology::Topology::build(inputs)),
-                         std::make_shared<state::Annotations>(), noon + 1h};
-    const auto contender = contender_of(topology_test::node(*view.topology, "db2"), view, {});
+    const topology::supervisor::FleetView view{std::make_shared<topology::Topology>(topology::Topology::build(inputs)),
+                                               std::make_shared<state::Annotations>(), noon + 1h};
+    const auto contender =
+        contender_of(topology_test::node(*view.topology, "db2"), view, topology::supervisor::SupervisorPolicy());
     CHECK(contender.staleness.empty() == (later <= 0s));
     CHECK(masters_to_record(*view.topology, [&](const auto&) { return &record; }).empty() == (later <= 0s));
   }
