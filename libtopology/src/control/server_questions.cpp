@@ -284,11 +284,12 @@ Answer<Texts> ServerControl::read_binary_logs(Deadline deadline) {
 }
 
 Answer<std::vector<LogEvent>> ServerControl::read_log_events(LogRange range, Deadline deadline) {
-  const bool is_relay = range.from.type == LogType::relay;
+  const auto from = std::move(range.from);
+  const bool is_relay = from.type == LogType::relay;
   const bool is_mariadb = version().is_mariadb();
   auto text = format("SHOW {} EVENTS IN {} FROM {} LIMIT {}{}",
                      is_relay ? "RELAYLOG" + (is_mariadb ? mariadb_connection(range.channel) : "") : "BINLOG",
-                     mysql::quoted(range.from.file), range.from.position, range.events,
+                     mysql::quoted(from.file), from.position, range.events,
                      is_relay && !is_mariadb ? mysql_channel(range.channel) : "");
   const auto need = is_relay && is_mariadb ? Need::replication_status : Need::read_logs;
   return decoded<std::vector<LogEvent>>(*backend_, {.text = std::move(text), .need = need}, deadline, decode_events);

@@ -71,7 +71,7 @@ std::vector<Server*> Operation::replicas_of(const InstanceKey& master) {
   return replicas;
 }
 
-Task Operation::read_all(std::vector<Server*> servers) {
+Task Operation::read_all(const std::vector<Server*>& servers) {
   std::vector<Task> tasks;
   for (auto* each : servers) {
     tasks.push_back(try_to_read(*each));

@@ -32,7 +32,7 @@ class Operation {
   // The direct replicas that the topology knows.
   [[nodiscard]] std::vector<Server*> replicas_of(const InstanceKey& master);
   // In parallel; see Server::is_read().
-  [[nodiscard]] boost::asio::awaitable<void> read_all(std::vector<Server*> servers);
+  [[nodiscard]] boost::asio::awaitable<void> read_all(const std::vector<Server*>& servers);
 
   // Changes that can be undone. Their inverses are made from the state that was last read, and journaled in one write.
   [[nodiscard]] Done apply(Phase phase, std::optional<Clock::time_point> deadline = std::nullopt);

@@ -308,7 +308,7 @@ Done Mover::run(std::vector<Server*> replicas, Server* master) {
   std::erase(replicas, &target_);
   std::vector<Server*> unread;
   std::ranges::copy_if(replicas, std::back_inserter(unread), [](const Server* each) { return !each->is_read(); });
-  co_await operation_.read_all(std::move(unread));
+  co_await operation_.read_all(unread);
   const auto read = co_await target_.read();
   if (!read) {
     co_return read;

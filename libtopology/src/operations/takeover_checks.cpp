@@ -162,7 +162,7 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
       named && std::ranges::count(servers, &operation.server(*named)) == 0) {
     servers.push_back(&operation.server(*named));
   }
-  co_await operation.read_all(std::move(servers));
+  co_await operation.read_all(servers);
   auto done = co_await master.read();
   if (!done) {
     co_return done.error();
