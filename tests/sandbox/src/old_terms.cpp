@@ -31,6 +31,7 @@ constexpr std::array terms_of_5_7{
     Renaming{"sync-source", "sync-master"},
     Renaming{"sync-replica", "sync-slave"},
     Renaming{"wait_for_replica_count", "wait_for_slave_count"},
+    Renaming{"wait_no_replica", "wait_no_slave"},
     Renaming{"wait-for-replica-count", "wait-for-slave-count"},
     Renaming{"replica_parallel", "slave_parallel"},
     Renaming{"replica-parallel", "slave-parallel"},
