@@ -171,8 +171,7 @@ ControlStatements skip_statements(const ServerVersion& version, const std::strin
   }
   statements.push_back(
       {.text = format("SET GLOBAL sql_{}_skip_counter = 1", has_new_words(version) ? "replica" : "slave"),
-       .need = version.is_mariadb() && version.number >= VersionNumber{11, 0, 0} ? Need::replication_threads
-                                                                                 : Need::variables});
+       .need = Need::variables});
   statements.push_back(start_statements(version, channel, ReplicationThreads::applier).front());
   return statements;
 }
