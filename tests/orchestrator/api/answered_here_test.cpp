@@ -10,7 +10,8 @@ using orchestrator::http::Answers;
 namespace {
 
 // The routes that the former server answered on the node that was asked; some of them may not exist here. Not among
-// them: raft-yield and raft-yield-hint, which only the leader could do and refused elsewhere.
+// them: raft-yield and raft-yield-hint, which only the leader could do and refused elsewhere, and the routes of the
+// host name cache, which only the leader has.
 constexpr const char* answered_here[] = {
     "/api/headers",
     "/api/health",
@@ -29,8 +30,6 @@ constexpr const char* answered_here[] = {
     "/api/raft-backup",  // new
     "/api/raft-follower-health-report/token/127.0.0.1:10008/127.0.0.1:10008",
     "/api/reload-configuration",
-    "/api/hostname-resolve-cache",
-    "/api/reset-hostname-resolve-cache",
 };
 
 }  // namespace

@@ -167,7 +167,7 @@ TEST_CASE("a replica is stale only if its master was seen alive after it stopped
     inputs.observations = {std::make_shared<Observation>(seen(master, noon + later)),
                            std::make_shared<Observation>(stopped)};
     const topology::supervisor::FleetView view{std::make_shared<topology::Topology>(topology::Topology::build(inputs)),
-                                               std::make_shared<state::Annotations>(), noon + 1h};
+                                               std::make_shared<topology::supervisor::Annotations>(), noon + 1h};
     const auto contender =
         contender_of(topology_test::node(*view.topology, "db2"), view, topology::supervisor::SupervisorPolicy());
     CHECK(contender.staleness.empty() == (later <= 0s));
