@@ -45,6 +45,7 @@ struct PlannedOperations::Job {
   std::shared_ptr<operations::Handle> handle = std::make_shared<operations::Handle>();
   steady_clock::time_point retry_at{};
   OperationResult result;
+  bool has_returned = false;  // it changes no server any more
   bool has_ended = false;
   asio::steady_timer ended;
 };
@@ -255,12 +256,17 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
     };
   }
   auto& report = job.result.report;
-  if (job.stored.journal.empty()) {
+  const bool is_resumed = !job.stored.journal.empty();
+  if (!is_resumed) {
     report = co_await operations::run(job.request, topology, std::move(options), std::move(ports));
   } else {
     report = co_await operations::resume(job.stored.journal, topology, std::move(options), std::move(ports));
     tools_.parts.log.warning({.instance = job.request.instance.to_string()}, "resumed {} of {}, now {}: {}",
                              job.request.operation, job.request.instance, to_string(report.end), report.message);
+  }
+  job.has_returned = true;
+  if (takeover) {
+    co_await takeover->close_window(report, is_resumed);
   }
   if (!job.handle->is_canceled) {
     co_await refresh(job);
@@ -405,15 +411,16 @@ bool PlannedOperations::holds(const ClusterId& cluster) const {
 // An operation gets two seconds to undo its changes, and then loses its lease.
 asio::awaitable<bool> PlannedOperations::preempt(ClusterId cluster) {
   auto jobs = jobs_;
-  jobs.remove_if(
-      [&](const JobPtr& job) { return job->stage != Job::Stage::running || !job->locks.clusters.contains(cluster); });
+  jobs.remove_if([&](const JobPtr& job) {
+    return job->stage != Job::Stage::running || job->has_returned || !job->locks.clusters.contains(cluster);
+  });
   for (const auto& job : jobs) {
     job->handle->is_canceled = true;
   }
   const auto deadline = steady_clock::now() + 2s;
   bool was_taken_over = false;
   for (const auto& job : jobs) {
-    while (job->stage == Job::Stage::running && (job->handle->is_committed || steady_clock::now() < deadline)) {
+    while (!job->has_returned && (job->handle->is_committed || steady_clock::now() < deadline)) {
       co_await pause_for(2ms);
     }
     job->lease.give_up();

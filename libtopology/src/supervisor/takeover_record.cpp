@@ -78,6 +78,9 @@ asio::awaitable<Result<bool>> TakeoverRecord::run_hooks(HookMoment moment, const
       co_return released.error();
     }
   }
+  if (moment == HookMoment::pre_takeover_window || moment == HookMoment::post_takeover_window) {
+    window_ = moment == HookMoment::pre_takeover_window ? Window::open : Window::closed;
+  }
   auto ran = co_await hooks_.run_list(moment);
   if (!ran && moment == HookMoment::on_failure_detection &&
       !(tools_.policy.detection_hooks_can_veto && !run_.order.force)) {
@@ -85,6 +88,16 @@ asio::awaitable<Result<bool>> TakeoverRecord::run_hooks(HookMoment moment, const
     co_return true;
   }
   co_return ran;
+}
+
+asio::awaitable<void> TakeoverRecord::close_window(const operations::Report& report, bool is_resumed) {
+  if (window_ == Window::open ||
+      (window_ == Window::unknown && is_resumed && report.end != operations::End::unfinished)) {
+    const auto ran = co_await run_hooks(HookMoment::post_takeover_window, report);
+    if (!ran) {
+      tools_.parts.log.warning({}, "{}", ran.error().context);
+    }
+  }
 }
 
 // A former master that has only just rejoined may still be on the fence list, of this leader or the next.

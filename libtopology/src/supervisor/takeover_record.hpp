@@ -18,6 +18,8 @@ class TakeoverRecord {
   // This object outlives the ports.
   void connect(operations::Ports& ports);
   [[nodiscard]] bool is_recorded() const noexcept { return recorded_.has_value(); }
+  // The hooks after the window, if the operation could not run them: a proxy may still hold connections.
+  [[nodiscard]] boost::asio::awaitable<void> close_window(const operations::Report& report, bool is_resumed);
   // The hooks after a recovery, if one was recorded.
   [[nodiscard]] boost::asio::awaitable<Result<bool>> run_post_hooks();
 
@@ -37,6 +39,7 @@ class TakeoverRecord {
   std::shared_ptr<LiveRecovery> live_;
   RecoveryHooks hooks_;
   std::optional<recovery::RecoveryReport> recorded_;
+  enum class Window { unknown, open, closed } window_ = Window::unknown;
 };
 
 }  // namespace topology::supervisor
