@@ -34,6 +34,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/instances': ['topology'],
   '/node': ['group'],
   '/openapi.json': [],
+  '/operations': ['topology'],
   '/problems': ['topology', 'annotations'],
   '/recoveries': ['recoveries'],
   '/recoveries/{uid}/candidates': ['recoveries'],
