@@ -87,6 +87,7 @@ write_demo_configuration() {
       ListenAddress: $listen,
       MySQLTopologyUser: .accounts.recovery.name,
       MySQLTopologyPassword: .accounts.recovery.password,
+      ReplicationCredentialsQuery: (.accounts.replication | "SELECT \([.name, .password] | map(@sh) | join(", "))"),
       RecoverMasterClusterFilters: ["*"],
       RecoverIntermediateMasterClusterFilters: ["*"],
       BackendDB: "sqlite",

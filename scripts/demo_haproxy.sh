@@ -17,7 +17,7 @@ in_background() {
 
 # sql_through PORT STATEMENTS: as an application, which cannot write to a read-only server.
 sql_through() {
-  mariadb --defaults-file="$demo_directory/app.cnf" -h 127.0.0.1 -P "$1" --connect-timeout=2 -N -e "$2" 2>/dev/null
+  mariadb --defaults-file="$demo_directory/app.cnf" -h 127.0.0.1 -P "$1" --connect-timeout=10 -N -e "$2" 2>/dev/null
 }
 
 # keep_writing PORT DIRECTORY: notes when each write was acknowledged, and by which port, until the file "stop" is there.
@@ -40,7 +40,7 @@ start_proxy() {
   mkdir "$here"
   cp "$example/haproxy.cfg" "$here/"
   in_background "$here/haproxy.log" env LD_LIBRARY_PATH="${libraries[0]:-}" MYSQL_LISTEN="127.0.0.1:$2" \
-    HAPROXY_SOCKET="$here/socket" "$(server_program haproxy usr/sbin/haproxy)" -W -f "$here/haproxy.cfg" -p "$here/pid"
+    HOLD_LUA="$example/hold.lua" HAPROXY_SOCKET="$here/socket" "$(server_program haproxy usr/sbin/haproxy)" -W -f "$here/haproxy.cfg" -p "$here/pid"
   wait_for 10 grep -qs 'Loading success' "$here/haproxy.log" || demo_failed "HAProxy did not start"
   if [[ $1 == program ]]; then
     in_background "$here/follower.log" "$demo_programs/example_follow_master" "$consul" "$key" "$here/socket"

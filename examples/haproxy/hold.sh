@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Lets HAProxy hold new connections while a takeover has no writable master. Needs follow_master.
+# Lets HAProxy hold new connections while a takeover has no writable master. Needs hold.lua and follow_master.
 #   PreTakeoverWindowProcesses:  hold.sh begin SOCKET
-#   PostTakeoverWindowProcesses: hold.sh end SOCKET [MAXCONN]
+#   PostTakeoverWindowProcesses: hold.sh end SOCKET
 set -euo pipefail
 socket=$2
 
@@ -19,7 +19,7 @@ within() {
   done
 }
 
-is_idle() { haproxy_says 'show stat mysql 1 -1' | awk -F, '$2 == "FRONTEND" { exit $5 != 0 }'; }
+is_idle() { haproxy_says 'show stat mysql 4 -1' | awk -F, '$2 == "master" { exit $5 != 0 }'; }
 
 follows() {
   haproxy_says 'show servers state mysql' |
@@ -27,9 +27,9 @@ follows() {
 }
 
 if [[ $1 == begin ]]; then
-  haproxy_says 'set maxconn frontend mysql 0' # new connections wait in the kernel's queue
-  within 1 is_idle || true                    # longer sessions end with the old master's role
+  haproxy_says hold
+  within 1 is_idle || true # longer sessions end with the old master's role
 else
-  trap 'haproxy_says "set maxconn frontend mysql ${3:-2000}"' EXIT
+  trap 'haproxy_says release' EXIT
   within 2 follows "$(getent ahosts "$ORC_SUCCESSOR_HOST" | awk '{ print $1; exit }')"
 fi

@@ -92,8 +92,12 @@ class World {
 
   // What the node has, for one whose backend can be looked into.
   KeptState kept(std::size_t number) {
-    return number == 1 ? e2e::kept_state(keeper(), "orchestrator", volatile_columns)
-                       : e2e::kept_state(group[number].state_file(), volatile_columns);
+    auto state = number == 1 ? e2e::kept_state(keeper(), "orchestrator", volatile_columns)
+                             : e2e::kept_state(group[number].state_file(), volatile_columns);
+    // The test makes each node lead in order to ask it, and that is audited.
+    std::erase_if(state["audit"], [](const std::string& row) { return contains(row, "type=raft-yield,"); });
+    std::erase_if(state["number"], [](const std::string& row) { return contains(row, "name=latest_id.audit,"); });
+    return state;
   }
   // Comes back when everything is recorded, not only seen.
   void find(const sandbox::Server& server, std::size_t instances) {
@@ -127,7 +131,8 @@ class World {
   }
   // What it says as the leader, by route; without how far replicas are behind.
   KeptState shown(std::size_t number) {
-    std::vector<std::string> routes{"tags/127.0.0.1/1", "audit", "cluster-pool-instances", "check-global-recoveries"};
+    std::vector<std::string> routes{"tags/127.0.0.1/1", "audit/instance" + path_of(topology.at("node2")),
+                                    "cluster-pool-instances", "check-global-recoveries"};
     for (const auto& server : topology.servers()) routes.push_back("tags" + path_of(server));
     routes.push_back("in-maintenance" + path_of(topology.at("node2")));
     routes.push_back("topology" + path_of(topology.master()));
