@@ -56,7 +56,8 @@ Supervisor::Impl::Impl(asio::any_io_executor executor, Discovery& discovery, Sup
       own_monitor_(ports.shared_monitor == nullptr
                        ? std::make_unique<MasterMonitor>(executor_, policy_, nullptr, ports.events.on_log)
                        : nullptr),
-      parts_(ports, discovery, own_monitor_ ? *own_monitor_ : *ports.shared_monitor),
+      monitor_(own_monitor_ ? *own_monitor_ : *ports.shared_monitor),
+      parts_(std::move(ports), discovery, monitor_),
       timer_(executor_) {}
 
 std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {

@@ -58,6 +58,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   boost::asio::any_io_executor executor_;
   SupervisorPolicy policy_;
   std::unique_ptr<MasterMonitor> own_monitor_;
+  MasterMonitor& monitor_;
   RecoveryParts parts_;
   boost::asio::steady_timer timer_;
   std::shared_ptr<ActiveRecoveries> active_;
