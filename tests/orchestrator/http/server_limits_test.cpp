@@ -51,7 +51,7 @@ TEST_CASE("malformed requests are answered with 400 and the connection ends") {
 
 TEST_CASE("a request that is too large in some part is answered with the status for that part") {
   RunningServer server({}, echo);
-  const std::string huge(10'000'000, 'x');
+  const std::string huge(10'000'000, 'x');  // NOLINT(bugprone-string-constructor): meant to be too large
   const auto long_target = "GET /" + huge.substr(0, 9000) + " HTTP/1.1\r\nHost: x\r\n\r\n";
   CHECK(status_for(server, long_target) == "HTTP/1.1 414 URI Too Long");
   CHECK(status_for(server, "GET /" + huge) == "HTTP/1.1 414 URI Too Long");
