@@ -315,6 +315,9 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
     if (allowed) {
       allowed = co_await self->lock(*job);
     }
+    if (allowed) {  // the operation that it waited for may have changed the fence list
+      allowed = co_await self->check(job->request, options);
+    }
   }
   if (allowed) {
     co_await self->execute(*job, std::move(options));
@@ -325,7 +328,7 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
     self->jobs_.remove(job);
   }
   job->retry_at = steady_clock::now() + 3s;
-  job->has_ended = true;
+  job->has_returned = job->has_ended = true;
   job->ended.cancel();
 }
 

@@ -91,6 +91,20 @@ TEST_CASE("a demoted master stays stopped and fenced, also after restarts") {
   CHECK(shop.publishes(2));
 }
 
+TEST_CASE("set-writeable that has waited for a takeover does not make the old master writable") {
+  const HookGate gate;
+  SupervisedCluster shop({}, {{"PreTakeoverWindowProcesses", gate.hook()}});
+  auto takeover = std::async(std::launch::async, [&] { return shop.order("graceful-master-takeover", {0, 1}); });
+  REQUIRE(gate.is_reached());
+  auto waiting = std::async(std::launch::async, [&] { return shop.order("set-writeable", {0}); });
+  CHECK(support::wait_until(
+      [&] { return e2e::contains(shop.server().get("running-operations").body, "set-writeable"); }, 10s));
+  gate.open();
+  CHECK_THAT(takeover.get(), StartsWith(answer_ok));
+  CHECK_THAT(waiting.get(), Contains("is fenced"));
+  CHECK_FALSE(shop.is_writable(0));
+}
+
 TEST_CASE("moves are answered with the new state, wait for each other, and respect maintenance") {
   SupervisedCluster shop({.servers = 4});
   e2e::Client client(shop.consul, "shop");
