@@ -20,6 +20,8 @@ void advise_on_hooks(Diagnostics& advice, const HookSettings& hooks) {
       {"OnFailureDetectionProcesses", &hooks.on_failure_detection},
       {"PreGracefulTakeoverProcesses", &hooks.pre_graceful_takeover},
       {"PreFailoverProcesses", &hooks.pre_failover},
+      {"PreTakeoverWindowProcesses", &hooks.pre_takeover_window},
+      {"PostTakeoverWindowProcesses", &hooks.post_takeover_window},
       {"PostMasterFailoverProcesses", &hooks.post_master_failover},
       {"PostIntermediateMasterFailoverProcesses", &hooks.post_intermediate_master_failover},
       {"PostFailoverProcesses", &hooks.post_failover},
