@@ -21,7 +21,7 @@ struct HostAndPort {
   std::string_view port;
 };
 constexpr std::array instances{HostAndPort{"host", "port"}, HostAndPort{"candidateHost", "candidatePort"},
-                               HostAndPort{"designatedHost", "designatedPort"}, HostAndPort{"belowHost", "belowPort"}};
+                               HostAndPort{"designatedHost", "designatedPort"}};
 constexpr std::array<std::string_view, 2> cluster_variables{"clusterHint", "clusterName"};
 
 // Discovery looks at the name itself, whatever is known.

@@ -20,17 +20,6 @@ topology::Error bad_order(std::string reason) {
   return topology::make_error(topology::Errc::invalid_argument, std::move(reason));
 }
 
-Result<InstanceKey> discovered_key(const Call& call, const std::string& host, const std::string& port) {
-  http::PathParameters parameters;
-  parameters.add("host", host);
-  parameters.add("port", port);
-  auto key = instance_key(parameters, call.services.fleet, *call.topology);
-  if (key && !call.topology->find(*key)) {
-    return bad_order("Cannot read instance: " + key->to_string());
-  }
-  return key;
-}
-
 Result<InstanceKey> master_to_replace(const Call& call, const http::PathParameters& parameters) {
   const auto index = exact_cluster_index(parameters, call.services.fleet, *call.topology);
   if (!index) {
@@ -78,17 +67,29 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
 
 }  // namespace
 
+Result<InstanceKey> known_instance(const Call& call, const http::RequestContext& context, std::string_view host,
+                                   std::string_view port) {
+  http::PathParameters parameters;
+  parameters.add("host", context.parameters[host]);
+  parameters.add("port", context.parameters[port]);
+  auto key = instance_key(parameters, call.services.fleet, *call.topology);
+  if (key && !call.topology->find(*key)) {
+    return topology::make_error(topology::Errc::invalid_argument, "Cannot read instance: " + key->to_string());
+  }
+  return key;
+}
+
 Result<OperationOrder> read_order(const Call& call, const operations::OperationRow& row,
                                   const http::RequestContext& context) {
   const auto& path = context.parameters;
   const auto instance = row.kind == operations::Kind::takeover ? master_to_replace(call, path)
-                                                               : discovered_key(call, path["host"], path["port"]);
+                                                               : known_instance(call, context, "host", "port");
   if (!instance) {
     return instance.error();
   }
   OperationOrder order{&row, {row.name, *instance}};
   if (path.has("designatedHost")) {
-    const auto destination = discovered_key(call, path["designatedHost"], path["designatedPort"]);
+    const auto destination = known_instance(call, context, "designatedHost", "designatedPort");
     if (!destination) {
       return destination.error();
     }

@@ -6,6 +6,11 @@
 
 namespace orchestrator::api {
 
+// The discovered instance that the path variables of these names mean. Errors: it is malformed or unknown.
+[[nodiscard]] topology::Result<topology::InstanceKey> known_instance(const Call& call,
+                                                                     const http::RequestContext& context,
+                                                                     std::string_view host, std::string_view port);
+
 struct OperationOrder {
   const topology::operations::OperationRow* row = nullptr;
   topology::operations::Request request;

@@ -4,6 +4,7 @@
 
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
+#include "api/operation_order.hpp"
 #include "api/plan_json.hpp"
 #include "api/recovery_json.hpp"
 #include "api/request_values.hpp"
@@ -17,19 +18,6 @@ using http::RequestContext;
 using http::Response;
 using topology::InstanceKey;
 using topology::Result;
-
-// An instance that the fleet knows, by the variables of these names.
-Result<InstanceKey> known_instance(const Call& call, const RequestContext& context, std::string_view host,
-                                   std::string_view port) {
-  http::PathParameters parameters;
-  parameters.add("host", context.parameters[host]);
-  parameters.add("port", context.parameters[port]);
-  auto key = instance_key(parameters, call.services.fleet, *call.topology);
-  if (key && !call.topology->find(*key)) {
-    return topology::make_error(topology::Errc::invalid_argument, "Cannot read instance: " + key->to_string());
-  }
-  return key;
-}
 
 // The master of the cluster that the path means. Of two co-masters the instance that the path names, if it is one.
 Result<InstanceKey> master_of(const Call& call, const RequestContext& context) {
