@@ -132,7 +132,7 @@ bool PublishedKeys::is_at_limit(const topology::ClusterId& cluster) const {
   return std::cmp_greater_equal(std::ranges::count_if(entries_, is_its_name), max_name_keys);
 }
 
-// The keys of "shop" include "shop/port", which is also the first key of "shop/port". Whoever had it first keeps it.
+// The keys of "shop" include "shop/port", which is also the first key of "shop/port". The first holder keeps it.
 std::string PublishedKeys::holder_of_keys(const std::string& alias) const {
   if (entries_.contains(alias)) {
     return {};
