@@ -1,0 +1,22 @@
+# shellcheck shell=bash
+# Regenerates the reference pages from the tables in the code; sourced by ./dev.
+
+# Each page is written by the test that otherwise checks it: "program:test case".
+DOCS_WRITERS=(
+  'client_reference_page_test:the reference page*'
+  'configuration_test:The reference page*'
+  'state_test:The reference page*'
+  'topology_analysis_reference_page_test:The reference page*'
+)
+
+docs() {
+  local writer
+  (($# == 0)) || usage_error "docs takes no arguments"
+  setup
+  (cd "$ROOT" && build release "${DOCS_WRITERS[@]%%:*}")
+  for writer in "${DOCS_WRITERS[@]}"; do
+    ORCHESTRATOR_WRITE_DOCS=1 run_logged "$ROOT/build/dev-docs.log" "$ROOT/build/tests/${writer%%:*}" "${writer#*:}" ||
+      die "${writer%%:*} cannot write its page"
+  done
+  say "regenerated the pages in docs/reference"
+}
