@@ -3,6 +3,8 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
+#include <deque>
+#include <string>
 #include <vector>
 
 #include "group/group.hpp"
@@ -10,6 +12,15 @@
 #include "state/state_service.hpp"
 
 namespace orchestrator {
+
+// One call of StateClient::apply() that reached the group.
+struct StateWrite {
+  std::chrono::system_clock::time_point begun;
+  std::chrono::nanoseconds wait{0};       // for the state's thread
+  std::chrono::nanoseconds execution{0};  // from the proposal until it was applied
+  std::size_t instances = 0;              // RecordInstance commands
+  std::string error;
+};
 
 // Confined to the group's executor; what it refers to outlives it.
 class StateClient {
@@ -24,6 +35,9 @@ class StateClient {
   [[nodiscard]] boost::asio::awaitable<state::Result<state::Answers>> apply(
       std::vector<state::Command> commands, group::Repetition repetition = group::Repetition::harmless,
       group::Proposer proposer = group::Proposer::anybody);
+
+  // The last 4,096, oldest first.
+  [[nodiscard]] const std::deque<StateWrite>& recent_writes() const { return writes_; }
 
   // Whether this node leads, as far as it knows at once.
   [[nodiscard]] bool leads() const { return group_.leads(); }
@@ -47,6 +61,7 @@ class StateClient {
  private:
   group::Group& group_;
   state::StateService& copy_;
+  std::deque<StateWrite> writes_;
 };
 
 }  // namespace orchestrator
