@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "logging/log_text.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -48,11 +50,30 @@ void add_changes(std::vector<LogLine>& lines, const std::string& name, const Ins
   }
 }
 
+// Each error of a replication thread is logged once, when it is first seen.
+void add_replication_errors(std::vector<LogLine>& lines, const Observation& now, const Observation* before) {
+  const std::vector<topology::ReplicationChannel> none;
+  const auto& earlier = before != nullptr && before->instance ? before->instance->channels : none;
+  for (const auto& channel : now.instance ? now.instance->channels : none) {
+    const auto old = std::ranges::find(earlier, channel.name, &topology::ReplicationChannel::name);
+    const auto add = [&](std::string_view thread, auto number, const std::string& text) {
+      if (channel.*number != 0 && (old == earlier.end() || (*old).*number != channel.*number)) {
+        lines.push_back(
+            warning(fmt::format("{}: {} thread of replication from {} has error {}: {}", now.key.to_string(), thread,
+                                channel.source.to_string(), channel.*number, log_text(text))));
+      }
+    };
+    add("IO", &topology::ReplicationChannel::last_io_errno, channel.last_io_error);
+    add("SQL", &topology::ReplicationChannel::last_sql_errno, channel.last_sql_error);
+  }
+}
+
 }  // namespace
 
 std::vector<LogLine> lines_about(const Observation& now, const Observation* before) {
   std::vector<LogLine> lines;
   add_reachability(lines, now, before);
+  add_replication_errors(lines, now, before);
   const bool both_measured = before != nullptr && before->instance && now.instance;
   if (both_measured && now.instance != before->instance) {
     add_changes(lines, now.key.to_string(), *now.instance, *before->instance);
