@@ -5,6 +5,7 @@ target_sources(topology_core PRIVATE
   evidence_text.cpp
   facts.cpp
   name_list.cpp
+  replica_health.cpp
   replica_word.cpp
   replication_links.cpp
   structure_text.cpp
@@ -13,4 +14,5 @@ target_sources(topology_core PUBLIC FILE_SET HEADERS FILES
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis_codes.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis_facts.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/replica_health.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/replication_links.hpp")
