@@ -3,6 +3,7 @@
 #   kvstore::http     what the stores that are reached over HTTP share: TLS options, kept connections
 #   kvstore::consul   Consul over its HTTP API
 #   kvstore::etcd     etcd v3 over its JSON gateway
+#   kvstore::kubernetes  the EndpointSlices of Kubernetes Services
 #   kvstore::zookeeper  ZooKeeper over its C client; only where that is installed
 orchestrator_add_component(kvstore kvstore
   HEADERS
@@ -11,6 +12,7 @@ orchestrator_add_component(kvstore kvstore
     kvstore/master_layout.hpp
     kvstore/master_publisher.hpp
     kvstore/memory_store.hpp
+    kvstore/replica_layout.hpp
     kvstore/transaction.hpp
     kvstore/views.hpp
   SOURCES
@@ -20,6 +22,7 @@ orchestrator_add_component(kvstore kvstore
     src/master_layout.cpp
     src/master_publisher.cpp
     src/memory_store.cpp
+    src/replica_layout.cpp
     src/store_publication.cpp
     src/transaction.cpp
   DEPENDS orchestrator::boost)
@@ -54,6 +57,16 @@ orchestrator_add_component(kvstore etcd
     src/etcd/gateway.cpp
     src/etcd/store.cpp
     src/etcd/wire.cpp
+  DEPENDS kvstore::http
+  PRIVATE_DEPENDS Boost::json orchestrator::net)
+
+orchestrator_add_component(kvstore kubernetes
+  HEADERS
+    kvstore/kubernetes.hpp
+  SOURCES
+    src/kubernetes/api_client.cpp
+    src/kubernetes/slice.cpp
+    src/kubernetes/store.cpp
   DEPENDS kvstore::http
   PRIVATE_DEPENDS Boost::json orchestrator::net)
 

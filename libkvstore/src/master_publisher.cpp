@@ -28,22 +28,31 @@ void refuse_shared_keys(PublishTarget& target, std::set<std::string>& taken) {
   for (const KeyValue& pair : target.pairs) taken.insert(pair.key);
 }
 
-PublishWork plan_work(const std::string& prefix, const std::vector<ClusterMaster>& masters) {
+PublishTarget target_of(const std::string& prefix, const ClusterMaster& master) {
+  PublishTarget target{master.alias, master_pairs(prefix, master),    std::nullopt,
+                       master.epoch, epoch_key(prefix, master.alias), master.replaces};
+  if (auto valid = check_master(prefix, master); !valid) target.refused = valid.error();
+  return target;
+}
+
+PublishTarget target_of(const std::string& prefix, const ClusterReplicas& cluster) {
+  PublishTarget target{cluster.alias, replica_pairs(prefix, cluster),   std::nullopt,
+                       cluster.epoch, epoch_key(prefix, cluster.alias), std::nullopt};
+  if (auto valid = check_key(target.pairs.back().key); !valid) target.refused = valid.error();
+  return target;
+}
+
+template <class Cluster>
+PublishWork plan_work(const std::string& prefix, const std::vector<Cluster>& clusters) {
   PublishWork work;
   work.folder = master_key(prefix, "");
-  const bool has_epochs = std::ranges::any_of(masters, [](const ClusterMaster& master) { return master.epoch > 0; });
+  const bool has_epochs = std::ranges::any_of(clusters, [](const Cluster& cluster) { return cluster.epoch > 0; });
   if (has_epochs) work.epoch_folder = epoch_key(prefix, "");
   std::set<std::string> taken;
-  for (const ClusterMaster& master : masters) {
-    if (master.alias.empty()) continue;
-    PublishTarget target{master.alias, master_pairs(prefix, master),    std::nullopt,
-                         master.epoch, epoch_key(prefix, master.alias), master.replaces};
-    if (auto valid = check_master(prefix, master); !valid) {
-      target.refused = valid.error();
-    } else {
-      refuse_shared_keys(target, taken);
-    }
-    work.targets.push_back(std::move(target));
+  for (const Cluster& cluster : clusters) {
+    if (cluster.alias.empty()) continue;
+    PublishTarget& target = work.targets.emplace_back(target_of(prefix, cluster));
+    if (!target.refused) refuse_shared_keys(target, taken);
   }
   return work;
 }
@@ -105,6 +114,9 @@ struct MasterPublisher::State {
     return stores;
   }
 
+  awaitable<PublishReport> publish(Stores targets, PublishWork work);
+  awaitable<std::vector<StoreState>> look(PublishWork work);
+
   const PublisherOptions options;
   PublishTickets tickets;
   EpochRecord epochs;
@@ -127,26 +139,42 @@ awaitable<PublishReport> MasterPublisher::publish_all(std::vector<ClusterMaster>
 }
 
 awaitable<PublishReport> MasterPublisher::publish_to(Stores stores, std::vector<ClusterMaster> masters) {
-  PublishWork work = plan_work(state_->options.prefix, masters);
-  work.ticket = state_->tickets.take();
+  const auto given = std::move(masters);
+  return state_->publish(std::move(stores), plan_work(state_->options.prefix, given));
+}
+
+awaitable<PublishReport> MasterPublisher::publish_replicas(const std::vector<ClusterReplicas>& clusters) {
+  return state_->publish(state_->stores_now(), plan_work(state_->options.prefix, clusters));
+}
+
+awaitable<std::vector<StoreState>> MasterPublisher::look(std::vector<ClusterMaster> masters) {
+  const auto given = std::move(masters);
+  return state_->look(plan_work(state_->options.prefix, given));
+}
+
+awaitable<std::vector<StoreState>> MasterPublisher::look_at_replicas(const std::vector<ClusterReplicas>& clusters) {
+  return state_->look(plan_work(state_->options.prefix, clusters));
+}
+
+awaitable<PublishReport> MasterPublisher::State::publish(Stores targets, PublishWork work) {
+  work.ticket = tickets.take();
   for (const PublishTarget& target : work.targets) {
     if (target.refused) continue;
-    for (const auto& store : stores) state_->tickets.claim(store->name(), target.alias, work.ticket);
+    for (const auto& store : targets) tickets.claim(store->name(), target.alias, work.ticket);
   }
   const boost::asio::any_io_executor caller = co_await boost::asio::this_coro::executor;
   const auto strand = boost::asio::make_strand(caller);
-  auto everything = publish_to_all(stores, work, state_->tickets, state_->epochs, state_->options);
+  auto everything = publish_to_all(targets, work, tickets, epochs, options);
   auto report = co_await boost::asio::co_spawn(strand, std::move(everything), boost::asio::use_awaitable);
   co_return report;
 }
 
-awaitable<std::vector<StoreState>> MasterPublisher::look(std::vector<ClusterMaster> masters) {
-  const Stores stores = state_->stores_now();
-  PublishWork work = plan_work(state_->options.prefix, masters);
-  work.epoch_folder = epoch_key(state_->options.prefix, "");
+awaitable<std::vector<StoreState>> MasterPublisher::State::look(PublishWork work) {
+  const Stores targets = stores_now();
+  work.epoch_folder = epoch_key(options.prefix, "");
   const boost::asio::any_io_executor caller = co_await boost::asio::this_coro::executor;
   const auto strand = boost::asio::make_strand(caller);
-  auto everything = look_at_all(stores, work, state_->tickets, state_->epochs, state_->options);
+  auto everything = look_at_all(targets, work, tickets, epochs, options);
   auto states = co_await boost::asio::co_spawn(strand, std::move(everything), boost::asio::use_awaitable);
   co_return states;
 }

@@ -33,6 +33,10 @@ orchestrator_add_test(kvstore_etcd_test LABELS integration
   DEPENDS kvstore::etcd sandbox OpenSSL::Crypto TIMEOUT 120)
 target_include_directories(kvstore_etcd_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
 
+# Its cases for a real API server are run by tests/kubernetes/services.sh.
+orchestrator_add_test(kvstore_kubernetes_test LABELS unit SOURCES kubernetes_test.cpp scripted_server.cpp
+  DEPENDS kvstore::kubernetes)
+
 if(TARGET kvstore::zookeeper)
   orchestrator_add_test(kvstore_zookeeper_unit_test LABELS unit SOURCES zookeeper_plan_test.cpp
     DEPENDS kvstore::zookeeper zookeeper::client)

@@ -15,6 +15,7 @@
 #include "kvstore/error.hpp"
 #include "kvstore/kv_store.hpp"
 #include "kvstore/master_layout.hpp"
+#include "kvstore/replica_layout.hpp"
 #include "kvstore/views.hpp"
 
 namespace kvstore {
@@ -117,6 +118,12 @@ class MasterPublisher {
 
   // What the stores say of these clusters now. Writes nothing.
   [[nodiscard]] boost::asio::awaitable<std::vector<StoreState>> look(std::vector<ClusterMaster> masters);
+
+  // publish() and look() for lists of replicas, with the same guarantees. They need a publisher of their own, with
+  // another prefix than the masters have.
+  [[nodiscard]] boost::asio::awaitable<PublishReport> publish_replicas(const std::vector<ClusterReplicas>& clusters);
+  [[nodiscard]] boost::asio::awaitable<std::vector<StoreState>> look_at_replicas(
+      const std::vector<ClusterReplicas>& clusters);
 
  private:
   boost::asio::awaitable<PublishReport> publish_all(std::vector<ClusterMaster> masters);
