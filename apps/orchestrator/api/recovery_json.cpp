@@ -39,6 +39,11 @@ bool is_active(const state::Recovery& recovery, const RecoveryView& view) {
          (recovery.successful && !recovery.acknowledgement.given && recovery.ended_at + view.block > view.now);
 }
 
+std::string time_text(topology::SystemTime time, const RecoveryView& view) {
+  const bool is_rfc3339 = view.times == RecoveryView::Times::rfc3339 && time != topology::SystemTime();
+  return is_rfc3339 ? rfc3339(std::chrono::floor<std::chrono::seconds>(time)) : timestamp(time);
+}
+
 void write_successor(JsonWriter& out, const state::Recovery& recovery) {
   out.key("SuccessorKey");
   if (recovery.successor == InstanceKey{}) {
@@ -70,8 +75,8 @@ void write_recovery(JsonWriter& out, const state::Recovery& recovery, const Reco
   out.key("ParticipatingInstanceKeys");
   write_keys(out, recovery.participants);
   out.key("AllErrors").raw(texts_json(recovery.errors));
-  out.key("RecoveryStartTimestamp").text(timestamp(recovery.started_at));
-  out.key("RecoveryEndTimestamp").text(timestamp(recovery.ended_at));
+  out.key("RecoveryStartTimestamp").text(time_text(recovery.started_at, view));
+  out.key("RecoveryEndTimestamp").text(time_text(recovery.ended_at, view));
   out.key("ProcessingNodeHostname").text(recovery.node_hostname);
   out.key("ProcessingNodeToken").text(recovery.node_token);
   write_acknowledgement(out, recovery.acknowledgement);

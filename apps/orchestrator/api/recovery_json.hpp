@@ -13,7 +13,8 @@ namespace orchestrator::api {
 // What decides whether a recovery still keeps others of its cluster from starting (IsActive).
 struct RecoveryView {
   topology::SystemTime now{};
-  std::chrono::seconds block{3600};  // RecoveryPeriodBlockSeconds
+  std::chrono::seconds block{3600};                      // RecoveryPeriodBlockSeconds
+  enum class Times { sql, rfc3339 } times = Times::sql;  // the Go program writes the latter with SQLite
 };
 
 // TopologyRecovery. The analysis is what was recorded with the recovery, when that is the JSON of a finding; else as

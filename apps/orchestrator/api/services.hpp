@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "api/discovery_metrics.hpp"
@@ -67,6 +68,10 @@ class MasterSubmission {
       std::shared_ptr<const topology::Topology> topology, std::optional<topology::ClusterIndex> cluster) = 0;
   // Stops updating a former key or an unused store.
   virtual boost::asio::awaitable<topology::Result<void>> retire(Retirement retirement) = 0;
+  // Why the instance should get no clients in this role; "" if it should.
+  [[nodiscard]] virtual std::string problem_as(ServingRole, const topology::InstanceKey&) const {
+    return "this node checks no instances";
+  }
   // Another number whenever status() may have changed.
   [[nodiscard]] virtual std::uint64_t revision() const = 0;
 };
@@ -141,9 +146,13 @@ struct ApiSettings {
   std::chrono::minutes token_lifetime{1440};                               // AccessTokenExpiryMinutes
   std::chrono::seconds recovery_block{3600};                               // RecoveryPeriodBlockSeconds
   enum class PoolHosts { complete, fuzzy } pool_hosts = PoolHosts::fuzzy;  // SupportFuzzyPoolHostnames
+  // ORCHESTRATOR_PROFILE=operator: health without a quorum, and the Go program's error texts and times.
+  bool serves_kubernetes_operator = false;
   // For the login page.
   http::AuthenticationMethod authentication = http::AuthenticationMethod::none;
   http::Mutations mutations = http::Mutations::allowed;
+  std::string web_message;       // WebMessage
+  std::string hidden_host_text;  // RemoveTextFromHostnameDisplay
 };
 
 // Paths are fixed when the routes are made.
@@ -155,6 +164,9 @@ struct ApiPaths {
   // Who may submit masters, tag instances and take snapshots of topologies; anyone in the legacy interface.
   http::Access submission = http::Access::anyone;
 };
+
+// How ApiServices::trouble begins if the node itself is well.
+inline constexpr std::string_view no_quorum_text = "not part of a quorum: ";
 
 // References and functions must outlive the router made from them.
 struct ApiServices {

@@ -23,19 +23,32 @@ struct StoredMaster {
   std::string problem{};    // with its remedy, if the key is not updated any more
 };
 
+struct StoredReplicas {
+  std::string alias{};
+  std::string key{};
+  std::string value{};    // host:port, separated by commas
+  std::string healthy{};  // what it should be
+  std::uint64_t epoch = 0;
+  bool is_in_step = false;
+};
+
 struct StoreStatus {
   std::string store{};
   std::string error{};       // why it cannot be read or written now
   std::string last_error{};  // of a publication by this leader, also when later ones succeeded
   std::chrono::system_clock::time_point last_error_at{};
   std::vector<StoredMaster> clusters{};
+  std::vector<StoredReplicas> replicas{};
 };
+
+// What a load balancer asks of an instance.
+enum class ServingRole { master, replica };
 
 // What an operator no longer wants to be updated.
 struct Retirement {
   enum class Kind { key, store };
   Kind kind = Kind::key;
-  std::string name{};  // a key or a prefix; a Consul data center, "consul", "etcd" or "zookeeper"
+  std::string name{};  // a key or a prefix; a Consul data center, or a kind of store such as "etcd"
 };
 
 }  // namespace orchestrator::api

@@ -107,6 +107,7 @@ constexpr std::array consul_providers = {Spelling{ConsulProvider::consul, "consu
 constexpr std::array zookeeper_acls = {Spelling{ZooKeeperAcl::open, "open"},
                                        Spelling{ZooKeeperAcl::owner_writes, "owner-writes"},
                                        Spelling{ZooKeeperAcl::owner_only, "owner-only"}};
+constexpr std::array address_families = {Spelling{AddressFamily::ipv4, "ipv4"}, Spelling{AddressFamily::ipv6, "ipv6"}};
 constexpr std::array resolve_methods = {
     Spelling{HostnameResolveMethod::none, "none"}, Spelling{HostnameResolveMethod::system, "default"},
     Spelling{HostnameResolveMethod::system, ""}, Spelling{HostnameResolveMethod::cname, "cname"},
@@ -297,6 +298,23 @@ void Codec<ClusterAliases>::print(const ClusterAliases& values, std::string& out
   out += json::serialize(object);
 }
 
+std::string Codec<NamesByAlias>::read(const json::value& value, const Limits& allowed, NamesByAlias& target) {
+  const json::object* object = value.if_object();
+  if (object == nullptr) return mismatch("an object of alias and name", value);
+  NamesByAlias names;
+  for (const auto& [alias, name] : *object) {
+    const auto problem = Codec<std::string>::read(name, allowed, names[alias]);
+    if (!problem.empty()) return fmt::format("{}: {}", quoted(alias), problem);
+  }
+  target = std::move(names);
+  return {};
+}
+void Codec<NamesByAlias>::print(const NamesByAlias& values, std::string& out) {
+  json::object object;
+  for (const auto& [alias, name] : values) object[alias] = name;
+  out += json::serialize(object);
+}
+
 // NOLINTBEGIN(bugprone-macro-parentheses): the argument is a type
 #define ORCHESTRATOR_SPELLED(E, SPELLINGS)                                         \
   std::string Codec<E>::read(const json::value& value, const Limits&, E& target) { \
@@ -311,6 +329,7 @@ ORCHESTRATOR_SPELLED(LogFormat, log_formats)
 ORCHESTRATOR_SPELLED(BackendKind, backend_kinds)
 ORCHESTRATOR_SPELLED(ConsulScheme, consul_schemes)
 ORCHESTRATOR_SPELLED(ConsulProvider, consul_providers)
+ORCHESTRATOR_SPELLED(AddressFamily, address_families)
 ORCHESTRATOR_SPELLED(ZooKeeperAcl, zookeeper_acls)
 ORCHESTRATOR_SPELLED(HostnameResolveMethod, resolve_methods)
 ORCHESTRATOR_SPELLED(MySqlHostnameResolveMethod, mysql_resolve_methods)

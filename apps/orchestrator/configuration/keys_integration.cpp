@@ -15,7 +15,8 @@ constexpr Key raft_keys[] = {
     Key{"RaftNodeId", raft<&RaftSettings::node_id>,
         "Name of this node, unique in the group. Kept in RaftDataDir at the first start, so that the address may "
         "change "
-        "later; RaftAdvertise when empty."}
+        "later; RaftAdvertise when empty. Here, in RaftBind, RaftAdvertise and HTTPAdvertise, ${NAME} is replaced by "
+        "that environment variable."}
         .restart(),
     Key{"RaftBind", raft<&RaftSettings::bind>, "Address to listen on for the other nodes."}.restart(),
     Key{"RaftAdvertise", raft<&RaftSettings::advertise>, "That address as the others see it; RaftBind when empty."}
@@ -90,6 +91,37 @@ constexpr Key kv_keys[] = {
     Key{"EtcdCertFile", kv<&KvSettings::etcd_cert_file>, "Certificate (PEM) shown to the members."}.restart(),
     Key{"EtcdPrivateKeyFile", kv<&KvSettings::etcd_private_key_file>, "Its private key (PEM)."}.restart(),
     Key{"EtcdSkipVerify", kv<&KvSettings::etcd_skip_verify>, "Take any certificate of a member."}.restart(),
+    Key{"KubernetesMasterServices", kv<&KvSettings::kubernetes_master_services>,
+        "Services without a selector, by cluster alias; the master is published as their EndpointSlice."}
+        .restart(),
+    Key{"KubernetesReplicaServices", kv<&KvSettings::kubernetes_replica_services>,
+        "The same for the healthy replicas; each of these clusters needs a master Service too."}
+        .restart(),
+    Key{"KubernetesNamespace", kv<&KvSettings::kubernetes_namespace>, "Namespace of those Services."}.restart(),
+    Key{"KubernetesAddress", kv<&KvSettings::kubernetes_address>,
+        "API server, [https://]host[:port]; KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT when empty."}
+        .restart(),
+    Key{"KubernetesTokenFile", kv<&KvSettings::kubernetes_token_file>,
+        "Token of the service account; read again every minute and when it is refused."}
+        .restart(),
+    Key{"KubernetesCAFile", kv<&KvSettings::kubernetes_ca_file>,
+        "Authorities (PEM) that sign the API server's certificate; the system's when empty."}
+        .restart(),
+    Key{"KubernetesAddressType", kv<&KvSettings::kubernetes_address_type>, "Address family of the EndpointSlices."}
+        .restart(),
+    Key{"KVClusterReplicasPrefix", kv<&KvSettings::cluster_replicas_prefix>,
+        "Where healthy replicas are published in Consul, etcd and ZooKeeper, such as mysql/replicas; nowhere when "
+        "empty."}
+        .restart(),
+    Key{"HealthyReplicaMaxLagSeconds", kv<&KvSettings::replica_max_lag>,
+        "A replica with more lag fails its check; a configured delay counts as lag."}
+        .restart(),
+    Key{"HealthyReplicaRemoveAfterSeconds", kv<&KvSettings::replica_remove_after>,
+        "How long a healthy replica must fail its checks before it gets no more reads."}
+        .restart(),
+    Key{"HealthyReplicaAddAfterSeconds", kv<&KvSettings::replica_add_after>,
+        "How long it must pass them before it gets reads again."}
+        .restart(),
 };
 
 template <auto M>
@@ -127,25 +159,27 @@ constexpr Key graphite_keys[] = {
 };
 
 template <auto M>
-constexpr Key agent(std::string_view name, std::string_view meaning) {
+constexpr Key agent(std::string_view name) {
+  constexpr std::string_view meaning =
+      "Agents and seeds are not supported; use the clone plugin, XtraBackup or mariadb-backup.";
   return Key{name, field<&Configuration::agents, M>, meaning}.restart().without_effect();
 }
 using A = AgentSettings;
 constexpr Key agent_keys[] = {
-    agent<&A::serve_http>("ServeAgentsHttp", "Serve an API for agents."),
-    agent<&A::server_port>("AgentsServerPort", "Address of that API."),
-    agent<&A::use_ssl>("AgentsUseSSL", "Serve it by HTTPS."),
-    agent<&A::use_mutual_tls>("AgentsUseMutualTLS", "Demand client certificates of agents."),
-    agent<&A::ssl_skip_verify>("AgentSSLSkipVerify", "Do not check agents' certificates."),
-    agent<&A::ssl_private_key_file>("AgentSSLPrivateKeyFile", "Key of that API's certificate."),
-    agent<&A::ssl_cert_file>("AgentSSLCertFile", "That API's certificate."),
-    agent<&A::ssl_ca_file>("AgentSSLCAFile", "Authorities that agents' certificates are checked against."),
-    agent<&A::ssl_valid_ous>("AgentSSLValidOUs", "Organizational units of agents that are let in."),
-    agent<&A::poll_interval>("AgentPollMinutes", "Time between two polls of an agent."),
-    agent<&A::unseen_forget>("UnseenAgentForgetHours", "Age at which an unseen agent is forgotten."),
-    agent<&A::stale_seed_fail>("StaleSeedFailMinutes", "Time without progress at which a seed has failed."),
-    agent<&A::seed_acceptable_bytes_diff>("SeedAcceptableBytesDiff", "Difference in bytes a finished seed may have."),
-    agent<&A::seed_wait_before_send>("SeedWaitSecondsBeforeSend", "Wait before the source starts to send."),
+    agent<&A::serve_http>("ServeAgentsHttp"),
+    agent<&A::server_port>("AgentsServerPort"),
+    agent<&A::use_ssl>("AgentsUseSSL"),
+    agent<&A::use_mutual_tls>("AgentsUseMutualTLS"),
+    agent<&A::ssl_skip_verify>("AgentSSLSkipVerify"),
+    agent<&A::ssl_private_key_file>("AgentSSLPrivateKeyFile"),
+    agent<&A::ssl_cert_file>("AgentSSLCertFile"),
+    agent<&A::ssl_ca_file>("AgentSSLCAFile"),
+    agent<&A::ssl_valid_ous>("AgentSSLValidOUs"),
+    agent<&A::poll_interval>("AgentPollMinutes"),
+    agent<&A::unseen_forget>("UnseenAgentForgetHours"),
+    agent<&A::stale_seed_fail>("StaleSeedFailMinutes"),
+    agent<&A::seed_acceptable_bytes_diff>("SeedAcceptableBytesDiff"),
+    agent<&A::seed_wait_before_send>("SeedWaitSecondsBeforeSend"),
 };
 
 }  // namespace

@@ -42,7 +42,13 @@ class Loader {
     read_credentials("MySQLTopologyCredentialsConfigFile", "MySQLTopologyUser", values.topology.credentials_file,
                      values.topology.user, values.topology.password);
     for (const auto& [key, secret] : expandable_secrets(values)) expand(key, *secret);
+    expand_inside("RaftNodeId", values.raft.node_id);
+    expand_inside("RaftBind", values.raft.bind);
+    expand_inside("RaftAdvertise", values.raft.advertise);
+    expand_inside("HTTPAdvertise", values.http.advertise);
+    read_profile();
     read_consul_token();
+    find_kubernetes();
     place_data_file();
     append_consequences(apply_rules(draft_));
     LoadOutcome outcome;
@@ -93,6 +99,39 @@ class Loader {
     auto& kv = draft_.values.kv;
     if (kv.consul_address.empty() || !kv.consul_acl_token.reveal().empty()) return;
     if (auto token = environment_("CONSUL_HTTP_TOKEN")) kv.consul_acl_token = Secret(std::move(*token));
+  }
+
+  void read_profile() {
+    const auto name = environment_("ORCHESTRATOR_PROFILE").value_or("");
+    if (name == "operator") {
+      draft_.values.general.profile = Profile::kubernetes_operator;
+    } else if (!name.empty()) {
+      report(Severity::error, "ORCHESTRATOR_PROFILE", fmt::format("expected operator or nothing, got \"{}\"", name));
+    }
+  }
+
+  // The variables of every pod (Kubernetes documentation, "Accessing the Kubernetes API from a Pod").
+  void find_kubernetes() {
+    auto& kv = draft_.values.kv;
+    if (kv.kubernetes_master_services.empty() || !kv.kubernetes_address.empty()) return;
+    const auto host = environment_("KUBERNETES_SERVICE_HOST");
+    if (!host) return;
+    kv.kubernetes_address = (host->find(':') == std::string::npos ? *host : "[" + *host + "]") + ":" +
+                            environment_("KUBERNETES_SERVICE_PORT").value_or("443");
+  }
+
+  // Replaces each "${NAME}", so that all nodes of a group can share one file.
+  void expand_inside(std::string_view key, std::string& text) {
+    for (auto begin = text.find("${"); begin != std::string::npos; begin = text.find("${", begin)) {
+      const auto end = text.find('}', begin);
+      if (end == std::string::npos) return;
+      const auto name = text.substr(begin + 2, end - begin - 2);
+      const auto value = environment_(name).value_or("");
+      if (value.empty())
+        return report(Severity::error, key, fmt::format("the environment variable {} is not set", name));
+      text.replace(begin, end - begin + 1, value);
+      begin += value.size();
+    }
   }
 
   void read_credentials(std::string_view key, std::string_view user_key, const std::string& path, std::string& user,

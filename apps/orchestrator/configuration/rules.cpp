@@ -292,6 +292,41 @@ class Rules {
     if (kv.zk_acl != ZooKeeperAcl::open && kv.zk_user.empty())
       error("ZkAcl", "needs an owner: set ZkUser and ZkPassword");
     for (const auto& address : kv.etcd_addresses) check_etcd_address(address);
+    check_replicas_prefix();
+    check_kubernetes();
+  }
+
+  void check_replicas_prefix() {
+    const auto& kv = values_.kv;
+    auto& prefix = values_.kv.cluster_replicas_prefix;
+    if (prefix.empty()) return;
+    while (prefix.ends_with('/')) prefix.pop_back();
+    prefix += '/';
+    prefix.erase(0, prefix.find_first_not_of('/'));
+    auto masters = kv.cluster_master_prefix;
+    masters.erase(0, masters.find_first_not_of('/'));
+    if (prefix.starts_with(masters) || masters.starts_with(prefix)) {
+      error("KVClusterReplicasPrefix", "overlaps KVClusterMasterPrefix; neither may be inside the other");
+    } else if (kv.consul_address.empty() && kv.etcd_addresses.empty() && kv.zk_address.empty()) {
+      warning("KVClusterReplicasPrefix", "has no effect without ConsulAddress, EtcdAddresses or ZkAddress");
+    }
+  }
+
+  void check_kubernetes() {
+    const auto& kv = values_.kv;
+    const auto& masters = kv.kubernetes_master_services;
+    for (const auto& [alias, service] : kv.kubernetes_replica_services) {
+      if (!masters.contains(alias)) {
+        error("KubernetesReplicaServices",
+              fmt::format("\"{}\" needs a Service in KubernetesMasterServices too", alias));
+      } else if (std::ranges::count(masters, service, &NamesByAlias::value_type::second) > 0) {
+        error("KubernetesReplicaServices", fmt::format("\"{}\" is the Service of a master", service));
+      }
+    }
+    if (masters.empty()) return;
+    if (kv.kubernetes_namespace.empty()) error("KubernetesNamespace", "is needed by KubernetesMasterServices");
+    if (kv.kubernetes_address.empty())
+      error("KubernetesAddress", "is needed by KubernetesMasterServices outside a pod");
   }
 
   void check_master_prefix() {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -13,10 +14,17 @@ namespace orchestrator {
 
 using Strings = std::vector<std::string>;
 using Patterns = std::vector<Pattern>;
+using NamesByAlias = std::map<std::string, std::string>;
 
 enum class LogFormat {
   text,
   json,
+};
+
+// ORCHESTRATOR_PROFILE
+enum class Profile {
+  standard,
+  kubernetes_operator,  // answers as the Kubernetes operators for MySQL expect
 };
 
 struct GeneralSettings {
@@ -30,6 +38,7 @@ struct GeneralSettings {
   std::string prepend_messages_with_identity;
   std::string custom_identity;
   std::vector<std::string> extra_config_directories;
+  Profile profile = Profile::standard;
 };
 
 struct HttpSettings {
@@ -140,6 +149,8 @@ enum class ConsulProvider {
 
 enum class ZooKeeperAcl { open, owner_writes, owner_only };
 
+enum class AddressFamily { ipv4, ipv6 };
+
 struct KvSettings {
   std::string cluster_master_prefix = "mysql/master/";  // always with one slash at its end
   std::string consul_address;
@@ -163,6 +174,17 @@ struct KvSettings {
   std::string etcd_cert_file;
   std::string etcd_private_key_file;
   bool etcd_skip_verify = false;
+  NamesByAlias kubernetes_master_services;
+  NamesByAlias kubernetes_replica_services;
+  std::string kubernetes_namespace;
+  std::string kubernetes_address;
+  std::string kubernetes_token_file = "/var/run/secrets/kubernetes.io/serviceaccount/token";
+  std::string kubernetes_ca_file = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
+  AddressFamily kubernetes_address_type = AddressFamily::ipv4;
+  std::string cluster_replicas_prefix;  // empty, or with a slash at its end and none at its start
+  std::chrono::seconds replica_max_lag{10};
+  std::chrono::seconds replica_remove_after{3};
+  std::chrono::seconds replica_add_after{10};
 };
 
 struct GraphiteSettings {

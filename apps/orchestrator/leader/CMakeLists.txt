@@ -9,6 +9,7 @@ add_library(orchestrator_leader STATIC
   published_key_rows.cpp
   published_keys.cpp
   published_masters.cpp
+  published_replicas.cpp
   publishing.cpp
   recorded_fleet.cpp
   recorder.cpp
@@ -16,6 +17,7 @@ add_library(orchestrator_leader STATIC
   renamed_instance.cpp
   repair_check.cpp
   repair_prober.cpp
+  replica_reconciler.cpp
   store_reconciler.cpp
   store_set.cpp
   store_status.cpp
@@ -24,7 +26,7 @@ add_library(orchestrator_leader STATIC
 orchestrator_configure_target(orchestrator_leader)
 target_link_libraries(orchestrator_leader
   PUBLIC orchestrator_group orchestrator_recovery orchestrator_settings orchestrator_state topology::discovery kvstore::kvstore
-  PRIVATE orchestrator_logging kvstore::consul kvstore::etcd Boost::json fmt::fmt spdlog::spdlog)
+  PRIVATE orchestrator_logging kvstore::consul kvstore::etcd kvstore::kubernetes Boost::json fmt::fmt spdlog::spdlog)
 if(TARGET kvstore::zookeeper)
   target_link_libraries(orchestrator_leader PRIVATE kvstore::zookeeper)
   target_compile_definitions(orchestrator_leader PRIVATE ORCHESTRATOR_WITH_ZOOKEEPER)

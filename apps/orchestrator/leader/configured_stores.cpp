@@ -1,12 +1,14 @@
 // One function for each kind of store, and the table of them.
 #include "leader/configured_stores.hpp"
 
+#include <algorithm>
 #include <array>
 #include <string_view>
 #include <tuple>
 #include <utility>
 
 #include "kvstore/etcd.hpp"
+#include "kvstore/kubernetes.hpp"
 #include "kvstore/zookeeper.hpp"
 
 namespace orchestrator {
@@ -84,6 +86,35 @@ kvstore::Result<ConfiguredStore> zookeeper_store(const KvSettings& settings) {
 #endif
 }
 
+kvstore::Result<ConfiguredStore> kubernetes_store(const KvSettings& settings) {
+  using Options = kvstore::KubernetesOptions;
+  const bool is_ipv4 = settings.kubernetes_address_type == AddressFamily::ipv4;
+  const auto& prefix = settings.cluster_master_prefix;
+  Options options{.address = settings.kubernetes_address,
+                  .token_file = settings.kubernetes_token_file,
+                  .tls = {.ca_file = settings.kubernetes_ca_file},
+                  .name_space = settings.kubernetes_namespace,
+                  .services = settings.kubernetes_master_services,
+                  .prefix = prefix.substr(std::min(prefix.find_first_not_of('/'), prefix.size())),
+                  .address_type = is_ipv4 ? Options::AddressType::ipv4 : Options::AddressType::ipv6};
+  auto store = in_batches_of(1, kvstore::make_kubernetes_store(options));
+  if (!store) {
+    return store;
+  }
+  store->master_services = options.services;
+  store->replica_services = options.services = settings.kubernetes_replica_services;
+  if (!options.services.empty()) {
+    options.layout = Options::Layout::replicas;
+    store->replica_prefix = options.prefix = "replicas/";
+    const auto of_replicas = kvstore::make_kubernetes_store(options);
+    if (!of_replicas) {
+      return of_replicas.error();
+    }
+    store->replica_store = *of_replicas;
+  }
+  return store;
+}
+
 }  // namespace
 
 kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings& settings) {
@@ -91,6 +122,7 @@ kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings
       std::tuple{std::string_view("consul"), !settings.consul_address.empty(), &consul_store},
       std::tuple{std::string_view("etcd"), !settings.etcd_addresses.empty(), &etcd_store},
       std::tuple{std::string_view("zookeeper"), !settings.zk_address.empty(), &zookeeper_store},
+      std::tuple{std::string_view("kubernetes"), !settings.kubernetes_master_services.empty(), &kubernetes_store},
   };
   std::vector<ConfiguredStore> stores;
   for (const auto& [kind, is_configured, make] : kinds) {
@@ -102,6 +134,10 @@ kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings
       return store.error();
     }
     store->kind = kind;
+    if (!store->replica_services && !settings.cluster_replicas_prefix.empty()) {
+      store->replica_store = store->store;
+      store->replica_prefix = settings.cluster_replicas_prefix;
+    }
     stores.push_back(std::move(*store));
   }
   return stores;

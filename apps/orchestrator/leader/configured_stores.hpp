@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,11 @@ struct ConfiguredStore {
   std::size_t max_keys_per_write = 0;
   std::shared_ptr<kvstore::ConsulDatacenters> datacenters{};  // set for Consul
   std::string kind{};                                         // KeyPlace::store
+  std::shared_ptr<kvstore::KvStore> replica_store{};          // null if replicas are not published there
+  std::string replica_prefix{};
+  // Kubernetes takes only the clusters that have a Service; unset for a store that takes all.
+  std::optional<NamesByAlias> master_services{};
+  std::optional<NamesByAlias> replica_services{};
 };
 
 // Reads TLS files and connects to nothing. Errors: an address, account or TLS file that cannot be used.

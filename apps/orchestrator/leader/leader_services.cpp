@@ -100,7 +100,12 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
        .on_report = [&metrics = ports.metrics](const auto& report) { metrics.published(report); },
        .inspect = [self](topology::InstanceKey key) { return self->discovery_->inspect(std::move(key)); },
        .grant_claimed_alias = [self](const auto& cluster) { self->discovery_->grant_claimed_alias(cluster); },
-       .apply = [&state = ports.state](auto commands) { return apply_as_leader(state, std::move(commands)); }},
+       .apply = [&state = ports.state](auto commands) { return apply_as_leader(state, std::move(commands)); },
+       .is_downtimed =
+           [&operators = ports.operators](const auto& instance) {
+             return state::downtime_of(*operators.annotations(), instance, std::chrono::system_clock::now()) != nullptr;
+           },
+       .poll_interval = configuration.discovery.poll_interval},
       picture, still_leads);
   if (!publishing) {
     return publishing.error();

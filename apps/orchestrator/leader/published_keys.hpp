@@ -16,7 +16,7 @@
 namespace orchestrator {
 
 struct KeyPlace {
-  std::string store;   // "consul", "etcd" or "zookeeper"; the data centers of Consul have the same keys
+  std::string store;   // "consul", "etcd", "zookeeper" or "kubernetes"; all data centers of Consul have the same keys
   std::string prefix;  // empty, or with a slash at its end
 
   friend auto operator<=>(const KeyPlace&, const KeyPlace&) = default;

@@ -14,6 +14,7 @@
 
 #include "leader/address_cache.hpp"
 #include "leader/gather.hpp"
+#include "leader/published_replicas.hpp"
 #include "leader/repair_prober.hpp"
 #include "leader/store_set.hpp"
 #include "leader/store_status.hpp"
@@ -54,7 +55,10 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
         registry_(
             std::make_shared<KeyRegistry>(executor, key_prefix(settings.kv.cluster_master_prefix), settings.apply)),
         stores_(settings.kv, keys(),
-                [this](const auto& member, const auto& store) { return make_reconciler(member, store); }),
+                [this](auto member, const auto& store) { return with_reconcilers(std::move(member), store); }),
+        replica_health_({settings.kv.replica_max_lag, settings.kv.replica_remove_after, settings.kv.replica_add_after,
+                         settings.poll_interval},
+                        std::chrono::system_clock::now()),
         addresses_(executor, settings.address_lifetime),
         timer_(executor),
         datacenter_timer_(executor) {}
@@ -67,19 +71,22 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   asio::awaitable<kvstore::PublishReport> submit(PublishedMaster promoted);
   asio::awaitable<std::vector<api::StoreStatus>> status(TopologyPtr picture, Only only);
   asio::awaitable<topology::Result<void>> retire(api::Retirement retirement);
+  [[nodiscard]] std::string problem_as(api::ServingRole role, const topology::InstanceKey& instance) const;
   [[nodiscard]] std::uint64_t revision() const noexcept { return revision_ + registry_->keys().revision(); }
 
  private:
   using Self = std::shared_ptr<Impl>;
 
   [[nodiscard]] PublishedKeys& keys() { return registry_->keys(); }
-  std::shared_ptr<StoreReconciler> make_reconciler(const StoreSet::Member& member, const ConfiguredStore& store);
+  StoreSet::Member with_reconcilers(StoreSet::Member member, const ConfiguredStore& store);
+  ReplicaReconciler::Lists wanted_replicas(const StoreSet::Member& member, std::vector<ClusterKey> candidates,
+                                           const topology::Topology& picture);
   asio::awaitable<void> announce(const StoreSet::Member& member, const Masters& masters);
   static asio::awaitable<void> keep_up(Self self);
   static asio::awaitable<void> follow_datacenters(Self self);
   void log_new_warnings(const topology::Topology& picture);
   TopologyPtr update_keys();
-  static asio::awaitable<Masters> wanted(Self self, KeyPlace place);
+  static asio::awaitable<Masters> wanted(Self self, StoreSet::Member member);
   static asio::awaitable<Masters> publishable(Self self, std::vector<PublishedMaster> published);
   asio::awaitable<Masters> with_addresses(std::vector<PublishedMaster> published);
 
@@ -89,6 +96,7 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<RepairProber> prober_;
   std::shared_ptr<KeyRegistry> registry_;
   StoreSet stores_;
+  topology::ReplicaHealth replica_health_;
   AddressCache addresses_;
   asio::steady_timer timer_;
   asio::steady_timer datacenter_timer_;
@@ -100,14 +108,13 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
 
 // ---- Which stores --------------------------------------------------------------------------------------------------
 
-std::shared_ptr<StoreReconciler> Publishing::Impl::make_reconciler(const StoreSet::Member& member,
-                                                                   const ConfiguredStore& store) {
-  const kvstore::PublisherOptions options{.prefix = member.place.prefix,
-                                          .max_keys_per_write = store.max_keys_per_write,
-                                          .may_write = may_write_,
-                                          .timeout_per_cluster = std::chrono::milliseconds(10)};
+StoreSet::Member Publishing::Impl::with_reconcilers(StoreSet::Member member, const ConfiguredStore& store) {
+  kvstore::PublisherOptions options{.prefix = member.place.prefix,
+                                    .max_keys_per_write = store.max_keys_per_write,
+                                    .may_write = may_write_,
+                                    .timeout_per_cluster = std::chrono::milliseconds(10)};
   StoreReconciler::Ports ports;
-  ports.wanted = [this, place = member.place] { return wanted(shared_from_this(), place); };
+  ports.wanted = [this, member] { return wanted(shared_from_this(), member); };
   ports.check = [this](StoreRepair repair) { return RepairProber::check(prober_, std::move(repair)); };
   ports.is_former = [this, prefix = member.place.prefix](const kvstore::ClusterMaster& master) {
     const auto picture = picture_();
@@ -121,7 +128,18 @@ std::shared_ptr<StoreReconciler> Publishing::Impl::make_reconciler(const StoreSe
       self->settings_.on_report(report);
     }
   };
-  return std::make_shared<StoreReconciler>(timer_.get_executor(), store.store, options, std::move(ports));
+  const auto wanted_lists = [this, member] {
+    const auto picture = picture_();
+    return wanted_replicas(member, keys().keys_in(member.place, *picture), *picture);
+  };
+  ReplicaReconciler::Ports replica_ports{wanted_lists, ports.on_report};
+  member.reconciler = std::make_shared<StoreReconciler>(timer_.get_executor(), store.store, options, std::move(ports));
+  if (store.replica_store && member.place.prefix == keys().prefix()) {
+    options.prefix = store.replica_prefix;
+    member.replicas = std::make_shared<ReplicaReconciler>(timer_.get_executor(), store.replica_store, options,
+                                                          std::move(replica_ports));
+  }
+  return member;
 }
 
 // The state learns of a key before the store does, so that a crash in between leaves no key behind.
@@ -156,7 +174,9 @@ void Publishing::Impl::stop() {
 asio::awaitable<void> Publishing::Impl::keep_up(Self self) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   while (!self->stopped_) {
-    self->log_new_warnings(*self->update_keys());
+    const auto picture = self->update_keys();
+    self->log_new_warnings(*picture);
+    self->replica_health_.update(*picture, self->settings_.is_downtimed, std::chrono::system_clock::now());
     self->stores_.update();
     KeyRegistry::save_soon(self->registry_);
     self->timer_.expires_after(upkeep_interval);
@@ -215,9 +235,10 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::with_addresses(std:
   co_return masters;
 }
 
-asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::wanted(Self self, KeyPlace place) {
+asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::wanted(Self self, StoreSet::Member member) {
   const auto picture = self->update_keys();
-  auto published = masters_of(self->keys().keys_in(place, *picture), *picture);
+  auto published = masters_of(self->keys().keys_in(member.place, *picture), *picture);
+  std::erase_if(published, [&member](const PublishedMaster& master) { return !member.takes_master(master.alias); });
   auto masters = co_await publishable(self, std::move(published));
   co_return masters;
 }
@@ -230,6 +251,39 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::publishable(Self se
     return self->stopped_ || self->settings_.is_replaced({master.hostname, master.port});
   });
   co_return masters;
+}
+
+// A list follows the key of its cluster's master, so there is none for an alias that another writer holds.
+ReplicaReconciler::Lists Publishing::Impl::wanted_replicas(const StoreSet::Member& member,
+                                                           std::vector<ClusterKey> candidates,
+                                                           const topology::Topology& picture) {
+  std::erase_if(candidates, [&](const ClusterKey& key) {
+    return !keys().has(member.place, key.alias) ||
+           (member.replica_services && !member.replica_services->contains(key.alias));
+  });
+  auto lists = replicas_to_publish(candidates, picture, replica_health_);
+  const auto epoch = settings_.epoch();
+  for (auto& list : lists) {
+    list.epoch = epoch;
+  }
+  return lists;
+}
+
+std::string Publishing::Impl::problem_as(api::ServingRole role, const topology::InstanceKey& instance) const {
+  const auto picture = picture_();
+  const auto* cluster = cluster_with(*picture, instance);
+  if (cluster == nullptr) {
+    return "it is not known";
+  }
+  const auto master = live_master(*picture, *cluster);
+  const bool is_master = master && master->key == instance;
+  if (role == api::ServingRole::replica) {
+    return is_master ? "it is not a replica" : replica_health_.problem_of(instance);
+  }
+  if (settings_.is_replaced(instance) || !cluster->claimed_alias.empty()) {
+    return "another server is the master of its cluster";
+  }
+  return is_master ? "" : "it is not a writable master that answers";
 }
 
 // ---- Requests ------------------------------------------------------------------------------------------------------
@@ -245,7 +299,8 @@ asio::awaitable<kvstore::PublishReport> Publishing::Impl::submit(TopologyPtr pic
   StoreWrites writes{.write = only ? StoreReconciler::force : StoreReconciler::publish};
   for (const auto& member : stores_.members()) {
     if (member.place.prefix == keys().prefix()) {
-      writes.masters.emplace_back(member.reconciler, masters);
+      auto& taken = writes.masters.emplace_back(member.reconciler, masters).second;
+      std::erase_if(taken, [&member](const auto& master) { return !member.takes_master(master.alias); });
     }
   }
   auto report = co_await write_to_stores(std::move(writes));
@@ -269,6 +324,7 @@ asio::awaitable<kvstore::PublishReport> Publishing::Impl::submit(PublishedMaster
       master.alias = alias;
       master.replaces = std::vector{value_of(predecessor)};
     }
+    std::erase_if(masters, [&member](const auto& master) { return !member.takes_master(master.alias); });
     if (!masters.empty()) {
       writes.masters.emplace_back(member.reconciler, std::move(masters));
     }
@@ -287,14 +343,24 @@ asio::awaitable<std::vector<api::StoreStatus>> Publishing::Impl::status(Topology
   std::vector<asio::awaitable<api::StoreStatus>> calls;
   for (const auto& member : members) {
     auto shown = shown_keys(keys(), member.place, *picture, only);
+    std::erase_if(shown, [&member](const ClusterKey& key) { return !member.takes_master(key.alias); });
     auto published = masters_of(shown, *picture);
     auto masters = co_await publishable(self, std::move(published));
-    calls.push_back(read_status(member.reconciler, std::move(shown), std::move(masters)));
+    auto call = read_status(member.reconciler, shown, std::move(masters));
+    if (member.replicas && !stopped_) {
+      auto lists = wanted_replicas(member, std::move(shown), *picture);
+      calls.push_back(ReplicaReconciler::add_status(member.replicas, std::move(lists), std::move(call)));
+    } else {
+      calls.push_back(std::move(call));
+    }
   }
   const GatherLimits<api::StoreStatus> no_limits;
   auto answers = co_await gather(std::move(calls), no_limits);
   std::vector<api::StoreStatus> stores;
   for (std::size_t at = 0; at < members.size(); ++at) {
+    if (!only) {
+      add_unused_services(*answers[at], members[at]);
+    }
     merge_status(stores, members[at], std::move(*answers[at]));
   }
   for (const auto& kind : stores_.unconfigured()) {
@@ -377,6 +443,10 @@ asio::awaitable<kvstore::PublishReport> Publishing::submit(PublishedMaster maste
 asio::awaitable<std::vector<api::StoreStatus>> Publishing::status(std::shared_ptr<const topology::Topology> picture,
                                                                   std::optional<topology::ClusterIndex> only) {
   return impl_->status(std::move(picture), only);
+}
+
+std::string Publishing::problem_as(api::ServingRole role, const topology::InstanceKey& instance) const {
+  return impl_->problem_as(role, instance);
 }
 
 std::vector<api::StoreHealth> Publishing::health() const {

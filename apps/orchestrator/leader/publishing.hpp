@@ -1,4 +1,4 @@
-// Keeps the key-value stores equal to the masters that discovery sees.
+// Keeps the key-value stores equal to the masters and healthy replicas that discovery sees.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
@@ -36,6 +36,8 @@ struct PublishingSettings {
   std::function<void(const topology::Cluster&)> grant_claimed_alias = [](const auto&) {};
   // Stores the list of published keys.
   KeyRegistry::Apply apply{};
+  std::function<bool(const topology::InstanceKey&)> is_downtimed = [](const auto&) { return false; };
+  std::chrono::seconds poll_interval{1};
 };
 
 // Confined to one executor. Each store has a StoreReconciler of its own, so that one that fails or hangs delays no
@@ -80,6 +82,8 @@ class Publishing {
       std::shared_ptr<const topology::Topology> picture, std::optional<topology::ClusterIndex> only);
   // Stops updating a former key, or a store that is no longer in use. Nothing is deleted from a store.
   [[nodiscard]] boost::asio::awaitable<topology::Result<void>> retire(api::Retirement retirement);
+  // Why the instance should get no clients in this role; "" if it should. Needs no store.
+  [[nodiscard]] std::string problem_as(api::ServingRole role, const topology::InstanceKey& instance) const;
   // One entry for each store. Makes no call to a store.
   [[nodiscard]] std::vector<api::StoreHealth> health() const;
   // Grows whenever status() may have changed.

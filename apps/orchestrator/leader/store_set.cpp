@@ -19,6 +19,13 @@ constexpr std::chrono::seconds datacenter_timeout{2};
 
 }  // namespace
 
+void StoreSet::Member::stop() const {
+  reconciler->stop();
+  if (replicas) {
+    replicas->stop();
+  }
+}
+
 kvstore::Result<void> StoreSet::open() {
   auto stores = configured_stores(settings_);
   if (!stores) {
@@ -37,7 +44,7 @@ void StoreSet::start() {
 void StoreSet::stop() {
   phase_ = Phase::stopped;
   for (const auto& member : members_) {
-    member.reconciler->stop();
+    member.stop();
   }
 }
 
@@ -66,7 +73,8 @@ std::vector<std::string> StoreSet::datacenters() const {
 void StoreSet::add(const ConfiguredStore& store, const std::string& datacenter, std::vector<Member>& unused) {
   std::vector<KeyPlace> places{{store.kind, keys_.prefix()}};
   for (const auto& place : keys_.places()) {
-    if (place.store == store.kind && place.prefix != keys_.prefix()) {
+    // A Service has no prefix, so it has no former one.
+    if (place.store == store.kind && place.prefix != keys_.prefix() && !store.master_services) {
       places.push_back(place);
     }
   }
@@ -76,12 +84,17 @@ void StoreSet::add(const ConfiguredStore& store, const std::string& datacenter, 
       return each.place == member.place && each.datacenter == member.datacenter;
     });
     if (known == unused.end()) {
-      member.reconciler = make_(member, store);
+      member.master_services = store.master_services;
+      member.replica_services = store.replica_services;
+      member = make_(std::move(member), store);
     } else {
-      member.reconciler = known->reconciler;
+      member = std::move(*known);
       unused.erase(known);
     }
     member.reconciler->reconnect(store.store);
+    if (member.replicas) {
+      member.replicas->reconnect(store.replica_store);
+    }
     members_.push_back(std::move(member));
   }
 }
@@ -96,6 +109,7 @@ void StoreSet::update() {
       auto store = each;
       const auto opened = name.empty() ? each.store : each.datacenters->store(name);
       if (opened) {
+        store.replica_store = store.replica_store == store.store ? *opened : store.replica_store;
         store.store = *opened;
         add(store, name, unused);
       } else if (const auto error = opened.error().message(); std::exchange(logged_error_, error) != error) {
@@ -104,11 +118,14 @@ void StoreSet::update() {
     }
   }
   for (const auto& member : unused) {
-    member.reconciler->stop();
+    member.stop();
   }
   for (const auto& member : members_) {
     if (phase_ == Phase::started) {
       member.reconciler->start();
+      if (member.replicas) {
+        member.replicas->start();
+      }
     }
   }
 }

@@ -9,6 +9,7 @@
 
 #include "leader/configured_stores.hpp"
 #include "leader/key_registry.hpp"
+#include "leader/replica_reconciler.hpp"
 #include "leader/store_reconciler.hpp"
 
 namespace orchestrator {
@@ -20,10 +21,20 @@ class StoreSet {
     KeyPlace place;
     std::string datacenter;  // "" for the agent's own, and for other kinds of store
     std::shared_ptr<StoreReconciler> reconciler{};
-  };
-  using MakeReconciler = std::function<std::shared_ptr<StoreReconciler>(const Member&, const ConfiguredStore&)>;
+    std::shared_ptr<ReplicaReconciler> replicas{};  // null if none are published here
+    // See ConfiguredStore.
+    std::optional<NamesByAlias> master_services{};
+    std::optional<NamesByAlias> replica_services{};
 
-  StoreSet(KvSettings settings, PublishedKeys& keys, MakeReconciler make)
+    [[nodiscard]] bool takes_master(const std::string& alias) const {
+      return !master_services || master_services->contains(alias);
+    }
+    void stop() const;
+  };
+  // Returns the member with its reconcilers.
+  using MakeReconcilers = std::function<Member(Member, const ConfiguredStore&)>;
+
+  StoreSet(KvSettings settings, PublishedKeys& keys, MakeReconcilers make)
       : settings_(std::move(settings)), keys_(keys), make_(std::move(make)) {}
 
   // Reads the TLS files; a later call gives the members new connections. Errors: those of configured_stores().
@@ -52,7 +63,7 @@ class StoreSet {
 
   const KvSettings settings_;
   PublishedKeys& keys_;
-  MakeReconciler make_;
+  MakeReconcilers make_;
   std::vector<ConfiguredStore> configured_;
   std::vector<std::string> listed_;  // by the agent
   std::vector<Member> members_;

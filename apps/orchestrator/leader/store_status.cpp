@@ -76,7 +76,23 @@ boost::asio::awaitable<api::StoreStatus> read_status(std::shared_ptr<StoreReconc
 }
 
 void merge_status(std::vector<api::StoreStatus>& stores, const StoreSet::Member& member, api::StoreStatus status) {
-  std::ranges::move(status.clusters, std::back_inserter(entry_for(stores, member, status).clusters));
+  auto& entry = entry_for(stores, member, status);
+  std::ranges::move(status.clusters, std::back_inserter(entry.clusters));
+  std::ranges::move(status.replicas, std::back_inserter(entry.replicas));
+}
+
+void add_unused_services(api::StoreStatus& status, const StoreSet::Member& member) {
+  if (!member.master_services || !status.error.empty()) {
+    return;
+  }
+  for (const auto& [alias, service] : *member.master_services) {
+    if (std::ranges::count(status.clusters, member.place.prefix + alias, &api::StoredMaster::key) == 0) {
+      status.clusters.push_back({.alias = alias,
+                                 .key = member.place.prefix + alias,
+                                 .problem = "no cluster with a master has this alias, so Service " + service +
+                                            " is not updated; discover it, or correct KubernetesMasterServices"});
+    }
+  }
 }
 
 std::vector<api::StoreHealth> health_of(const StoreSet& stores) {

@@ -167,6 +167,11 @@ asio::awaitable<topology::Result<void>> StoreSubmission::retire(api::Retirement 
   co_return retired;
 }
 
+std::string StoreSubmission::problem_as(api::ServingRole role, const InstanceKey& instance) const {
+  const auto leader_services = leader_services_();
+  return leader_services ? leader_services->publishing().problem_as(role, instance) : not_leading().message();
+}
+
 std::uint64_t StoreSubmission::revision() const {
   const auto leader_services = leader_services_();
   return leader_services ? leader_services->publishing().revision() : 0;

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "leader/recorded_fleet.hpp"
+#include "server/go_state.hpp"
 #include "settings/fleet_settings.hpp"
 
 namespace orchestrator {
@@ -86,8 +87,9 @@ asio::awaitable<void> LeadershipController::start_leading() {
   constexpr std::chrono::seconds retry_pause{1};
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   std::string trouble;
+  const auto imported = co_await import_go_state_as_leader(configuration_, state_);
   auto made = LeaderServices::make(executor_, configuration_, {state_, operators_, monitor_, metrics_}, probing_);
-  if (made) {
+  if (made && imported) {
     const auto leader_services = std::move(*made);
     const auto seen = co_await operators_.refresh();  // recoveries must know of downtimes
     const auto known = co_await leader_services->start(configuration_);
@@ -103,7 +105,7 @@ asio::awaitable<void> LeadershipController::start_leading() {
       trouble = (known ? seen.error() : known.error()).message();
     }
   } else {
-    trouble = made.error().message();
+    trouble = made ? imported.error().message() : made.error().message();
   }
   if (!trouble.empty()) {
     spdlog::error("this node leads and cannot take up its duties: {}", trouble);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/services.hpp"
 #include "settings/group_settings.hpp"
 
 namespace orchestrator {
@@ -110,7 +111,7 @@ std::string NodeHealth::trouble() const {
   }
   const auto status = group_.status();
   if (!status.is_part_of_quorum) {
-    return "not part of a quorum: " + status.trouble;
+    return std::string(api::no_quorum_text) + status.trouble;
   }
   const auto leader_services = controller_.leader_services();
   return leader_services ? leader_services->recorder().trouble() : std::string();

@@ -102,9 +102,12 @@ std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& config
   settings->token_lifetime = configuration.authentication.token_expiry;
   settings->pool_hosts = configuration.maintenance.support_fuzzy_pool_hostnames ? api::ApiSettings::PoolHosts::fuzzy
                                                                                 : api::ApiSettings::PoolHosts::complete;
+  settings->serves_kubernetes_operator = configuration.general.profile == Profile::kubernetes_operator;
   const auto policy = authentication_policy(configuration);
   settings->authentication = policy.method;
   settings->mutations = policy.mutations;
+  settings->web_message = configuration.http.web_message;
+  settings->hidden_host_text = configuration.http.remove_text_from_hostname_display;
   return settings;
 }
 

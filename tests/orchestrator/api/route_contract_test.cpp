@@ -93,6 +93,8 @@ constexpr Promised promised[] = {
     {"/api/kv-status", Access::anyone, Effect::reads},
     {"/api/failover-readiness/c", Access::anyone, Effect::reads},
     {"/api/kv-status/c", Access::anyone, Effect::reads},
+    {"/api/master-check/db1/3306", Access::anyone, Effect::reads},
+    {"/api/replica-check/db1/3306", Access::anyone, Effect::reads},
     {"/api/retire-kv-key", Access::authorized, Effect::writes},
     {"/api/retire-kv-store", Access::authorized, Effect::writes},
     {"/api/recover/db1/3306", Access::authorized, Effect::writes},

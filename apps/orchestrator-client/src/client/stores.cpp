@@ -19,7 +19,7 @@ bool is_former(const boost::json::value& cluster) {
 }
 
 std::string problem_of(const boost::json::value& cluster) {
-  return is_former(cluster) ? text_member(cluster, "Problem") : "";
+  return cluster.is_object() && cluster.get_object().contains("Problem") ? text_member(cluster, "Problem") : "";
 }
 
 std::string key_label(const boost::json::value& cluster) {
@@ -41,6 +41,17 @@ std::string stored_master_line(const boost::json::value& cluster) {
   return line + ", not in step: " + (master == value ? "a key below it differs" : "the master is " + master) + "\n";
 }
 
+// "  replicas of shop: db2:3306,db3:3306, epoch 12, in step"
+std::string stored_replicas_line(const boost::json::value& list) {
+  const auto or_none = [&list](const char* name) {
+    const std::string text = text_member(list, name);
+    return text.empty() ? "none" : text;
+  };
+  return "  replicas of " + text_member(list, "ClusterAlias") + ": " + or_none("Value") + ", epoch " +
+         text_member(list, "Epoch") +
+         (is_in_step(list) ? ", in step\n" : ", not in step; healthy: " + or_none("Healthy") + "\n");
+}
+
 }  // namespace
 
 std::string store_lines(const boost::json::value& stores) {
@@ -58,6 +69,10 @@ std::string store_lines(const boost::json::value& stores) {
     lines += text_member(store, "Store") + "\n";
     if (!error.empty()) lines += (clusters.empty() ? "  cannot be read: " : "  error: ") + error + "\n";
     for (const auto& cluster : clusters) lines += stored_master_line(cluster);
+    if (const auto* replicas = store.as_object().if_contains("Replicas")) {
+      for (const auto& list : list_of(*replicas)) lines += stored_replicas_line(list);
+      all_in_step = all_in_step && std::ranges::all_of(list_of(*replicas), is_in_step);
+    }
     if (!last_error.empty())
       lines += "  last error, " + text_member(store, "LastErrorTimestamp") + ": " + last_error + "\n";
     all_in_step = all_in_step && error.empty() && std::ranges::all_of(clusters, is_in_step);

@@ -30,6 +30,17 @@ topology::Result<topology::InstanceKey> exact_key(const RequestContext& context,
   return raw ? named_key(*raw, fleet, topology).value_or(*raw) : raw;
 }
 
+// Percona's operator recognizes a pod that is not there yet by the words of Go's net package.
+Response probe_failure(const Call& call, const topology::Error& error) {
+  auto message = error.message();
+  if (call.settings->serves_kubernetes_operator) {
+    message += error.code == topology::Errc::name_resolution ? " (no such host)"
+               : error.code == topology::Errc::timeout       ? " (i/o timeout)"
+                                                             : "";
+  }
+  return call.envelope.error(message);
+}
+
 asio::awaitable<Response> discover(const ApiServices& services, RequestContext context) {
   auto key = exact_key(context, services.fleet, *services.fleet.topology());
   if (!key) {
@@ -39,7 +50,7 @@ asio::awaitable<Response> discover(const ApiServices& services, RequestContext c
   const auto probed = co_await services.fleet.discover(std::move(wanted));
   const Call call(services);
   if (!probed) {
-    co_return call.envelope.error(probed.error().message());
+    co_return probe_failure(call, probed.error());
   }
   const auto& observation = **probed;
   co_return call.envelope.ok("Instance discovered: " + observation.key.to_string(), probed_json(call, observation));
@@ -63,7 +74,7 @@ asio::awaitable<Response> refresh(const ApiServices& services, RequestContext co
   const auto probed = co_await services.fleet.refresh(std::move(wanted));
   const Call call(services);
   if (!probed) {
-    co_return call.envelope.error(probed.error().message());
+    co_return probe_failure(call, probed.error());
   }
   co_return call.envelope.ok("Instance refreshed: " + key->to_string(), key_json(*key));
 }

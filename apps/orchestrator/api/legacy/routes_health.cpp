@@ -15,7 +15,11 @@ using http::RequestContext;
 using http::Response;
 
 Response health(const Call& call, const RequestContext&) {
-  const Health state{call.services.trouble(), call.view.now};
+  Health state{call.services.trouble(), call.view.now};
+  // Percona's operator creates a pod, and routes Raft traffic to it, only after this answer.
+  if (call.settings->serves_kubernetes_operator && state.trouble.starts_with(no_quorum_text)) {
+    state.trouble.clear();
+  }
   const auto details = health_status_json(state, call.services.node, call.services.group());
   if (!state.trouble.empty()) {
     return call.envelope.error("Application node is unhealthy " + state.trouble, details);

@@ -26,7 +26,9 @@ asio::awaitable<Response> list_recoveries(const ApiServices& services, state::Re
   if (!found) {
     co_return call.envelope.error(found.error().message());
   }
-  co_return json_response(recoveries_json(*found, {call.view.now, call.settings->recovery_block}));
+  const auto times =
+      call.settings->serves_kubernetes_operator ? RecoveryView::Times::rfc3339 : RecoveryView::Times::sql;
+  co_return json_response(recoveries_json(*found, {call.view.now, call.settings->recovery_block, times}));
 }
 
 // Of the cluster that the path means.

@@ -1,4 +1,4 @@
-// Routes about the keys in the key-value stores.
+// Routes about what proxies and load balancers are told.
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
 #include "api/request_values.hpp"
@@ -22,6 +22,12 @@ std::string stores_json(const std::vector<StoreStatus>& stores) {
       out.key("Master").text(cluster.master).key("Epoch").number(cluster.epoch);
       out.key("IsInStep").boolean(cluster.is_in_step).key("Key").text(cluster.key);
       out.key("IsFormer").boolean(cluster.is_former).key("Problem").text(cluster.problem).end_object();
+    }
+    out.end_array().key("Replicas").begin_array();
+    for (const auto& list : store.replicas) {
+      out.begin_object().key("ClusterAlias").text(list.alias).key("Key").text(list.key).key("Value").text(list.value);
+      out.key("Healthy").text(list.healthy).key("Epoch").number(list.epoch);
+      out.key("IsInStep").boolean(list.is_in_step).end_object();
     }
     out.end_array().end_object();
   }
@@ -60,9 +66,26 @@ boost::asio::awaitable<http::Response> retire(const ApiServices& services, http:
                              json_text(retirement.name));
 }
 
+// The status is the answer. The instance is never guessed from a part of its name.
+http::Response check_instance(const Call& call, const http::RequestContext& context, ServingRole role) {
+  const auto name = raw_key(context.parameters);
+  const auto key = name ? named_key(*name, call.services.fleet, *call.topology) : std::nullopt;
+  const auto problem = key ? call.services.masters.problem_as(role, *key) : "it is not known";
+  auto response = problem.empty() ? call.envelope.ok("OK") : call.envelope.error(problem);
+  response.status = problem.empty() ? 200 : 503;
+  response.headers.add("Cache-Control", "no-store");
+  return response;
+}
+
 }  // namespace
 
 void add_store_routes(RouteTable& routes) {
+  routes.read("master-check/:host/:port", [](const Call& call, const http::RequestContext& context) {
+    return check_instance(call, context, ServingRole::master);
+  });
+  routes.read("replica-check/:host/:port", [](const Call& call, const http::RequestContext& context) {
+    return check_instance(call, context, ServingRole::replica);
+  });
   for (const auto* pattern : {"kv-status", "kv-status/:clusterHint"}) {
     routes.add_async(pattern, http::Access::anyone, http::Effect::reads, kv_status);
   }

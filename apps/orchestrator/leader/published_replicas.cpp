@@ -1,0 +1,28 @@
+// Joins the keys of the clusters with the health of their replicas.
+#include "leader/published_replicas.hpp"
+
+#include "leader/address_cache.hpp"
+
+namespace orchestrator {
+
+std::vector<kvstore::ClusterReplicas> replicas_to_publish(const std::vector<ClusterKey>& keys,
+                                                          const topology::Topology& topology,
+                                                          const topology::ReplicaHealth& health) {
+  std::vector<kvstore::ClusterReplicas> lists;
+  for (const auto& key : keys) {
+    const auto healthy = key.cluster != nullptr ? health.healthy_replicas(topology, *key.cluster) : std::nullopt;
+    if (!healthy) {
+      continue;
+    }
+    auto& list = lists.emplace_back(kvstore::ClusterReplicas{.alias = key.alias});
+    for (const auto index : *healthy) {
+      const auto& seen = *topology.node(index).observation;
+      const auto& host = seen.key.hostname;
+      const auto addresses = addresses_for_others(host, {topology::is_ip_address(host) ? host : seen.address});
+      list.replicas.push_back({host, seen.key.port, addresses.ipv4, addresses.ipv6});
+    }
+  }
+  return lists;
+}
+
+}  // namespace orchestrator
