@@ -23,6 +23,8 @@ add_library(orchestrator_client STATIC
   src/client/report.cpp
   src/client/request_path.cpp
   src/client/run.cpp
+  src/client/usage.cpp
+  src/client/what_if.cpp
   src/client/server_program.cpp
   src/client/shell_reader.cpp
   src/client/shell_values.cpp

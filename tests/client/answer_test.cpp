@@ -189,6 +189,8 @@ TEST_CASE("an HTTP status that is no success is named", "[client]") {
   CHECK(failure(500, "", "\"text\"") == "500");
   CHECK(failure(401, "Unauthorized", "Not Authorized") ==
         "401 Unauthorized (set ORCHESTRATOR_AUTH_USER and ORCHESTRATOR_AUTH_PASSWORD, or -b user:password)");
+  CHECK_THAT(failure(401, "Unauthorized", "Invalid OU"),
+             Catch::Contains("--cert-file") && !Catch::Contains("PASSWORD"));
   CHECK(failure(302, "Found", "[]") == "302 Found (redirects are not followed; give the API's own URL)");
 }
 

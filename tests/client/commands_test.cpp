@@ -5,6 +5,8 @@
 #include <set>
 
 #include "catch.hpp"
+#include "client/option_check.hpp"
+#include "client/usage.hpp"
 
 using namespace orchestrator::client;
 
@@ -33,7 +35,9 @@ TEST_CASE("each command requests its path", "[client]") {
                         .key = "mysql/master/a",
                         .store = "dc2",
                         .name = "ci",
-                        .role = "viewer"};
+                        .role = "viewer",
+                        .uid = "ab12",
+                        .kill = "db1,db2"};
   const std::vector<std::pair<std::string, std::string>> expected{
       {"access-token", "access-token?owner=me"},
       {"api", "clusters-info?x=1"},
@@ -128,6 +132,8 @@ TEST_CASE("each command requests its path", "[client]") {
       {"raft-remove-peer", "raft-remove-peer/db2"},
       {"retire-kv-key", "retire-kv-key?key=mysql%2Fmaster%2Fa"},
       {"retire-kv-store", "retire-kv-store?store=dc2"},
+      {"what-if", "what-if?kill=db1%2Cdb2"},
+      {"audit-recovery-steps", "v3/recoveries/ab12/steps"},
       {"raft-elect-leader", "raft-yield-hint/db2"},
   };
   for (const auto& [name, path] : expected) {
@@ -274,5 +280,15 @@ TEST_CASE("a command is either available or not, once", "[client]") {
     CAPTURE(name);
     CHECK(names.insert(name).second);
     CHECK(name.find("slave") == std::string_view::npos);
+  }
+}
+
+TEST_CASE("the example of each command is accepted without a warning", "[client]") {
+  for (const Command& command : commands()) {
+    CAPTURE(example_line(command));
+    auto options = parse_options(example_arguments(command), {}).value();
+    CHECK(check_options(command, options).value().warnings.empty());
+    options.owner = "me";  // run() fills it in
+    CHECK(request_path(command, options).has_value());
   }
 }

@@ -78,13 +78,45 @@ TEST_CASE("an explanation says what is wrong, what blocks the recovery, and who 
         "To recover by hand: orchestrator-client -c recover -i db1:3306\n");
 }
 
-TEST_CASE("a cluster that is well is explained, too", "[client]") {
+TEST_CASE("a cluster without a candidate has a problem", "[client]") {
   CHECK(answered("explain",
                  explanation("", "true", plan("null", "db1:3306 could not be replaced: log_bin is off", "[]", "[]")))
             .value() ==
-        "Cluster shop (db1:3306): no problem\n"
+        "Cluster shop (db1:3306):\n"
+        "  no replica can be promoted\n"
         "Automatic recovery: on\n"
         "If db1:3306 failed now: db1:3306 could not be replaced: log_bin is off\n");
+}
+
+TEST_CASE("an explanation names broken replicas, former masters and a running recovery", "[client]") {
+  const auto explained = [](const std::string& more, const std::string& blocked = "[]") {
+    auto text = explanation("", "true", plan(db2, "", blocked));
+    return answered("explain", text.insert(text.find(R"("Analysis")"), more)).value();
+  };
+  CHECK_THAT(explained(""), Catch::StartsWith("Cluster shop (db1:3306): no problem\n"));
+  CHECK_THAT(explained(R"("Problems":["db2:3306 does not replicate"],)"),
+             Catch::StartsWith("Cluster shop (db1:3306):\n  db2:3306 does not replicate\n"));
+  CHECK(explained(R"("FormerMasters":[{"Key":{"Hostname":"db1","Port":3306},"ClusterName":"db2:3306",)"
+                  R"("State":"fenced","SuccessorKey":)" +
+                  std::string(db2) + "}],") ==
+        "Cluster db2:3306:\n"
+        "  db1:3306 is a former master, replaced by db2:3306; it is kept read-only\n"
+        "    To make it a replica: orchestrator-client -c rejoin -i db1:3306\n");
+  CHECK_THAT(explained("", R"([{"Kind":"running-recovery","Reason":"r","Remedy":""}])"),
+             Catch::Contains("A recovery is running") && !Catch::Contains("BLOCKED"));
+}
+
+TEST_CASE("what-if fails when a cluster would have no master, and says why", "[client]") {
+  const auto outcome = [](const std::string& more) {
+    return envelope(
+        "OK",
+        R"([{"Cluster":{"ClusterAlias":"shop"},"Verdict":"BOUNDED","Warnings":[],"LostReplicas":[],)" + more + "}]");
+  };
+  CHECK(answered("what-if", outcome(R"("Survives":true,"Obstacles":[],"SuccessorKey":)" + std::string(db2))).value() ==
+        "shop: would fail over to db2:3306, at best BOUNDED\n");
+  CHECK(answered("what-if", outcome(R"("Survives":false,"Obstacles":["no filter"],"SuccessorKey":null)"))
+            .error()
+            .output == "shop: would have NO MASTER\n  blocker: no filter\n");
 }
 
 TEST_CASE("a cluster without replicas has nobody to explain", "[client]") {
@@ -132,7 +164,7 @@ TEST_CASE("a dry run without a successor fails and still says why", "[client]") 
         "Steps:\n"
         "  claim\n"
         "  promote db2:3306: allow writes\n"
-        "It does not happen by itself:\n"
+        "Automatic recovery is blocked:\n"
         "  recoveries are disabled for all clusters -> orchestrator-client -c enable-global-recoveries\n"
         "  db1:3306 is downtimed by me: disk\n");
   const auto refused = answered("recover", envelope("ERROR", db2), {.dry_run = true});

@@ -22,9 +22,9 @@ boost::json::value recovery(const std::string& more) {
 TEST_CASE("a recovery is a line with its outcome, what was lost, and where its steps are", "[client]") {
   CHECK(recovery_lines(recovery(R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)"
                                 R"("Certificate":{"Verdict":"LOSSLESS","Reason":"db2 has all"})")) ==
-        "2026-12-18 19:05:12 shop: DeadMaster of db1:3306: db2:3306 has taken its place\n"
+        "2026-12-18 19:05:12 UTC shop: DeadMaster of db1:3306: db2:3306 has taken its place\n"
         "  LOSSLESS: db2 has all\n"
-        "  its steps: -c api -P audit-recovery-steps/ab12\n");
+        "  steps: orchestrator-client -c audit-recovery-steps --uid ab12\n");
   CHECK_THAT(recovery_lines(recovery(
                  R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)"
                  R"("Certificate":{"Verdict":"BOUNDED","Reason":"semi-sync was off","SurvivedBefore":"19:05:11Z"})")),
@@ -32,11 +32,11 @@ TEST_CASE("a recovery is a line with its outcome, what was lost, and where its s
                              "semi-sync was off\n"));
   CHECK(recovery_lines(recovery(R"("IsSuccessful":false,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)"
                                 R"("AllErrors":["one","two"])")) ==
-        "2026-12-18 19:05:12 shop: DeadMaster of db1:3306: not recovered; one; two\n"
-        "  its steps: -c api -P audit-recovery-steps/ab12\n");
+        "2026-12-18 19:05:12 UTC shop: DeadMaster of db1:3306: not recovered; one; two\n"
+        "  steps: orchestrator-client -c audit-recovery-steps --uid ab12\n");
   CHECK(recovery_lines(recovery(R"("IsSuccessful":false,"RecoveryEndTimestamp":"")")) ==
-        "2026-12-18 19:05:12 shop: DeadMaster of db1:3306: is being recovered\n"
-        "  its steps: -c api -P audit-recovery-steps/ab12\n");
+        "2026-12-18 19:05:12 UTC shop: DeadMaster of db1:3306: is being recovered\n"
+        "  steps: orchestrator-client -c audit-recovery-steps --uid ab12\n");
   CHECK(recovery_lines(nullptr).empty());
 }
 
@@ -49,4 +49,14 @@ TEST_CASE("failed parts, a provisional verdict and a reopened master are shown a
              Catch::Contains("  LOSSLESS (provisional until 19:05:22Z): r\n"));
   CHECK_THAT(recovery_lines(recovery(ended + R"("SuccessorKey":{"Hostname":"db1","Port":3306})")),
              Catch::Contains("of db1:3306: it takes writes again\n"));
+}
+
+TEST_CASE("the steps of a recovery are a table", "[client]") {
+  CHECK(recovery_step_table(boost::json::parse(R"js([
+    {"at":"2026-12-18T19:05:12.345678Z","name":"freeze","phase":"begins","message":"stopping"},
+    {"at":"2026-12-18T19:05:12.346Z","name":"","phase":"done","message":"freeze: 2 of 2 (after 35 ms)"},
+    {"at":"2026-12-18T19:05:13.000Z","name":"hook","phase":"failed","message":"exit\nstatus 3"}])js")) ==
+        "TIME (UTC)    STEP    RESULT  DETAILS\n"
+        "19:05:12.346  freeze  done    2 of 2 (after 35 ms)\n"
+        "19:05:13.000  hook    FAILED  exit\\nstatus 3\n");
 }

@@ -68,7 +68,7 @@ int report(const Failure& failure) {
   } else if (!failure.message.empty()) {
     std::fprintf(stderr, "%s\n", failure.message.c_str());
   }
-  print(failure.output);
+  if (!failure.is_output_json || isatty(STDOUT_FILENO) == 0) print(failure.output);
   return EXIT_FAILURE;
 }
 

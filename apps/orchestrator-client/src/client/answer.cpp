@@ -17,6 +17,7 @@
 #include "client/recoveries.hpp"
 #include "client/report.hpp"
 #include "client/stores.hpp"
+#include "client/what_if.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -177,8 +178,12 @@ std::string lines_of(const Command& command, const Options& options, const json:
       return explanation_lines(member(value, "Details"));
     case Output::recoveries:
       return recovery_lines(value);
+    case Output::recovery_steps:
+      return recovery_step_table(value);
     case Output::readiness:
       return readiness_lines(member(value, "Details"));
+    case Output::what_if:
+      return what_if_lines(member(value, "Details"));
     case Output::stores:
       return store_lines(member(value, "Details"));
     case Output::details_key:
@@ -335,13 +340,25 @@ Failure server_failure(const Command& command, const Options& options, const jso
       .message = message == nullptr ? std::string("error without a message") : one_line(raw_text_of(*message)),
       .speaker = Speaker::server};
   if (details != nullptr && !details->is_null()) failure.output = failure_output(command, options, *details);
+  failure.is_output_json = failure.output.starts_with('{') || failure.output.starts_with("[{");
   return failure;
+}
+
+// The body tells which credential was refused; see http::Authenticator::refusal().
+std::string_view remedy_for_401(std::string_view body) {
+  const auto says = [body](std::string_view words) { return body.find(words) != std::string_view::npos; };
+  if (says("Invalid OU")) {
+    return "the client certificate is missing, or its OU is not in the server's SSLValidOUs; see --cert-file";
+  }
+  if (says("No TLS")) return "the server requires https and a client certificate; see --cert-file";
+  if (says("API token")) return "the API token is unknown, expired or revoked; see --token-file";
+  return "set ORCHESTRATOR_AUTH_USER and ORCHESTRATOR_AUTH_PASSWORD, or -b user:password";
 }
 
 std::string status_text(const HttpAnswer& answer) {
   std::string text = std::to_string(answer.status);
   if (!answer.reason.empty()) text += " " + answer.reason;
-  if (answer.status == 401) text += " (set ORCHESTRATOR_AUTH_USER and ORCHESTRATOR_AUTH_PASSWORD, or -b user:password)";
+  if (answer.status == 401) text += " (" + std::string(remedy_for_401(answer.body)) + ")";
   if (answer.status >= 300 && answer.status < 400) text += " (redirects are not followed; give the API's own URL)";
   return text;
 }
@@ -404,6 +421,9 @@ Result<std::string> render(const Command& command, const Options& options, const
   if (command.output == Output::raw_json) return raw(answer, value);
   try {
     if (is_error_envelope(value)) return server_failure(command, options, value);
+    if (const json::value& title = member_or_null(value, "title"); !is_success && title.is_string()) {
+      return Failure{.message = text_of(title), .speaker = Speaker::server};
+    }
     if (!is_success) return Failure{status_text(answer)};
     return lines_of(command, options, value);
   } catch (const Stop& stop) {

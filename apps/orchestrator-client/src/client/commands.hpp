@@ -49,7 +49,9 @@ enum class Output {
   analysis,             // host:port, cluster and code of each finding in the answer's Details, one a line
   explanation,          // what is wrong with a cluster and what would be done, for people
   recoveries,           // what was recovered, for people
+  recovery_steps,       // the steps of one recovery, as a table
   readiness,            // which clusters could fail over; a failure when one could not
+  what_if,              // what simulated failures lead to; a failure when a cluster would have no master
   stores,               // what the key-value stores say; a failure when one is not in step
   leader,               // the answer, a text; when it is empty there is no leader, which is a failure
   leader_hostname,      // the leader's host name, of the answer of health
@@ -80,10 +82,10 @@ struct Command {
   // /alias/ALIAS when -a is given; {search} = -pattern, else -i; {path} = -P; {instances} = all instances of -i;
   // {owner}, {reason}, {duration}, {rule}, {tag}, {pool}, {/pool}, {hostname}, {key} and {store} are the options of
   // that name;
-  // {?cluster,pool} = those that are given, as a query; {destination} and {/destination} = host/port of -d; {?recovery}
-  // = --dry-run, --accept-data-loss and --force, as a query. {seconds}, {binlog}, {coordinates}, {process}, {name} and
-  // {role} are options, too. {&x} continues a query with option x if it is given; {&text} = -q, else -pattern, one of
-  // which is required.
+  // {?cluster,pool} = those that are given, as a query; {?kill} = --kill and --kill-dc; {destination} and
+  // {/destination} = host/port of -d; {?recovery} = --dry-run, --accept-data-loss and --force, as a query. {seconds},
+  // {binlog}, {coordinates}, {process}, {name}, {uid} and {role} are options, too. {&x} continues a query with option x
+  // if it is given; {&text} = -q, else -pattern, one of which is required.
   std::string_view endpoint;
   Output output;
   std::string_view field;  // for the outputs that name a field

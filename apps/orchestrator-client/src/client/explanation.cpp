@@ -31,6 +31,21 @@ std::string problem_lines(const json::value& finding) {
   return lines;
 }
 
+std::string former_master_lines(const json::value& former) {
+  const std::string key = key_text(member(former, "Key"));
+  const std::string state = text_member(former, "State");
+  const std::string detail = state == "fenced"     ? "it is kept read-only"
+                             : state == "writable" ? "it is WRITABLE: clients may be writing to two masters"
+                                                   : "it is unreachable, and is fenced when it returns";
+  return std::string(indent) + key + " is a former master, replaced by " + key_text(member(former, "SuccessorKey")) +
+         "; " + detail + "\n    To make it a replica: orchestrator-client -c rejoin -i " + key + "\n";
+}
+
+bool is_being_recovered(const json::value& plan) {
+  return std::ranges::any_of(list_of(member(plan, "Blockers")),
+                             [](const auto& blocker) { return member_or_null(blocker, "Kind") == "running-recovery"; });
+}
+
 std::string candidate_lines(const json::value& plan) {
   const json::array& verdicts = list_of(member(plan, "Verdicts"));
   if (verdicts.empty()) return {};
@@ -87,11 +102,25 @@ std::string explanation_lines(const json::value& explanation) {
   const json::value& key = member(explanation, "Key");
 
   std::string problems;
+  for (const json::value& former : list_of(member_or_null(explanation, "FormerMasters"))) {
+    // Advice on recovering this cluster would lead to a second master.
+    if (key_text(member(former, "Key")) == text_member(cluster, "ClusterName")) {
+      return "Cluster " + text_member(former, "ClusterName") + ":\n" + former_master_lines(former);
+    }
+    problems += former_master_lines(former);
+  }
   for (const json::value& finding : list_of(member(explanation, "Analysis"))) problems += problem_lines(finding);
+  for (const json::value& problem : list_of(member_or_null(explanation, "Problems"))) {
+    problems += std::string(indent) + text_of(problem) + "\n";
+  }
+  if (problems.empty() && !key.is_null() && member(plan, "SuccessorKey").is_null()) {
+    problems = std::string(indent) + "no replica can be promoted\n";
+  }
   std::string lines = "Cluster " + text_member(cluster, "ClusterAlias") + " (" + text_member(cluster, "ClusterName") +
                       ")" + (problems.empty() ? ": no problem\n" : ":\n" + problems);
 
   if (key.is_null()) return lines + "Recovery: " + result_line(plan);
+  if (is_being_recovered(plan)) return lines + "A recovery is running: orchestrator-client -c audit-recovery\n";
   const std::string subject = key_text(key);
   const std::string blockers = blocker_lines(plan);
   lines += blockers.empty() ? "Automatic recovery: on\n" : "Automatic recovery: BLOCKED\n" + blockers;
@@ -107,7 +136,7 @@ std::string plan_lines(const json::value& plan) {
   std::string lines = "Dry run, nothing was changed: " + result_line(plan);
   lines += candidate_lines(plan) + step_lines(plan) + effect_lines(plan);
   const std::string blockers = blocker_lines(plan);
-  return lines + (blockers.empty() ? "" : "It does not happen by itself:\n" + blockers);
+  return lines + (blockers.empty() ? "" : "Automatic recovery is blocked:\n" + blockers);
 }
 
 }  // namespace orchestrator::client

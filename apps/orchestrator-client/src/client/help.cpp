@@ -2,14 +2,14 @@
 #include "client/help.hpp"
 
 #include <algorithm>
-#include <array>
+#include <sstream>
 #include <string>
-#include <utility>
 
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
 #include "client/options.hpp"
 #include "client/report.hpp"
+#include "client/usage.hpp"
 #include "shared/manual_page.hpp"
 
 namespace orchestrator::client {
@@ -27,6 +27,12 @@ std::string option_names(const OptionDescription& option) {
   text += "--" + std::string(option.name);
   if (!option.value.empty()) text += " " + std::string(option.value);
   return text;
+}
+
+std::string option_line(const OptionDescription& option) {
+  constexpr std::size_t option_width = 30;
+  const std::string variable = option.variable.empty() ? "" : " [" + std::string(option.variable) + "]";
+  return "  " + padded(option_names(option), option_width) + " " + std::string(option.summary) + variable + "\n";
 }
 
 // A table cell: '|' would end it.
@@ -99,11 +105,15 @@ std::string_view output_text(const Command& command) {
       return "`host:port (cluster name): code` lines";
     case Output::explanation:
     case Output::recoveries:
-      return "lines for people";
+      return "a report, not meant to be parsed";
+    case Output::recovery_steps:
+      return "a table of time, step, result and details";
     case Output::readiness:
       return "a line for each cluster, its points below (exit 1 when one is not ready)";
+    case Output::what_if:
+      return "a line for each cluster, its details below (exit 1 when one would have no master)";
     case Output::stores:
-      return "a line for each store, its clusters below (exit 1 when one is not in step)";
+      return "a line for each store, its clusters below (exit 1 when one is not in sync)";
     case Output::key_if_replicating:
     case Output::key_if_stopped:
       return "`host:port` if so, else nothing (exit 0)";
@@ -121,54 +131,10 @@ std::string_view output_text(const Command& command) {
   return {};
 }
 
-// What the user has to give, from the placeholders of the endpoint.
-std::string argument_text(const Command& command) {
-  using Argument = std::pair<std::string_view, std::string_view>;
-  static constexpr std::array arguments{Argument{"{instance}", "-i"},
-                                        Argument{"{instances}", "-i"},
-                                        Argument{"{cluster}", "-alias or -i"},
-                                        Argument{"{/cluster}", "[-alias or -i]"},
-                                        Argument{"{/alias}", "[-alias]"},
-                                        Argument{"{/alias/}", "[-alias]"},
-                                        Argument{"{destination}", "-d"},
-                                        Argument{"{/destination}", "[-d]"},
-                                        Argument{"{search}", "-i or -pattern"},
-                                        Argument{"{path}", "-P"},
-                                        Argument{"{owner}", "[-o]"},
-                                        Argument{"{reason}", "-r"},
-                                        Argument{"{duration}", "[-u]"},
-                                        Argument{"{rule}", "-R"},
-                                        Argument{"{tag}", "-t"},
-                                        Argument{"{pool}", "-l"},
-                                        Argument{"{/pool}", "[-l]"},
-                                        Argument{"{?cluster,pool}", "[-alias or -i] [-l]"},
-                                        Argument{"{hostname}", "-H"},
-                                        Argument{"{seconds}", "-S"},
-                                        Argument{"{binlog}", "-n"},
-                                        Argument{"{coordinates}", "-n"},
-                                        Argument{"{&binlog}", "[-n]"},
-                                        Argument{"{&query}", "[-q]"},
-                                        Argument{"{&text}", "-q"},
-                                        Argument{"{process}", "--process"},
-                                        Argument{"{&pattern}", "[-pattern]"},
-                                        Argument{"{key}", "--key"},
-                                        Argument{"{store}", "--store"},
-                                        Argument{"{name}", "--name"},
-                                        Argument{"{role}", "--role"},
-                                        Argument{"{&clusters}", "[--clusters]"},
-                                        Argument{"{&duration}", "[-u]"}};
-  if (command.output == Output::keys_matching) return "-pattern or -i";
-  std::string text;
-  for (const auto& [placeholder, words] : arguments) {
-    if (!command.has(placeholder)) continue;
-    text += (text.empty() ? "" : " ") + std::string(words);
-  }
-  return text;
-}
-
 constexpr std::string_view usage =
     "Usage: orchestrator-client -c COMMAND [-i HOST[:PORT]] [-alias ALIAS] [options]\n"
-    "Example: ORCHESTRATOR_API=http://localhost:3000 orchestrator-client -c topology -i db1:3306\n";
+    "Example: ORCHESTRATOR_API=http://localhost:3000 orchestrator-client -c topology -i db1:3306\n"
+    "Options and an example of one command: orchestrator-client -c COMMAND --help\n";
 
 constexpr std::string_view page_head =
     "# orchestrator-client\n\n"
@@ -182,7 +148,8 @@ constexpr std::string_view page_head =
     "## Rules\n\n"
     "- Exit status 0: the command was carried out; a question answered with \"no\" is that too. 1: anything else.\n"
     "- Results are on standard output, one a line, in the server's order. An error of the server is its message on\n"
-    "  standard error, and its details, if any, as JSON on standard output. The client's own errors are\n"
+    "  standard error, and its details, if any, as JSON on standard output unless that is a terminal.\n"
+    "  The client's own errors are\n"
     "  `orchestrator-client[<process id>]: <text>` on standard error.\n"
     "- A long option takes one dash or two, its value after a blank or `=`, and may be shortened while it is\n"
     "  unambiguous. `slave` in a command's name means `replica`.\n"
@@ -249,14 +216,9 @@ constexpr std::string_view page_head =
 }  // namespace
 
 std::string help_text() {
-  constexpr std::size_t option_width = 30;
   std::string text(usage);
   text += "\nOptions (long names with one dash or two):\n";
-  for (const OptionDescription& option : describe_options()) {
-    text += "  " + padded(option_names(option), option_width) + " " + std::string(option.summary);
-    if (!option.variable.empty()) text += " [" + std::string(option.variable) + "]";
-    text += "\n";
-  }
+  for (const OptionDescription& option : describe_options()) text += option_line(option);
   return text + command_list();
 }
 
@@ -265,7 +227,18 @@ std::string help_text(const Command& command) {
   if (const std::string arguments = argument_text(command); !arguments.empty()) text += " " + arguments;
   if (command.has("{&channel}")) text += " [--channel]";
   if (command.has("recovery}")) text += " [--dry-run] [--force] [--accept-data-loss]";
-  return text + "\n" + std::string(command.summary) + ".\nPrints " + std::string(output_text(command)) + ".\n";
+  text += "\n" + std::string(command.summary) + ".\nPrints " + std::string(output_text(command)) + ".\n";
+  std::string options;
+  std::istringstream words(text.substr(0, text.find('\n')));
+  for (std::string word; words >> word;) {
+    if (word == "-c" || !(word.starts_with('-') || word.starts_with("[-"))) continue;
+    const auto first = word.find_first_not_of("[-");
+    const auto name = word.substr(first, word.find(']') - first);
+    for (const OptionDescription& option : describe_options()) {
+      if (name == option.name || name == std::string(1, option.letter)) options += option_line(option);
+    }
+  }
+  return text + (options.empty() ? "" : "\nOptions:\n" + options) + "\nExample:\n  " + example_line(command) + "\n";
 }
 
 std::string command_list() {
@@ -312,7 +285,7 @@ std::string reference_page() {
 std::string manual_page(std::string_view version) {
   ManualPage page({.name = "orchestrator-client",
                    .version = version,
-                   .summary = "asks orchestrator servers for topologies, and has them changed"});
+                   .summary = "inspect and change MySQL replication topologies through orchestrator"});
   page.section("Synopsis");
   page.paragraph("orchestrator-client -c COMMAND [-i HOST[:PORT]] [-alias ALIAS] [options]");
   page.section("Options");

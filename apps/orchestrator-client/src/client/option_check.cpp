@@ -55,6 +55,9 @@ Result<OptionCheck> check_options(const Command& command, const Options& options
       OptionUse{"--process", !options.process.empty(), command.has("{process}")},
       OptionUse{"--name", !options.name.empty(), command.has("{name}")},
       OptionUse{"--role", !options.role.empty(), command.has("{role}")},
+      OptionUse{"--kill", !options.kill.empty(), command.has("{?kill}"), true},
+      OptionUse{"--kill-dc", !options.kill_dc.empty(), command.has("{?kill}"), true},
+      OptionUse{"--uid", !options.uid.empty(), command.has("{uid}")},
       OptionUse{"--clusters", !options.clusters.empty(), command.has("{&clusters}")},
   };
   for (const OptionUse& use : uses) {

@@ -109,6 +109,7 @@ std::optional<std::string> keep_timeout(Options& options, std::string_view value
   }
   options.timeout = std::chrono::milliseconds(static_cast<std::int64_t>(seconds * 1000));
   options.recovery_timeout = options.timeout;
+  options.is_timeout_given = true;
   return std::nullopt;
 }
 
@@ -119,21 +120,21 @@ std::optional<std::string> skip_certificate_check(Options& options, std::string_
 
 // clang-format off
 constexpr std::array rows{
-  Row{{'c', "command", "COMMAND", "", "What to do; see the commands"}, keep_name<&Options::command>},
-  Row{{'i', "instance", "HOST[:PORT]", "ORCHESTRATOR_INSTANCE", "The server, or any server of the cluster, or the text to search for"}, keep_instance},
+  Row{{'c', "command", "COMMAND", "", "The command to run"}, keep_name<&Options::command>},
+  Row{{'i', "instance", "HOST[:PORT]", "ORCHESTRATOR_INSTANCE", "The instance; for a cluster, any of its instances; for search, the text"}, keep_instance},
   Row{{'d', "destination", "HOST[:PORT]", "", "The new source of a move, or the replica to promote"}, keep_name<&Options::destination>},
   Row{{'s', "sibling", "HOST[:PORT]", "", "The same as -d"}, keep_name<&Options::sibling>},
   Row{{'a', "alias", "ALIAS", "", "The cluster, by alias or name"}, keep_name<&Options::alias>},
   Row{{'\0', "pattern", "PATTERN", "", "Regular expression for find, or that selects the replicas to move; text for search"}, keep<&Options::pattern>},
   Row{{'P', "path", "PATH", "", "The API path for -c api, sent as it is written"}, keep<&Options::path>},
-  Row{{'o', "owner", "OWNER", "", "Who begins downtime or maintenance; the user that runs the client"}, keep<&Options::owner>},
-  Row{{'r', "reason", "REASON", "", "Why downtime or maintenance begins, or a recovery is acknowledged"}, keep<&Options::reason>},
+  Row{{'o', "owner", "OWNER", "", "The owner of a downtime or maintenance; default: the current user"}, keep<&Options::owner>},
+  Row{{'r', "reason", "REASON", "", "The reason for a downtime, maintenance or acknowledgement"}, keep<&Options::reason>},
   Row{{'u', "duration", "DURATION", "", "How long downtime (10m) or an API token lasts: a number with s, m, h, d or w"}, keep_duration},
   Row{{'R', "promotion-rule", "RULE", "", "prefer, neutral, prefer_not or must_not"}, keep_name<&Options::promotion_rule>},
   Row{{'t', "tag", "TAG", "", "name or name=value; for tagged also ~name and ~name=value, several separated by commas"}, keep<&Options::tag>},
   Row{{'l', "pool", "POOL", "", "Name of a pool of servers"}, keep_name<&Options::pool>},
   Row{{'H', "hostname", "HOST", "", "A host name, a part of one for raft-elect-leader, or a Raft address"}, keep_name<&Options::hostname>},
-  Row{{'\0', "file", "FILE", "", "Where backup writes"}, keep<&Options::file>},
+  Row{{'\0', "file", "FILE", "", "The file that backup writes"}, keep<&Options::file>},
   Row{{'\0', "key", "KEY", "", "A key or a prefix in the key-value stores"}, keep_name<&Options::key>},
   Row{{'\0', "store", "STORE", "", "A key-value store or a Consul data center"}, keep_name<&Options::store>},
   Row{{'q', "query", "TEXT", "", "A statement, or the text to find in the binary logs"}, keep<&Options::query>},
@@ -144,16 +145,19 @@ constexpr std::array rows{
   Row{{'\0', "name", "NAME", "", "The name of an API token"}, keep_name<&Options::name>, Secrecy::open, Rank::second},
   Row{{'\0', "role", "ROLE", "", "The role of an API token: viewer, operator or admin"}, keep_name<&Options::role>, Secrecy::open, Rank::second},
   Row{{'\0', "clusters", "REGEX", "", "The clusters that an API token is limited to"}, keep<&Options::clusters>, Secrecy::open, Rank::second},
-  Row{{'\0', "dry-run", "", "", "For recoveries and operations: change nothing; print the statements and the resulting tree"}, turn_on<&Options::dry_run>},
-  Row{{'\0', "accept-data-loss", "", "", "For the same: continue even if transactions are lost"}, turn_on<&Options::accept_data_loss>},
-  Row{{'\0', "force", "", "", "For the same: override refusals that lose no transaction, a failed fence included"}, turn_on<&Options::force>},
+  Row{{'\0', "uid", "UID", "", "A recovery, as audit-recovery prints it"}, keep_name<&Options::uid>, Secrecy::open, Rank::second},
+  Row{{'\0', "kill", "INSTANCES", "", "The instances that fail in what-if, separated by commas; nothing is really killed"}, keep_name<&Options::kill>, Secrecy::open, Rank::second},
+  Row{{'\0', "kill-dc", "NAME", "", "The data center that fails in what-if"}, keep_name<&Options::kill_dc>, Secrecy::open, Rank::second},
+  Row{{'\0', "dry-run", "", "", "Change nothing; print the statements and the resulting tree"}, turn_on<&Options::dry_run>},
+  Row{{'\0', "accept-data-loss", "", "", "Continue a recovery or an operation even if transactions are lost"}, turn_on<&Options::accept_data_loss>},
+  Row{{'\0', "force", "", "", "Override refusals that lose no transaction, a failed fence included"}, turn_on<&Options::force>},
   Row{{'\0', "progress", "", "", "Show the steps of an operation that takes more than a second, even if standard error is not a terminal"}, turn_on<&Options::progress>, Secrecy::open, Rank::second},
-  Row{{'D', "default-port", "PORT", "", "The port of a server given without one; 3306"}, keep_port},
-  Row{{'U', "api", "URLS", "ORCHESTRATOR_API", "Where the API is: one URL, or several separated by blanks or commas, of which the leader is used; http://localhost:3000"}, keep<&Options::api>},
+  Row{{'D', "default-port", "PORT", "", "The port of an instance given without one; default: 3306"}, keep_port},
+  Row{{'U', "api", "URLS", "ORCHESTRATOR_API", "The API: one URL, or several separated by spaces or commas, of which the leader is used; default: http://localhost:3000"}, keep<&Options::api>},
   Row{{'b', "auth", "USER:PASSWORD", "ORCHESTRATOR_AUTH_USER, ORCHESTRATOR_AUTH_PASSWORD", "Basic authentication; the variables keep the password out of the command line"}, keep_user_and_password, Secrecy::secret},
   Row{{'e', "headers-auth", "HEADER", "ORCHESTRATOR_AUTH_USER_HEADER", "A header line that names the user to an authenticating proxy, Name:user"}, keep_header, Secrecy::secret},
   Row{{'\0', "token-file", "FILE", "ORCHESTRATOR_TOKEN", "A file that holds an API token; the variable holds the token itself. Replaces basic authentication"}, keep<&Options::token_file>, Secrecy::open, Rank::second},
-  Row{{'\0', "timeout", "SECONDS", "ORCHESTRATOR_TIMEOUT", "The longest the whole command may take; 30, or 600 for a recovery or an operation. Connecting gets at most 5 seconds of it"}, keep_timeout},
+  Row{{'\0', "timeout", "SECONDS", "ORCHESTRATOR_TIMEOUT", "The longest the whole command may take; 30, 600 for a recovery or an operation, a week for rebuild. Connecting gets at most 5 seconds of it"}, keep_timeout},
   Row{{'\0', "ca-file", "FILE", "ORCHESTRATOR_CA_FILE", "Certificates (PEM) that https servers are checked against, instead of the system's"}, keep<&Options::ca_file>},
   Row{{'\0', "cert-file", "FILE", "ORCHESTRATOR_CERT_FILE", "The client certificate (PEM) for a server with UseMutualTLS"}, keep<&Options::cert_file>, Secrecy::open, Rank::second},
   Row{{'\0', "key-file", "FILE", "ORCHESTRATOR_KEY_FILE", "Its private key (PEM, not encrypted), unless the certificate's file holds it"}, keep<&Options::key_file>, Secrecy::open, Rank::second},

@@ -46,8 +46,12 @@ struct Options {
   std::string name = {};  // of an API token, like role and clusters
   std::string role = {};
   std::string clusters = {};
+  std::string uid = {};  // of a recovery
+  std::string kill = {};
+  std::string kill_dc = {};
   bool is_instance_default = false;  // instance does not come from the command line
   bool is_duration_given = false;
+  bool is_timeout_given = false;
   std::uint16_t default_port = 3306;
   std::string api = "http://localhost:3000";  // one URL or several, separated by blanks or commas
   std::string user = {};                      // basic authentication; empty means none

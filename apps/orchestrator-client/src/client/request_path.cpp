@@ -119,6 +119,7 @@ constexpr std::array plain_placeholders{
     Plain{"{binlog}", &Options::binlog, "binary log must be provided (-n FILE)"},
     Plain{"{process}", &Options::process, "process must be provided (--process ID)"},
     Plain{"{name}", &Options::name, "name must be provided (--name NAME)"},
+    Plain{"{uid}", &Options::uid, "recovery must be provided (--uid UID); -c audit-recovery lists them"},
     Plain{"{role}", &Options::role, "role must be provided (--role viewer, operator or admin)"},
 };
 
@@ -132,6 +133,11 @@ Result<std::string> expand(std::string_view placeholder, const Options& options)
   if (placeholder == "{?cluster,pool}") return pool_query(options);
   if (placeholder.starts_with("{&")) return expand_parameter(placeholder, options);
   if (placeholder == "{coordinates}") return coordinate_segments(options.binlog);
+  if (placeholder == "{?kill}") {
+    const std::string query = parameter_if_given("kill", options.kill) + parameter_if_given("kill-dc", options.kill_dc);
+    if (query.empty()) return Failure{"what fails must be provided (--kill HOST[:PORT],... or --kill-dc NAME)"};
+    return "?" + query.substr(1);
+  }
   if (placeholder == "{?recovery}") {
     const std::string parameters = recovery_parameters(options);
     return parameters.empty() ? parameters : "?" + parameters.substr(1);

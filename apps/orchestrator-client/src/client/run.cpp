@@ -56,7 +56,11 @@ Result<std::string> send(const Command& command, const Options& options, const s
   const auto start = HttpClient::Clock::now();
   const bool takes_long =
       command.effect == Effect::recovers || command.output == Output::backup || command.output == Output::report;
-  const auto deadline = start + (takes_long ? options.recovery_timeout : options.timeout);
+  constexpr std::chrono::milliseconds rebuild_timeout = std::chrono::weeks(1);  // it copies all data
+  const bool copies_data = command.name == "rebuild" && !options.is_timeout_given;
+  const auto deadline = start + (copies_data  ? rebuild_timeout
+                                 : takes_long ? options.recovery_timeout
+                                              : options.timeout);
   auto http = HttpClient::create(options);
   if (!http) return http.error();
   const bool shows_progress = options.progress && warn && !options.dry_run && command.output == Output::report &&
