@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <set>
 #include <utility>
 
 #include "topology/error.hpp"
@@ -20,6 +21,9 @@ class Operations {
   virtual boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
       topology::operations::Request request, RunMode mode);
   [[nodiscard]] virtual std::vector<topology::supervisor::RunningOperation> running() const { return {}; }
+  // See topology::Supervisor::what_if(). Errors: this node does not lead.
+  using WhatIf = topology::Result<std::vector<topology::supervisor::WhatIf>>;
+  virtual boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead);
 };
 
 // Lives as long as the program.

@@ -45,4 +45,28 @@ std::string readiness_json(const std::vector<ClusterReadiness>& clusters) {
   return out.end_array().take();
 }
 
+std::string what_if_json(const std::vector<topology::supervisor::WhatIf>& clusters) {
+  JsonWriter out;
+  out.begin_array();
+  for (const auto& each : clusters) {
+    write_cluster_info(out.begin_object().key("Cluster"), each.cluster);
+    out.key("Survives").boolean(each.survives());
+    write_optional_key(out, "MasterKey", each.master);
+    write_optional_key(out, "SuccessorKey", each.successor.value_or(topology::InstanceKey{}));
+    out.key("Verdict").text(each.verdict ? to_string(*each.verdict) : "");
+    for (const auto& [name, keys] : {std::pair("Dead", &each.dead), std::pair("LostReplicas", &each.lost_replicas)}) {
+      out.key(name).begin_array();
+      std::ranges::for_each(*keys, [&out](const auto& key) { write_key(out, key); });
+      out.end_array();
+    }
+    for (const auto& [name, texts] : {std::pair("Obstacles", &each.obstacles), std::pair("Warnings", &each.warnings)}) {
+      out.key(name).begin_array();
+      std::ranges::for_each(*texts, [&out](const auto& text) { out.text(text); });
+      out.end_array();
+    }
+    out.end_object();
+  }
+  return out.end_array().take();
+}
+
 }  // namespace orchestrator::api

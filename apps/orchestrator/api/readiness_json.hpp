@@ -5,10 +5,12 @@
 #include <vector>
 
 #include "api/readiness.hpp"
+#include "topology/supervisor/order.hpp"
 
 namespace orchestrator::api {
 
 // A list, also of one cluster.
 [[nodiscard]] std::string readiness_json(const std::vector<ClusterReadiness>& clusters);
+[[nodiscard]] std::string what_if_json(const std::vector<topology::supervisor::WhatIf>& clusters);
 
 }  // namespace orchestrator::api

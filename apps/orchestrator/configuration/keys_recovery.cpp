@@ -84,6 +84,17 @@ constexpr Key recovery_keys[] = {
         "PreferConsistencyClusterFilters",
         "Clusters in which a silent master is left to an operator while enough semi-sync replicas may still "
         "acknowledge its writes; written like RecoverMasterClusterFilters."),
+    recovery<&R::stuck_master_cluster_filters>("RecoverStuckMasterClusterFilters",
+                                               "Clusters, among those of RecoverMasterClusterFilters, whose master is "
+                                               "fenced and replaced when it answers but cannot commit."),
+    recovery<&R::stuck_master_timeout>("RecoverStuckMasterSeconds", "How long commits must have stalled before that.")
+        .range(3, 86'400),
+    recovery<&R::repair_drift_cluster_filters>("RepairDriftClusterFilters",
+                                               "Clusters in which a writable replica is made read-only and a receiver "
+                                               "that gave up is started; written like RecoverMasterClusterFilters."),
+    recovery<&R::restore_settings>("RestoreSettingsAfterRecovery",
+                                   "Restore the semi-sync settings that a recovery or restart has lowered, and enable "
+                                   "the old master's scheduled events on its successor."),
     recovery<&R::detection_hooks_can_veto>(
         "FailureDetectionHooksCanVeto",
         "A failing command of OnFailureDetectionProcesses prevents the recovery, and runs again at each attempt."),
@@ -128,15 +139,12 @@ constexpr Key recovery_keys[] = {
         .without_effect(),
     recovery<&R::promotion_ignore_hostname_filters>("PromotionIgnoreHostnameFilters", "Hosts never promoted."),
     recovery<&R::enforce_exact_semi_sync_replicas>("EnforceExactSemiSyncReplicas",
-                                                   "Keep exactly as many semi-sync replicas as the master waits for.")
-        .without_effect(),
+                                                   "Keep exactly as many semi-sync replicas as the master waits for."),
     recovery<&R::recover_locked_semi_sync_master>("RecoverLockedSemiSyncMaster",
-                                                  "Enable semi-sync replicas when a master waits for too few.")
-        .without_effect(),
+                                                  "Enable semi-sync replicas when a master waits for too few."),
     recovery<&R::reasonable_locked_semi_sync_master>(
         "ReasonableLockedSemiSyncMasterSeconds",
-        "Time a master may wait for acknowledgements; 0 is ReasonableReplicationLagSeconds.")
-        .without_effect(),
+        "Time a master may wait for acknowledgements; 0 is ReasonableReplicationLagSeconds."),
     recovery<&R::auto_rejoin_deposed_master>("AutoRejoinDeposedMaster",
                                              "Make an old master or a lost replica that comes back a replica of the "
                                              "new master, if it has no transactions of its own."),
@@ -181,6 +189,9 @@ constexpr Key hook_keys[] = {
     hook<&H::post_unsuccessful_failover>("PostUnsuccessfulFailoverProcesses", "Run after a failed recovery."),
     hook<&H::post_graceful_takeover>("PostGracefulTakeoverProcesses", "Run after a graceful takeover."),
     hook<&H::post_take_master>("PostTakeMasterProcesses", "Run after a replica and its master changed places."),
+    hook<&H::rebuild>("RebuildProcesses",
+                      "Run by rebuild instead of CLONE: replace the data of {failedHost} with a copy of "
+                      "{successorHost}, and start it read-only."),
     limit<&H::on_failure_detection_timeout>("OnFailureDetectionProcessesTimeoutSeconds"),
     limit<&H::pre_graceful_takeover_timeout>("PreGracefulTakeoverProcessesTimeoutSeconds"),
     limit<&H::pre_failover_timeout>("PreFailoverProcessesTimeoutSeconds"),
@@ -192,6 +203,8 @@ constexpr Key hook_keys[] = {
     limit<&H::post_unsuccessful_failover_timeout>("PostUnsuccessfulFailoverProcessesTimeoutSeconds"),
     limit<&H::post_graceful_takeover_timeout>("PostGracefulTakeoverProcessesTimeoutSeconds"),
     limit<&H::post_take_master_timeout>("PostTakeMasterProcessesTimeoutSeconds"),
+    hook<&H::rebuild_timeout>("RebuildProcessesTimeoutSeconds",
+                              "How long each command of RebuildProcesses may take; 0 is no limit."),
 };
 
 }  // namespace

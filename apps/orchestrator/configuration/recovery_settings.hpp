@@ -30,6 +30,10 @@ struct RecoverySettings {
   std::vector<std::string> master_cluster_filters;
   std::vector<std::string> intermediate_master_cluster_filters;
   std::vector<std::string> prefer_consistency_cluster_filters;
+  std::vector<std::string> stuck_master_cluster_filters;
+  std::chrono::seconds stuck_master_timeout{15};
+  std::vector<std::string> repair_drift_cluster_filters;
+  bool restore_settings = true;
   bool detection_hooks_can_veto = false;
   bool recover_non_writeable_master = false;
   bool co_master_must_promote_other_co_master = true;
@@ -87,6 +91,8 @@ struct HookSettings {
   std::chrono::seconds post_graceful_takeover_timeout{0};
   std::vector<std::string> post_take_master;
   std::chrono::seconds post_take_master_timeout{0};
+  std::vector<std::string> rebuild;
+  std::chrono::seconds rebuild_timeout{0};
 };
 
 }  // namespace orchestrator

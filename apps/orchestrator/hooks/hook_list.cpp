@@ -41,6 +41,8 @@ HookList hook_list(const HookSettings& settings, HookMoment moment) {
       return with(s.post_graceful_takeover, s.post_graceful_takeover_timeout);
     case HookMoment::post_take_master:
       return with(s.post_take_master, s.post_take_master_timeout);
+    case HookMoment::rebuild:
+      return with(s.rebuild, s.rebuild_timeout, may_refuse);
   }
   return {};
 }

@@ -1,4 +1,5 @@
-// Journals of planned operations are rows of the key-value table, which earlier releases replicate and ignore.
+// Journals of planned operations and cluster records are rows of the key-value table, which earlier releases replicate
+// and ignore.
 #include "recovery/replicated_store.hpp"
 
 namespace orchestrator {
@@ -9,6 +10,14 @@ namespace supervisor = topology::supervisor;
 namespace {
 
 constexpr std::string_view journal_prefix = "operation/";
+constexpr std::string_view cluster_prefix = "cluster-settings/";
+
+state::Command row_command(std::string key, std::string text) {
+  if (text.empty()) {
+    return state::DeleteKeyValue{std::move(key)};
+  }
+  return state::PutKeyValue{{std::move(key), std::move(text)}};
+}
 
 class StateView final : public supervisor::StoreView {
  public:
@@ -21,31 +30,33 @@ class StateView final : public supervisor::StoreView {
     return state_.steps(recovery_uid);
   }
   state::Result<bool> recoveries_disabled() override { return state_.recoveries_disabled(); }
-  state::Result<std::map<std::string, std::string>> journals() override {
+  state::Result<std::map<std::string, std::string>> journals() override { return rows_below(journal_prefix); }
+  state::Result<std::map<std::string, std::string>> cluster_records() override { return rows_below(cluster_prefix); }
+
+ private:
+  state::Result<std::map<std::string, std::string>> rows_below(std::string_view prefix) {
     const auto rows = state_.all<state::KeyValue>();
     if (!rows) {
       return rows.error();
     }
     std::map<std::string, std::string> found;
     for (const auto& row : *rows) {
-      if (row.key.starts_with(journal_prefix)) {
-        found.emplace(row.key.substr(journal_prefix.size()), row.value);
+      if (row.key.starts_with(prefix)) {
+        found.emplace(row.key.substr(prefix.size()), row.value);
       }
     }
     return found;
   }
 
- private:
   state::State& state_;
 };
 
 struct StateCommand {
   state::Command operator()(supervisor::SaveJournal& save) const {
-    auto key = std::string(journal_prefix) + save.uid;
-    if (save.text.empty()) {
-      return state::DeleteKeyValue{std::move(key)};
-    }
-    return state::PutKeyValue{{std::move(key), std::move(save.text)}};
+    return row_command(std::string(journal_prefix) + save.uid, std::move(save.text));
+  }
+  state::Command operator()(supervisor::SaveClusterRecord& save) const {
+    return row_command(std::string(cluster_prefix) + save.cluster_id, std::move(save.text));
   }
   template <class Command>
   state::Command operator()(Command& command) const {

@@ -16,6 +16,15 @@ boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> 
   co_return result;
 }
 
+boost::asio::awaitable<api::Operations::WhatIf> LeaderOperations::what_if(std::set<topology::InstanceKey> dead) {
+  const auto services = leader_services_();
+  if (!services) {
+    co_return not_leading();
+  }
+  auto clusters = co_await services->supervisor().what_if(std::move(dead));
+  co_return clusters;
+}
+
 std::vector<topology::supervisor::RunningOperation> LeaderOperations::running() const {
   const auto services = leader_services_();
   return services ? services->supervisor().running() : std::vector<topology::supervisor::RunningOperation>();

@@ -13,6 +13,7 @@ class LeaderOperations final : public api::Operations {
   boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
       topology::operations::Request request, api::RunMode mode) override;
   [[nodiscard]] std::vector<topology::supervisor::RunningOperation> running() const override;
+  boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead) override;
 
  private:
   LeaderServicesNow leader_services_;

@@ -48,6 +48,10 @@ topology::AnalysisPolicy analysis_policy(const Configuration& configuration) {
   };
   policy.recovers_master = cluster_filter(from.master_cluster_filters);
   policy.recovers_intermediate_master = cluster_filter(from.intermediate_master_cluster_filters);
+  policy.recovers_stuck_master = cluster_filter(from.stuck_master_cluster_filters);
+  policy.stuck_master_timeout = from.stuck_master_timeout;
+  policy.enforce_exact_semi_sync_replicas = from.enforce_exact_semi_sync_replicas;
+  policy.reasonable_locked_semi_sync = from.reasonable_locked_semi_sync_master;
   return policy;
 }
 
@@ -145,6 +149,9 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.patience = [from](const topology::Cluster& cluster) {
     return from.patience_with(cluster.name, cluster.alias);
   };
+  policy.repairs_drift = cluster_filter(from.repair_drift_cluster_filters);
+  policy.restores_settings = from.restore_settings;
+  policy.recovers_locked_semi_sync_master = from.recover_locked_semi_sync_master;
   policy.recovery_block = from.recovery_block;
   policy.lost_instances_downtime = from.lost_instances_downtime;
   policy.max_automatic_recoveries = from.max_automatic_recoveries;

@@ -37,6 +37,13 @@ struct StaleCoordinates {
 };
 using StaleCoordinatesByInstance = std::unordered_map<InstanceKey, StaleCoordinates>;
 
+// A master that answers, and on which clients have waited for their commits for some seconds.
+struct CommitStall {
+  SystemTime since{};
+  bool waits_for_replicas = false;  // for semi-sync acknowledgements; else for its disk
+  std::string cause{};              // for people
+};
+
 // What the picture does not show.
 struct AnalysisEvidence {
   SystemTime now{};
@@ -48,6 +55,10 @@ struct AnalysisEvidence {
   // makes it reachable whatever its checks say, and with every other verdict it is not dead. The picture alone decides
   // without a judgement, and when there is no replica that could confirm one.
   std::unordered_map<InstanceKey, Judgement> judgements{};
+  std::unordered_map<InstanceKey, CommitStall> commit_stalls{};
+  std::unordered_set<InstanceKey> successors{};  // of old masters that have not rejoined
+  // Masters whose semi-sync settings a recovery or a restart has lowered, and how.
+  std::unordered_map<InstanceKey, std::string> lowered_semi_sync{};
 };
 
 // The settings that the result depends on.
@@ -64,6 +75,10 @@ struct AnalysisPolicy {
   // Clusters whose masters, or intermediate masters, are recovered automatically (Recover…ClusterFilters).
   std::function<bool(const Cluster&)> recovers_master = [](const Cluster&) { return false; };
   std::function<bool(const Cluster&)> recovers_intermediate_master = [](const Cluster&) { return false; };
+  // Clusters whose master is replaced when its commits have stalled for that long (RecoverStuckMasterClusterFilters,
+  // RecoverStuckMasterSeconds).
+  std::function<bool(const Cluster&)> recovers_stuck_master = [](const Cluster&) { return false; };
+  std::chrono::seconds stuck_master_timeout{15};
 };
 
 // What is wrong with one instance: all that the API, the hooks and a recovery need to know of it. A plain value that

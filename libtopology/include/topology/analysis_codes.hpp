@@ -43,6 +43,7 @@ enum class AnalysisCode {
   binlog_server_failing_to_connect_to_master,
   first_tier_replica_failing_to_connect_to_master,
   dead_replication_group_member_with_replicas,
+  master_cannot_commit,
 };
 
 // What would make a failover of a well topology difficult. An instance may have several, beside its code.
@@ -58,6 +59,7 @@ enum class StructureWarning {
   no_writeable_master,
   not_enough_valid_semi_sync_replicas,
   rival_master,
+  semi_sync_lowered,
 };
 
 // What a finding starts.

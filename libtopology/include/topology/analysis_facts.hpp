@@ -68,6 +68,12 @@ struct AnalysisFacts {
   bool enforce_exact_semi_sync_replicas = false;
   bool recover_non_writeable_master = false;
 
+  bool cannot_commit = false;            // see CommitStall
+  bool is_blocked_by_semi_sync = false;  // that is the cause
+  bool is_replaced_as_stuck = false;     // it has lasted so long that the policy replaces the master
+  bool is_successor = false;             // of an old master that has not rejoined
+  bool is_semi_sync_lowered = false;
+
   // The legacy LastCheckValid, corrected by the failure detector.
   [[nodiscard]] bool last_check_valid() const noexcept { return reachability == Reachability::answers; }
 

@@ -24,6 +24,7 @@ enum class HookMoment {
   post_unsuccessful_failover,
   post_graceful_takeover,
   post_take_master,
+  rebuild,  // replaces the data of HookValues::failed with that of the successor
 };
 
 // The configuration key, by which histories name the commands of a moment.
@@ -38,7 +39,8 @@ enum class HookMoment {
                              "PostFailoverProcesses",
                              "PostUnsuccessfulFailoverProcesses",
                              "PostGracefulTakeoverProcesses",
-                             "PostTakeMasterProcesses"};
+                             "PostTakeMasterProcesses",
+                             "RebuildProcesses"};
   return names.at(static_cast<std::size_t>(moment));
 }
 

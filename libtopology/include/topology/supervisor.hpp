@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
+#include <set>
 
 #include "topology/discovery.hpp"
 #include "topology/supervisor/order.hpp"
@@ -43,6 +44,8 @@ class Supervisor {
   [[nodiscard]] std::vector<Finding> findings(Healthy healthy = Healthy::left_out) const;
   // Another server has taken its place, and it has not been seen as a replica, or read-only, since.
   [[nodiscard]] bool is_replaced(const InstanceKey& instance) const;
+  // The master that replaced it, until it has rejoined its cluster or an operator has released it.
+  [[nodiscard]] std::optional<InstanceKey> successor_of(const InstanceKey& instance) const;
   // The outcomes so far and the running steps of this program's recoveries, without ids.
   [[nodiscard]] std::vector<RecoveryStep> live_steps() const;
   [[nodiscard]] std::vector<RunningOperation> running() const;
@@ -55,6 +58,9 @@ class Supervisor {
   [[nodiscard]] boost::asio::awaitable<Result<RecoveryPlan>> plan(InstanceKey failed, RecoveryOrder order);
   // The plan for the cluster's worst failure, or else for the death of its master. Errors: it has no replicas.
   [[nodiscard]] boost::asio::awaitable<Result<RecoveryPlan>> explain(ClusterId cluster);
+  // Runs the recoveries that the death of these servers would start on a model of the latest probes, for each cluster
+  // that has one of them. Connects to no server, so it does not see locks.
+  [[nodiscard]] boost::asio::awaitable<std::vector<WhatIf>> what_if(std::set<InstanceKey> dead);
 
   // Waits for other operations on the same servers. A failover of the cluster cancels it, or refuses it.
   [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request);

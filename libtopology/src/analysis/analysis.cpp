@@ -26,6 +26,13 @@ const AnalysisCodeInfo& first_match(const AnalysisFacts& facts) noexcept {
   return found == codes.end() ? codes.back() : *found;
 }
 
+// A failover moves all replicas of a dead co-master away, its partner too. Its last measurement still shows the ring.
+bool is_replaced_co_master(const Node& node, const AnalysisFacts& facts) {
+  const auto* last = node.instance();
+  return facts.reachability != Reachability::answers && facts.count_replicas == 0 && last != nullptr && node.master &&
+         std::ranges::binary_search(last->replicas, last->master_key());
+}
+
 std::vector<StructureWarning> all_matches(const AnalysisFacts& facts) {
   std::vector<StructureWarning> found;
   for (const auto& warning : structure_warnings()) {
@@ -55,8 +62,12 @@ bool comes_before(const Topology& topology, const Suspect& left, const Suspect& 
 // To promote a replica of what is an intermediate master would split the cluster, and so would believing a single node
 // that has lost its network.
 RecoveryKind recovery_of(const AnalysisCodeInfo& code, const AnalysisFacts& facts) noexcept {
+  if (code.code == AnalysisCode::dead_co_master && facts.count_replicas == 0) {
+    return RecoveryKind::none;
+  }
   const bool is_certain = facts.was_measured && (facts.reachability != Reachability::lost || facts.is_loss_confirmed);
-  return is_actionable(code.recovery) && !is_certain ? RecoveryKind::detection_only : code.recovery;
+  const bool is_tolerated = code.code == AnalysisCode::master_cannot_commit && !facts.is_replaced_as_stuck;
+  return is_actionable(code.recovery) && (!is_certain || is_tolerated) ? RecoveryKind::detection_only : code.recovery;
 }
 
 void describe_replicas(const Topology& topology, const Node& node, const AnalysisEvidence& evidence, Finding& finding) {
@@ -131,7 +142,7 @@ std::vector<Suspect> find_suspects(const Topology& topology, const AnalysisEvide
     }
     auto facts = collect_facts(topology, index, evidence, policy);
     facts.has_rival_master = masters_with_rivals.contains(node.key());
-    const auto& code = first_match(facts);
+    const auto& code = is_replaced_co_master(node, facts) ? info(AnalysisCode::dead_co_master) : first_match(facts);
     auto warnings = all_matches(facts);
     const bool is_well = code.code == AnalysisCode::no_problem && warnings.empty();
     if ((!is_well || policy.include_no_problem) && !policy.ignore(node.key())) {

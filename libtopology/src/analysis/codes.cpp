@@ -79,6 +79,14 @@ constexpr AnalysisCodeInfo table[] = {
      "Master and some of its replicas cannot be reached, and none of the others is replicating",
      "master; lost; some replicas reachable", [](const Facts& f) { return master(f) && lost(f) && some_reachable(f); },
      RecoveryKind::master, Severity::critical},
+    // Before the unreachable ones: a full disk also holds up the probe's SHOW BINARY LOG STATUS.
+    {Code::master_cannot_commit, "MasterCannotCommit", "Master answers but cannot commit transactions",
+     "master; commits have waited for seconds, for its disk or for semi-sync replicas that are connected",
+     [](const Facts& f) {
+       const bool is_locked = f.is_blocked_by_semi_sync && waits_for_acknowledgements(f);
+       return master(f) && f.cannot_commit && (!is_locked || f.is_replaced_as_stuck);
+     },
+     RecoveryKind::master, Severity::critical},
     {Code::unreachable_master_with_lagging_replicas, "UnreachableMasterWithLaggingReplicas",
      "Master cannot be reached and all of its replicas are lagging",
      "master; unreachable; a replica receives from it; all lag, and not all on purpose",
@@ -91,8 +99,10 @@ constexpr AnalysisCodeInfo table[] = {
      RecoveryKind::detection_only, Severity::warning},
     {Code::locked_semi_sync_master, "LockedSemiSyncMaster",
      "Semi-sync master is blocked because too few replicas acknowledge its transactions",
-     "master; semi-sync is on, with fewer clients than its wait count; its binary log stands still",
-     [](const Facts& f) { return master(f) && waits_for_acknowledgements(f) && f.has_stale_coordinates; },
+     "master; semi-sync is on, with fewer clients than its wait count; commits wait, or its binary log stands still",
+     [](const Facts& f) {
+       return master(f) && waits_for_acknowledgements(f) && (f.has_stale_coordinates || f.cannot_commit);
+     },
      RecoveryKind::locked_semi_sync_master, Severity::critical},
     {Code::locked_semi_sync_master_hypothesis, "LockedSemiSyncMasterHypothesis",
      "Semi-sync master may be blocked because too few replicas acknowledge its transactions",
@@ -109,10 +119,10 @@ constexpr AnalysisCodeInfo table[] = {
      RecoveryKind::too_many_semi_sync_replicas, Severity::warning},
     // A structure warning that is a code of its own when orchestrator may do something about it.
     {Code::non_writeable_master, "NoWriteableMasterStructureWarning", "Master with replicas is read_only",
-     "RecoverNonWriteableMaster; master; answers; read_only; a replica is replicating",
+     "RecoverNonWriteableMaster; master; answers; read_only; a replica is replicating, or a recovery has promoted it",
      [](const Facts& f) {
        return f.recover_non_writeable_master && master(f) && answers(f) && f.is_read_only &&
-              f.count_valid_replicating_replicas > 0;
+              (f.count_valid_replicating_replicas > 0 || f.is_successor);
      },
      RecoveryKind::non_writeable_master, Severity::critical},
     // Excused like its neighbour below, which the legacy program forgot here.

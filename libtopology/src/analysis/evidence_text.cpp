@@ -149,7 +149,13 @@ void explain_code(const Topology& topology, const Node& node, const Finding& fin
                   Sentences& sentences) {
   using Code = AnalysisCode;
   const auto is_one_of = [&finding](auto... codes) { return ((finding.code == codes) || ...); };
-  if (is_one_of(Code::non_writeable_master)) {
+  if (is_one_of(Code::master_cannot_commit)) {
+    if (!finding.facts.is_replaced_as_stuck) {
+      sentences.push_back(
+          "it is replaced only by force-master-failover, or after RecoverStuckMasterSeconds if "
+          "RecoverStuckMasterClusterFilters names its cluster");
+    }
+  } else if (is_one_of(Code::non_writeable_master)) {
     sentences.push_back("read_only is on");
   } else if (is_one_of(Code::binlog_server_failing_to_connect_to_master,
                        Code::first_tier_replica_failing_to_connect_to_master)) {
@@ -182,7 +188,10 @@ std::vector<std::string> explain(const Topology& topology, NodeIndex index, cons
   const auto& node = topology.node(index);
   Sentences sentences;
   if (finding.code != AnalysisCode::no_problem) {
-    if (finding.facts.reachability != Reachability::answers) {
+    if (finding.facts.cannot_commit) {
+      const auto& stall = evidence.commit_stalls.at(node.key());
+      sentences.push_back("it has not committed since " + to_text(stall.since) + ": " + stall.cause);
+    } else if (finding.facts.reachability != Reachability::answers) {
       explain_check(node, sentences);
       explain_judgement(node.key(), evidence, sentences);
     }

@@ -152,6 +152,14 @@ bool has_stale_coordinates(const Node& node, const AnalysisEvidence& evidence, c
          found->second.first_seen < evidence.now - limit;
 }
 
+void take_stall(AnalysisFacts& facts, const CommitStall& stall, const Cluster& cluster, SystemTime now,
+                const AnalysisPolicy& policy) {
+  facts.cannot_commit = true;
+  facts.is_blocked_by_semi_sync = stall.waits_for_replicas;
+  facts.is_replaced_as_stuck = facts.count_valid_replicas > 0 && now - stall.since >= policy.stuck_master_timeout &&
+                               policy.recovers_stuck_master(cluster);
+}
+
 void take_tally(AnalysisFacts& facts, const Tally& tally) {
   const auto valid = facts.count_valid_replicas;
   facts.mysql_gtid_immediate_topology = valid > 0 && tally.mysql_gtid == valid;
@@ -201,6 +209,12 @@ AnalysisFacts collect_facts(const Topology& topology, NodeIndex index, const Ana
   }
   take_tally(facts, tally);
   judge(facts, tally, node, evidence, policy);
+  if (const auto stall = evidence.commit_stalls.find(node.key());
+      stall != evidence.commit_stalls.end() && facts.reachability != Reachability::lost) {
+    take_stall(facts, stall->second, topology.cluster_of(node), evidence.now, policy);
+  }
+  facts.is_successor = evidence.successors.contains(node.key());
+  facts.is_semi_sync_lowered = evidence.lowered_semi_sync.contains(node.key());
   return facts;
 }
 

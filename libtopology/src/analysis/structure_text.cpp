@@ -100,6 +100,8 @@ std::string explain(const Topology& topology, const Node& node, StructureWarning
       return explain_semi_sync(finding.facts);
     case StructureWarning::rival_master:
       return explain_rivals(topology, node);
+    case StructureWarning::semi_sync_lowered:
+      return evidence.lowered_semi_sync.at(node.key());
   }
   return "";
 }

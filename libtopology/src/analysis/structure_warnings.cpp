@@ -60,6 +60,10 @@ constexpr StructureWarningInfo warning_table[] = {
      "Another server takes writes and could be taken for the master",
      "master; a writable co-master, or a writable master of another cluster with a claim to the same alias",
      [](const Facts& f) { return f.has_rival_master; }},
+    {Warning::semi_sync_lowered, "SemiSyncLoweredStructureWarning",
+     "Semi-sync is weaker than before a recovery or restart",
+     "master; its wait count, timeout or wait point is below the cluster's, and no operator has lowered it",
+     [](const Facts& f) { return f.is_semi_sync_lowered; }},
 };
 
 }  // namespace

@@ -101,7 +101,9 @@ std::optional<bool> is_in_effect(const Change& change, const ServerState& state)
           [&](const SemiSyncSource& source) -> Known {
             const bool counts = source.wait_for_replica_count > 0 && !state.version.is_mariadb();
             return semi_sync.master_enabled == source.enabled &&
-                   (!counts || semi_sync.master_wait_for_replica_count == source.wait_for_replica_count);
+                   (!counts || semi_sync.master_wait_for_replica_count == source.wait_for_replica_count) &&
+                   (source.timeout.count() == 0 || semi_sync.master_timeout == source.timeout) &&
+                   (source.wait_point.empty() || semi_sync.wait_point == source.wait_point);
           },
           [&](const SemiSyncReplica& replica) -> Known { return semi_sync.replica_enabled == replica.enabled; },
           [&](const SetEventScheduler& set) -> Known { return state.event_scheduler == set.enabled; },
@@ -119,30 +121,32 @@ std::optional<Changes> inverse(const Change& change, const ServerState& before) 
   using Undo = std::optional<Changes>;
   const auto& semi_sync = before.semi_sync;
   return std::visit(
-      Overloaded{[&](const StartThreads& start) -> Undo {
-                   return switch_back<StopThreads>(before.channel(start.channel), start.threads, true);
-                 },
-                 [&](const StopThreads& stop) -> Undo {
-                   return switch_back<StartThreads>(before.channel(stop.channel), stop.threads, false);
-                 },
-                 [](const ApplyUntil& until) -> Undo { return Changes{StopThreads{until.channel, Threads::applier}}; },
-                 [&](const SourceChange& source) -> Undo {
-                   return previous_source(before.channel(source.channel), source.channel);
-                 },
-                 [&](const SetDelay& set) -> Undo {
-                   const auto* channel = before.channel(set.channel);
-                   return channel == nullptr
-                              ? Changes()
-                              : Changes{StopThreads{set.channel}, SetDelay{set.channel, channel->sql_delay}};
-                 },
-                 [&](const SetWriteAccess&) -> Undo { return Changes{SetWriteAccess{access_of(before)}}; },
-                 [&](const SemiSyncSource&) -> Undo {
-                   return Changes{SemiSyncSource{semi_sync.master_enabled, semi_sync.master_wait_for_replica_count}};
-                 },
-                 [&](const SemiSyncReplica&) -> Undo { return Changes{SemiSyncReplica{semi_sync.replica_enabled}}; },
-                 [](const SetEvent& set) -> Undo { return Changes{SetEvent{set.event, !set.enabled}}; },
-                 [&](const SetEventScheduler&) -> Undo { return Changes{SetEventScheduler{before.event_scheduler}}; },
-                 [](const LockCommits&) -> Undo { return Changes(); }, [](const auto&) { return Undo(); }},
+      Overloaded{
+          [&](const StartThreads& start) -> Undo {
+            return switch_back<StopThreads>(before.channel(start.channel), start.threads, true);
+          },
+          [&](const StopThreads& stop) -> Undo {
+            return switch_back<StartThreads>(before.channel(stop.channel), stop.threads, false);
+          },
+          [](const ApplyUntil& until) -> Undo { return Changes{StopThreads{until.channel, Threads::applier}}; },
+          [&](const SourceChange& source) -> Undo {
+            return previous_source(before.channel(source.channel), source.channel);
+          },
+          [&](const SetDelay& set) -> Undo {
+            const auto* channel = before.channel(set.channel);
+            return channel == nullptr ? Changes()
+                                      : Changes{StopThreads{set.channel}, SetDelay{set.channel, channel->sql_delay}};
+          },
+          [&](const SetWriteAccess&) -> Undo { return Changes{SetWriteAccess{access_of(before)}}; },
+          [&](const SemiSyncSource& source) -> Undo {
+            return Changes{SemiSyncSource{semi_sync.master_enabled, semi_sync.master_wait_for_replica_count,
+                                          source.timeout.count() == 0 ? source.timeout : semi_sync.master_timeout,
+                                          source.wait_point.empty() ? "" : semi_sync.wait_point}};
+          },
+          [&](const SemiSyncReplica&) -> Undo { return Changes{SemiSyncReplica{semi_sync.replica_enabled}}; },
+          [](const SetEvent& set) -> Undo { return Changes{SetEvent{set.event, !set.enabled}}; },
+          [&](const SetEventScheduler&) -> Undo { return Changes{SetEventScheduler{before.event_scheduler}}; },
+          [](const LockCommits&) -> Undo { return Changes(); }, [](const auto&) { return Undo(); }},
       change);
 }
 

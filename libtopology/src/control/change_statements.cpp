@@ -213,6 +213,23 @@ ControlStatements reset_statements(const ServerVersion& version, const Transacti
           {.text = "SET GLOBAL gtid_purged = " + mysql::quoted(executed.to_string()), .need = Need::variables}};
 }
 
+// MySQL Reference Manual, "Cloning Remote Data". Error 3707 says that the copy is complete and the server has shut
+// down.
+ControlStatements clone_statements(const CloneFrom& clone) {
+  constexpr unsigned restart_failed = 3707;
+  const auto& [host, port] = clone.donor;
+  const auto text = [&](const std::string& password) {
+    return format("CLONE INSTANCE FROM {}@{}:{} IDENTIFIED BY {}", mysql::quoted(clone.credentials.user),
+                  mysql::quoted(host), port, password);
+  };
+  return {{.text = "SET GLOBAL clone_valid_donor_list = " + mysql::quoted(format("{}:{}", host, port)),
+           .need = Need::variables},
+          {.text = text(mysql::quoted(clone.credentials.password)),
+           .need = Need::clone,
+           .fulfilled_by = {restart_failed},
+           .shown = text("<secret>")}};
+}
+
 }  // namespace
 
 ControlStatements kill_statements(const std::vector<std::uint64_t>& sessions) {
@@ -262,6 +279,7 @@ Planned statements_for(ControlBackend& backend, const Change& change, Deadline d
             return at_once(gtids == nullptr ? ControlStatements() : inject_statements(*gtids));
           },
           [&](const ResetGtids& reset) { return at_once(reset_statements(version, reset.executed)); },
+          [](const CloneFrom& clone) { return at_once(clone_statements(clone)); },
           // In the spelling that PseudoGTIDPattern settings for the Go program expect.
           [](const WriteMarker& marker) {
             return one("drop view if exists `_pseudo_gtid_`." + identifier(marker.name), Need::nothing);

@@ -194,6 +194,15 @@ ControlStatements semi_sync_source_statements(const VariableNames& variables, co
     statements.push_back(
         {.text = set_global(count, std::to_string(source.wait_for_replica_count)), .need = Need::semi_sync_source});
   }
+  const auto timeout = existing(variables, {"rpl_semi_sync_source_timeout", "rpl_semi_sync_master_timeout"});
+  if (!timeout.empty() && source.timeout.count() > 0) {
+    statements.push_back(
+        {.text = set_global(timeout, std::to_string(source.timeout.count())), .need = Need::semi_sync_source});
+  }
+  const auto point = existing(variables, {"rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point"});
+  if (!point.empty() && !source.wait_point.empty()) {
+    statements.push_back({.text = set_global(point, mysql::quoted(source.wait_point)), .need = Need::semi_sync_source});
+  }
   if (!enabled.empty()) {
     statements.push_back({.text = set_global(enabled, source.enabled ? "1" : "0"), .need = Need::semi_sync_source});
   }

@@ -75,6 +75,13 @@ bool may_promote(const std::vector<std::string_view>& missing, const ServerVersi
   });
 }
 
+bool may_move_events(const ResultSet& grants, const ServerVersion& version) {
+  const auto privileges = privilege_for(Need::events, version);  // "EVENT, " and the one that keeps the definer
+  const auto definer = privileges.substr(privileges.find(", ") + 2);
+  return has_privilege(grants, "ALL PRIVILEGES") ||
+         (has_privilege(grants, "EVENT") && (has_privilege(grants, definer) || has_privilege(grants, "SUPER")));
+}
+
 std::optional<bool> flag_if_known(const Row& row, std::string_view column) {
   return row.get(column) ? std::optional(row.flag(column)) : std::nullopt;
 }
@@ -82,7 +89,15 @@ std::optional<bool> flag_if_known(const Row& row, std::string_view column) {
 }  // namespace
 
 ControlStatements failover_settings_statements(const ServerVersion& version, const VariableNames& variables) {
-  std::string values = "SELECT @@GLOBAL.relay_log_recovery AS relay_log_recovery, @@GLOBAL.sync_binlog AS sync_binlog";
+  std::string values =
+      "SELECT @@GLOBAL.relay_log_recovery AS relay_log_recovery, @@GLOBAL.sync_binlog AS sync_binlog, "
+      "@@GLOBAL.innodb_flush_log_at_trx_commit AS flush_log_at_commit, @@GLOBAL.event_scheduler AS event_scheduler";
+  const bool is_mysql = !version.is_mariadb();
+  values += is_mysql && version.number >= VersionNumber{8, 0, 26} ? ", @@GLOBAL.replica_net_timeout AS net_timeout"
+                                                                  : ", @@GLOBAL.slave_net_timeout AS net_timeout";
+  if (is_mysql && version.number < VersionNumber{8, 3, 0}) {  // which removed it
+    values += ", @@GLOBAL.relay_log_info_repository AS position_repository";
+  }
   for (const std::string_view name : {"rpl_semi_sync_master_wait_no_slave", "rpl_semi_sync_source_wait_no_replica"}) {
     if (variables.contains(name)) {
       values.append(", @@GLOBAL.").append(name).append(" AS waits_without_replicas");
@@ -127,6 +142,13 @@ FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers,
     settings.relay_log_recovery = flag_if_known(values, "relay_log_recovery");
     settings.sync_binlog = values.number<std::uint64_t>("sync_binlog");
     settings.semi_sync_waits_without_replicas = flag_if_known(values, "waits_without_replicas");
+    settings.flush_log_at_commit = values.number<std::uint64_t>("flush_log_at_commit");
+    settings.keeps_position_in_file = values.text("position_repository") == "FILE";
+    settings.replica_net_timeout = std::chrono::seconds(values.number<std::int64_t>("net_timeout").value_or(0));
+    if (values.text("event_scheduler") == "ON" && !may_move_events(answers[0], version)) {
+      settings.optional_grants.push_back({grant_text(privilege_for(Need::events, version), account),
+                                          "scheduled events, if there are any, follow the master"});
+    }
   }
   if (answers.size() > 2) {
     settings.read_only_after_restart = any_after_restart(answers[2]);

@@ -20,6 +20,7 @@ constexpr std::array needs{Need::replication_status, Need::replication_threads, 
 std::string_view mariadb_privilege(Need need) noexcept {
   switch (need) {
     case Need::nothing:
+    case Need::clone:
       return "";
     case Need::replication_status:
       return "SLAVE MONITOR";
@@ -65,6 +66,8 @@ std::string_view mysql_privilege(Need need, const ServerVersion& version) noexce
       return "SYSTEM_VARIABLES_ADMIN";
     case Need::purge_logs:
       return "BINLOG_ADMIN";
+    case Need::clone:
+      return "CLONE_ADMIN, BACKUP_ADMIN";
     case Need::read_logs:
       return "REPLICATION SLAVE";
     case Need::events:
@@ -81,6 +84,7 @@ std::string_view mysql_privilege(Need need, const ServerVersion& version) noexce
 std::string_view coarse_privilege(Need need) noexcept {
   switch (need) {
     case Need::nothing:
+    case Need::clone:
       return "";
     case Need::replication_status:
       return "REPLICATION CLIENT";

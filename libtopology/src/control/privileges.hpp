@@ -18,6 +18,7 @@ enum class Need {
   replication_threads,  // START, STOP and CHANGE
   replication_reset,    // RESET REPLICA ALL
   read_only,
+  clone,
   semi_sync_source,
   semi_sync_replica,
   see_sessions,

@@ -1,4 +1,5 @@
 // The calls of ServerControl that only read.
+#include <cmath>
 #include <utility>
 
 #include "control/control_backend.hpp"
@@ -109,6 +110,10 @@ Answer<FailoverSettings> failover_settings_of(ControlBackend& backend, Deadline 
         {grant_text("SELECT", server.account, "performance_schema.replication_connection_configuration"),
          "a replica keeps its heartbeat period when its source changes"});
   }
+  for (std::size_t i = 0; periods && i < periods->size(); ++i) {
+    const std::string seconds(periods->row(i).text("Slave_heartbeat_period"));
+    settings.heartbeat_periods.emplace_back(std::llround(std::strtod(seconds.c_str(), nullptr) * 1000));
+  }
   co_return settings;
 }
 
@@ -168,6 +173,27 @@ Answer<std::vector<ScheduledEvent>> enabled_events(ControlBackend& backend, Dead
     events.push_back({column(0), column(1), column(2)});
   }
   co_return events;
+}
+
+// States: MySQL Reference Manual and MariaDB Knowledge Base, "General Thread States"; seen with a full and with a
+// frozen file system. On MariaDB the column INFO would need a temporary table on that disk.
+ControlStatement waiting_commits_statement(const ServerVersion& version) {
+  const auto* const commits =
+      version.is_mariadb()
+          ? "STATE IN ('Commit', 'Writing to binlog', 'Waiting for someone to free space')"
+          : "(STATE IN ('waiting for handler commit', 'query end') OR (STATE = 'starting' AND INFO LIKE 'commit%')) "
+            "AND INFO NOT REGEXP '^[[:space:]]*(/[*].*[*]/)?[[:space:]]*(ALTER|CREATE|DROP|TRUNCATE|OPTIMIZE)'";
+  return {.text = format("SELECT ID, STATE FROM information_schema.processlist WHERE TIME >= 1 AND {}", commits),
+          .need = Need::see_sessions};
+}
+
+std::vector<WaitingCommit> decode_waiting_commits(const ResultSet& rows) {
+  std::vector<WaitingCommit> commits;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const auto state = rows.row(i).text("STATE");
+    commits.push_back({rows.row(i).number<std::uint64_t>("ID").value_or(0), state.ends_with("free space")});
+  }
+  return commits;
 }
 
 std::vector<LogEvent> decode_events(const ResultSet& rows) {
@@ -277,6 +303,11 @@ Answer<bool> ServerControl::uses_xa(Deadline deadline) {
       *backend_,
       {.text = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_xa_prepare', 'Com_xa_commit') AND Value <> '0'"},
       deadline, has_rows);
+}
+
+Answer<std::vector<WaitingCommit>> ServerControl::read_waiting_commits(Deadline deadline) {
+  return decoded<std::vector<WaitingCommit>>(*backend_, waiting_commits_statement(version()), deadline,
+                                             decode_waiting_commits);
 }
 
 Answer<Texts> ServerControl::read_binary_logs(Deadline deadline) {

@@ -54,7 +54,12 @@ std::error_code make_error_code(Errc code) noexcept {
 }
 
 std::string Error::message() const {
-  return context.empty() ? code.message() : context + ": " + code.message();
+  if (context.empty()) {
+    return code.message();
+  }
+  // These contexts are complete sentences.
+  const bool is_refusal = code == Errc::invalid_argument || code == Errc::canceled;
+  return is_refusal ? context : context + ": " + code.message();
 }
 
 std::ostream& operator<<(std::ostream& out, const Error& error) {

@@ -99,6 +99,18 @@ std::string_view to_string(Kind kind) noexcept {
       return "hook";
     case Kind::old_master:
       return "old-master";
+    case Kind::semi_sync_lowered:
+      return "semi-sync-lowered";
+    case Kind::events:
+      return "events";
+    case Kind::writable_replica:
+      return "writable-replica";
+    case Kind::receiver_gave_up:
+      return "receiver-gave-up";
+    case Kind::replication_timers:
+      return "replication-timers";
+    case Kind::crash_safety:
+      return "crash-safety";
   }
   return "";
 }

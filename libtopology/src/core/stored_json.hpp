@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "topology/binlog_coordinates.hpp"
+#include "topology/mysql/change.hpp"
 #include "topology/replication_channel.hpp"
 #include "topology/server_identity.hpp"
 #include "topology/transaction_set.hpp"
@@ -24,6 +25,10 @@ BOOST_DESCRIBE_STRUCT(ReplicationTls, (),
                        verify_server_certificate, tls_version, ciphersuites, source_public_key_path,
                        get_source_public_key))
 }  // namespace topology
+
+namespace topology::mysql {
+BOOST_DESCRIBE_STRUCT(ScheduledEvent, (), (schema, name, definer))
+}  // namespace topology::mysql
 
 namespace topology::stored {
 

@@ -131,7 +131,8 @@ Done Operation::change(Server& server, mysql::Change change, Repetition repetiti
                        std::optional<Clock::time_point> deadline) {
   const bool is_repeatable =
       !std::holds_alternative<mysql::LockCommits>(change) && !std::holds_alternative<mysql::ApplyUntil>(change) &&
-      !std::holds_alternative<mysql::KillQuery>(change) && !std::holds_alternative<mysql::FlushLogs>(change);
+      !std::holds_alternative<mysql::KillQuery>(change) && !std::holds_alternative<mysql::FlushLogs>(change) &&
+      !std::holds_alternative<mysql::CloneFrom>(change);
   auto done = co_await change_once(server, change, repetition, deadline);
   if (!done && done.error().code == Errc::connection_lost && is_repeatable && server.is_read() &&
       !server.has_restarted()) {
@@ -248,10 +249,10 @@ Done Operation::commit(Server& server, Changes changes) {
   co_return done;
 }
 
-Done Operation::attempt(Server& server, mysql::Change change) {
+Done Operation::attempt(Server& server, mysql::Change change, std::optional<Clock::time_point> deadline) {
   auto done = co_await save();
   if (done) {
-    done = co_await this->change(server, std::move(change), Repetition::first, std::nullopt);
+    done = co_await this->change(server, std::move(change), Repetition::first, deadline);
   }
   co_return done;
 }

@@ -41,7 +41,8 @@ class Operation {
   // server refuses the first one, nothing is committed.
   [[nodiscard]] Done commit(Server& server, Changes changes);
   // Journals, then makes one change that has no inverse; what can be undone stays so.
-  [[nodiscard]] Done attempt(Server& server, mysql::Change change);
+  [[nodiscard]] Done attempt(Server& server, mysql::Change change,
+                             std::optional<Clock::time_point> deadline = std::nullopt);
   // See recovery::fence().
   [[nodiscard]] Done fence(Server& server);
 

@@ -123,6 +123,8 @@ void ServerModel::apply(Server& server, const Change& change) {
                    if (source.wait_for_replica_count > 0 && !state.version.is_mariadb()) {
                      role.master_wait_for_replica_count = source.wait_for_replica_count;
                    }
+                   role.master_timeout = source.timeout.count() > 0 ? source.timeout : role.master_timeout;
+                   role.wait_point = source.wait_point.empty() ? role.wait_point : source.wait_point;
                  },
                  [&](const SemiSyncReplica& replica) { state.semi_sync.replica_enabled = replica.enabled; },
                  [&](const SetEventScheduler& set) { state.event_scheduler = set.enabled; },
@@ -131,6 +133,12 @@ void ServerModel::apply(Server& server, const Change& change) {
                    std::ranges::for_each(state.channels, [](auto& each) { each.last_sql_errno = 0; });
                  },
                  [&](const ResetGtids& reset) { state.executed = state.received = state.purged = reset.executed; },
+                 [&](const CloneFrom& clone) {
+                   const auto donor = servers.find(clone.donor);
+                   state.executed = state.received =
+                       donor == servers.end() ? TransactionSet() : donor->second.state.executed;
+                   state.channels.clear();
+                 },
                  [](const auto&) {}},
       change);
   replicate();

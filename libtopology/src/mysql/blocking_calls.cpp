@@ -175,7 +175,7 @@ Result<HostAnswer> answer_of(const std::string& host, const LookUp& look_up) {
 Error why_not_found(const std::string& host, const boost::system::error_code& error) {
   if (error == asio::error::timed_out || error == asio::error::operation_aborted) {
     const auto code = error == asio::error::timed_out ? Errc::timeout : Errc::canceled;
-    return make_error(code, "look-up of host name '" + host + "'");
+    return make_error(code, "look-up of host name '" + host + (code == Errc::canceled ? "' was canceled" : "'"));
   }
   const auto reason = error == asio::error::host_not_found             ? gai_strerror(EAI_NONAME)
                       : error == asio::error::host_not_found_try_again ? gai_strerror(EAI_AGAIN)

@@ -409,7 +409,7 @@ void Session::Connection::attach_socket() {
 
 Error Session::Connection::lost(Ended how) const {
   const auto code = how == Ended::canceled ? Errc::canceled : Errc::timeout;
-  return make_error(code, options_.server.to_string());
+  return make_error(code, options_.server.to_string() + (how == Ended::canceled ? ": canceled" : ""));
 }
 
 Error Session::Connection::statement_error(unsigned number) const {

@@ -11,6 +11,7 @@ Done take_over(Operation& operation, Server& master);
 // After the candidate may have been made writable.
 Done resume_takeover(Operation& operation, Server& master);
 Done rejoin(Operation& operation, Server& old_master);
+Done rebuild(Operation& operation, Server& server);
 
 // placements.cpp
 Done move_one(Operation& operation, Server& replica);
@@ -26,6 +27,7 @@ Done make_co_master(Operation& operation, Server& replica);
 // switches.cpp
 Done change_replication(Operation& operation, Server& replica);
 Done change_role(Operation& operation, Server& server);
+Done repair(Operation& operation, Server& server);
 Done flush_logs(Operation& operation, Server& server);
 Done purge_logs(Operation& operation, Server& server);
 Done kill_query(Operation& operation, Server& server);

@@ -23,6 +23,10 @@ Function function_of(Kind kind) {
       return {take_over};
     case Kind::rejoin:
       return {rejoin};
+    case Kind::rebuild:
+      return {rebuild};
+    case Kind::repair:
+      return {repair};
     case Kind::move:
     case Kind::repoint:
       return {move_one};
@@ -91,8 +95,8 @@ Result<void> check_arguments(const Request& request, const OperationRow* row) {
   if (row == nullptr) {
     return refusal("there is no operation '{}'", request.operation);
   }
-  // A rejoin is told its destination by the fence list.
-  const auto destination = row->kind == Kind::rejoin ? Given::required : row->destination;
+  // Supervisor supplies the destination of these.
+  const auto destination = row->kind == Kind::rejoin || row->kind == Kind::rebuild ? Given::required : row->destination;
   if (destination == (request.destination ? Given::none : Given::required)) {
     return refusal("{} {} destination", row->name, request.destination ? "takes no" : "needs a");
   }

@@ -29,8 +29,17 @@ bool is_on(const Operation& operation) {
   return operation.row->variant == Variant::on;
 }
 
+// DetectSemiSyncEnforcedQuery: its semi-sync role follows its role in replication.
+bool has_semi_sync_priority(const Server& server) {
+  return server.instance != nullptr && server.instance->semi_sync.priority > 0 && server.state.semi_sync.available;
+}
+
 Done start_threads(Operation& operation, Server& replica, ReplicationChannel channel) {
   Changes start{StartThreads{channel.name}};
+  if (has_semi_sync_priority(replica) && !is_started(channel.io_thread)) {
+    const bool acknowledges = described(operation, replica).rule != PromotionRule::must_not;
+    start.insert(start.begin(), {mysql::SemiSyncSource(), mysql::SemiSyncReplica{acknowledges}});
+  }
   auto done = co_await operation.commit(replica, std::move(start));
   if (done && !channel.source.is_detached()) {
     done = co_await verify_receiving(operation, replica, channel.name);
@@ -164,6 +173,9 @@ Done change_role(Operation& operation, Server& server) {
     const auto fenced = operation.options.use_super_read_only || state.super_read_only ? WriteAccess::super_read_only
                                                                                        : WriteAccess::read_only;
     changes.emplace_back(mysql::SetWriteAccess{is_on(operation) ? fenced : WriteAccess::writable});
+    if (has_semi_sync_priority(server)) {  // no commit is made without it
+      changes.insert(is_on(operation) ? changes.end() : changes.begin(), mysql::SemiSyncSource{!is_on(operation), 0});
+    }
   } else if (!state.semi_sync.available) {
     co_return refusal("{} has no semi-sync plugin", server.key());
   } else if (kind == Kind::semi_sync_source) {
@@ -183,6 +195,29 @@ Done change_role(Operation& operation, Server& server) {
     const auto persisted = co_await operation.attempt(server, mysql::PersistRole());
     if (!persisted) {
       operation.report.warnings.push_back("the setting may not outlast a restart: " + text_of(persisted.error()));
+    }
+  }
+  co_return done;
+}
+
+// An event that is enabled and a receiver that is started stay so, even if a later change fails.
+Done repair(Operation& operation, Server& server) {
+  constexpr unsigned unknown_event = 1539;
+  const auto changes = operation.request.repair ? operation.request.repair(server.state) : Changes();
+  if (changes.empty()) {
+    co_return refusal("{} needs no repair that can be made now; see failover-readiness", server.key());
+  }
+  auto done = Result<void>();
+  for (std::size_t at = 0; done && at < changes.size(); ++at) {
+    Changes one{changes[at]};
+    done = co_await operation.apply(server, std::move(one));
+    if (std::holds_alternative<mysql::SetEvent>(changes[at])) {
+      done = !done && done.error().number == unknown_event ? Result<void>() : done;  // it has been dropped
+      operation.keep(server);
+    }
+    if (const auto* start = std::get_if<StartThreads>(&changes[at]); done && start != nullptr) {
+      operation.keep(server);
+      done = co_await verify_receiving(operation, server, start->channel);
     }
   }
   co_return done;

@@ -259,6 +259,22 @@ Done Takeover::window() {
   co_return done;
 }
 
+// Rule 3: a replica of the candidate may hold writes that were acknowledged there, unless it refuses connections.
+Done check_unread_follower(Operation& operation, Server& replica, const Server& candidate) {
+  const auto followers = operation.replicas_of(candidate.key());
+  const bool may_follow = !replica.journaled.pending.empty() || std::ranges::count(followers, &replica) > 0;
+  if (replica.is_read() || !may_follow) {
+    co_return Result<void>();
+  }
+  const auto read = co_await replica.read();
+  if (!read && read.error().code == Errc::connection_failed) {
+    co_return Result<void>();
+  }
+  co_return refusal(
+      "{} was lost while it was made writable, and {} may have its writes and could not be read; {} stays read-only",
+      candidate.key(), replica.key(), operation.request.instance);
+}
+
 // The candidate may have been made writable, and is asked. If it is gone, the old master comes back only when no
 // replica has anything of the candidate's, and after the candidate is on the fence list: as in a failover to it.
 boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& master, Server& candidate) {
@@ -285,6 +301,12 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
   };
   if (std::ranges::any_of(replicas, has_its_writes)) {
     co_return true;
+  }
+  for (auto* replica : replicas) {
+    const auto read = co_await check_unread_follower(operation, *replica, candidate);
+    if (!read) {
+      co_return read.error();
+    }
   }
   operation.report.may_be_writable.assign(1, plan.candidate);
   Result<void> recorded =

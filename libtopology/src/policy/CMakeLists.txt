@@ -1,5 +1,7 @@
 # What a supervisor decides, without I/O: a part of topology::supervisor.
 target_sources(topology_supervisor PRIVATE
+  cluster_record.cpp
+  commit_watch.cpp
   contenders.cpp
   deposed_master.cpp
   failure_scope.cpp
@@ -15,5 +17,6 @@ target_sources(topology_supervisor PRIVATE
   recovery_history.cpp
   recovery_order.cpp
   recovery_pace.cpp
+  repair_rules.cpp
   replaced_masters.cpp
   step_remarks.cpp)

@@ -11,7 +11,8 @@ bool can_replace(const Finding& finding) noexcept {
   const bool is_known_kind = finding.recovery == Kind::master || finding.recovery == Kind::co_master ||
                              finding.recovery == Kind::intermediate_master;
   const bool is_cut_off = finding.code == AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead;
-  return is_known_kind && (finding.facts.reachability == Reachability::lost || is_cut_off);
+  return is_known_kind &&
+         (finding.facts.reachability == Reachability::lost || is_cut_off || finding.facts.is_replaced_as_stuck);
 }
 
 bool can_recover(const Finding& finding) noexcept {

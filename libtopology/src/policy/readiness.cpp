@@ -68,6 +68,7 @@ class Assessment {
     for (const auto index : cluster_.members) {
       add_server(topology_.node(index));
     }
+    add_repairs();
     std::stable_sort(result_.points.begin(), result_.points.end(),
                      [](const Point& left, const Point& right) { return left.severity < right.severity; });
     return std::move(result_);
@@ -247,6 +248,12 @@ class Assessment {
     std::move(points.begin(), points.end(), std::back_inserter(result_.points));
     if (!is_downtimed) {
       add_silence(node);
+    }
+  }
+
+  void add_repairs() {
+    if (facts_.repair_points) {
+      std::ranges::move(facts_.repair_points(cluster_, facts_.view), std::back_inserter(result_.points));
     }
   }
 

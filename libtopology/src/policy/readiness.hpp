@@ -19,6 +19,9 @@ namespace topology::supervisor {
 // What servers said of their settings, or why they did not.
 using SettingsByServer = std::map<InstanceKey, Result<mysql::FailoverSettings>>;
 
+// What repairs_of() finds in a cluster.
+using RepairPoints = std::function<std::vector<ReadinessPoint>(const Cluster&, const FleetView&)>;
+
 struct ReadinessFacts {
   const FleetView& view;
   const SupervisorPolicy& policy;
@@ -28,6 +31,7 @@ struct ReadinessFacts {
   const SettingsByServer& settings;  // a server that is not in it was not asked, and is judged by the picture alone
   std::optional<ServerIdentity> state_server{};  // that holds this node's state, with BackendDB "mysql"
   std::vector<StoreHealth> stores{};
+  RepairPoints repair_points{};  // may be empty
 };
 
 // A server by itself that is downtimed or does not answer, such as a master that was replaced: nothing that anybody

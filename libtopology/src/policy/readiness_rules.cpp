@@ -119,6 +119,48 @@ std::optional<Point> sync_binlog(const JudgedServer& server) {
                "SET GLOBAL sync_binlog = 1, and the same in the option file of every server");
 }
 
+std::optional<Point> crash_safety(const JudgedServer& server) {
+  const auto* const settings = server.settings;
+  if (settings == nullptr) {
+    return std::nullopt;
+  }
+  if (settings->keeps_position_in_file && !server.is_master() && !replicates_by_gtid(server.instance)) {
+    return point(Severity::weakens, Kind::crash_safety,
+                 "relay_log_info_repository is FILE: after a crash it may apply transactions twice",
+                 "set relay_log_info_repository=TABLE and relay_log_recovery=ON in its option file");
+  }
+  if (settings->flush_log_at_commit.value_or(1) == 1 || !server.if_unfit) {
+    return std::nullopt;
+  }
+  return point(server.is_master() ? Severity::weakens : Severity::note, Kind::crash_safety,
+               format("innodb_flush_log_at_trx_commit is {}: after a crash its tables may lack commits that its binary "
+                      "log has",
+                      *settings->flush_log_at_commit),
+               "SET GLOBAL innodb_flush_log_at_trx_commit = 1, and the same in its option file");
+}
+
+// MySQL Reference Manual, "CHANGE REPLICATION SOURCE TO Statement": the period does not follow a changed timeout.
+std::optional<Point> replication_timers(const JudgedServer& server) {
+  if (server.settings == nullptr || server.is_master()) {
+    return std::nullopt;
+  }
+  const auto timeout = server.settings->replica_net_timeout;
+  const auto is_too_rare = [timeout](std::chrono::milliseconds period) {
+    return period.count() == 0 || period >= timeout;
+  };
+  if (timeout.count() == 0 || std::ranges::none_of(server.settings->heartbeat_periods, is_too_rare)) {
+    return std::nullopt;
+  }
+  const bool new_words = !server.instance.version.is_mariadb() && server.instance.version.has_replica_words();
+  return point(
+      Severity::weakens, Kind::replication_timers,
+      format("it gets no heartbeat within {}_net_timeout ({} s), so it disconnects whenever its source is idle",
+             new_words ? "replica" : "slave", timeout.count()),
+      format("stop its replication, run CHANGE {}_HEARTBEAT_PERIOD = {}.{}, and start it again",
+             new_words ? "REPLICATION SOURCE TO SOURCE" : "MASTER TO MASTER", timeout.count() / 2,
+             timeout.count() % 2 * 5));
+}
+
 std::optional<Point> optional_grants(const JudgedServer& server) {
   if (server.settings == nullptr || server.settings->optional_grants.empty()) {
     return std::nullopt;
@@ -201,9 +243,9 @@ bool replicates_by_gtid(const Instance& replica) {
 
 std::vector<Point> judge_settings(const JudgedServer& server) {
   std::vector<Point> points;
-  for (const Rule rule :
-       {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas, semi_sync_timeout,
-        semi_sync_wait_no_replica, semi_sync_wait_point, sync_binlog, optional_grants}) {
+  for (const Rule rule : {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas,
+                          semi_sync_timeout, semi_sync_wait_no_replica, semi_sync_wait_point, sync_binlog, crash_safety,
+                          replication_timers, optional_grants}) {
     if (auto found = rule(server)) {
       found->instance = server.instance.key;
       points.push_back(*std::move(found));

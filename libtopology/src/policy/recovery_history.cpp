@@ -136,11 +136,10 @@ asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::
           {Blocker::Kind::running_recovery, format("recovery {} of this cluster is under way", recovery.uid), ""});
     } else if (recovery.blocks_next(now - recovery_block)) {
       const auto left = std::chrono::ceil<std::chrono::minutes>(recovery.ended_at + recovery_block - now).count();
-      blockers.push_back(
-          {Blocker::Kind::recent_recovery,
-           format("the cluster has been recovered a short time ago, and is not again for {} minutes", left),
-           format("orchestrator-client -c ack-cluster-recoveries -alias {} -r REASON",
-                  shell_word(recovery.cluster_alias))});
+      blockers.push_back({Blocker::Kind::recent_recovery,
+                          format("automatic recovery of this cluster is blocked for another {} minutes", left),
+                          format("orchestrator-client -c ack-cluster-recoveries -alias {} -r REASON",
+                                 shell_word(recovery.cluster_alias))});
       break;
     }
   }

@@ -10,6 +10,7 @@ target_sources(topology_supervisor PRIVATE
   live_steps.cpp
   lost_replicas.cpp
   marker_injection.cpp
+  master_inspection.cpp
   master_monitor.cpp
   memory_store.cpp
   planned_operations.cpp
@@ -20,11 +21,13 @@ target_sources(topology_supervisor PRIVATE
   recovery_terms.cpp
   refusal_check.cpp
   rejoin_options.cpp
+  repairs.cpp
   requests.cpp
   resumption.cpp
   server_settings.cpp
   stored_journal.cpp
   supervisor.cpp
-  takeover_record.cpp)
+  takeover_record.cpp
+  what_if.cpp)
 orchestrator_add_headers(topology supervisor supervisor.hpp supervisor/log.hpp supervisor/master_monitor.hpp
   supervisor/order.hpp supervisor/policy.hpp supervisor/ports.hpp supervisor/store.hpp)

@@ -23,9 +23,10 @@ using std::chrono::steady_clock;
 
 namespace {
 
-// A master that could not be opened is replaced at once when it dies.
+// A master that could not be made writable, or not be fenced, is replaced at once when it dies.
 std::string paced(const Finding& finding) {
-  return finding.cluster.id + (kind_of(finding) == RecoveredKind::read_only_master ? " read-only" : "");
+  const bool lives = kind_of(finding) == RecoveredKind::read_only_master || finding.facts.is_replaced_as_stuck;
+  return finding.cluster.id + (lives ? " alive" : "");
 }
 
 }  // namespace
@@ -44,9 +45,9 @@ ActiveRecoveries::ActiveRecoveries(asio::any_io_executor executor, const Supervi
       parts_(std::move(parts)),
       on_ended_(std::move(on_ended)),
 
-      deposed_masters_(
-          executor_, policy,
-          {parts_.store, parts_.discovery, [this](const ClusterId& cluster) { return is_busy(cluster); }, parts_.log}) {
+      deposed_masters_(executor_, policy,
+                       {parts_.store, parts_.discovery, [this](const ClusterId& cluster) { return is_busy(cluster); },
+                        parts_.log, parts_.is_operated}) {
   reconfigure();
 }
 
@@ -199,6 +200,7 @@ void ActiveRecoveries::begin(Finding finding) {
     pace_.begun(steady_clock::now(), evidence_for(finding));
   }
   RecoveryRun automatic;
+  automatic.order.may_live = finding.facts.is_replaced_as_stuck;
   spawn(run(shared_from_this(), nullptr, std::move(finding), std::move(automatic)));
 }
 
@@ -262,7 +264,7 @@ void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& re
     pace_.outdated(cluster, steady_clock::now());
   } else {
     pace_.failed(cluster, steady_clock::now());
-    if (kind_of(finding) != RecoveredKind::read_only_master) {  // those acknowledge themselves
+    if (cluster == finding.cluster.id) {  // the others only wait for their backoff
       backoffs_[cluster] = report.epoch == 0 ? std::string() : report.uid;
     }
   }

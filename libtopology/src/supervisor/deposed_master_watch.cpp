@@ -285,7 +285,8 @@ bool DeposedMasterWatch::follows_its_cluster(const std::vector<ReplicationChanne
 
 asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
   const bool is_wanted = context_->rejoins && master_.is_replaced && !master_.is_demoted && may_change();
-  if (!is_wanted || context_->is_recovering(master_.cluster_id) || steady_clock::now() < next_rejoin_) {
+  if (!is_wanted || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key) ||
+      steady_clock::now() < next_rejoin_) {
     co_return;
   }
   next_rejoin_ = steady_clock::now() + rejoin_interval;

@@ -25,6 +25,7 @@ struct FencingContext {
   Discovery& discovery;
   std::function<bool(const ClusterId&)> is_recovering;
   Log log;
+  std::function<bool(const InstanceKey&)> is_operated;  // by a planned operation, such as a rebuild
   recovery::RejoinOptions options{};
   bool rejoins = false;  // AutoRejoinDeposedMaster
   bool paused = false;   // recoveries are disabled for all clusters

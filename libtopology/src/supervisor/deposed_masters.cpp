@@ -33,8 +33,9 @@ std::chrono::milliseconds attempt_interval(std::size_t rank) {
 class DeposedMasters::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(const asio::any_io_executor& executor, const SupervisorPolicy& policy, Parts parts)
-      : context_(std::make_shared<FencingContext>(
-            FencingContext{executor, parts.store, parts.discovery, std::move(parts.is_recovering), parts.log})),
+      : context_(std::make_shared<FencingContext>(FencingContext{executor, parts.store, parts.discovery,
+                                                                 std::move(parts.is_recovering), parts.log,
+                                                                 std::move(parts.is_operated)})),
         timer_(executor) {
     reconfigure(policy);
   }
@@ -47,6 +48,15 @@ class DeposedMasters::Impl : public std::enable_shared_from_this<Impl> {
   void remove(const InstanceKey& key);
   [[nodiscard]] DeposedMasterWatch* find(const InstanceKey& key) const;
   [[nodiscard]] bool is_loaded() const noexcept { return loaded_; }
+  [[nodiscard]] std::unordered_set<InstanceKey> successors() const {
+    std::unordered_set<InstanceKey> keys;
+    for (const auto& watch : watches_) {
+      if (!watch->is_over() && watch->master().is_replaced) {
+        keys.insert(watch->master().successor);
+      }
+    }
+    return keys;
+  }
 
  private:
   using Watch = std::shared_ptr<DeposedMasterWatch>;
@@ -202,6 +212,10 @@ std::optional<InstanceKey> DeposedMasters::successor_of(const InstanceKey& insta
   const auto* const watch = impl_->find(instance);
   const bool is_deposed = watch != nullptr && watch->master().is_replaced && !watch->has_lost_address();
   return is_deposed ? std::optional(watch->master().successor) : std::nullopt;
+}
+
+std::unordered_set<InstanceKey> DeposedMasters::successors() const {
+  return impl_->successors();
 }
 
 bool DeposedMasters::may_contain(const InstanceKey& instance) const {

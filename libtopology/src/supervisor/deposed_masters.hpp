@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <unordered_set>
 #include <vector>
 
 #include "policy/deposed_master.hpp"
@@ -34,6 +35,7 @@ class DeposedMasters {
     Discovery& discovery;                                 // outlives stop()
     std::function<bool(const ClusterId&)> is_recovering;  // not called after stop()
     Log log;
+    std::function<bool(const InstanceKey&)> is_operated = [](const InstanceKey&) { return false; };  // likewise
   };
 
   DeposedMasters(const boost::asio::any_io_executor& executor, const SupervisorPolicy& policy, Parts parts);
@@ -54,6 +56,8 @@ class DeposedMasters {
   [[nodiscard]] const DeposedMaster* find(const InstanceKey& instance) const;
   // Who has taken its place; nothing unless it is kept from writing.
   [[nodiscard]] std::optional<InstanceKey> successor_of(const InstanceKey& instance) const;
+  // The successors of all that are kept from writing.
+  [[nodiscard]] std::unordered_set<InstanceKey> successors() const;
   // True also until it is known who was replaced.
   [[nodiscard]] bool may_contain(const InstanceKey& instance) const;
 

@@ -33,6 +33,7 @@ BOOST_DESCRIBE_STRUCT(UpdateRecovery, (), (recovery))
 BOOST_DESCRIBE_STRUCT(RecordRecoveryStep, (), (step))
 BOOST_DESCRIBE_STRUCT(AcknowledgeRecoveries, (), (scope, id, uid, key, cluster_id, at, by, comment))
 BOOST_DESCRIBE_STRUCT(SaveJournal, (), (uid, text))
+BOOST_DESCRIBE_STRUCT(SaveClusterRecord, (), (cluster_id, text))
 
 namespace {
 

@@ -181,4 +181,13 @@ Answer MemoryStore::perform(const SaveJournal& command) {
   return {};
 }
 
+Answer MemoryStore::perform(const SaveClusterRecord& command) {
+  if (command.text.empty()) {
+    cluster_records_.erase(command.cluster_id);
+  } else {
+    cluster_records_[command.cluster_id] = command.text;
+  }
+  return {};
+}
+
 }  // namespace topology::supervisor

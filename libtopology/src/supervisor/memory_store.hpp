@@ -21,6 +21,7 @@ class MemoryStore : public OperationStore, private StoreView {
   Result<std::vector<RecoveryStep>> steps(const std::string& recovery_uid) override;
   Result<bool> recoveries_disabled() override { return is_disabled_; }
   Result<std::map<std::string, std::string>> journals() override { return journals_; }
+  Result<std::map<std::string, std::string>> cluster_records() override { return cluster_records_; }
 
   Answer perform(const BeginDowntime& command);
   Answer perform(const EndDowntime& command);
@@ -31,6 +32,7 @@ class MemoryStore : public OperationStore, private StoreView {
   Answer perform(const RecordRecoveryStep& command);
   Answer perform(const AcknowledgeRecoveries& command);
   Answer perform(const SaveJournal& command);
+  Answer perform(const SaveClusterRecord& command);
   [[nodiscard]] Recovery* find(const std::string& uid);
 
   std::uint64_t index_ = 0;
@@ -39,6 +41,7 @@ class MemoryStore : public OperationStore, private StoreView {
   std::vector<Recovery> recoveries_;
   std::map<std::string, std::vector<RecoveryStep>> steps_;
   std::map<std::string, std::string> journals_;
+  std::map<std::string, std::string> cluster_records_;
   bool is_disabled_ = false;
 };
 

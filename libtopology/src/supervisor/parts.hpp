@@ -1,7 +1,7 @@
 // What the parts of a supervisor share.
 #pragma once
 
-#include "policy/failure_scope.hpp"
+#include "policy/readiness.hpp"
 #include "supervisor/log.hpp"
 #include "topology/discovery.hpp"
 #include "topology/supervisor/master_monitor.hpp"
@@ -23,6 +23,9 @@ struct RecoveryParts : SupervisorPorts {
   Log log;
   // Ends the planned operations in a cluster. True if a takeover had to be finished instead.
   std::function<boost::asio::awaitable<bool>(ClusterId)> preempt;
+  // A planned operation is changing the server.
+  std::function<bool(const InstanceKey&)> is_operated;
+  RepairPoints repair_points;
 };
 
 }  // namespace topology::supervisor

@@ -45,6 +45,7 @@ struct PlannedOperations::Job {
   std::shared_ptr<operations::Handle> handle = std::make_shared<operations::Handle>();
   steady_clock::time_point retry_at{};
   OperationResult result;
+  bool supersedes = false;    // interrupted operations on its servers, from its first change on
   bool has_returned = false;  // it changes no server any more
   bool has_ended = false;
   asio::steady_timer ended;
@@ -79,12 +80,61 @@ asio::awaitable<void> probe_again(Discovery& discovery, InstanceKey key) {
   [[maybe_unused]] const auto seen = co_await discovery.refresh(std::move(key));
 }
 
-asio::awaitable<Result<bool>> run_take_master_hooks(HookPort port, HookValues values) {
-  if (!port.has_commands(HookMoment::post_take_master)) {
+// Of a rebuild the server and its donor; of take-master the former master and the replica that took its place.
+HookValues operation_hook_values(const operations::Request& request, const Topology& topology) {
+  if (request.operation == "rebuild") {
+    return {.command = request.operation,
+            .failed = request.instance,
+            .successor = HookSuccessor{request.destination.value_or(InstanceKey())}};
+  }
+  const auto index = topology.find(request.instance);
+  const auto master = index ? topology.node(*index).master : std::nullopt;
+  return {.failed = master ? topology.node(*master).key() : InstanceKey(),
+          .successor = HookSuccessor{request.instance}};
+}
+
+// The successor of a takeover is bound to the master's place like that of a failover.
+void veto_other_places(recovery::Contender& contender, const InstanceAttributes& master,
+                       const recovery::ChoicePolicy& policy) {
+  const auto& own = contender.instance->attributes;
+  if (policy.prevent_cross_region && !master.region.empty() && own.region != master.region) {
+    contender.veto = format("it is not in region {}, and PreventCrossRegionMasterFailover is on", master.region);
+  } else if (policy.prevent_cross_data_center && !master.data_center.empty() && own.data_center != master.data_center) {
+    contender.veto =
+        format("it is not in data center {}, and PreventCrossDataCenterMasterFailover is on", master.data_center);
+  }
+}
+
+// A former master is copied from its successor, and a replica from its source.
+Result<void> choose_donor(operations::Request& request, const Topology& topology, const DeposedMaster* deposed) {
+  const auto index = topology.find(request.instance);
+  if (deposed != nullptr && deposed->is_replaced && !deposed->is_settled) {
+    auto rejoin = rejoin_request(topology, *deposed);
+    request.destination = request.destination.value_or(rejoin.new_master);
+    request.tls = std::move(rejoin.tls);
+  } else if (!index || !topology.node(*index).master || topology.node(*index).is_co_master) {
+    if (!request.force || !request.destination) {
+      return refused(format("{} is neither a replica nor a former master; name the donor with -d and add --force",
+                            request.instance));
+    }
+  } else if (!request.destination) {
+    request.destination = topology.node(*topology.node(*index).master).key();
+  }
+  request.siblings.clear();
+  if (const auto donor = topology.find(*request.destination)) {
+    for (const auto replica : topology.node(*donor).replicas) {
+      request.siblings.push_back(topology.node(replica).key());
+    }
+  }
+  return {};
+}
+
+asio::awaitable<Result<bool>> run_operation_hooks(HookPort port, HookMoment moment, HookValues values) {
+  if (!port.has_commands(moment)) {
     co_return false;
   }
   HookPort::Show unseen = [](const std::vector<RecoveryStep>&) {};
-  const auto outcome = co_await port.run(HookMoment::post_take_master, std::move(values), std::move(unseen));
+  const auto outcome = co_await port.run(moment, std::move(values), std::move(unseen));
   co_return outcome.failure.empty() ? Result<bool>(true) : Result<bool>(refused(outcome.failure));
 }
 
@@ -94,6 +144,7 @@ operations::Options PlannedOperations::options() const {
   auto options = tools_.policy.operations;
   options.resolve = [&discovery = tools_.parts.discovery](const InstanceKey& key) { return discovery.resolved(key); };
   options.unresolve = tools_.parts.unresolve;
+  options.rebuilds_by_hook = tools_.parts.hooks.has_commands(HookMoment::rebuild);
   options.describe = [this](recovery::Contender& contender) { renew(contender, tools_); };
   return options;
 }
@@ -109,8 +160,15 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return refused(format("{} is in maintenance by {}: {}; use end-maintenance or --force", request.instance,
                              maintenance->owner, maintenance->reason));
   }
+  if (const auto master = tools_.parts.discovery.observation(request.instance);
+      row->kind == operations::Kind::takeover && master && master->instance) {
+    options.describe = [this, instance = master->instance](recovery::Contender& contender) {
+      renew(contender, tools_);
+      veto_other_places(contender, instance->attributes, tools_.policy.choice);
+    };
+  }
   const bool opens = row->name == "set-writeable" && !request.force;
-  if (row->kind != operations::Kind::rejoin && !opens) {
+  if (row->kind != operations::Kind::rejoin && row->kind != operations::Kind::rebuild && !opens) {
     co_return Result<void>();
   }
   const auto masters = co_await tools_.parts.store.ask(read_deposed_masters);
@@ -118,6 +176,9 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return masters.error();
   }
   const auto found = std::ranges::find(*masters, request.instance, &DeposedMaster::key);
+  if (row->kind == operations::Kind::rebuild) {
+    co_return choose_donor(request, *view.topology, found == masters->end() ? nullptr : &*found);
+  }
   if (opens) {
     const bool is_fenced = found != masters->end() && !found->is_settled;
     const auto successor = is_fenced ? tools_.parts.discovery.observation(found->successor) : nullptr;
@@ -205,9 +266,14 @@ asio::awaitable<Result<void>> PlannedOperations::lock(Job& job) {
     co_await pause_for(5ms);
   }
   job.stage = Job::Stage::running;
+  job.supersedes = true;
   job.stored = {{job.locks.clusters.begin(), job.locks.clusters.end()}, stored_now(), {}};
-  // Undoing them later would undo this operation.
-  const auto others = jobs_;
+  co_return Result<void>();
+}
+
+// The job is about to change a server. Undoing an interrupted operation there later would undo this one.
+asio::awaitable<bool> PlannedOperations::may_act(Job& job) {
+  const auto others = std::exchange(job.supersedes, false) ? jobs_ : std::list<JobPtr>();
   for (const auto& other : others) {
     const auto is_taken = [&](const InstanceKey& key) { return job.locks.exclusive.contains(key); };
     if (other->stage == Job::Stage::interrupted && std::ranges::any_of(other->locks.exclusive, is_taken) &&
@@ -216,7 +282,8 @@ asio::awaitable<Result<void>> PlannedOperations::lock(Job& job) {
       co_await abandon(other, std::move(reason));
     }
   }
-  co_return Result<void>();
+  const bool allowed = co_await job.lease.may_act();
+  co_return allowed;
 }
 
 asio::awaitable<Result<void>> PlannedOperations::save(Job& job, std::string journal) {
@@ -244,15 +311,13 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   operations::Ports ports;
   ports.handle = job.handle;
   ports.save = [this, &job](std::string journal) { return save(job, std::move(journal)); };
-  ports.may_act = [&job] { return job.lease.may_act(); };
+  ports.may_act = [this, &job] { return may_act(job); };
   std::optional<TakeoverRecord> takeover;
   if (job.is_takeover()) {
     takeover.emplace(*active_, job.request, job.uid).connect(ports);
-  } else if (const auto index = topology->find(job.request.instance); index && topology->node(*index).master) {
-    HookValues values{.failed = topology->node(*topology->node(*index).master).key(),
-                      .successor = HookSuccessor{job.request.instance}};
-    ports.run_hooks = [port = tools_.parts.hooks, values](HookMoment, const operations::Report&) {
-      return run_take_master_hooks(port, values);
+  } else {
+    ports.run_hooks = [port = tools_.parts.hooks, topology, &job](HookMoment moment, const operations::Report&) {
+      return run_operation_hooks(port, moment, operation_hook_values(job.request, *topology));
     };
   }
   auto& report = job.result.report;
@@ -408,6 +473,12 @@ bool PlannedOperations::holds(const ClusterId& cluster) const {
   return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
     return job->locks.clusters.contains(cluster) &&
            (job->stage == Job::Stage::running || (job->stage == Job::Stage::interrupted && job->is_takeover()));
+  });
+}
+
+bool PlannedOperations::changes(const InstanceKey& server) const {
+  return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
+    return job->stage == Job::Stage::running && job->locks.exclusive.contains(server);
   });
 }
 

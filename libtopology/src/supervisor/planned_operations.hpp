@@ -25,6 +25,8 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   [[nodiscard]] bool is_loaded() const noexcept { return is_loaded_; }
   // An operation is changing the cluster, or a takeover there has not ended.
   [[nodiscard]] bool holds(const ClusterId& cluster) const;
+  // An operation that runs has the server to itself.
+  [[nodiscard]] bool changes(const InstanceKey& server) const;
   // See RecoveryParts::preempt.
   [[nodiscard]] boost::asio::awaitable<bool> preempt(ClusterId cluster);
   void stop() noexcept { is_stopped_ = true; }
@@ -40,6 +42,7 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   // Applies what the fence list and operators' maintenance say.
   [[nodiscard]] boost::asio::awaitable<Result<void>> check(operations::Request& request, operations::Options& options);
   [[nodiscard]] boost::asio::awaitable<Result<void>> lock(Job& job);
+  [[nodiscard]] boost::asio::awaitable<bool> may_act(Job& job);
   [[nodiscard]] boost::asio::awaitable<Result<void>> save(Job& job, std::string journal);
   Task execute(Job& job, operations::Options options);
   Task abandon(JobPtr job, std::string reason);

@@ -71,6 +71,11 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
     checked_.clear();
   }
 
+  [[nodiscard]] bool lacks_grants(const InstanceKey& server) const {
+    const auto found = settings_.find(server);
+    return found != settings_.end() && found->second && !found->second->may_promote;
+  }
+
   static asio::awaitable<Answer> readiness(std::shared_ptr<Impl> self, std::optional<ClusterId> cluster,
                                            Settings settings);
   static asio::awaitable<Answer> readiness_of_recovered_clusters(std::shared_ptr<Impl> self);
@@ -241,8 +246,8 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(
 
 std::vector<ClusterReadiness> ReadinessService::Impl::judge(const Picture& picture, const Decisions& decisions) const {
   const FleetView view{picture.topology, parts_.store.annotations(), std::chrono::system_clock::now()};
-  const ReadinessFacts facts{view,      policy_,       decisions.recoveries, decisions.recent_recoveries,
-                             settings_, state_server_, parts_.store_health()};
+  const ReadinessFacts facts{view,      policy_,       decisions.recoveries,  decisions.recent_recoveries,
+                             settings_, state_server_, parts_.store_health(), parts_.repair_points};
   std::vector<ClusterReadiness> found;
   for (const auto* cluster : picture.clusters) {
     found.push_back(readiness_of(*cluster, facts));
@@ -292,6 +297,10 @@ void ReadinessService::stop() {
 }
 void ReadinessService::reconfigure(const SupervisorPolicy& policy) {
   impl_->reconfigure(policy);
+}
+
+bool ReadinessService::lacks_grants(const InstanceKey& server) const {
+  return impl_->lacks_grants(server);
 }
 
 asio::awaitable<ReadinessService::Answer> ReadinessService::readiness(std::optional<ClusterId> cluster,

@@ -30,6 +30,9 @@ class ReadinessService {
   void stop();
   void reconfigure(const SupervisorPolicy& policy);
 
+  // When the server was last asked, the account could not have promoted it.
+  [[nodiscard]] bool lacks_grants(const InstanceKey& server) const;
+
   // See Supervisor.
   using Answer = Result<std::vector<ClusterReadiness>>;
   [[nodiscard]] boost::asio::awaitable<Answer> readiness(std::optional<ClusterId> cluster, SettingsAge settings);

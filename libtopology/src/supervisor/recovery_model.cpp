@@ -6,7 +6,6 @@
 #include "policy/planning.hpp"
 #include "policy/recovered_kind.hpp"
 #include "topology/mysql/server_control.hpp"
-#include "topology/mysql/server_model.hpp"
 
 namespace topology::supervisor {
 
@@ -38,13 +37,10 @@ class ModelPorts final : public recovery::Journal,
 
 }  // namespace
 
-asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding finding, RecoveryOrder order) {
-  const auto view = tools.parts.view();
-  const auto& detector = tools.parts.monitor.detector();
-  const FailureDetails details{finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key)};
-  const auto model = std::make_shared<mysql::ServerModel>();
+asio::awaitable<RecoveryPlan> run_on_model(const FleetView& view, const FailureDetails& details, RecoveryOrder order,
+                                           std::shared_ptr<mysql::ServerModel> model) {
   RecoveryPlan plan;
-  auto options = tools.policy.recovery;
+  auto options = details.settings.recovery;
   options.apply_timeout = std::chrono::milliseconds(500);  // in the model, what has not happened at once never will
   options.connect_options = [&plan, model, real = options.connect_options](const InstanceKey& key) {
     auto connect = real(key);
@@ -54,18 +50,6 @@ asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding find
     };
     return connect;
   };
-
-  const auto failed = tools.parts.discovery.observation(finding.key);
-  if (!failed || !failed->check.last_check_valid) {
-    model->servers[finding.key].is_dead = true;
-  } else if (!order.may_live && kind_of(finding) != RecoveredKind::read_only_master) {
-    model->assumed_dead.insert(finding.key);
-    const auto executor = co_await asio::this_coro::executor;
-    auto connect = options.connect_options(finding.key);
-    const auto deadline = std::chrono::steady_clock::now() + options.connect_timeout;
-    [[maybe_unused]] const auto read = co_await mysql::ServerControl::connect(executor, std::move(connect), deadline);
-  }
-
   ModelPorts none;
   const recovery::Ports ports{none, none, none, none};
   const RecoveryRun run{.order = order};
@@ -74,8 +58,28 @@ asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding find
   if (plan.report.choice.verdicts.empty()) {  // an intermediate master has no successor to choose
     plan.report.choice = planned_choice(view, details, order);
   }
-  plan.tree = operations::modeled_tree(*view.topology, finding.key, *model);
-  plan.finding = finding;
+  plan.tree = operations::modeled_tree(*view.topology, details.finding.key, *model);
+  plan.finding = details.finding;
+  co_return plan;
+}
+
+asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding finding, RecoveryOrder order) {
+  const auto view = tools.parts.view();
+  const auto& detector = tools.parts.monitor.detector();
+  const FailureDetails details{finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key)};
+  const auto model = std::make_shared<mysql::ServerModel>();
+  const auto failed = tools.parts.discovery.observation(finding.key);
+  if (!failed || !failed->check.last_check_valid) {
+    model->servers[finding.key].is_dead = true;
+  } else if (!order.may_live && kind_of(finding) != RecoveredKind::read_only_master) {
+    model->assumed_dead.insert(finding.key);
+    const auto executor = co_await asio::this_coro::executor;
+    auto connect = tools.policy.recovery.connect_options(finding.key);
+    connect.model = model;
+    const auto deadline = std::chrono::steady_clock::now() + tools.policy.recovery.connect_timeout;
+    [[maybe_unused]] const auto read = co_await mysql::ServerControl::connect(executor, std::move(connect), deadline);
+  }
+  auto plan = co_await run_on_model(view, details, std::move(order), model);
   co_return plan;
 }
 

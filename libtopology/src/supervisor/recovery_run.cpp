@@ -95,7 +95,8 @@ std::unique_ptr<recovery::Witness> witness_for(const Finding& finding, const Rec
                                                const RecoveryTools& tools, const recovery::RecoveryOptions& options) {
   auto& detector = tools.parts.monitor.detector();
   if (may_live(run)) {
-    return std::make_unique<StatedWitness>("an operator says so", detector, finding.key);
+    const auto* const reason = run.order.is_automatic() ? "it cannot commit" : "an operator says so";
+    return std::make_unique<StatedWitness>(reason, detector, finding.key);
   }
   if (finding.code == AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead) {
     return std::make_unique<StatedWitness>("it answers, but none of its replicas can connect to it", detector,
@@ -120,21 +121,24 @@ void resume(Failure& failure, const std::vector<recovery::JournalEntry>& journal
   }
 }
 
+void log_step(const Log& log, const Finding& finding, const std::string& uid, const recovery::StepReport& step) {
+  const auto instance = step.instance.hostname.empty() ? std::string() : step.instance.to_string() + ": ";
+  log.write(step.failed ? LogLevel::warning : LogLevel::info,
+            {.cluster = finding.cluster.alias, .instance = finding.key.to_string(), .recovery_uid = uid},
+            format("recovery of cluster {}: {}, {}: {}{}", finding.cluster.alias,
+                   milliseconds_text(step.begun_after + step.lasted), to_string(step.step), instance, step.message));
+}
+
 void log_report(const Log& log, const Finding& finding, const RecoveryReport& report) {
   const LogFields about{
       .cluster = finding.cluster.alias, .instance = finding.key.to_string(), .recovery_uid = report.uid};
-  for (const auto& step : report.steps) {
-    const auto instance = step.instance.hostname.empty() ? std::string() : step.instance.to_string() + ": ";
-    log.write(step.failed ? LogLevel::warning : LogLevel::info, about,
-              format("recovery of cluster {}: {}, {}: {}{}", finding.cluster.alias,
-                     milliseconds_text(step.begun_after + step.lasted), to_string(step.step), instance, step.message));
-  }
   if (report.successful() && kind_of(finding) == RecoveredKind::read_only_master) {
     log.info(about, "recovery of cluster {}: {} takes writes again", finding.cluster.alias, finding.key.to_string());
   } else if (report.successful()) {
-    log.info(about, "recovery of cluster {}: {} has taken the place of {}{}", finding.cluster.alias,
-             report.successor->to_string(), finding.key.to_string(),
-             report.errors.empty() ? "" : ", with errors: " + join(report.errors, "; "));
+    log.write(report.errors.empty() ? LogLevel::info : LogLevel::warning, about,
+              format("recovery of cluster {}: {} has taken the place of {}{}", finding.cluster.alias,
+                     report.successor->to_string(), finding.key.to_string(),
+                     report.errors.empty() ? "" : ", with errors: " + join(report.errors, "; ")));
     if (report.certificate) {
       log.info(about, "recovery of cluster {}: {}", finding.cluster.alias,
                certificate_text(certificate_at(*report.certificate, std::chrono::system_clock::now())));
@@ -200,6 +204,9 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   options.on_promoted = [&run, &journal](const RecoveryReport& report) { tell_deposed(run, journal, report); };
   const auto witness = witness_for(finding, run, tools, options);
   recovery::Ports ports{journal, publication, hooks, *witness, &live->progress()};
+  live->progress().on_outcome = [log = tools.parts.log, finding, uid](const recovery::StepReport& step) {
+    log_step(log, finding, uid, step);
+  };
 
   auto report = co_await carry_out(view, details, run, uid, options, ports);
   if (report.epoch == 0 && report.end == RecoveryEnd::refused) {

@@ -59,7 +59,11 @@ Result<Finding> Supervisor::Impl::failure_at(const InstanceKey& key, bool may_li
     presume_dead(*found);
   }
   if (!can_recover(*found)) {
-    return make_error(Errc::invalid_argument, format("nothing to recover: {} is {}", key, to_string(found->code)));
+    const bool is_well = found->code == AnalysisCode::no_problem;
+    return make_error(Errc::invalid_argument,
+                      format("nothing to recover: {}: {}", key,
+                             is_well ? "it has not failed; to replace a live master use graceful-master-takeover"
+                                     : info(found->code).description));
   }
   return std::move(*found);
 }
@@ -73,6 +77,7 @@ asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::Impl::recover(std:
   if (const auto reason = self->reason_to_stay_read_only(*finding); !reason.empty()) {
     co_return make_error(Errc::canceled, reason);
   }
+  order.may_live = order.may_live || finding->facts.is_replaced_as_stuck;
   if (order.is_automatic()) {
     order.command = "recover";
   }
@@ -87,6 +92,7 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Imp
   }
   const auto held = self->parts_.hold();
   const auto recoveries = co_await self->global_recoveries();
+  order.may_live = order.may_live || failure->facts.is_replaced_as_stuck;
   auto plan = co_await recover_on_model(self->active_->tools(), *failure, std::move(order));
   plan.obstacles = self->obstacles(plan.finding, recoveries);
 
@@ -136,6 +142,10 @@ bool Supervisor::is_replaced(const InstanceKey& instance) const {
   return impl_->active_->replaced().contains(instance);
 }
 
+std::optional<InstanceKey> Supervisor::successor_of(const InstanceKey& instance) const {
+  return impl_->active_->deposed().successor_of(instance);
+}
+
 std::vector<RecoveryStep> Supervisor::live_steps() const {
   return impl_->active_->live_steps().all();
 }
@@ -169,12 +179,16 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::explain(ClusterId cluster) {
   return as_hypothetical(Impl::plan(impl_, std::move(*master), {}));
 }
 
+asio::awaitable<std::vector<WhatIf>> Supervisor::what_if(std::set<InstanceKey> dead) {
+  return Impl::what_if(impl_, std::move(dead));
+}
+
 asio::awaitable<OperationResult> Supervisor::run(operations::Request request) {
-  return impl_->operations_->run(std::move(request));
+  return impl_->repairs_->run(std::move(request));
 }
 
 asio::awaitable<OperationResult> Supervisor::dry_run(operations::Request request) {
-  return impl_->operations_->dry_run(std::move(request));
+  return impl_->operations_->dry_run(impl_->repairs_->completed(std::move(request)));
 }
 
 asio::awaitable<Supervisor::Readiness> Supervisor::readiness(std::optional<ClusterId> cluster, SettingsAge settings) {

@@ -65,6 +65,9 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
   auto evidence = evidence_of(now);
   evidence.judgements = parts_.monitor.judgements();
   evidence.stale_coordinates = stale_coordinates_;
+  evidence.commit_stalls = inspection_->commit_stalls();
+  evidence.successors = active_->deposed().successors();
+  evidence.lowered_semi_sync = repairs_->lowered_semi_sync();
   auto policy = policy_.analysis;
   policy.include_no_problem = healthy == Healthy::included;
   return analyze(*now.topology, evidence, policy);
@@ -83,6 +86,10 @@ void Supervisor::Impl::prepare() {
         std::array<std::shared_ptr<const void>, 2>{outer(), weak.lock()});
   };
   parts_.preempt = [this](ClusterId cluster) { return operations_->preempt(std::move(cluster)); };
+  parts_.is_operated = [this](const InstanceKey& server) { return operations_->changes(server); };
+  parts_.repair_points = [this](const Cluster& cluster, const FleetView& view) {
+    return repairs_->points(cluster, view);
+  };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
   readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);
@@ -90,6 +97,8 @@ void Supervisor::Impl::prepare() {
     return !active_->knows_history() || active_->is_busy(cluster) || operations_->holds(cluster);
   };
   markers_ = std::make_shared<MarkerInjection>(executor_, active_, is_busy);
+  inspection_ = std::make_shared<MasterInspection>(executor_, active_->tools(), wake_);
+  repairs_ = std::make_shared<Repairs>(executor_, active_, operations_, inspection_);
   lost_replicas_ = std::make_shared<LostReplicas>(executor_, policy_, parts_, is_busy);
 }
 
@@ -142,6 +151,7 @@ void Supervisor::Impl::look() {
     watched_ = now.topology;
     parts_.monitor.watch(masters_to_watch(*watched_, policy_));
   }
+  inspection_->watch(*now.topology);
   active_->look_at_roles(*now.topology);
   lost_replicas_->look_at(now);
   auto found = found_again(now, active_->replaced());
@@ -155,6 +165,7 @@ void Supervisor::Impl::look() {
   if (active_->knows_history()) {
     reconnect_all_replicas();
     markers_->look_at(*now.topology);
+    repairs_->check_soon();
     look_at_findings(*now.topology);
   }
 }
@@ -220,7 +231,7 @@ bool Supervisor::Impl::is_confirmed(const Finding& finding) {
   const bool is_cut_off = finding.code == AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead;
   const bool is_read_only = kind_of(finding) == RecoveredKind::read_only_master;
   if (!is_cut_off && !is_read_only) {
-    return parts_.monitor.is_dead(finding.key);
+    return finding.facts.is_replaced_as_stuck || parts_.monitor.is_dead(finding.key);
   }
   if (is_read_only && active_->is_new_master(finding.key)) {
     return false;  // it has been opened, and the picture is older
@@ -346,6 +357,8 @@ void Supervisor::Impl::stop() {
   timer_.cancel();
   readiness_->stop();
   operations_->stop();
+  repairs_->stop();
+  inspection_->stop();
   if (started_) {
     parts_.monitor.follow();
   }

@@ -11,6 +11,7 @@
 #include "supervisor/marker_injection.hpp"
 #include "supervisor/planned_operations.hpp"
 #include "supervisor/readiness_service.hpp"
+#include "supervisor/repairs.hpp"
 #include "topology/supervisor.hpp"
 
 namespace topology::supervisor {
@@ -34,6 +35,8 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
                                                                           InstanceKey failed, RecoveryOrder order);
   static boost::asio::awaitable<Result<RecoveryPlan>> plan(std::shared_ptr<Impl> self, Result<Finding> failure,
                                                            RecoveryOrder order);
+  // what_if.cpp
+  static boost::asio::awaitable<std::vector<WhatIf>> what_if(std::shared_ptr<Impl> self, std::set<InstanceKey> dead);
 
  private:
   friend class Supervisor;
@@ -65,6 +68,8 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<LostReplicas> lost_replicas_;
   std::shared_ptr<PlannedOperations> operations_;
   std::shared_ptr<MarkerInjection> markers_;
+  std::shared_ptr<MasterInspection> inspection_;
+  std::shared_ptr<Repairs> repairs_;
   std::unique_ptr<ReadinessService> readiness_;
   std::shared_ptr<const Topology> watched_;        // the picture that the monitor got last
   std::set<InstanceKey> considered_;               // failures that are being responded to

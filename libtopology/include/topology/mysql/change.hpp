@@ -57,6 +57,8 @@ struct SourceChangeView {
 struct SemiSyncSource {
   bool enabled = false;
   std::uint32_t wait_for_replica_count = 0;  // MySQL only; MariaDB always waits for one
+  std::chrono::milliseconds timeout{0};      // 0 leaves it as it is
+  std::string wait_point{};                  // AFTER_SYNC or AFTER_COMMIT; "" leaves it as it is
 };
 
 struct SemiSyncReplica {
@@ -125,6 +127,8 @@ struct ScheduledEvent {
   std::string schema;
   std::string name;
   std::string definer;  // "user@host"
+
+  friend bool operator==(const ScheduledEvent&, const ScheduledEvent&) = default;
 };
 
 // An event that is not enabled is disabled as on a replica. It keeps its definer.
@@ -159,10 +163,17 @@ struct WriteMarker {
   std::string name;
 };
 
+// MySQL: replaces all data with the donor's by CLONE INSTANCE. The server then restarts, or shuts down if no
+// supervising process would restart it.
+struct CloneFrom {
+  InstanceKey donor;
+  Credentials credentials;
+};
+
 using Change = std::variant<StartThreads, StopThreads, ApplyUntil, SourceChange, ForgetSource, SetDelay,
                             SkipTransaction, SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica,
                             EndSession, EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler,
-                            FlushLogs, PurgeLogs, InjectEmpty, ResetGtids, WriteMarker>;
+                            FlushLogs, PurgeLogs, InjectEmpty, ResetGtids, WriteMarker, CloneFrom>;
 using Changes = std::vector<Change>;
 
 // The functions below are pure.

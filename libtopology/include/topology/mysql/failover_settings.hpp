@@ -1,6 +1,7 @@
 // Settings of one server that decide how a failover of its cluster ends, beside those that every probe measures.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -32,7 +33,11 @@ struct FailoverSettings {
   std::optional<std::uint64_t> sync_binlog{};
   // read_only_after_restart comes from SET PERSIST, which overrides the option file.
   bool is_read_only_persisted = false;
-  std::vector<OptionalGrant> optional_grants{};  // that the account lacks
+  std::vector<OptionalGrant> optional_grants{};        // that the account lacks
+  std::optional<std::uint64_t> flush_log_at_commit{};  // innodb_flush_log_at_trx_commit
+  bool keeps_position_in_file = false;                 // MySQL: relay_log_info_repository = FILE
+  std::chrono::seconds replica_net_timeout{0};
+  std::vector<std::chrono::milliseconds> heartbeat_periods{};  // of its channels; 0 is none
 
   friend bool operator==(const FailoverSettings&, const FailoverSettings&) = default;
 };

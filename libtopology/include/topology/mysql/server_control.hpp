@@ -27,6 +27,11 @@ namespace topology::mysql {
 
 class ControlBackend;
 
+struct WaitingCommit {
+  std::uint64_t session = 0;
+  bool lacks_space = false;  // MariaDB says that the disk is full; MySQL does not tell
+};
+
 // One session for changes, apart from the probe's: the limits of that one (max_statement_time, lock_wait_timeout) do
 // not apply here. Statements follow the server's version; nothing is decided from the text of a server's message.
 //
@@ -132,6 +137,8 @@ class ServerControl {
   [[nodiscard]] boost::asio::awaitable<Result<bool>> uses_xa(Deadline deadline);
   // Errc::access_denied without the EVENT privilege, with which a server would show none and no error.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<ScheduledEvent>>> read_enabled_events(Deadline deadline);
+  // Sessions that are in a commit and have run for a second or more. Those that wait for a lock are not among them.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<WaitingCommit>>> read_waiting_commits(Deadline deadline);
   // Oldest first.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> read_binary_logs(Deadline deadline);
   // MariaDB holds up commits while it answers, so ask for some thousands at a time.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "topology/binlog_coordinates.hpp"
+#include "topology/mysql/change.hpp"
 #include "topology/recovery/report.hpp"
 #include "topology/server_identity.hpp"
 
@@ -33,6 +34,8 @@ struct Request {
   // Of a rejoin, which Supervisor fills in: see recovery::RejoinRequest.
   std::vector<InstanceKey> siblings;
   std::optional<ReplicationTls> tls;
+  // Of a repair, which Supervisor fills in: what the server needs, given its state just before.
+  std::function<mysql::Changes(const ServerState&)> repair;
 };
 
 enum class End {

@@ -26,6 +26,8 @@ struct Options : recovery::RejoinOptions {
   bool use_super_read_only = false;                // for set-read-only
   std::size_t max_parallel_moves = 32;             // MaxConcurrentReplicaOperations
   recovery::PseudoGtid pseudo_gtid{};
+  bool rebuilds_by_hook = false;                       // RebuildProcesses is set; else MySQL's CLONE is used
+  std::chrono::milliseconds restart_timeout{300'000};  // for a rebuilt server to answer again
   // From the name that a replica has for its source to the name in the topology, and back.
   std::function<InstanceKey(const InstanceKey&)> resolve = std::identity();
   std::function<InstanceKey(const InstanceKey&)> unresolve = std::identity();

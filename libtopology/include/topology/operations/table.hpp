@@ -48,7 +48,9 @@ enum class Kind {
   last_marker,
   last_relay_event,
   find_event,
-  correlate
+  correlate,
+  repair,
+  rebuild
 };
 
 // What distinguishes the rows of one kind: a switch, or the method of a move.
@@ -111,6 +113,10 @@ inline constexpr std::array table{
                  "The same; chooses the replica unless -d is given, and starts the old master's replication"},
     OperationRow{"rejoin", "", Kind::rejoin, Variant::plain, Given::none, Given::none, Value::none, Scope::instance, Answer::source_key, "{} replicates from {}",
                  "Make a former master a replica of the current one, unless it has transactions of its own"},
+    OperationRow{"rebuild", "", Kind::rebuild, Variant::plain, Given::optional, Given::none, Value::none, Scope::instance, Answer::source_key, "{} was rebuilt from {} and replicates from it",
+                 "Replace a server's data with a copy of its master (or -d); lists the transactions that this would destroy"},
+    OperationRow{"repair", "", Kind::repair, Variant::plain, Given::none, Given::none, Value::none, Scope::instance, Answer::instance, "Repaired {}",
+                 "Apply the repairs that failover-readiness names for a server"},
     OperationRow{"relocate", "relocate-below", Kind::move, Variant::plain, Given::required, Given::none, Value::none, Scope::instance, Answer::moved, "Instance {} relocated below {}",
                  "Move a replica below another server (-d) by the best available method"},
     OperationRow{"relocate-replicas", "", Kind::move_replicas, Variant::plain, Given::required, Given::none, Value::none, Scope::replicas, Answer::instances, "Relocated the replicas of {} below {}",

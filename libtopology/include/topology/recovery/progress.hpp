@@ -1,6 +1,7 @@
 // How far a recovery has come, for whoever shows it before its report is there.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -23,6 +24,9 @@ class Progress {
   [[nodiscard]] std::vector<StepReport> running() const;
   // RecoveryReport::steps so far.
   [[nodiscard]] const std::vector<StepReport>& outcomes() const noexcept { return outcomes_; }
+
+  // Called as each step ends. May be empty; must not block.
+  std::function<void(const StepReport&)> on_outcome;
 
  private:
   std::vector<std::weak_ptr<const StepReport>> begun_;

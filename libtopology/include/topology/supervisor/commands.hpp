@@ -72,9 +72,15 @@ struct SaveJournal {
   std::string text{};
 };
 
+// Replaces what is remembered of a cluster's settings; an empty text deletes it.
+struct SaveClusterRecord {
+  std::string cluster_id{};
+  std::string text{};
+};
+
 // Stored by number in LocalStore: only append.
 using Command = std::variant<BeginDowntime, EndDowntime, SwitchRecoveries, RegisterDetection, ClaimRecovery,
-                             UpdateRecovery, RecordRecoveryStep, AcknowledgeRecoveries, SaveJournal>;
+                             UpdateRecovery, RecordRecoveryStep, AcknowledgeRecoveries, SaveJournal, SaveClusterRecord>;
 
 // Encoded as these numbers; never renumber.
 enum class Outcome : std::uint8_t {

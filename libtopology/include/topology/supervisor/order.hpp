@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "topology/cluster_info.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/operations/request.hpp"
 
@@ -31,6 +32,21 @@ struct RunningOperation {
 struct OperationResult {
   operations::Report report;
   std::string recovery_uid;  // under which a takeover is recorded
+};
+
+// What the death of some servers would do to one cluster.
+struct WhatIf {
+  ClusterInfo cluster{};
+  std::vector<InstanceKey> dead{};  // of this cluster
+  InstanceKey master{};
+  std::optional<InstanceKey> successor{};  // nothing when the master survives, or is not replaced
+  // The best that the recovery of the master could certify.
+  std::optional<recovery::CertificateVerdict> verdict{};
+  std::vector<InstanceKey> lost_replicas{};  // that would live and replicate from nobody
+  std::vector<std::string> obstacles{};      // why the cluster would take no writes without an operator
+  std::vector<std::string> warnings{};
+
+  [[nodiscard]] bool survives() const noexcept { return obstacles.empty(); }
 };
 
 }  // namespace topology::supervisor

@@ -33,6 +33,8 @@ struct SupervisorPolicy {
   std::function<std::chrono::milliseconds(const Cluster&)> patience = [](const Cluster&) {
     return std::chrono::milliseconds(0);
   };
+  // Clusters in which writable replicas and receivers that gave up are repaired (RepairDriftClusterFilters).
+  std::function<bool(const Cluster&)> repairs_drift = [](const Cluster&) { return false; };
 
   std::chrono::seconds recovery_block{3600};  // no second automatic recovery within it (RecoveryPeriodBlockSeconds)
   std::chrono::minutes lost_instances_downtime{0};  // 0: a year
@@ -40,6 +42,8 @@ struct SupervisorPolicy {
   std::optional<std::int64_t> max_automatic_recoveries;
   std::chrono::seconds max_automatic_recoveries_period{60};
   bool auto_rejoin_deposed_master = false;
+  bool restores_settings = true;  // semi-sync and events, after a recovery or restart (RestoreSettingsAfterRecovery)
+  bool recovers_locked_semi_sync_master = false;  // RecoverLockedSemiSyncMaster
   bool detection_hooks_can_veto = false;
   bool co_master_must_promote_other_co_master = true;
   bool injects_pseudo_gtid = false;  // AutoPseudoGTID

@@ -38,6 +38,9 @@ struct SupervisorEvents {
   std::function<void(const Finding&)> on_recovery_begun = [](const auto&) {};
   std::function<void(const Finding&, const recovery::RecoveryReport&, bool is_automatic)> on_recovery_ended =
       [](const auto&, const auto&, bool) {};
+  // An automatic repair has changed the server, or has failed to. For the audit.
+  std::function<void(const ClusterInfo&, const InstanceKey&, const std::string& message)> on_repair =
+      [](const auto&, const auto&, const auto&) {};
 };
 
 // Only the store is required.

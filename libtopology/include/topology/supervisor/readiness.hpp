@@ -63,14 +63,20 @@ struct ReadinessPoint {
     semi_sync_wait_no_replica,
     semi_sync_wait_point,
     unreachable,
-    cannot_follow,    // the replica could not replicate from the successor
-    outside_source,   // the master replicates from a server outside the cluster
-    sync_binlog,      // not 1
-    optional_grants,  // privileges that would improve a failover
-    state_on_master,  // the orchestrator's own state is stored on the master
-    old_master,       // the master has already been replaced
-    store,            // a key-value store cannot be reached
-    hook,             // a hook command cannot be run
+    cannot_follow,      // the replica could not replicate from the successor
+    outside_source,     // the master replicates from a server outside the cluster
+    sync_binlog,        // not 1
+    optional_grants,    // privileges that would improve a failover
+    state_on_master,    // the orchestrator's own state is stored on the master
+    old_master,         // the master has already been replaced
+    store,              // a key-value store cannot be reached
+    hook,               // a hook command cannot be run
+    semi_sync_lowered,  // by a recovery or a restart
+    events,             // scheduled events of the old master do not run on this one
+    writable_replica,
+    receiver_gave_up,
+    replication_timers,  // the heartbeat period is not below the network timeout
+    crash_safety,        // a crash would lose commits or the replication position
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

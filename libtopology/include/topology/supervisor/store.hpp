@@ -26,6 +26,8 @@ class StoreView {
   [[nodiscard]] virtual Result<bool> recoveries_disabled() = 0;
   // Of the planned operations that have not ended, by uid.
   [[nodiscard]] virtual Result<std::map<std::string, std::string>> journals() = 0;
+  // The texts of SaveClusterRecord, by cluster id.
+  [[nodiscard]] virtual Result<std::map<std::string, std::string>> cluster_records() = 0;
 };
 
 // Called on the supervisor's executor. A store that several programs share lets one of them lead at a time.

@@ -14,6 +14,9 @@ Progress::Running Progress::begin(StepReport step) {
 
 void Progress::add_outcome(StepReport step) {
   outcomes_.push_back(std::move(step));
+  if (on_outcome) {
+    on_outcome(outcomes_.back());
+  }
 }
 
 std::vector<StepReport> Progress::running() const {

@@ -4,6 +4,7 @@ target_sources(topology_recovery PRIVATE
   extra_transactions.cpp
   fence.cpp
   lost_replica.cpp
+  rebuild.cpp
   rejoin.cpp)
 target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/fence.hpp"

@@ -33,9 +33,7 @@ class Closing {
   asio::awaitable<Result<void>> run(bool is_semi_sync_source) {
     std::vector<asio::awaitable<void>> tasks;
     tasks.push_back(close());
-    if (is_semi_sync_source) {
-      tasks.push_back(release_commits());
-    }
+    tasks.push_back(release_commits(is_semi_sync_source));
     co_await run_all(std::move(tasks));
     co_return *closed_;
   }
@@ -59,7 +57,8 @@ class Closing {
     }
   }
 
-  asio::awaitable<void> release_commits() {
+  // Ending a session also releases its commit from waiting for disk space (tried on MariaDB 10.11; MySQL 8.4 aborts).
+  asio::awaitable<void> release_commits(bool is_semi_sync_source) {
     const auto patience_ends = steady_clock::now() + options_.commit_patience;
     co_await wait_until(patience_ends);
     if (closed_) {
@@ -78,7 +77,7 @@ class Closing {
     if (!ended) {
       busy = co_await helper.busy_client_sessions(end);
     }
-    if (!busy || !busy->empty() || closed_) {
+    if (!is_semi_sync_source || !busy || !busy->empty() || closed_) {
       co_return;
     }
     mysql::SemiSyncSource role;

@@ -5,6 +5,7 @@
 #include "operations/accounts.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
+#include "operations/rejoin/attachment.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/recovery/fence.hpp"
@@ -14,6 +15,37 @@ namespace topology::operations {
 namespace {
 
 using mysql::ServerControl;
+
+// The first that answers and replicates from the new master; null when there is none.
+boost::asio::awaitable<Server*> find_sibling(Operation& operation, const Server& new_master) {
+  constexpr std::size_t most_siblings = 3;
+  const auto& siblings = operation.request.siblings;
+  for (std::size_t at = 0; at < std::min(siblings.size(), most_siblings); ++at) {
+    auto& sibling = operation.server(siblings[at]);
+    const auto read = co_await sibling.read();
+    if (read && recovery::channel_from(sibling.state, new_master.state) != nullptr) {
+      co_return &sibling;
+    }
+  }
+  co_return nullptr;
+}
+
+// A replica that is still a semi-sync source would wait for an acknowledgement of all that it applies, and events with
+// a privileged definer write despite MariaDB's read_only (both tried on 10.11).
+Changes replica_role(const ServerState& old_master, const ServerState& new_master, const Server* sibling) {
+  Changes changes;
+  if (old_master.version.is_mariadb() && old_master.event_scheduler) {
+    changes.emplace_back(mysql::SetEventScheduler{false});
+  }
+  if (old_master.semi_sync.available) {
+    changes.emplace_back(mysql::SemiSyncReplica{sibling != nullptr ? sibling->state.semi_sync.replica_enabled
+                                                                   : new_master.semi_sync.master_enabled});
+    changes.emplace_back(mysql::SemiSyncSource());
+  }
+  return changes;
+}
+
+}  // namespace
 
 // The new master last: what it writes meanwhile would look like a loss otherwise. A MariaDB server that was made from a
 // backup names what it began with only in gtid_slave_pos.
@@ -47,36 +79,30 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
   co_return refusal("{}", recovery::describe_extra(old_master.state, new_master.state, extra));
 }
 
-// The first that answers and replicates from the new master; null when there is none.
-boost::asio::awaitable<Server*> find_sibling(Operation& operation, const Server& new_master) {
-  constexpr std::size_t most_siblings = 3;
-  const auto& siblings = operation.request.siblings;
-  for (std::size_t at = 0; at < std::min(siblings.size(), most_siblings); ++at) {
-    auto& sibling = operation.server(siblings[at]);
-    const auto read = co_await sibling.read();
-    if (read && recovery::channel_from(sibling.state, new_master.state) != nullptr) {
-      co_return &sibling;
-    }
+boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation, Server& server, Server& master) {
+  auto* const sibling = co_await find_sibling(operation, master);
+  auto change = source_change(
+      operation, sibling == nullptr ? "" : recovery::channel_from(sibling->state, master.state)->name, master);
+  change.positioning = mysql::Positioning::former_primary;
+  change.tls = operation.request.tls;
+  const auto found = co_await find_account(operation, server, master, sibling, change);
+  if (!found) {
+    co_return found.error();
   }
-  co_return nullptr;
+  co_return Attachment{std::move(change), sibling};
 }
 
-// A replica that is still a semi-sync source would wait for an acknowledgement of all that it applies, and events with
-// a privileged definer write despite MariaDB's read_only (both tried on 10.11).
-Changes replica_role(const ServerState& old_master, const ServerState& new_master, const Server* sibling) {
-  Changes changes;
-  if (old_master.version.is_mariadb() && old_master.event_scheduler) {
-    changes.emplace_back(mysql::SetEventScheduler{false});
+Done attach(Operation& operation, Server& server, const Server& master, Attachment attachment) {
+  const auto channel = attachment.change.channel;
+  auto changes = replica_role(server.state, master.state, attachment.sibling);
+  changes.emplace_back(std::move(attachment.change));
+  changes.emplace_back(mysql::StartThreads{channel});
+  auto done = co_await operation.commit(server, std::move(changes));
+  if (done) {
+    done = co_await verify_receiving(operation, server, channel);
   }
-  if (old_master.semi_sync.available) {
-    changes.emplace_back(mysql::SemiSyncReplica{sibling != nullptr ? sibling->state.semi_sync.replica_enabled
-                                                                   : new_master.semi_sync.master_enabled});
-    changes.emplace_back(mysql::SemiSyncSource());
-  }
-  return changes;
+  co_return done;
 }
-
-}  // namespace
 
 Done rejoin(Operation& operation, Server& old_master) {
   auto& new_master = operation.server(*operation.request.destination);
@@ -88,12 +114,8 @@ Done rejoin(Operation& operation, Server& old_master) {
     report.message = format("{} replicates from {} already", old_master.key(), new_master.key());
     co_return done;
   }
-  auto* const sibling = co_await find_sibling(operation, new_master);
-  auto change = source_change(
-      operation, sibling == nullptr ? "" : recovery::channel_from(sibling->state, new_master.state)->name, new_master);
-  change.positioning = mysql::Positioning::former_primary;
-  change.tls = operation.request.tls;
-  done = co_await find_account(operation, old_master, new_master, sibling, change);
+  auto attachment = co_await plan_attachment(operation, old_master, new_master);
+  done = attachment ? done : attachment.error();
   // Nothing may be written between the last comparison and the change.
   if (done && !recovery::refuses_writes(old_master.state)) {
     done = co_await operation.fence(old_master);
@@ -107,14 +129,7 @@ Done rejoin(Operation& operation, Server& old_master) {
   if (!done) {
     co_return done;
   }
-  const auto channel = change.channel;
-  auto changes = replica_role(old_master.state, new_master.state, sibling);
-  changes.emplace_back(std::move(change));
-  changes.emplace_back(mysql::StartThreads{channel});
-  done = co_await operation.commit(old_master, std::move(changes));
-  if (done) {
-    done = co_await verify_receiving(operation, old_master, channel);
-  }
+  done = co_await attach(operation, old_master, new_master, std::move(*attachment));
   // The binary log, and with it the GTIDs, may know of commits that a crashed server's tables have lost.
   const auto flushing = co_await old_master.ask(&ServerControl::read_variable, "innodb_flush_log_at_trx_commit");
   report.message = format("{} {} from {}", old_master.key(),

@@ -1,0 +1,22 @@
+// The steps that a rejoin and a rebuild have in common.
+#pragma once
+
+#include "engine/operation.hpp"
+
+namespace topology::operations {
+
+struct Attachment {
+  mysql::SourceChange change;
+  const Server* sibling = nullptr;  // whose semi-sync role the server gets
+};
+
+// Reads the master. Refuses a server that cannot follow it, or that has transactions of its own and does not follow it
+// already; Report::lines then lists them.
+[[nodiscard]] Done compare_masters(Operation& operation, Server& old_master, Server& new_master);
+// Finds the channel, account and TLS settings. Changes nothing.
+[[nodiscard]] boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation, Server& server,
+                                                                         Server& master);
+// Makes the server a replica, and waits until it receives.
+[[nodiscard]] Done attach(Operation& operation, Server& server, const Server& master, Attachment attachment);
+
+}  // namespace topology::operations

@@ -1,0 +1,209 @@
+// Replaces a server's data with a copy of its master's. All that can be checked is checked before the data is
+// destroyed.
+#include "core/pause.hpp"
+#include "operations/checks.hpp"
+#include "operations/functions.hpp"
+#include "operations/rejoin/attachment.hpp"
+#include "operations/rejoin/comparison.hpp"
+#include "topology/recovery/fence.hpp"
+
+namespace topology::operations {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+using mysql::ServerControl;
+
+Done check_roles(Operation& operation, Server& server, Server& donor) {
+  if (&server == &donor || server.state.server_id == donor.state.server_id) {
+    co_return refusal("{} cannot be rebuilt from itself", server.key());
+  }
+  if (!server.state.read_only && server.state.channels.empty()) {
+    co_return refusal("{} is writable and has no source, so it may be a master; run set-read-only on it first",
+                      server.key());
+  }
+  auto replicas = operation.replicas_of(server.key());
+  co_await operation.read_all(replicas);
+  for (const auto* replica : replicas) {
+    if (replica->is_read() && channel_from(operation, *replica, server) != nullptr) {
+      co_return refusal("{} replicates from {}; relocate or rebuild it first", replica->key(), server.key());
+    }
+  }
+  co_return Result<void>();
+}
+
+Done check_clone(Server& server) {
+  if (server.state.version.is_mariadb() || server.state.version.number < VersionNumber{8, 0, 17}) {
+    co_return refusal("{} has no CLONE statement; set RebuildProcesses to a command that restores a backup",
+                      server.key());
+  }
+  const auto plugin = co_await server.ask(&ServerControl::read_variable, "clone_max_concurrency");
+  if (!plugin && is_from_server(plugin.error())) {
+    co_return refusal(
+        "the clone plugin is not loaded on {}; run INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or set "
+        "RebuildProcesses",
+        server.key());
+  }
+  co_return plugin ? Result<void>() : Result<void>(plugin.error());
+}
+
+// The donor is read last, so that what the server has from it does not look like its own. A relay log may hold
+// transactions of a former master.
+Done list_losses(Operation& operation, Server& server, Server& donor) {
+  auto done = co_await server.read();
+  if (done) {
+    done = co_await donor.read();
+  }
+  if (!done) {
+    co_return done;
+  }
+  const auto older = operation.request.force ? recovery::OlderReplicas::allowed : operation.options.older_replicas;
+  if (auto obstacle = recovery::find_obstacle(server.state, donor.state, older)) {
+    co_return std::move(*obstacle);
+  }
+  auto extra = recovery::find_extra_transactions(server.state, donor.state);
+  const auto unapplied = server.state.received.subtracted(server.state.executed).subtracted(transactions_of(donor));
+  if (!unapplied.empty()) {
+    extra.ranges.push_back(unapplied.to_string() + " in its relay log");
+  }
+  operation.report.lines = extra.ranges;
+  operation.report.extra_transactions = extra.count;
+  if (!extra.empty() && !operation.request.accept_data_loss) {
+    co_return refusal(
+        "a rebuild would destroy transactions of {} that {} lacks: {}. Save what you need from its binary logs, then "
+        "add --accept-data-loss",
+        server.key(), donor.key(), join(extra.ranges, ", "));
+  }
+  co_return done;
+}
+
+// CLONE is refused under super_read_only. It ends the session when the server restarts.
+Done clone(Operation& operation, Server& server, const Server& donor) {
+  Changes access{mysql::SetWriteAccess{mysql::WriteAccess::read_only}};
+  auto done = co_await operation.apply(server, std::move(access));
+  if (done) {
+    mysql::Change copy =
+        mysql::CloneFrom{operation.options.unresolve(donor.key()), donor.connect_options().credentials};
+    done = co_await operation.attempt(server, std::move(copy), Clock::now() + 7 * 24h);
+  }
+  co_return done || done.error().code == Errc::connection_lost ? Result<void>() : done;
+}
+
+Done run_rebuild_hooks(Operation& operation) {
+  const auto ran = co_await operation.run_hooks(HookMoment::rebuild);
+  co_return ran ? Result<void>() : Result<void>(ran.error());
+}
+
+// Until the old process has gone it still answers, with its old transactions.
+Done await_restart(Operation& operation, Server& server) {
+  const bool must_restart = !operation.options.rebuilds_by_hook && !server.connect_options().model;
+  for (const auto deadline = Clock::now() + operation.options.restart_timeout;;) {
+    const auto read = co_await server.read();
+    if (read && (server.has_restarted() || !must_restart)) {
+      co_return read;
+    }
+    if (Clock::now() >= deadline || !operation.check_canceled()) {
+      co_return refusal(
+          "{} has not restarted after its data was replaced{}; start it with read_only, then run rebuild "
+          "again or, for a former master, rejoin",
+          server.key(), read ? "" : " (" + text_of(read.error()) + ")");
+    }
+    co_await pause_for(250ms);
+  }
+}
+
+Done check_rebuild(Operation& operation, Server& server, Server& donor) {
+  auto done = co_await donor.read();
+  if (done) {
+    done = co_await check_roles(operation, server, donor);
+  }
+  for (auto* each : {&server, &donor}) {
+    if (done && !operation.options.rebuilds_by_hook) {
+      done = co_await check_clone(*each);
+    }
+  }
+  if (done) {
+    done = co_await list_losses(operation, server, donor);
+  }
+  co_return done;
+}
+
+// Nothing may be written or received between the list of losses and the copy.
+Done isolate(Operation& operation, Server& server, Server& donor) {
+  Changes stop;
+  for (const auto& channel : server.state.channels) {
+    stop.emplace_back(mysql::StopThreads{channel.name});
+  }
+  auto done = co_await operation.apply(server, std::move(stop));
+  if (done && !recovery::refuses_writes(server.state)) {
+    done = co_await operation.fence(server);
+  }
+  if (done) {
+    done = co_await list_losses(operation, server, donor);
+  }
+  co_return done;
+}
+
+// It may have come back writable, and the comparison shows whether its own transactions are gone.
+Done attach_copy(Operation& operation, Server& server, Server& donor, Attachment attachment) {
+  auto done = co_await operation.fence(server);
+  if (done) {
+    done = co_await server.read();
+  }
+  if (done) {
+    done = co_await compare_masters(operation, server, donor);
+  }
+  if (done) {
+    done = co_await attach(operation, server, donor, std::move(attachment));
+  }
+  co_return done;
+}
+
+}  // namespace
+
+Done rebuild(Operation& operation, Server& server) {
+  auto& donor = operation.server(*operation.request.destination);
+  auto& report = operation.report;
+  report.successor = donor.key();
+  auto done = co_await check_rebuild(operation, server, donor);
+  if (!done) {
+    co_return done;
+  }
+  auto attachment = co_await plan_attachment(operation, server, donor);
+  if (!attachment || !attachment->change.credentials) {
+    co_return !attachment
+        ? attachment.error()
+        : refusal("{} would lose its replication account; set ReplicationCredentialsQuery", server.key());
+  }
+  if (const auto* own = server.state.channel(attachment->change.channel); own != nullptr && !attachment->change.tls) {
+    attachment->change.tls = own->tls;
+  }
+  done = co_await isolate(operation, server, donor);
+  if (!done) {
+    co_return done;
+  }
+  const auto losses = report.lines.empty() ? std::string() : "; destroyed: " + join(report.lines, ", ");
+  if (operation.options.rebuilds_by_hook && server.connect_options().model) {
+    report.message = format("RebuildProcesses would copy {} to {}{}", donor.key(), server.key(), losses);
+    co_return done;
+  }
+  const auto begun = Clock::now();
+  operation.step(recovery::Step::apply, begun, server.key(), format("copying the data of {}", donor.key()));
+  operation.keep(server);  // what it holds after a failed copy is unknown, so its replication stays stopped
+  auto copy = operation.options.rebuilds_by_hook ? run_rebuild_hooks(operation) : clone(operation, server, donor);
+  done = co_await std::move(copy);
+  if (done) {
+    operation.keep(server);
+    operation.step(recovery::Step::apply, begun, server.key(),
+                   "waiting for it to restart; start it if it has shut down");
+    done = co_await await_restart(operation, server);
+  }
+  if (done) {
+    done = co_await attach_copy(operation, server, donor, std::move(*attachment));
+  }
+  report.message = format(operation.row->done, server.key(), donor.key()) + losses;
+  co_return done;
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,71 @@
+// The settings of a cluster that must outlive its master.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "topology/mysql/change.hpp"
+#include "topology/supervisor/records.hpp"
+#include "topology/topology.hpp"
+
+namespace topology::supervisor {
+
+// A setting of which more is safer.
+struct KeptValue {
+  std::uint64_t wanted = 0;  // what an operator last chose
+  std::uint64_t actual = 0;  // what was last seen
+
+  [[nodiscard]] bool is_lowered() const noexcept { return actual < wanted; }
+  friend bool operator==(const KeptValue&, const KeptValue&) = default;
+};
+
+struct KeptReplica {
+  InstanceKey key{};
+  std::chrono::sys_seconds started{};
+  KeptValue acknowledges{};
+
+  friend bool operator==(const KeptReplica&, const KeptReplica&) = default;
+};
+
+struct ClusterRecord {
+  InstanceKey master{};
+  Time since{};                        // when it was first seen as the master
+  std::chrono::sys_seconds started{};  // the master
+  KeptValue wait_count{};              // 0: asynchronous
+  KeptValue timeout_ms{};
+  KeptValue waits_after_sync{};
+  std::vector<KeptReplica> replicas{};
+  std::vector<mysql::ScheduledEvent> events{};          // that run on the master
+  std::vector<mysql::ScheduledEvent> missing_events{};  // that ran on its predecessor, and have not been enabled here
+
+  // It has something that a successor must get.
+  [[nodiscard]] bool is_worth_storing() const noexcept {
+    return wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
+  }
+  friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
+};
+
+// The functions below are pure.
+
+// The writable master that answered its last probe; null when the cluster has none, or is a replication group.
+[[nodiscard]] const Node* serving_master(const Topology& topology, const Cluster& cluster);
+
+// A recovery or takeover has made the server the master.
+[[nodiscard]] ClusterRecord inherited(ClusterRecord record, const InstanceKey& successor);
+
+// A value that falls while its server keeps running was lowered by an operator, and stays so. One that has fallen with
+// a restart or a new master is still wanted. `events` is null while the master's are not known.
+[[nodiscard]] ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node& master,
+                                    const std::vector<mysql::ScheduledEvent>* events);
+
+// For people; "" when nothing is lowered.
+[[nodiscard]] std::string describe_lowered_semi_sync(const ClusterRecord& record);
+
+// What a successor would get, for people.
+[[nodiscard]] std::string describe_wanted(const ClusterRecord& record);
+
+[[nodiscard]] std::string encode(const ClusterRecord& record);
+[[nodiscard]] Result<ClusterRecord> decode_cluster_record(std::string_view text);
+
+}  // namespace topology::supervisor

@@ -1,0 +1,60 @@
+// Semi-sync has counters of its own; a wait for the disk shows only in the process list.
+#include "policy/commit_watch.hpp"
+
+#include "core/format.hpp"
+
+namespace topology::supervisor {
+
+namespace {
+
+constexpr std::chrono::milliseconds stall_threshold{2400};
+constexpr std::chrono::seconds sample_lifetime{3};
+
+}  // namespace
+
+bool CommitWatch::take_ping(const MasterLastSeen& ping) {
+  const auto before = std::exchange(ping_, ping);
+  const bool is_unacknowledged =
+      before && ping.semi_sync.master_status && ping.waiting_sessions > 0U && ping.acknowledged == before->acknowledged;
+  unacknowledged_since_ = is_unacknowledged ? std::optional(unacknowledged_since_.value_or(ping.at)) : std::nullopt;
+  const bool stands_still = before && !ping.read_only && !is_unacknowledged && ping.gtid == before->gtid &&
+                            ping.gtid_binlog_state == before->gtid_binlog_state;
+  if (!stands_still) {
+    first_seen_.clear();
+  }
+  return stands_still;
+}
+
+void CommitWatch::take_sessions(const std::vector<mysql::WaitingCommit>& sessions, SystemTime at) {
+  std::map<std::uint64_t, SystemTime> seen;
+  for (const auto& each : sessions) {
+    const auto known = first_seen_.find(each.session);
+    seen.emplace(each.session, known == first_seen_.end() ? at : known->second);
+  }
+  first_seen_ = std::move(seen);
+  sampled_at_ = at;
+  lacks_space_ = std::ranges::any_of(sessions, &mysql::WaitingCommit::lacks_space);
+}
+
+std::optional<CommitStall> CommitWatch::stall(SystemTime now) const {
+  if (!ping_ || now - ping_->at > sample_lifetime) {
+    return std::nullopt;
+  }
+  if (unacknowledged_since_ && ping_->at - *unacknowledged_since_ >= stall_threshold) {
+    return CommitStall{
+        *unacknowledged_since_, true,
+        format("commits wait for semi-sync acknowledgements, and none arrives from its {} connected replicas",
+               ping_->semi_sync.master_clients)};
+  }
+  const auto oldest = std::ranges::min_element(first_seen_, std::less(), [](const auto& each) { return each.second; });
+  if (oldest == first_seen_.end() || sampled_at_ - oldest->second < stall_threshold ||
+      now - sampled_at_ > sample_lifetime) {
+    return std::nullopt;
+  }
+  return CommitStall{oldest->second, false,
+                     format("{} sessions wait in a commit; {}", first_seen_.size(),
+                            lacks_space_ ? "its disk is full"
+                                         : "its disk is full or stalled, or it is writing a very large transaction")};
+}
+
+}  // namespace topology::supervisor

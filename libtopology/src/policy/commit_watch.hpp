@@ -1,0 +1,32 @@
+// Decides from successive samples of a master whether its commits have stalled.
+#pragma once
+
+#include <map>
+
+#include "topology/analysis.hpp"
+#include "topology/master_watch.hpp"
+#include "topology/mysql/server_control.hpp"
+
+namespace topology::supervisor {
+
+// Pure. A master is stalled when it has committed nothing for some seconds although a session has been trying to. An
+// idle master has no such session, and one that runs DDL or waits for a lock is in another state.
+class CommitWatch {
+ public:
+  // Whether the master has stood still since the previous ping, so that its sessions must be read.
+  [[nodiscard]] bool take_ping(const MasterLastSeen& ping);
+  void take_sessions(const std::vector<mysql::WaitingCommit>& sessions, SystemTime at);
+
+  [[nodiscard]] bool is_suspicious() const noexcept { return !first_seen_.empty() || unacknowledged_since_; }
+  // Nothing either when the samples are too old to tell.
+  [[nodiscard]] std::optional<CommitStall> stall(SystemTime now) const;
+
+ private:
+  std::optional<MasterLastSeen> ping_;
+  std::optional<SystemTime> unacknowledged_since_;
+  std::map<std::uint64_t, SystemTime> first_seen_;  // the sessions of the last sample
+  SystemTime sampled_at_{};
+  bool lacks_space_ = false;
+};
+
+}  // namespace topology::supervisor

@@ -1,0 +1,277 @@
+// One member function for each rule.
+#include "policy/repair_rules.hpp"
+
+#include "core/format.hpp"
+#include "detection/receiver_restart.hpp"
+
+namespace topology::supervisor {
+
+namespace {
+
+using mysql::Changes;
+using mysql::ReplicationThreads;
+using Replicas = std::vector<const Node*>;
+
+// Time for an operator to finish a change by hand.
+constexpr std::chrono::seconds drift_delay{5};
+
+bool acknowledges(const Node* replica) {
+  return replica->instance()->semi_sync.replica_enabled && replica->instance()->semi_sync.replica_status;
+}
+
+// The role takes effect when the receiver connects. A replica that is a semi-sync source would stall its own applier.
+Changes set_replica_role(const ServerState& state, const ReplicationChannel& seen, bool enabled) {
+  const auto* const channel = state.channel(seen.name);
+  const auto& role = state.semi_sync;
+  if (channel == nullptr || channel->source != seen.source || !channel->is_replicating() ||
+      (role.replica_enabled == enabled && role.replica_status == enabled)) {
+    return {};
+  }
+  Changes changes{mysql::SemiSyncReplica{enabled}, mysql::StopThreads{seen.name, ReplicationThreads::receiver},
+                  mysql::StartThreads{seen.name, ReplicationThreads::receiver}};
+  if (role.master_enabled && role.master_clients == 0) {
+    changes.insert(changes.begin(), mysql::SemiSyncSource());
+  }
+  return changes;
+}
+
+// It has stopped on an error that a new connection may cure.
+bool has_given_up(const ReplicationChannel& channel) {
+  constexpr std::array<std::uint32_t, 5> incurable{0, 1236, 1593, 13114,
+                                                   13117};  // none, source's log, fatal; MySQL 8's
+  return !is_started(channel.io_thread) && channel.sql_thread == ThreadState::running &&
+         std::ranges::count(incurable, channel.last_io_errno) == 0;
+}
+
+class RepairRules {
+ public:
+  RepairRules(const Cluster& cluster, const Node& master, const FleetView& view, const SupervisorPolicy& policy)
+      : cluster_(cluster), master_(master), view_(view), topology_(*view.topology), policy_(policy) {}
+
+  std::vector<Repair> run(const ClusterRecord& record) {
+    if (!is_managed(master_)) {
+      return {};
+    }
+    restore_source(record);
+    restore_replicas(record);
+    enforce_replicas();
+    move_events(record);
+    for (const auto index : cluster_.members) {
+      const auto& node = topology_.node(index);
+      if (&node != &master_ && node.master && is_managed(node)) {
+        writable_replica(node);
+        receiver_gave_up(node);
+      }
+    }
+    return std::move(repairs_);
+  }
+
+ private:
+  using Kind = ReadinessPoint::Kind;
+
+  [[nodiscard]] bool is_managed(const Node& node) const {
+    return node.instance() != nullptr && node.observation->check.last_check_valid &&
+           downtime_of(*view_.annotations, node.key(), view_.now) == nullptr &&
+           maintenance_of(*view_.annotations, node.key(), view_.now) == nullptr && !policy_.analysis.ignore(node.key());
+  }
+
+  Repair& add(Kind kind, const Node& node, std::string problem, bool is_automatic) {
+    ReadinessPoint point{ReadinessPoint::Severity::weakens, kind, node.key(), std::move(problem),
+                         "orchestrator-client -c repair -i " + node.key().to_string()};
+    return repairs_.emplace_back(Repair{.point = std::move(point), .is_automatic = is_automatic});
+  }
+
+  // The direct replicas that may acknowledge, the most suitable first.
+  [[nodiscard]] Replicas candidates() const {
+    const bool has_priorities = !policy_.probe->queries.semi_sync_priority.empty();
+    Replicas found;
+    for (const auto index : master_.replicas) {
+      const auto& node = topology_.node(index);
+      if (is_managed(node) && node.instance()->primary_channel()->is_replicating() &&
+          node.instance()->semi_sync.available && (!has_priorities || node.instance()->semi_sync.priority > 0)) {
+        found.push_back(&node);
+      }
+    }
+    std::ranges::stable_sort(found, std::less(), [this](const Node* node) {
+      return std::pair(-std::int64_t{node->instance()->semi_sync.priority},
+                       promotion_rule_of(*view_.annotations, node->key(), node->instance(), view_.now));
+    });
+    return found;
+  }
+
+  // Commits would wait until a receiver that is far behind has caught up.
+  [[nodiscard]] bool is_current(const Node& replica) const {
+    const auto& channel = *replica.instance()->primary_channel();
+    const auto& end = master_.instance()->self_coordinates;
+    return channel.read_coordinates >= end ||
+           (channel.read_coordinates.file == end.file && channel.behind_source && channel.behind_source->count() <= 1);
+  }
+
+  // The wait count rises step by step, as replicas come.
+  void restore_source(const ClusterRecord& record) {
+    auto problem = describe_lowered_semi_sync(record);
+    if (problem.empty()) {
+      return;
+    }
+    const auto ready = std::ranges::count_if(
+        candidates(), [this](const Node* each) { return acknowledges(each) && is_current(*each); });
+    const auto count =
+        std::max(record.wait_count.actual, std::min(record.wait_count.wanted, static_cast<std::uint64_t>(ready)));
+    const bool is_possible =
+        master_.instance()->semi_sync.available && count > 0 &&
+        (count > record.wait_count.actual || record.timeout_ms.is_lowered() || record.waits_after_sync.is_lowered());
+    auto& repair = add(Kind::semi_sync_lowered, master_, std::move(problem), policy_.restores_settings);
+    if (!is_possible) {
+      repair.point.remedy = master_.instance()->semi_sync.available
+                                ? format(
+                                      "attach or start semi-sync replicas ({} of {} are ready), or keep the present "
+                                      "state with enable- or disable-semi-sync-master",
+                                      ready, record.wait_count.wanted)
+                                : "load the semi-sync plugins on it";
+      return;
+    }
+    const mysql::SemiSyncSource role{
+        true, static_cast<std::uint32_t>(count),
+        std::chrono::milliseconds(record.timeout_ms.is_lowered() ? record.timeout_ms.wanted : 0),
+        record.waits_after_sync.is_lowered() ? "AFTER_SYNC" : ""};
+    repair.changes = [role](const ServerState& state) {
+      return !state.read_only && state.semi_sync.master_clients >= role.wait_for_replica_count ? Changes{role}
+                                                                                               : Changes();
+    };
+  }
+
+  Repair& add_replica_role(Kind kind, const Node& replica, std::string problem, bool enabled) {
+    auto& repair = add(kind, replica, std::move(problem), true);
+    repair.changes = [seen = *replica.instance()->primary_channel(), enabled](const ServerState& state) {
+      return set_replica_role(state, seen, enabled);
+    };
+    return repair;
+  }
+
+  void restore_replicas(const ClusterRecord& record) {
+    if (record.replicas.empty() ||
+        (policy_.analysis.enforce_exact_semi_sync_replicas && !record.wait_count.is_lowered())) {
+      return;
+    }
+    for (const auto* replica : candidates()) {
+      const auto kept = std::ranges::find(record.replicas, replica->key(), &KeptReplica::key);
+      const bool is_lowered = kept != record.replicas.end() && kept->acknowledges.is_lowered();
+      const bool is_needed = record.wait_count.is_lowered() && replica->instance()->semi_sync.replica_enabled;
+      if ((is_lowered || is_needed) && !acknowledges(replica)) {
+        add_replica_role(Kind::semi_sync_lowered, *replica,
+                         "since a recovery or restart, it does not acknowledge transactions", true)
+            .is_automatic = policy_.restores_settings;
+      }
+    }
+  }
+
+  // EnforceExactSemiSyncReplicas and RecoverLockedSemiSyncMaster. No replica is disabled before the chosen ones
+  // acknowledge.
+  void enforce_replicas() {
+    const auto& role = master_.instance()->semi_sync;
+    const auto& analysis = policy_.analysis;
+    const auto count = std::max(1U, role.master_wait_for_replica_count);
+    const bool is_exact = analysis.enforce_exact_semi_sync_replicas;
+    const bool is_short = role.master_clients < count && (is_exact || policy_.recovers_locked_semi_sync_master);
+    if (!role.master_enabled || !(is_short || (is_exact && role.master_clients > count))) {
+      return;
+    }
+    auto chosen = candidates();
+    if (!is_exact) {
+      std::ranges::stable_partition(chosen, acknowledges);
+    }
+    chosen.resize(std::min<std::size_t>(chosen.size(), count));
+    const auto problem = format("its master waits for {} semi-sync replicas and has {}", count, role.master_clients);
+    const auto wait = analysis.reasonable_locked_semi_sync.count() > 0 ? analysis.reasonable_locked_semi_sync
+                                                                       : analysis.view.reasonable_lag;
+    for (const auto* replica : chosen) {
+      if (!acknowledges(replica)) {
+        add_replica_role(Kind::semi_sync_replicas, *replica, problem, true).delay =
+            is_short ? wait : std::chrono::seconds(0);
+      }
+    }
+    const bool may_disable = !is_short && chosen.size() == count && std::ranges::all_of(chosen, acknowledges);
+    for (const auto index : master_.replicas) {
+      const auto& node = topology_.node(index);
+      if (may_disable && is_managed(node) && acknowledges(&node) && std::ranges::count(chosen, &node) == 0) {
+        add_replica_role(Kind::semi_sync_replicas, node, problem, false);
+      }
+    }
+  }
+
+  void move_events(const ClusterRecord& record) {
+    if (record.missing_events.empty()) {
+      return;
+    }
+    Changes changes;
+    std::vector<std::string> names;
+    for (const auto& event : record.missing_events) {
+      changes.emplace_back(mysql::SetEvent{event, true});
+      names.push_back(event.schema + "." + event.name);
+    }
+    changes.emplace_back(mysql::SetEventScheduler{true});
+    add(Kind::events, master_, "scheduled events of the old master do not run here: " + join(names, ", "),
+        policy_.restores_settings)
+        .changes = [changes](const ServerState& state) { return state.read_only ? Changes() : changes; };
+  }
+
+  void writable_replica(const Node& node) {
+    const auto& instance = *node.instance();
+    if (instance.read_only || node.is_co_master || node.in_cycle || !instance.group.name.empty()) {
+      return;
+    }
+    const auto access =
+        policy_.operations.use_super_read_only ? mysql::WriteAccess::super_read_only : mysql::WriteAccess::read_only;
+    auto& repair = add(Kind::writable_replica, node,
+                       "it is a replica and read_only is off, so a client could write errant transactions",
+                       policy_.repairs_drift(cluster_));
+    repair.delay = drift_delay;
+    // One whose replication is stopped may be being promoted by hand.
+    repair.changes = [seen = *instance.primary_channel(), access](const ServerState& state) {
+      const auto* const channel = state.channel(seen.name);
+      const bool is_replica = channel != nullptr && channel->source == seen.source && channel->is_replicating();
+      return is_replica && !state.read_only ? Changes{mysql::SetWriteAccess{access}} : Changes();
+    };
+    if (!instance.primary_channel()->is_replicating()) {
+      repair.changes = nullptr;
+      repair.point.remedy = "orchestrator-client -c set-read-only -i " + node.key().to_string();
+    }
+  }
+
+  // A STOP during the retries keeps the error too, so it is automatic only where the server says that it used them all.
+  void receiver_gave_up(const Node& node) {
+    const auto& seen = *node.instance()->primary_channel();
+    if (!has_given_up(seen)) {
+      return;
+    }
+    const bool is_automatic = can_restart_receiver(node.instance()->version, seen) &&
+                              topology_.node(*node.master).observation->check.last_check_valid &&
+                              policy_.repairs_drift(cluster_);
+    add(Kind::receiver_gave_up, node,
+        format("its receiver has stopped trying to connect to {} after error {}", seen.source, seen.last_io_errno),
+        is_automatic)
+        .changes = [seen](const ServerState& state) {
+      const auto* const channel = state.channel(seen.name);
+      const bool is_unchanged =
+          channel != nullptr && has_given_up(*channel) && channel->last_io_error == seen.last_io_error;
+      return is_unchanged ? Changes{mysql::StartThreads{seen.name, ReplicationThreads::receiver}} : Changes();
+    };
+  }
+
+  const Cluster& cluster_;
+  const Node& master_;
+  const FleetView& view_;
+  const Topology& topology_;
+  const SupervisorPolicy& policy_;
+  std::vector<Repair> repairs_;
+};
+
+}  // namespace
+
+std::vector<Repair> repairs_of(const Cluster& cluster, const ClusterRecord& record, const FleetView& view,
+                               const SupervisorPolicy& policy) {
+  const auto* const master = serving_master(*view.topology, cluster);
+  return master == nullptr ? std::vector<Repair>() : RepairRules(cluster, *master, view, policy).run(record);
+}
+
+}  // namespace topology::supervisor

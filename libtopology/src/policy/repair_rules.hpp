@@ -1,0 +1,26 @@
+// Finds what has left a cluster less safe than its operators want, and the changes that undo it.
+#pragma once
+
+#include <functional>
+
+#include "policy/cluster_record.hpp"
+#include "policy/failure_scope.hpp"
+#include "topology/supervisor/readiness.hpp"
+
+namespace topology::supervisor {
+
+struct Repair {
+  ReadinessPoint point{};  // the finding, with the server to change
+  // What to change, given the server's state just before; nothing if the server no longer needs it. Empty while nothing
+  // can be done.
+  std::function<mysql::Changes(const ServerState&)> changes{};
+  bool is_automatic = false;      // the policy allows it without an operator
+  std::chrono::seconds delay{0};  // for which the finding must last before an automatic repair
+};
+
+// The record is of the cluster's present master. Servers that are downtimed or in maintenance are left out, and so is
+// the whole cluster if its master is. Pure.
+[[nodiscard]] std::vector<Repair> repairs_of(const Cluster& cluster, const ClusterRecord& record, const FleetView& view,
+                                             const SupervisorPolicy& policy);
+
+}  // namespace topology::supervisor

@@ -1,0 +1,142 @@
+// A master that is committing is not asked for its sessions at all.
+#include "supervisor/master_inspection.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+
+#include "core/pause.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+using std::chrono::steady_clock;
+
+struct MasterInspection::Master {
+  Master(const asio::any_io_executor& executor, const Instance& instance)
+      : key(instance.key), identity(identity_of(instance)), timer(executor) {}
+
+  void retire() {
+    is_retired = true;
+    timer.cancel();
+  }
+  Task pause(steady_clock::duration time) {
+    timer.expires_after(is_retired ? steady_clock::duration() : time);
+    return wait_on(timer);
+  }
+  Task read_events(mysql::ServerControl& control);
+
+  InstanceKey key;
+  ServerIdentity identity;
+  asio::steady_timer timer;
+  CommitWatch commits;
+  std::optional<std::vector<mysql::ScheduledEvent>> events;
+  steady_clock::time_point next_events{};
+  bool lacks_privilege = false;
+  bool is_retired = false;
+};
+
+MasterInspection::Task MasterInspection::Master::read_events(mysql::ServerControl& control) {
+  const auto deadline = steady_clock::now() + 2s;
+  const auto scheduler = co_await control.read_variable("event_scheduler", deadline);
+  auto found = scheduler ? Result<std::vector<mysql::ScheduledEvent>>() : scheduler.error();
+  if (scheduler && *scheduler == "ON") {
+    found = co_await control.read_enabled_events(deadline);
+  }
+  if (found) {
+    events = std::move(*found);
+  }
+  lacks_privilege = !found && found.error().code == Errc::access_denied;
+  next_events = steady_clock::now() + (found ? 2s : lacks_privilege ? 300s : 30s);
+}
+
+// New masters are taken up a few at a time, so that a new leader's connections delay no failover.
+void MasterInspection::watch(const Topology& topology) {
+  constexpr int most_new_sessions = 50;
+  int started = 0;
+  std::map<InstanceKey, std::shared_ptr<Master>> wanted;
+  for (const auto& cluster : topology.clusters()) {
+    const auto index = topology.writable_master(cluster);
+    const auto* const node = index ? &topology.node(*index) : nullptr;
+    if (node == nullptr || node->replicas.empty() || tools_.policy.analysis.ignore(node->key())) {
+      continue;
+    }
+    const auto known = masters_.find(node->key());
+    if (known != masters_.end() && is_same_server(known->second->identity, identity_of(*node->instance()))) {
+      wanted.insert(masters_.extract(known));
+    } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {
+      const auto added = wanted.emplace(node->key(), std::make_shared<Master>(executor_, *node->instance())).first;
+      asio::co_spawn(executor_, run(shared_from_this(), tools_.parts.hold(), added->second), asio::detached);
+    }
+  }
+  stop();
+  masters_ = std::move(wanted);
+}
+
+void MasterInspection::stop() {
+  for (const auto& [key, master] : std::exchange(masters_, {})) {
+    master->retire();
+  }
+}
+
+// A session that hung may linger on the server, so the next one comes only after a while.
+MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> self,
+                                             [[maybe_unused]] std::shared_ptr<const void> held,
+                                             std::shared_ptr<Master> master) {
+  while (!master->is_retired) {
+    const auto& options = self->tools_.policy.operations;
+    auto connect = options.connect_options(master->key);
+    connect.expected_identity = master->identity;
+    const auto deadline = steady_clock::now() + options.connect_timeout + 2s;
+    const auto control = co_await mysql::ServerControl::connect(self->executor_, std::move(connect), deadline);
+    if (control) {
+      co_await self->inspect(*master, **control);
+    }
+    const auto backoff = control && (*control)->is_alive() ? 0s : 3s;
+    co_await master->pause(backoff);
+  }
+}
+
+// A privilege that has been granted shows only in a new session.
+MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerControl& control) {
+  master.lacks_privilege = false;
+  while (!master.is_retired && control.is_alive() &&
+         !(master.lacks_privilege && steady_clock::now() >= master.next_events)) {
+    const bool was_stalled = master.commits.stall(std::chrono::system_clock::now()).has_value();
+    const auto ping = tools_.parts.monitor.detector().last_seen(master.key);
+    if (ping && master.commits.take_ping(*ping)) {
+      const auto deadline = steady_clock::now() + 2s;
+      const auto sessions = co_await control.read_waiting_commits(deadline);
+      if (sessions) {
+        master.commits.take_sessions(*sessions, std::chrono::system_clock::now());
+      }
+    }
+    if (!master.is_retired && was_stalled != master.commits.stall(std::chrono::system_clock::now()).has_value()) {
+      on_stall_();
+    }
+    const bool is_suspicious = master.commits.is_suspicious();
+    if (!is_suspicious && !master.lacks_privilege && steady_clock::now() >= master.next_events) {
+      co_await master.read_events(control);
+    }
+    const auto interval = is_suspicious ? 500ms : 1000ms;
+    co_await master.pause(interval);
+  }
+}
+
+std::unordered_map<InstanceKey, CommitStall> MasterInspection::commit_stalls() const {
+  std::unordered_map<InstanceKey, CommitStall> stalls;
+  const auto now = std::chrono::system_clock::now();
+  for (const auto& [key, master] : masters_) {
+    if (auto stall = master->commits.stall(now)) {
+      stalls.emplace(key, std::move(*stall));
+    }
+  }
+  return stalls;
+}
+
+const std::vector<mysql::ScheduledEvent>* MasterInspection::events_of(const InstanceKey& master) const {
+  const auto found = masters_.find(master);
+  return found == masters_.end() || !found->second->events ? nullptr : &*found->second->events;
+}
+
+}  // namespace topology::supervisor

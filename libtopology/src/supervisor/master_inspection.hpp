@@ -1,0 +1,39 @@
+// Reads of each writable master what pings and probes do not: waiting commits and scheduled events.
+#pragma once
+
+#include "policy/commit_watch.hpp"
+#include "supervisor/recovery_run.hpp"
+
+namespace topology::supervisor {
+
+// Holds a session of its own to each master, so that a statement that hangs on a stalled disk delays no ping. Confined
+// to one executor.
+class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
+ public:
+  // `on_stall` is called when a master begins or ceases to be stalled. Must not block.
+  MasterInspection(boost::asio::any_io_executor executor, RecoveryTools tools, std::function<void()> on_stall)
+      : executor_(std::move(executor)), tools_(tools), on_stall_(std::move(on_stall)) {}
+
+  // The masters that have replicas, from now on.
+  void watch(const Topology& topology);
+  void stop();
+
+  [[nodiscard]] std::unordered_map<InstanceKey, CommitStall> commit_stalls() const;
+  // The events that run on the master. Null until they have been read, and without the privilege.
+  [[nodiscard]] const std::vector<mysql::ScheduledEvent>* events_of(const InstanceKey& master) const;
+
+ private:
+  struct Master;
+  using Task = boost::asio::awaitable<void>;
+
+  static Task run(std::shared_ptr<MasterInspection> self, std::shared_ptr<const void> held,
+                  std::shared_ptr<Master> master);
+  Task inspect(Master& master, mysql::ServerControl& control);
+
+  boost::asio::any_io_executor executor_;
+  RecoveryTools tools_;
+  std::function<void()> on_stall_;
+  std::map<InstanceKey, std::shared_ptr<Master>> masters_;
+};
+
+}  // namespace topology::supervisor

@@ -1,0 +1,304 @@
+// A repair is an ordinary planned operation, so it is journaled, read back and undone like any other.
+#include "supervisor/repairs.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr std::size_t most_parallel_repairs = 8;
+// The backoff doubles with each attempt, successful or not, so that a repair does not fight another tool.
+constexpr std::chrono::seconds first_backoff{2};
+constexpr std::chrono::minutes longest_backoff{10};
+
+bool is_about_events(const Repair& repair) {
+  return repair.point.kind == ReadinessPoint::Kind::events;
+}
+
+}  // namespace
+
+Repairs::Repairs(asio::any_io_executor executor, std::shared_ptr<ActiveRecoveries> active,
+                 std::shared_ptr<PlannedOperations> operations, std::shared_ptr<const MasterInspection> inspection)
+    : executor_(std::move(executor)),
+      active_(std::move(active)),
+      operations_(std::move(operations)),
+      inspection_(std::move(inspection)),
+      tools_(active_->tools()) {}
+
+bool Repairs::is_busy(const ClusterId& cluster) const {
+  return is_stopped_ || active_->is_busy(cluster) || operations_->holds(cluster) || repairing_.contains(cluster);
+}
+
+// ---- The records ---------------------------------------------------------------------------------------------------
+
+asio::awaitable<bool> Repairs::load() {
+  if (is_loaded_) {
+    co_return true;
+  }
+  const auto texts = co_await tools_.parts.store.ask(std::mem_fn(&StoreView::cluster_records));
+  if (!texts) {
+    co_return false;
+  }
+  for (const auto& [cluster, text] : *texts) {
+    if (auto record = decode_cluster_record(text)) {
+      stored_.emplace(cluster, std::move(*record));
+    } else {
+      tools_.parts.log.error({}, "the stored settings of cluster {} cannot be read: {}", cluster,
+                             record.error().message());
+    }
+  }
+  records_ = stored_;
+  is_loaded_ = true;
+  co_return true;
+}
+
+// A master that was changed by hand has the settings that its operator wants.
+Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) {
+  const auto* const master = serving_master(topology, cluster);
+  if (master == nullptr || is_busy(cluster.id) || active_->may_be_deposed(master->key())) {
+    co_return;
+  }
+  auto record = records_[cluster.id];
+  if (record.master != master->key() && record.is_worth_storing()) {
+    RecoveryQuery query{.cluster_id = cluster.id, .successor = master->key(), .stage = RecoveryStage::ended};
+    query.page.size = 1;
+    const auto question = [query](StoreView& view) { return view.recoveries(query); };
+    const auto found = co_await tools_.parts.store.ask(question);
+    if (!found || (!found->empty() && !master->observation->check.is_seen_since(found->front().ended_at))) {
+      co_return;
+    }
+    const bool is_promoted = !found->empty() && found->front().ended_at > record.since;
+    record = is_promoted ? inherited(records_[cluster.id], master->key()) : ClusterRecord();
+    std::erase_if(attempts_, [&](const auto& each) { return each.first.first == master->key(); });
+  }
+  if (record.master != master->key() || record.started == std::chrono::sys_seconds()) {
+    record.master = master->key();
+    record.since = std::chrono::time_point_cast<Time::duration>(master->observation->check.last_seen);
+  }
+  records_[cluster.id] = updated(std::move(record), topology, *master, inspection_->events_of(master->key()));
+}
+
+// After a failure the next check tries again.
+Repairs::Task Repairs::save() {
+  std::map<ClusterId, ClusterRecord> next;
+  std::vector<Command> commands;
+  for (const auto& [cluster, record] : records_) {
+    const auto before = stored_.find(cluster);
+    if (record.is_worth_storing() && (before == stored_.end() || before->second != record)) {
+      next.emplace(cluster, record);
+      commands.emplace_back(SaveClusterRecord{cluster, encode(record)});
+    }
+  }
+  std::vector<ClusterId> deleted;
+  for (const auto& [cluster, record] : stored_) {
+    if (const auto now = records_.find(cluster); now == records_.end() || !now->second.is_worth_storing()) {
+      deleted.push_back(cluster);
+      commands.emplace_back(SaveClusterRecord{cluster, ""});
+    }
+  }
+  if (commands.empty()) {
+    co_return;
+  }
+  const auto saved = co_await tools_.parts.store.apply(std::move(commands));
+  if (saved) {
+    for (const auto& [cluster, record] : next) {
+      const auto before = stored_.find(cluster);
+      if (const auto wanted = describe_wanted(record);
+          before == stored_.end() || describe_wanted(before->second) != wanted) {
+        tools_.parts.log.info({.instance = record.master.to_string()}, "a successor of {} will get {}", record.master,
+                              wanted);
+      }
+    }
+    std::ranges::for_each(deleted, [this](const ClusterId& cluster) { stored_.erase(cluster); });
+    next.merge(stored_);
+    stored_ = std::move(next);
+  }
+}
+
+void Repairs::check_soon() {
+  if (!is_checking_ && Clock::now() >= last_check_ + 200ms) {
+    is_checking_ = true;
+    asio::co_spawn(executor_, check(shared_from_this(), tools_.parts.hold()), asio::detached);
+  }
+}
+
+Repairs::Task Repairs::check(std::shared_ptr<Repairs> self, [[maybe_unused]] std::shared_ptr<const void> held) {
+  const auto begun = Clock::now();
+  const bool is_loaded = co_await self->load();
+  const auto view = self->tools_.parts.view();
+  const auto clusters = is_loaded ? view.topology->clusters() : std::span<const Cluster>();
+  std::vector<std::pair<const Cluster*, Repair>> due;
+  for (const auto& cluster : clusters) {
+    co_await self->follow(cluster, *view.topology);
+    for (auto& repair : self->find(cluster, view)) {
+      if (repair.is_automatic && repair.changes) {
+        due.emplace_back(&cluster, std::move(repair));
+      }
+    }
+  }
+  if (!clusters.empty() && begun >= self->next_purge_) {
+    self->next_purge_ = begun + 1h;
+    std::erase_if(self->records_,
+                  [&](const auto& each) { return std::ranges::count(clusters, each.first, &Cluster::id) == 0; });
+  }
+  co_await self->save();
+  auto disabled = Result<bool>(true);
+  if (!due.empty()) {
+    disabled = co_await self->tools_.parts.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
+  }
+  for (auto& [cluster, repair] : due) {
+    if (disabled && !*disabled) {
+      self->consider(*cluster, view, std::move(repair));
+    }
+  }
+  std::erase_if(self->attempts_, [&](const auto& each) { return each.second.seen_at + longest_backoff < begun; });
+  self->last_check_ = begun;
+  self->is_checking_ = false;
+}
+
+// ---- Findings ------------------------------------------------------------------------------------------------------
+
+std::vector<Repair> Repairs::find(const Cluster& cluster, const FleetView& view) const {
+  const auto* const master = serving_master(*view.topology, cluster);
+  const auto record = records_.find(cluster.id);
+  if (master == nullptr || record == records_.end() || record->second.master != master->key() ||
+      active_->may_be_deposed(master->key())) {
+    return {};
+  }
+  auto repairs = repairs_of(cluster, record->second, view, tools_.policy);
+  // A takeover has moved the events itself, which the first inspection of the new master shows.
+  const bool awaits_events = !master->replicas.empty() && inspection_->events_of(master->key()) == nullptr;
+  for (auto& repair : repairs) {
+    repair.delay = is_about_events(repair) && awaits_events ? 5s : repair.delay;
+  }
+  return repairs;
+}
+
+std::vector<ReadinessPoint> Repairs::points(const Cluster& cluster, const FleetView& view) const {
+  std::vector<ReadinessPoint> points;
+  for (auto& repair : find(cluster, view)) {
+    const auto attempts = attempts_.find({repair.point.instance, repair.point.kind});
+    if (attempts != attempts_.end() && !attempts->second.error.empty()) {
+      repair.point.problem += "; the repair has failed: " + attempts->second.error;
+    }
+    points.push_back(std::move(repair.point));
+  }
+  return points;
+}
+
+std::unordered_map<InstanceKey, std::string> Repairs::lowered_semi_sync() const {
+  std::unordered_map<InstanceKey, std::string> lowered;
+  for (const auto& [cluster, record] : records_) {
+    if (auto text = describe_lowered_semi_sync(record); !text.empty() && !active_->may_be_deposed(record.master)) {
+      lowered.emplace(record.master, std::move(text));
+    }
+  }
+  return lowered;
+}
+
+// ---- Repairing -----------------------------------------------------------------------------------------------------
+
+void Repairs::consider(const Cluster& cluster, const FleetView& view, Repair repair) {
+  const auto now = Clock::now();
+  auto& attempts = attempts_[{repair.point.instance, repair.point.kind}];
+  attempts.found_at =
+      attempts.seen_at >= last_check_ && attempts.seen_at != Clock::time_point() ? attempts.found_at : now;
+  attempts.seen_at = now;
+  if (now < attempts.found_at + repair.delay || now < attempts.next || is_busy(cluster.id) ||
+      repairing_.size() >= most_parallel_repairs) {
+    return;
+  }
+  attempts.backoff = std::clamp<Clock::duration>(2 * attempts.backoff, first_backoff, longest_backoff);
+  attempts.next = now + attempts.backoff;
+  repairing_.insert(cluster.id);
+  asio::co_spawn(
+      executor_,
+      attempt(shared_from_this(), tools_.parts.hold(), cluster_info(*view.topology, cluster), std::move(repair)),
+      asio::detached);
+}
+
+Repairs::Task Repairs::attempt(std::shared_ptr<Repairs> self, [[maybe_unused]] std::shared_ptr<const void> held,
+                               ClusterInfo cluster, Repair repair) {
+  const auto& point = repair.point;
+  operations::Request request("repair", point.instance);
+  request.repair = repair.changes;
+  const auto result = co_await self->operations_->run(request);
+  self->repairing_.erase(cluster.id);
+  const auto& report = result.report;
+  const bool is_done = report.end == operations::End::done;
+  self->attempts_[{point.instance, point.kind}].error = is_done || report.statements.empty() ? "" : report.message;
+  if (report.statements.empty()) {
+    co_return;
+  }
+  if (is_done) {
+    self->note_done(request, cluster.id, is_about_events(repair));
+  }
+  std::vector<std::string> statements;
+  std::ranges::transform(report.statements, std::back_inserter(statements), &operations::Statement::text);
+  const auto message =
+      format("{}; {}: {}", point.problem, is_done ? "repaired" : "the repair has failed and is retried",
+             is_done ? join(statements, "; ") : report.message);
+  auto& parts = self->tools_.parts;
+  parts.log.write(is_done ? LogLevel::info : LogLevel::warning,
+                  {.cluster = cluster.alias, .instance = point.instance.to_string()},
+                  format("cluster {}: {}: {}", cluster.alias, point.instance, message));
+  parts.events.on_repair(cluster, point.instance, message);
+}
+
+// ---- Operators' requests -------------------------------------------------------------------------------------------
+
+operations::Request Repairs::completed(operations::Request request) const {
+  const auto view = tools_.parts.view();
+  const auto index = view.topology->find(request.instance);
+  if (request.operation != "repair" || !index) {
+    return request;
+  }
+  auto repairs = find(view.topology->cluster_of(view.topology->node(*index)), view);
+  std::erase_if(repairs, [&](const Repair& each) { return each.point.instance != request.instance || !each.changes; });
+  request.repair = [repairs = std::move(repairs)](const ServerState& state) {
+    mysql::Changes all;
+    for (const auto& repair : repairs) {
+      std::ranges::move(repair.changes(state), std::back_inserter(all));
+    }
+    return all;
+  };
+  return request;
+}
+
+asio::awaitable<OperationResult> Repairs::run(operations::Request request) {
+  const auto held = tools_.parts.hold();
+  request = completed(std::move(request));
+  auto result = co_await operations_->run(request);
+  const auto topology = tools_.parts.discovery.topology();
+  if (const auto index = topology->find(request.instance); index && result.report.end == operations::End::done) {
+    note_done(request, topology->cluster_of(topology->node(*index)).id, request.operation == "repair");
+    check_soon();
+  }
+  co_return result;
+}
+
+void Repairs::note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events) {
+  using operations::Kind;
+  const auto found = records_.find(cluster);
+  if (found == records_.end()) {
+    return;
+  }
+  auto& record = found->second;
+  const auto& row = *operations::find_operation(request.operation);
+  const bool disables = row.variant == operations::Variant::plain;
+  if (request.instance == record.master && has_moved_events) {
+    std::ranges::move(std::exchange(record.missing_events, {}), std::back_inserter(record.events));
+  } else if (request.instance == record.master && row.kind == Kind::semi_sync_source) {
+    record.wait_count = record.timeout_ms = record.waits_after_sync = {};
+  } else if (const auto replica = std::ranges::find(record.replicas, request.instance, &KeptReplica::key);
+             replica != record.replicas.end() && row.kind == Kind::semi_sync_replica && disables) {
+    replica->acknowledges = {};
+  }
+}
+
+}  // namespace topology::supervisor
