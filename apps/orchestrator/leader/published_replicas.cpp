@@ -10,13 +10,17 @@ std::vector<kvstore::ClusterReplicas> replicas_to_publish(const std::vector<Clus
                                                           const topology::ReplicaHealth& health) {
   std::vector<kvstore::ClusterReplicas> lists;
   for (const auto& key : keys) {
-    const auto healthy = key.cluster != nullptr ? health.healthy_replicas(topology, *key.cluster) : std::nullopt;
+    const auto healthy = key.cluster != nullptr ? health.healthy_replicas(key.cluster->id) : std::nullopt;
     if (!healthy) {
       continue;
     }
     auto& list = lists.emplace_back(kvstore::ClusterReplicas{.alias = key.alias});
-    for (const auto index : *healthy) {
-      const auto& seen = *topology.node(index).observation;
+    for (const auto& replica : *healthy) {
+      const auto index = topology.find(replica);
+      if (!index) {
+        continue;
+      }
+      const auto& seen = *topology.node(*index).observation;
       const auto& host = seen.key.hostname;
       const auto addresses = addresses_for_others(host, {topology::is_ip_address(host) ? host : seen.address});
       list.replicas.push_back({host, seen.key.port, addresses.ipv4, addresses.ipv6});

@@ -22,7 +22,8 @@ struct ReplicaHealthPolicy {
 
 // A replica passes its check if it answers, and if it and each intermediate master above it replicate within max_lag.
 // A configured delay counts as lag. Its health follows the checks with the policy's delays, which are measured between
-// probes, so that one bad probe removes no replica. A downtime, or a promotion, makes it unhealthy at once.
+// probes, so that one bad probe removes no replica. A downtime, or a promotion, makes it unhealthy at once. A
+// cluster is split for a moment during a failover, so a replica stays in its list for remove_after then too.
 //
 // A replica's first check decides without delay, so that a new leader does not begin with empty lists. Pure.
 class ReplicaHealth {
@@ -37,21 +38,31 @@ class ReplicaHealth {
 
   // Why the instance should get no reads; "" if it is healthy. The last known state counts until its first probe.
   [[nodiscard]] std::string problem_of(const InstanceKey& instance) const;
-  // By key. Nothing while a replica of the cluster waits for its first probe.
-  [[nodiscard]] std::optional<std::vector<NodeIndex>> healthy_replicas(const Topology& topology,
-                                                                       const Cluster& cluster) const;
+  // By key, as of the latest update(). Nothing for an unknown cluster, and while one of its replicas waits for its
+  // first probe, for at most 30 seconds.
+  [[nodiscard]] std::optional<std::vector<InstanceKey>> healthy_replicas(const ClusterId& cluster) const;
 
  private:
-  struct Entry {
+  struct Health {
     std::string problem;
     std::optional<SystemTime> differs_since;  // since when the checks contradict `problem`
     bool is_decided = false;
   };
-  void follow_check(Entry& entry, std::string problem, SystemTime checked_at) const;
+  struct Membership {
+    ClusterId cluster;
+    std::optional<SystemTime> split_since;
+  };
+  struct Replica {
+    Health health;
+    Membership membership;
+  };
+  void follow_cluster(Membership& membership, const ClusterId& cluster, SystemTime now) const;
+  void follow_check(Health& health, std::string problem, SystemTime checked_at) const;
 
   ReplicaHealthPolicy policy_;
   SystemTime start_;
-  std::unordered_map<InstanceKey, Entry> entries_;
+  std::unordered_map<InstanceKey, Replica> replicas_;
+  std::unordered_map<ClusterId, std::optional<std::vector<InstanceKey>>> lists_;
 };
 
 }  // namespace topology

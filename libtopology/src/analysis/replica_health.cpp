@@ -7,6 +7,9 @@
 namespace topology {
 namespace {
 
+constexpr std::chrono::seconds first_probe_timeout{30};
+constexpr const char* not_probed_text = "it has not been probed recently";
+
 // Of one server, without its sources; "" if there is none.
 std::string replication_problem(const Node& node, std::chrono::seconds max_lag) {
   const Instance* instance = node.instance();
@@ -30,6 +33,7 @@ std::string replication_problem(const Node& node, std::chrono::seconds max_lag) 
 std::string chain_problem(const Topology& topology, const Node& replica, std::chrono::seconds max_lag) {
   if (auto problem = replication_problem(replica, max_lag); !problem.empty()) return "it " + problem;
   const Cluster& cluster = topology.cluster_of(replica);
+  if (!cluster.claimed_alias.empty()) return "it does not follow the master of " + cluster.claimed_alias;
   auto source = replica.upstream();
   for (std::size_t hops = 0; source && *source != cluster.root && hops < cluster.members.size(); ++hops) {
     const Node& node = topology.node(*source);
@@ -42,58 +46,68 @@ std::string chain_problem(const Topology& topology, const Node& replica, std::ch
 
 }  // namespace
 
-void ReplicaHealth::follow_check(Entry& entry, std::string problem, SystemTime checked_at) const {
-  if (problem.empty() != entry.problem.empty()) {
-    entry.differs_since = entry.differs_since.value_or(checked_at);
-    if (checked_at - *entry.differs_since < (problem.empty() ? policy_.add_after : policy_.remove_after)) {
-      if (problem.empty()) entry.problem = "it has passed its checks for too short a time";
+void ReplicaHealth::follow_check(Health& health, std::string problem, SystemTime checked_at) const {
+  if (problem.empty() != health.problem.empty()) {
+    health.differs_since = health.differs_since.value_or(checked_at);
+    if (checked_at - *health.differs_since < (problem.empty() ? policy_.add_after : policy_.remove_after)) {
+      if (problem.empty()) health.problem = "it has passed its checks for too short a time";
       return;
     }
   }
-  entry.problem = std::move(problem);
-  entry.differs_since.reset();
+  health.problem = std::move(problem);
+  health.differs_since.reset();
+}
+
+void ReplicaHealth::follow_cluster(Membership& membership, const ClusterId& cluster, SystemTime now) const {
+  if (membership.cluster != cluster && lists_.contains(membership.cluster) &&
+      have_common_origin(membership.cluster, cluster)) {
+    membership.split_since = membership.split_since.value_or(now);
+    if (now - *membership.split_since < policy_.remove_after) return;
+  }
+  membership.cluster = cluster;
+  membership.split_since.reset();
 }
 
 void ReplicaHealth::update(const Topology& topology, const IsDowntimed& is_downtimed, SystemTime now) {
-  std::erase_if(entries_, [&](const auto& each) {
+  std::erase_if(replicas_, [&](const auto& each) {
     const auto index = topology.find(each.first);
     return !index || topology.cluster_of(topology.node(*index)).root == *index;
   });
+  lists_.clear();
+  for (const Cluster& cluster : topology.clusters()) lists_[cluster.id].emplace();
   for (NodeIndex index = 0; index < topology.nodes().size(); ++index) {
     const Node& node = topology.node(index);
     const Cluster& cluster = topology.cluster_of(node);
     if (cluster.root == index) continue;
-    Entry& entry = entries_[node.key()];
+    auto& [health, membership] = replicas_[node.key()];
     const CheckStatus& check = node.observation->check;
+    const bool is_probed = check.last_checked >= start_;
     if (is_downtimed(node.key())) {
-      entry = {"it is downtimed", std::nullopt, true};
-    } else if (!cluster.claimed_alias.empty()) {
-      entry = {"it does not follow the master of " + cluster.claimed_alias, std::nullopt, true};
-    } else if (!entry.is_decided) {
-      entry = {chain_problem(topology, node, policy_.max_lag), std::nullopt, check.last_checked >= start_};
+      health = {"it is downtimed", std::nullopt, true};
+    } else if (!health.is_decided && !is_probed && now - start_ > first_probe_timeout) {
+      health = {not_probed_text, std::nullopt, true};
+    } else if (!health.is_decided) {
+      health = {chain_problem(topology, node, policy_.max_lag), std::nullopt, is_probed};
     } else if (!freshness(check, now, {.poll_interval = policy_.poll_interval}).recently_checked) {
-      follow_check(entry, "it has not been probed recently", now);
+      follow_check(health, not_probed_text, now);
     } else {
-      follow_check(entry, chain_problem(topology, node, policy_.max_lag), check.last_checked);
+      follow_check(health, chain_problem(topology, node, policy_.max_lag), check.last_checked);
     }
+    follow_cluster(membership, cluster.id, now);
+    auto& list = lists_[membership.cluster];
+    if (!health.is_decided) list.reset();
+    if (list && health.problem.empty()) list->push_back(node.key());
   }
 }
 
 std::string ReplicaHealth::problem_of(const InstanceKey& instance) const {
-  const auto entry = entries_.find(instance);
-  return entry == entries_.end() ? "it is not a replica" : entry->second.problem;
+  const auto replica = replicas_.find(instance);
+  return replica == replicas_.end() ? "it is not a replica" : replica->second.health.problem;
 }
 
-std::optional<std::vector<NodeIndex>> ReplicaHealth::healthy_replicas(const Topology& topology,
-                                                                      const Cluster& cluster) const {
-  std::vector<NodeIndex> healthy;
-  for (const NodeIndex index : cluster.members) {
-    if (index == cluster.root) continue;
-    const auto entry = entries_.find(topology.node(index).key());
-    if (entry == entries_.end() || !entry->second.is_decided) return std::nullopt;
-    if (entry->second.problem.empty()) healthy.push_back(index);
-  }
-  return healthy;
+std::optional<std::vector<InstanceKey>> ReplicaHealth::healthy_replicas(const ClusterId& cluster) const {
+  const auto list = lists_.find(cluster);
+  return list == lists_.end() ? std::nullopt : list->second;
 }
 
 }  // namespace topology

@@ -6,6 +6,7 @@ orchestrator_add_test(topology_analysis_test LABELS unit DEPENDS topology::core 
   legacy_table_test.cpp
   property_test.cpp
   reachability_test.cpp
+  replica_health_test.cpp
   semi_sync_master_test.cpp
   structure_warnings_test.cpp)
 target_include_directories(topology_analysis_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology")
