@@ -128,8 +128,8 @@ TEST_CASE("An answer that is not an EndpointSlice is an error, and nothing is wr
 
 TEST_CASE("The late write of a deposed leader fails, although its successor has kept the master", "[.][api-server]") {
   const auto store = real_store(Layout::masters);
-  const auto publish_as_new_leader = [&store](std::uint64_t epoch) {
-    kvstore::MasterPublisher publisher({store}, {});
+  const auto publish_as_new_leader = [](std::uint64_t epoch) {
+    kvstore::MasterPublisher publisher({real_store(Layout::masters)}, {.store_timeout = 20s});
     return only_cluster(Loop().run(publisher.publish(master_at("192.0.2.11", epoch)))).outcome;
   };
   REQUIRE(publish_as_new_leader(1) == PublishOutcome::published);

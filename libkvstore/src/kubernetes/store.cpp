@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <functional>
+#include <mutex>
 #include <set>
 #include <utility>
 
@@ -81,6 +82,11 @@ class SliceStore final : public KvStore {
   }
   // In an object or a list of them.
   [[nodiscard]] Result<Entries> entries_in(const Json& answer, std::string_view folder) const;
+  Json exchange_last_read(Json slice) {
+    const std::scoped_lock lock(mutex_);
+    return std::exchange(last_read_, std::move(slice));
+  }
+  awaitable<Result<Json>> prepare(const Slice& slice, const Transaction& transaction, Deadline deadline);
   awaitable<Result<void>> write(const Slice& slice, const Transaction& transaction, Deadline deadline);
 
   const std::unique_ptr<ApiClient> api_;
@@ -89,6 +95,8 @@ class SliceStore final : public KvStore {
   const std::string list_path_;
   const std::string services_path_;
   std::vector<Slice> slices_;
+  std::mutex mutex_;
+  Json last_read_;  // the latest slice that was read by its name
 };
 
 Result<Entries> SliceStore::entries_in(const Json& answer, std::string_view folder) const {
@@ -128,6 +136,7 @@ awaitable<Result<Entries>> SliceStore::list(std::string folder, Deadline deadlin
     const auto entries = answer ? entries_in(*answer, bare) : Result<Entries>(answer.error());
     if (!entries) co_return named("read " + slice.name(), entries.error());
     all.insert(all.end(), entries->begin(), entries->end());
+    exchange_last_read(*answer);
   }
   std::ranges::sort(all, {}, &Entry::key);
   co_return all;
@@ -140,13 +149,17 @@ awaitable<Result<Entry>> SliceStore::get(std::string key, Deadline deadline) {
   co_return entries->front();
 }
 
-// The slice is sent back with the resourceVersion that was read: a PUT without one would overwrite anything.
-awaitable<Result<void>> SliceStore::write(const Slice& slice, const Transaction& transaction, Deadline deadline) {
-  net::HttpRequest request{.method = "PUT", .target = slices_path_ + "/" + slice.name()};
-  auto current = co_await read(request.target, deadline);
+// The slice as the transaction leaves it, with the resourceVersion that was read, or without one if it is new.
+awaitable<Result<SliceStore::Json>> SliceStore::prepare(const Slice& slice, const Transaction& transaction,
+                                                        Deadline deadline) {
+  // A failover has just read this slice, and is spared a second request.
+  if (Json known = exchange_last_read(nullptr); text_at(known, "/metadata/name") == slice.name()) {
+    if (auto next = slice.apply(std::move(known), transaction)) co_return next;
+  }
+  std::string path = slices_path_ + "/" + slice.name();
+  auto current = co_await read(std::move(path), deadline);
   if (!current && is_not_found(current.error())) {
-    request = {.method = "POST", .target = slices_path_};
-    std::string path = services_path_ + slice.service();
+    path = services_path_ + slice.service();
     const auto service = co_await read(std::move(path), deadline);
     current = service ? slice.empty_slice(*service) : service;
     // The operator can correct the Service, so the publisher should try again.
@@ -154,9 +167,17 @@ awaitable<Result<void>> SliceStore::write(const Slice& slice, const Transaction&
   } else if (current) {
     if (const auto valid = slice.entries(*current); !valid) co_return valid.error();
   }
-  const auto next = current ? slice.apply(std::move(*current), transaction) : current;
+  co_return current ? slice.apply(std::move(*current), transaction) : current;
+}
+
+// A PUT without a resourceVersion would overwrite anything; a POST fails if the slice exists.
+awaitable<Result<void>> SliceStore::write(const Slice& slice, const Transaction& transaction, Deadline deadline) {
+  const auto next = co_await prepare(slice, transaction, deadline);
   if (!next) co_return next.error();
-  request.body = boost::json::serialize(*next);
+  const bool is_new = text_at(*next, "/metadata/resourceVersion").empty();
+  net::HttpRequest request{.method = is_new ? "POST" : "PUT",
+                           .target = is_new ? slices_path_ : slices_path_ + "/" + slice.name(),
+                           .body = boost::json::serialize(*next)};
   const auto written = co_await api_->call(std::move(request), http_client::Effect::write, deadline);
   if (written) co_return Result<void>();
   co_return is_not_found(written.error()) ? make_error(Errc::conflict, written.error().context) : written.error();
