@@ -141,6 +141,9 @@ asio::awaitable<api::SubmittedMasters> StoreSubmission::submit(std::shared_ptr<c
         "no key-value store is configured, so nothing was written: set ConsulAddress, EtcdAddresses or ZkAddress";
   } else if (cluster && report.pairs.empty()) {
     submitted.error = "nothing was written: " + name + " has no writable master that answers";
+  } else if (cluster && submitted.error.empty() &&
+             std::ranges::all_of(report.stores, [](const auto& store) { return store.clusters.empty(); })) {
+    submitted.error = "nothing was written: the alias of " + name + " is not in KubernetesMasterServices";
   }
   if (report.count(kvstore::PublishOutcome::forbidden) > 0) {
     submitted.error = not_leading().message();
