@@ -102,6 +102,7 @@ write_demo_configuration() {
       ConsulAddress: (.consul // ""),
       ConsulKVStoreProvider: "consul-txn"
     } + if $proxy == "" then {} else {
+      HealthyReplicaAddAfterSeconds: 1,
       PreTakeoverWindowProcesses: [[$hold, "begin", $proxy] | @sh],
       PostTakeoverWindowProcesses: [[$hold, "end", $proxy] | @sh]
     } end + if $is_group == 0 then {} else {

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
-# The part of the demo in which clients write through HAProxy while the master is killed; sourced by ./dev.
+# The part of the demo in which clients write and read through HAProxy while the master is killed; sourced by ./dev.
 # shellcheck disable=SC2154 # the variables of demo.sh
 
 HAPROXY_WAYS=(program template) # in which a proxy follows the key: examples/haproxy
+demo_read_port=''               # of the first proxy
 
 # server_program NAME PATH: the installed program, or the one that ./dev setup has fetched.
 server_program() {
@@ -35,12 +36,20 @@ keep_writing() {
 # start_proxy WAY PORT: an HAProxy, and what makes it follow.
 start_proxy() {
   local here=$demo_directory/$1 example=$ROOT/examples/haproxy key=$DEMO_PREFIX/$DEMO_ALIAS consul
-  local -a libraries=("$CACHE_DIR"/servers/haproxy/usr/lib/*-linux-*)
+  local -a libraries=("$CACHE_DIR"/servers/haproxy/usr/lib/*-linux-*) files=(-f "$here/haproxy.cfg")
   consul=$(sandbox_says .consul)
   mkdir "$here"
   cp "$example/haproxy.cfg" "$here/"
+  if [[ $1 == program ]]; then
+    files+=(-f "$here/readers.cfg")
+    {
+      grep -v '^ *server db' "$example/readers.cfg"
+      sandbox_says '.servers[] | "    server \(.host):\(.port) \(.host):\(.port) check"'
+    } >"$here/readers.cfg"
+  fi
   in_background "$here/haproxy.log" env LD_LIBRARY_PATH="${libraries[0]:-}" MYSQL_LISTEN="127.0.0.1:$2" \
-    HOLD_LUA="$example/hold.lua" HAPROXY_SOCKET="$here/socket" "$(server_program haproxy usr/sbin/haproxy)" -W -f "$here/haproxy.cfg" -p "$here/pid"
+    MYSQL_READ_LISTEN="127.0.0.1:$demo_read_port" ORCHESTRATOR_ADDRESS=127.0.0.1 ORCHESTRATOR_PORT="${demo_ports[0]}" \
+    HOLD_LUA="$example/hold.lua" HAPROXY_SOCKET="$here/socket" "$(server_program haproxy usr/sbin/haproxy)" -W "${files[@]}" -p "$here/pid"
   wait_for 10 grep -qs 'Loading success' "$here/haproxy.log" || demo_failed "HAProxy did not start"
   if [[ $1 == program ]]; then
     in_background "$here/follower.log" "$demo_programs/example_follow_master" "$consul" "$key" "$here/socket"
@@ -50,8 +59,25 @@ start_proxy() {
   fi
 }
 
+# reads_reach ADDRESS…: whether a round of connections to the read port reaches exactly these servers.
+reads_reach() {
+  local reached round
+  reached=$(for ((round = 0; round < 2 * $#; ++round)); do sql_through "$demo_read_port" 'SELECT @@port' || echo failed; done)
+  [[ $(sort -u <<<"$reached") == "$(printf '%s\n' "${@##*:}" | sort)" ]]
+}
+
+# report_readers ADDRESS…: all servers but these must get reads.
+report_readers() {
+  local -a replicas
+  mapfile -t replicas < <(sandbox_says '.servers[] | "\(.host):\(.port)"' | grep -vxFf <(printf '%s\n' "$@"))
+  ((${#replicas[@]} > 0)) || replicas=("$1")
+  wait_for 30 reads_reach "${replicas[@]}" || demo_failed "HAProxy's read port does not lead to ${replicas[*]}"
+  say "reads through HAProxy at 127.0.0.1:$demo_read_port reach ${replicas[*]}"
+}
+
 start_haproxy_demo() {
   local way port=6033
+  demo_read_port=$(free_port 6233) || die "no free port"
   (umask 077 && sandbox_says '.accounts.application | "[client]\nuser=\(.name)\npassword=\"\(.password)\""' >"$demo_directory/app.cnf")
   for way in "${HAPROXY_WAYS[@]}"; do
     port=$(free_port "$port") || die "no free port"
@@ -64,6 +90,7 @@ start_haproxy_demo() {
     say "a client writes through HAProxy at 127.0.0.1:$port, which follows Consul by a $way"
     ((++port))
   done
+  report_readers "$(sandbox_says '.servers[0] | "\(.host):\(.port)"')"
 }
 
 # Moves the master to a replica and back, while the first proxy holds new connections.
@@ -92,4 +119,5 @@ report_haproxy_gaps() {
     gap=$(awk -v new="${successor##*:}" '$2 == new { print int(($1 - last) / 1000); exit } { last = $1 }' "$writes")
     say "HAProxy followed by a $way: its client saw a gap of $gap ms between two writes"
   done
+  report_readers "$successor" "$(sandbox_says '.servers[0] | "\(.host):\(.port)"')"
 }

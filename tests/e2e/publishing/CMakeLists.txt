@@ -1,6 +1,6 @@
 # What is probed, recorded and published when addresses, stores and the server's own state change.
 orchestrator_add_test(e2e_publishing_test LABELS e2e SOURCES recorded_state_test.cpp other_writers_test.cpp
-  former_keys_test.cpp full_store_test.cpp
+  former_keys_test.cpp full_store_test.cpp readers_test.cpp
   DEPENDS e2e_harness TIMEOUT 180)
 
 # A process of its own, because it enters a private network.
