@@ -170,34 +170,47 @@ fetch_haproxy() {
   fetch_server haproxy haproxy bookworm alone usr/sbin/haproxy haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
 }
 
-# fetch_conda_mysql VERSION: like fetch_server, from conda-forge.
-fetch_conda_mysql() {
-  local version=$1 destination="$CACHE_DIR/servers/conda/$1" package=mysql-server started
-  [[ $version != 5.* ]] || package=mysql
+# fetch_conda NAME OPTION DIRECTORY FILE PACKAGE…: like fetch_server, from conda-forge into DIRECTORY of the cache.
+fetch_conda() {
+  local name=$1 option=$2 destination="$CACHE_DIR/servers/$3" file=$4 started
+  shift 4
   # micromamba writes the history when all packages are in place.
-  if [[ -x $destination/bin/mysqld && -s $destination/conda-meta/history ]]; then
-    say "MySQL $version is there: $destination"
+  if [[ -x $destination/$file && -s $destination/conda-meta/history ]]; then
+    say "$name is there: $destination"
     return 0
   fi
   if ! have micromamba; then
-    say "MySQL $version comes from conda-forge and micromamba is not installed; the tests that need it will be skipped"
+    say "$name comes from conda-forge and micromamba is not installed; the tests that need it will be skipped"
     return 0
   fi
   started=$(now)
-  say "fetching MySQL $version from conda-forge into $destination (nothing is installed)"
+  say "fetching $name from conda-forge into $destination (nothing is installed)"
   mkdir -p "$CACHE_DIR/servers/conda"
   if (
     flock 9
-    [[ -x $destination/bin/mysqld && -s $destination/conda-meta/history ]] && exit 0
+    [[ -x $destination/$file && -s $destination/conda-meta/history ]] && exit 0
     rm -rf "$destination"
-    run_logged "$CACHE_DIR/logs/fetch-mysql-$version.log" \
+    run_logged "$CACHE_DIR/logs/fetch-${option// /-}.log" \
       micromamba create --quiet --yes --root-prefix "$CACHE_DIR/micromamba" --prefix "$destination" \
-      --override-channels --channel conda-forge "$package=$version"
+      --override-channels --channel conda-forge "$@"
   ) 9>"$CACHE_DIR/servers/conda/.lock"; then
-    say "fetched MySQL $version ($(seconds_since "$started"))"
+    say "fetched $name ($(seconds_since "$started"))"
   else
-    say "MySQL $version is not available here; the tests that need it will be skipped; try again: ./dev setup --mysql $version"
+    say "$name is not available here; the tests that need it will be skipped; try again: ./dev setup --$option"
   fi
+}
+
+# fetch_conda_mysql VERSION
+fetch_conda_mysql() {
+  local package=mysql-server
+  [[ $1 != 5.* ]] || package=mysql
+  fetch_conda "MySQL $1" "mysql $1" "conda/$1" bin/mysqld "$package=$1"
+}
+
+# The control plane, kube-proxy, kubectl and Helm.
+fetch_kubernetes() {
+  fetch_etcd
+  fetch_conda Kubernetes kubernetes kubernetes bin/kube-apiserver kubernetes-{server,client}=1.34 kubernetes-helm
 }
 
 # Checks alert rules; the package's server stays out of the machine.
@@ -219,7 +232,7 @@ fetch_mariadb_versions() {
   fetch_server mariadb-11.8 mariadb trixie complete usr/sbin/mariadbd mariadb-server-core
 }
 
-# fetch_servers [mysql|mysql-VERSION|consul|etcd|haproxy|mariadb|promtool]…
+# fetch_servers [mysql|mysql-VERSION|consul|etcd|haproxy|kubernetes|mariadb|promtool]…
 fetch_servers() {
   local which
   for which in "$@"; do
@@ -230,6 +243,7 @@ fetch_servers() {
       mariadb) fetch_mariadb_versions ;;
       etcd) fetch_etcd ;;
       haproxy) fetch_haproxy ;;
+      kubernetes) fetch_kubernetes ;;
       promtool) fetch_promtool ;;
     esac
   done

@@ -13,3 +13,18 @@ set_tests_properties(long_begin PROPERTIES LABELS long FIXTURES_SETUP long)
 add_test(NAME long_report CONFIGURATIONS long
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/report.sh" "${CMAKE_BINARY_DIR}/long")
 set_tests_properties(long_report PROPERTIES LABELS long FIXTURES_CLEANUP long)
+
+# Kubernetes: they need root and ./dev setup --kubernetes --mysql 5.7.20,8.4.2.
+if(TARGET orchestrator AND TARGET orchestrator-client AND TARGET kvstore_kubernetes_test)
+  function(orchestrator_add_kubernetes_test name script)
+    orchestrator_add_long_test(kubernetes_${name} "${PROJECT_SOURCE_DIR}/tests/kubernetes/${script}.sh"
+      "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" ${ARGN})
+    set_tests_properties(kubernetes_${name} PROPERTIES LABELS "long;kubernetes" TIMEOUT 1800)
+  endfunction()
+  orchestrator_add_kubernetes_test(services services
+    "$<TARGET_FILE:$<TARGET_PROPERTY:kvstore_kubernetes_test,orchestrator_program>>")
+  orchestrator_add_kubernetes_test(chart chart)
+  orchestrator_add_kubernetes_test(percona operators percona)
+  orchestrator_add_kubernetes_test(bitpoke operators bitpoke)
+  orchestrator_add_kubernetes_test(image image)
+endif()
