@@ -100,6 +100,14 @@ groups:
           summary: "{{ $labels.code }} for more than 30 seconds: a master is dead and has not been replaced"
 
       # A later attempt may succeed. A master that stays dead meanwhile raises OrchestratorMasterDead.
+      - alert: OrchestratorMasterCannotCommit
+        expr: max by (job) (orchestrator_findings{code="MasterCannotCommit"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "a master answers but cannot commit"
+
       - alert: OrchestratorRecoveryFailed
         expr: >-
           sum by (job, type) (increase(orchestrator_recoveries_total{result=~"failed|no-successor"}[15m])) > 0
@@ -155,6 +163,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} known instances cannot be probed"
+
+      - alert: OrchestratorInstanceProblems
+        expr: sum by (job, problem) (orchestrator_instance_problems{problem!="replication_lag"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} instances have the problem {{ $labels.problem }}"
 
       - alert: OrchestratorAccessDenied
         expr: sum by (job) (rate(orchestrator_discovery_access_denied_total[5m])) > 0

@@ -93,6 +93,22 @@ TEST_CASE("an operation gets its options from the body, and an unknown one chang
   CHECK(send(fixture, "operations/nonsense/db2.example.com/3306", {}).status == 404);
   CHECK(send(fixture, delay, {.body = R"({"value":"60","dryRun":true})"}).status == 200);
   CHECK(port.asked == "delay-replication 60 dry");
+
+  // A confirmed dry run applies only to the topology that it was made for.
+  const auto dry_run = boost::json::parse(send(fixture, delay, {.body = R"({"value":"60","dryRun":true})"}).body);
+  const Sent confirmed{.body = R"({"value":"60","expectedTopology":")" +
+                               std::string(dry_run.at("topology").as_string()) + "\"}"};
+  CHECK(send(fixture, delay, confirmed).status == 200);
+  topology::TopologyInputs inputs;
+  for (const auto& node : fixture.fleet.known->nodes()) {
+    auto observation = std::make_shared<topology::Observation>(*node.observation);
+    observation->check.last_check_valid &= node.key().hostname != "db1.example.com";
+    inputs.observations.push_back(std::move(observation));
+  }
+  fixture.fleet.known = std::make_shared<const topology::Topology>(topology::Topology::build(inputs));
+  port.asked.clear();
+  CHECK(send(fixture, delay, confirmed).status == 409);
+  CHECK(port.asked.empty());
 }
 
 TEST_CASE("a page acknowledges a recovery") {

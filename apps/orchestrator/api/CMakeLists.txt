@@ -23,6 +23,7 @@ add_library(orchestrator_api STATIC
   legacy/api.cpp
   audit_line.cpp
   change_feed.cpp
+  cluster_health.cpp
   envelope.cpp
   forget_audit.cpp
   legacy/master_view.cpp

@@ -122,10 +122,12 @@ std::string running_json(const std::vector<topology::supervisor::RunningOperatio
   return out.end_array().take();
 }
 
-std::string explanation_json(const Explanation& explanation, const AnalysisView& view) {
+std::string explanation_json(const Explanation& explanation, std::string_view former_masters,
+                             const AnalysisView& view) {
   JsonWriter out;
   out.begin_object().key("Cluster");
   write_cluster_info(out, explanation.cluster);
+  out.key("Problems").raw(texts_json(explanation.problems)).key("FormerMasters").raw(former_masters);
   out.key("Analysis").raw(analyses_json(explanation.findings, view)).key("Key");
   write_optional_key(out, explanation.subject);
   out.key("IsHypothetical").boolean(explanation.occasion == Explanation::Occasion::hypothetical).key("Plan");

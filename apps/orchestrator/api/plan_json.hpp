@@ -15,6 +15,8 @@ namespace orchestrator::api {
 [[nodiscard]] std::string report_json(const topology::operations::Request& request, const topology::InstanceKey& source,
                                       const topology::operations::Report& report);
 [[nodiscard]] std::string running_json(const std::vector<topology::supervisor::RunningOperation>& operations);
-[[nodiscard]] std::string explanation_json(const Explanation& explanation, const AnalysisView& view);
+// `former_masters` is a JSON list.
+[[nodiscard]] std::string explanation_json(const Explanation& explanation, std::string_view former_masters,
+                                           const AnalysisView& view);
 
 }  // namespace orchestrator::api

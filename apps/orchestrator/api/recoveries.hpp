@@ -87,6 +87,7 @@ struct Explanation {
     hypothetical,  // nothing has to be recovered: this is what would happen if the subject failed now
   } occasion = Occasion::hypothetical;
   RecoveryOutcome plan{};  // as of a dry run; its blockers say why it does not, or would not, happen automatically
+  std::vector<std::string> problems{};  // see member_problems(); the route fills it in
 };
 
 // Called on the server's executor.
@@ -100,6 +101,12 @@ class Recoveries {
   // What is wrong now, worst places first as analyze() orders them; with downtimed instances, without those that there
   // is nothing to say about. Never null; does not block.
   [[nodiscard]] virtual std::shared_ptr<const Findings> analysis() const = 0;
+  // False while this node does not lead: analysis() is empty then, whatever is wrong.
+  [[nodiscard]] virtual bool is_analyzing() const { return true; }
+  // See topology::Supervisor::successor_of().
+  [[nodiscard]] virtual std::optional<topology::InstanceKey> successor_of(const topology::InstanceKey&) const {
+    return std::nullopt;
+  }
   // Of the recoveries that this node carries out now, their hooks included: the steps that run, and the outcomes so far
   // in the words in which they are recorded later. Without ids; does not block.
   [[nodiscard]] virtual std::vector<state::RecoveryStep> live_steps() const = 0;

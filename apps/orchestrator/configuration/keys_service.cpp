@@ -51,10 +51,9 @@ constexpr Key http_keys[] = {
     Key{"StatusOUVerify", http<&HttpSettings::status_ou_verify>,
         "Demand a permitted client certificate for the status path too."}
         .restart(),
-    Key{"WebMessage", http<&HttpSettings::web_message>, "Text shown on every web page."}.without_effect(),
+    Key{"WebMessage", http<&HttpSettings::web_message>, "Text shown on every web page."},
     Key{"RemoveTextFromHostnameDisplay", http<&HttpSettings::remove_text_from_hostname_display>,
-        "Text left out of host names on web pages."}
-        .without_effect(),
+        "Text left out of host names on web pages."},
     Key{"ProblemIgnoreHostnameFilters", http<&HttpSettings::problem_ignore_hostname_filters>,
         "Hosts that are never listed as problems."},
     Key{"StopGraceSeconds", http<&HttpSettings::stop_grace>,
@@ -78,11 +77,11 @@ constexpr Key backend_keys[] = {
         "key it lies in the directory $STATE_DIRECTORY if systemd sets that."}
         .restart(),
     Key{"SkipOrchestratorDatabaseUpdate", backend<&BackendSettings::skip_database_update>,
-        "Do not create or change the schema of the state database."}
+        "Not needed: only the server that owns the database changes its tables, and only when their version differs."}
         .restart()
         .without_effect(),
     Key{"PanicIfDifferentDatabaseDeploy", backend<&BackendSettings::panic_if_different_deploy>,
-        "Stop when another version deployed the schema. A newer schema is always refused."}
+        "Not needed: a schema that this release cannot use is always refused."}
         .restart()
         .without_effect(),
     Key{"MySQLOrchestratorHost", backend<&BackendSettings::host>, "Host of the MySQL state database."}.restart(),
@@ -97,7 +96,7 @@ constexpr Key backend_keys[] = {
         "File with user and password in a [client] section; they replace the two keys above."}
         .restart(),
     Key{"MySQLOrchestratorMaxPoolConnections", backend<&BackendSettings::max_pool_connections>,
-        "Connections to the MySQL state database at once."}
+        "Not needed: the state uses one connection, its lease another, and each snapshot one more."}
         .restart()
         .without_effect(),
     Key{"MySQLOrchestratorSSLPrivateKeyFile", backend<&BackendSettings::ssl_private_key_file>,
@@ -119,11 +118,11 @@ constexpr Key backend_keys[] = {
         "Longest wait for an answer of the MySQL state database."}
         .restart(),
     Key{"MySQLOrchestratorRejectReadOnly", backend<&BackendSettings::reject_read_only>,
-        "Drop connections to a state database that has become read-only."}
+        "Not needed: a connection to a state database that has become read-only is always replaced."}
         .restart()
         .without_effect(),
     Key{"MySQLOrchestratorMaxAllowedPacket", backend<&BackendSettings::max_allowed_packet>,
-        "Largest packet to the MySQL state database in bytes; -1 is the client's default, 0 asks the server."}
+        "Not needed: the limit is read from the server."}
         .range(-1, 1 << 30)
         .restart()
         .without_effect(),

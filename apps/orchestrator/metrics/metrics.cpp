@@ -54,7 +54,8 @@ constexpr std::array hook_moments{HookMoment::pre_graceful_takeover,
                                   HookMoment::post_failover,
                                   HookMoment::post_unsuccessful_failover,
                                   HookMoment::post_graceful_takeover,
-                                  HookMoment::post_take_master};
+                                  HookMoment::post_take_master,
+                                  HookMoment::rebuild};
 
 std::string_view type_of(RecoveryKind kind) {
   switch (kind) {
@@ -136,6 +137,11 @@ struct Metrics::Families {
       counters(registry, "orchestrator_recoveries_begun_total", "Recoveries that have begun, by type.");
   Family<Counter>& recoveries =
       counters(registry, "orchestrator_recoveries_total", "Recoveries that have ended, by type and result.");
+  Counter& recoveries_with_errors = counters(registry, "orchestrator_recoveries_with_errors_total",
+                                             "Successful recoveries of which a part failed, such as a hook.")
+                                        .Add({});
+  Family<Counter>& verdicts = counters(registry, "orchestrator_recovery_verdicts_total",
+                                       "Master recoveries, by the data loss verdict at their end.");
   Gauge& recoveries_in_progress =
       gauges(registry, "orchestrator_recoveries_in_progress", "Recoveries under way.").Add({});
   Family<Histogram>& recovery_times = histograms(registry, "orchestrator_recovery_duration_seconds",
@@ -176,6 +182,9 @@ struct Metrics::Families {
       for (const auto end : recovery_ends) {
         ended(kind, end);
       }
+    }
+    for (const auto* verdict : {"LOSSLESS", "PROVISIONAL", "BOUNDED", "UNKNOWN"}) {
+      verdicts.Add({{"verdict", verdict}});
     }
     for (const auto moment : hook_moments) {
       for (const auto* result : {"success", "failure"}) {
@@ -248,6 +257,13 @@ void Metrics::recovery_begun(const topology::Finding& finding) {
 void Metrics::recovery_ended(const topology::Finding& finding, const topology::recovery::RecoveryReport& report) {
   families_->recoveries_in_progress.Decrement();
   families_->ended(finding.recovery, report.end).Increment();
+  if (report.successful() && !report.errors.empty()) {
+    families_->recoveries_with_errors.Increment();
+  }
+  if (const auto& certificate = report.certificate) {
+    const std::string verdict(certificate->provisional_until ? "PROVISIONAL" : to_string(certificate->verdict));
+    families_->verdicts.Add({{"verdict", verdict}}).Increment();
+  }
   const auto times = times_of(report);
   families_->recovery_times.Add({{"type", std::string(type_of(finding.recovery))}}, long_times)
       .Observe(seconds(times.total));

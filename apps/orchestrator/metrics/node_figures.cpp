@@ -138,6 +138,10 @@ std::vector<MetricFamily> families_of(const NodeFigures& node) {
   families.push_back(gauge("orchestrator_instances", "Known instances, by how their latest probe went.",
                            {sample({{"state", "reachable"}}, figure(node.reachable)),
                             sample({{"state", "unreachable"}}, figure(node.unreachable))}));
+  families.push_back(gauge("orchestrator_instance_problems", "Reachable instances that are not downtimed, by problem.",
+                           {sample({{"problem", "not_replicating"}}, figure(node.not_replicating)),
+                            sample({{"problem", "replication_lag"}}, figure(node.lagging)),
+                            sample({{"problem", "not_recently_checked"}}, figure(node.stale))}));
   families.push_back(gauge("orchestrator_clusters", "Known clusters.", figure(node.clusters)));
   add_instances(families, node);
   return families;

@@ -63,6 +63,9 @@ struct NodeFigures {
   std::size_t probes_waiting = 0;
   std::size_t reachable = 0;
   std::size_t unreachable = 0;
+  std::size_t not_replicating = 0;  // these three leave out downtimed instances
+  std::size_t lagging = 0;
+  std::size_t stale = 0;
   std::size_t clusters = 0;
   std::vector<InstanceFigures> instances{};
   RecoveryFigures recoveries{};

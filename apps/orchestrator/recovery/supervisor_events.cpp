@@ -48,7 +48,12 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
   supervisor::SupervisorEvents events;
   events.on_log = log_supervisor;
   events.on_analyzed = [&metrics](const auto& findings, auto lasted) { metrics.fleet_analysed(findings, lasted); };
-  events.on_recovery_begun = [&metrics](const topology::Finding& finding) { metrics.recovery_begun(finding); };
+  events.on_recovery_begun = [&metrics](const topology::Finding& finding) {
+    metrics.recovery_begun(finding);
+    log_warning({.cluster = finding.cluster.alias, .instance = finding.key.to_string()},
+                "recovery of cluster {} begins: {} of {}", finding.cluster.alias, to_string(finding.code),
+                finding.key.to_string());
+  };
   events.on_recovery_ended = [executor, &metrics, &operators](const topology::Finding& finding,
                                                               const topology::recovery::RecoveryReport& report,
                                                               bool is_automatic) {
@@ -57,6 +62,16 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
       boost::asio::co_spawn(executor, audit_in_background(operators, {automatic_recovery_line(finding, report)}),
                             boost::asio::detached);
     }
+  };
+  events.on_repair = [executor, &operators](const topology::ClusterInfo& cluster, const topology::InstanceKey& server,
+                                            const std::string& message) {
+    const state::RecordAudit line{{.at = supervisor::stored_now(),
+                                   .type = "automatic-repair",
+                                   .key = server,
+                                   .cluster_name = cluster.name,
+                                   .message = log_text(message),
+                                   .cluster_id = cluster.id}};
+    boost::asio::co_spawn(executor, audit_in_background(operators, {line}), boost::asio::detached);
   };
   return events;
 }

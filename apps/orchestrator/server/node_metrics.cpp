@@ -5,6 +5,8 @@
 #include <variant>
 
 #include "api/group_findings.hpp"
+#include "state/annotations.hpp"
+#include "topology/problems.hpp"
 
 namespace orchestrator {
 namespace {
@@ -67,6 +69,21 @@ void add_fleet(NodeFigures& figures, topology::Discovery& discovery, bool by_ins
   }
 }
 
+void add_problems(NodeFigures& figures, const topology::Topology& fleet, const topology::ViewPolicy& policy,
+                  const state::Annotations& annotations) {
+  const auto now = std::chrono::system_clock::now();
+  for (const auto& node : fleet.nodes()) {
+    if (downtime_of(annotations, node.key(), now) != nullptr) {
+      continue;
+    }
+    for (const auto problem : topology::problems(node, now, policy)) {
+      figures.not_replicating += problem == topology::Problem::not_replicating ? 1 : 0;
+      figures.lagging += problem == topology::Problem::replication_lag ? 1 : 0;
+      figures.stale += problem == topology::Problem::not_recently_checked ? 1 : 0;
+    }
+  }
+}
+
 }  // namespace
 
 NodeFigures NodeMetrics::figures() const {
@@ -81,6 +98,9 @@ NodeFigures NodeMetrics::figures() const {
   add_group(figures, group.status());
   if (leader_services) {
     add_fleet(figures, leader_services->discovery(), configuration.http.metrics_by_instance);
+    const topology::ViewPolicy policy{.poll_interval = configuration.discovery.poll_interval,
+                                      .reasonable_lag = configuration.maintenance.reasonable_replication_lag};
+    add_problems(figures, *leader_services->discovery().topology(), policy, *recoveries.annotations());
     figures.recoveries = recoveries.figures();
     for (const auto& store : leader_services->publishing().health()) {
       figures.stores.push_back({store.store, store.is_in_sync});

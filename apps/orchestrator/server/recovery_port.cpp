@@ -91,6 +91,11 @@ std::shared_ptr<const api::Recoveries::Findings> LeaderRecoveries::analysis() co
   return std::make_shared<const Findings>(services ? services->supervisor().findings() : Findings());
 }
 
+std::optional<topology::InstanceKey> LeaderRecoveries::successor_of(const topology::InstanceKey& instance) const {
+  const auto services = leader_services_();
+  return services ? services->supervisor().successor_of(instance) : std::nullopt;
+}
+
 std::vector<state::RecoveryStep> LeaderRecoveries::live_steps() const {
   const auto services = leader_services_();
   return services ? services->supervisor().live_steps() : std::vector<state::RecoveryStep>();

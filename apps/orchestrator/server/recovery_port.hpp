@@ -13,6 +13,8 @@ class LeaderRecoveries final : public api::Recoveries {
   explicit LeaderRecoveries(LeaderServicesNow leader_services) : leader_services_(std::move(leader_services)) {}
 
   [[nodiscard]] std::shared_ptr<const Findings> analysis() const override;
+  [[nodiscard]] bool is_analyzing() const override { return leader_services_() != nullptr; }
+  [[nodiscard]] std::optional<topology::InstanceKey> successor_of(const topology::InstanceKey& instance) const override;
   [[nodiscard]] std::vector<state::RecoveryStep> live_steps() const override;
   Outcome<api::RecoveryOutcome> recover(api::RecoveryRequest request) override;
   Outcome<api::Explanation> explain(topology::ClusterId cluster) override;

@@ -25,6 +25,7 @@ class RecoveryWatch {
   void start();
   void stop();
   [[nodiscard]] const RecoveryFigures& figures() const { return figures_; }
+  [[nodiscard]] state::AnnotationsPtr annotations() const { return operators_.annotations(); }
 
  private:
   boost::asio::awaitable<void> run();

@@ -44,10 +44,10 @@ TEST_CASE("A dump of the defaults can be read back and gives the defaults") {
 
 TEST_CASE("The reference page is what the table says") {
   const auto page = configuration_reference();
-  if (std::getenv("ORCHESTRATOR_WRITE_REFERENCE") != nullptr) std::ofstream(ORCHESTRATOR_REFERENCE_PAGE) << page;
+  if (std::getenv("ORCHESTRATOR_WRITE_DOCS") != nullptr) std::ofstream(ORCHESTRATOR_REFERENCE_PAGE) << page;
   std::ifstream file(ORCHESTRATOR_REFERENCE_PAGE);
   const std::string written((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  INFO("run this test with ORCHESTRATOR_WRITE_REFERENCE=1 in its environment to write the page again");
+  INFO("run this test with ORCHESTRATOR_WRITE_DOCS=1 in its environment to write the page again");
   CHECK(written == page);
 }
 

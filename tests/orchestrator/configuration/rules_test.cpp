@@ -183,8 +183,8 @@ TEST_CASE("The first pattern that matches a cluster's name or alias decides how 
 }
 
 TEST_CASE("Keys without effect in this release are listed in one remark") {
-  CHECK(apply(R"({"SeedAcceptableBytesDiff": 1, "Debug": true, "WebMessage": "hello"})").lines ==
-        "info: without effect in this release: WebMessage, SeedAcceptableBytesDiff\n");
+  CHECK(apply(R"({"SeedAcceptableBytesDiff": 1, "Debug": true, "WebMessage": "hello", "AgentPollMinutes": 1})").lines ==
+        "info: without effect in this release: AgentPollMinutes, SeedAcceptableBytesDiff\n");
 }
 
 }  // namespace orchestrator

@@ -202,6 +202,43 @@ tests:
               job: "o"
             exp_annotations:
               summary: "2 known instances cannot be probed"
+  - name: OrchestratorInstanceProblems
+    interval: 1m
+    input_series:
+      - series: 'orchestrator_instance_problems{job="o",instance="a",problem="not_replicating"}'
+        values: '0 2x20'
+      - series: 'orchestrator_instance_problems{job="o",instance="a",problem="replication_lag"}'
+        values: '5x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrchestratorInstanceProblems
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: OrchestratorInstanceProblems
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: "o"
+              problem: not_replicating
+            exp_annotations:
+              summary: "2 instances have the problem not_replicating"
+  - name: OrchestratorMasterCannotCommit
+    interval: 1m
+    input_series:
+      - series: 'orchestrator_findings{job="o",instance="a",code="MasterCannotCommit"}'
+        values: '0 1x5'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: OrchestratorMasterCannotCommit
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: OrchestratorMasterCannotCommit
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: "o"
+            exp_annotations:
+              summary: "a master answers but cannot commit"
   - name: OrchestratorAccessDenied
     interval: 1m
     input_series:

@@ -54,7 +54,7 @@ std::string page() {
 
 TEST_CASE("The reference page lists every table and command") {
   const std::string file = STATE_REFERENCE;
-  if (std::getenv("ORCHESTRATOR_REWRITE_GOLDEN") != nullptr) std::ofstream(file) << page();
+  if (std::getenv("ORCHESTRATOR_WRITE_DOCS") != nullptr) std::ofstream(file) << page();
   std::ostringstream kept;
   kept << std::ifstream(file).rdbuf();
   CHECK(kept.str() == page());

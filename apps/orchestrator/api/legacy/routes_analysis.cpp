@@ -4,6 +4,7 @@
 
 #include "api/addressing.hpp"
 #include "api/analysis_json.hpp"
+#include "api/cluster_health.hpp"
 #include "api/plan_json.hpp"
 #include "api/route_table.hpp"
 
@@ -20,6 +21,11 @@ AnalysisView analysis_view(const Call& call) {
 
 template <class Condition>
 Response findings_where(const Call& call, Condition condition) {
+  if (const auto reason = reason_for_no_analysis(call); !reason.empty()) {
+    auto response = call.envelope.error(reason);
+    response.status = 503;  // clients ask again while an election may be under way
+    return response;
+  }
   const auto all = call.services.recoveries.analysis();
   std::vector<topology::Finding> wanted;
   std::ranges::copy_if(*all, std::back_inserter(wanted), condition);
@@ -66,8 +72,13 @@ asio::awaitable<Response> explain(const ApiServices& services, RequestContext co
   if (explanation->cluster.name.empty()) {  // there is nothing to find in it
     explanation->cluster = cluster_info(*call.topology, call.topology->cluster(*index));
   }
+  explanation->problems = member_problems(call, call.topology->cluster(*index));
+  auto former = former_masters(call);
+  std::erase_if(former, [&](const FormerMaster& each) {
+    return each.cluster != *index && call.topology->node(each.node).cluster != *index;
+  });
   co_return call.envelope.ok("Explanation of cluster " + explanation->cluster.alias,
-                             explanation_json(*explanation, analysis_view(call)));
+                             explanation_json(*explanation, former_masters_json(call, former), analysis_view(call)));
 }
 
 }  // namespace

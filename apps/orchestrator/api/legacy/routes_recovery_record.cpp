@@ -1,4 +1,5 @@
 // Routes that show recoveries and failure detections.
+#include <algorithm>
 #include <utility>
 
 #include "api/addressing.hpp"
@@ -20,11 +21,30 @@ using http::Response;
 // "recently-active" in the legacy paths.
 constexpr std::chrono::minutes recently{5};
 
+// Post-failover hooks run after the record of a recovery is closed, so their failures are only among its steps.
+void add_failed_hooks(state::Recovery& recovery, const std::vector<state::RecoveryStep>& steps) {
+  for (const auto& step : steps) {
+    const auto hook = step.message.substr(0, step.message.find(':'));  // "PostFailoverProcesses 2"
+    const auto names_it = [&](const std::string& error) { return error.find(hook) != std::string::npos; };
+    if (step.name == "hook" && step.phase == "failed" && std::ranges::none_of(recovery.errors, names_it)) {
+      recovery.errors.push_back(step.message);
+    }
+  }
+}
+
 asio::awaitable<Response> list_recoveries(const ApiServices& services, state::RecoveryQuery query) {
-  const auto found = co_await services.operators.recoveries(std::move(query));
+  auto found = co_await services.operators.recoveries(std::move(query));
   const Call call(services);
   if (!found) {
     co_return call.envelope.error(found.error().message());
+  }
+  for (auto& recovery : *found) {
+    auto uid = recovery.uid;
+    const auto steps = co_await services.operators.recovery_steps(std::move(uid));
+    if (!steps) {
+      co_return call.envelope.error(steps.error().message());
+    }
+    add_failed_hooks(recovery, *steps);
   }
   const auto times =
       call.settings->serves_kubernetes_operator ? RecoveryView::Times::rfc3339 : RecoveryView::Times::sql;

@@ -31,6 +31,7 @@ struct Adapter {
   std::vector<std::string> in_path{};
   std::vector<std::string> in_query{};
   std::vector<std::string> flags{};  // optional booleans in the body of an action
+  bool takes_names = false;          // a route that reads has names of servers in its query
 };
 
 const std::vector<Adapter>& adapters() {
@@ -40,11 +41,8 @@ const std::vector<Adapter>& adapters() {
       {"automation/disable", "disable-global-recoveries"},
       {"automation/enable", "enable-global-recoveries"},
       {"blocked-recoveries", "blocked-recoveries"},
-      {"clusters", "clusters-info"},
-      {"clusters/:clusterHint", "cluster-info/:clusterHint"},
       {"clusters/:clusterHint/explanation", "explain/:clusterHint"},
       {"clusters/:clusterHint/fail-over", "force-master-failover/:clusterHint", {}, {}, recovery_flags},
-      {"clusters/:clusterHint/instances", "cluster/:clusterHint"},
       {"clusters/:clusterHint/take-over",
        "force-master-takeover/:clusterHint/:designatedHost/:designatedPort",
        {"designatedHost", "designatedPort"},
@@ -53,7 +51,6 @@ const std::vector<Adapter>& adapters() {
       {"clusters/:clusterName/set-alias", "set-cluster-alias/:clusterName", {}, {"alias"}},
       {"detections", "audit-failure-detection", {"id", "clusterAlias", "page"}},
       {"discover", "discover/:host/:port", {"host", "port"}},
-      {"findings", "replication-analysis"},
       {"group/members/:addr/remove", "raft-remove-peer/:addr"},
       {"group/members/:node/lead", "raft-yield/:node"},
       {"instances", "search"},
@@ -65,15 +62,22 @@ const std::vector<Adapter>& adapters() {
       {"instances/:host/:port/end-maintenance", "end-maintenance/:host/:port"},
       {"instances/:host/:port/forget", "forget/:host/:port"},
       {"instances/:host/:port/recover", "recover/:host/:port", {}, {}, recovery_flags},
+      {"instances/:host/:port/recover/:candidateHost/:candidatePort",
+       "recover/:host/:port/:candidateHost/:candidatePort",
+       {},
+       {},
+       recovery_flags},
       {"instances/:host/:port/rejoin", "rejoin/:host/:port", {}, {}, {"dryRun", "force"}},
       {"instances/:host/:port/set-promotion-rule", "register-candidate/:host/:port/:promotionRule", {"promotionRule"}},
       {"instances/:host/:port/tag", "tag/:host/:port", {}, {"tag"}},
       {"instances/:host/:port/untag", "untag/:host/:port/:tagName", {"tagName"}},
       {"problems", "problems"},
+      {"readiness", "failover-readiness"},
       {"recoveries", "audit-recovery", {"uid", "id", "clusterName", "clusterAlias", "page"}},
       {"recoveries/:uid/acknowledge", "ack-recovery/uid/:uid", {}, {"comment"}},
       {"stores", "kv-status"},
       {"stores/publish", "submit-masters-to-kv-stores"},
+      {"what-if", "what-if", {}, {}, {}, true},
   };
   return all;
 }
@@ -139,7 +143,8 @@ asio::awaitable<Response> read(const Adapter& adapter, const http::Handler& hand
   auto response = co_await ask(handler, std::move(context));
   auto answer = unwrap(std::move(response.body));
   if (response.status != 200) {
-    co_return problem(adapter.pattern.find(':') == std::string_view::npos ? 500 : 404, answer.message);
+    co_return problem(adapter.takes_names || adapter.pattern.find(':') != std::string_view::npos ? 404 : 500,
+                      answer.message);
   }
   co_return api::json_response(answer.details == "null" ? "[]" : std::move(answer.details));
 }

@@ -15,6 +15,7 @@
 #include "api/route_table.hpp"
 #include "api/timestamps.hpp"
 #include "api/v3/adapted_routes.hpp"
+#include "api/v3/cluster_routes.hpp"
 #include "api/v3/login_routes.hpp"
 #include "api/v3/operation_routes.hpp"
 #include "http/problem.hpp"
@@ -229,6 +230,12 @@ http::Response this_node(const api::Call& call, const http::RequestContext&) {
   return json_response(out.end_object().take());
 }
 
+http::Response display(const api::Call& call, const http::RequestContext&) {
+  JsonWriter out;
+  out.begin_object().key("message").text(call.settings->web_message);
+  return json_response(out.key("hiddenHostText").text(call.settings->hidden_host_text).end_object().take());
+}
+
 http::Response hooks(const api::Call& call, const http::RequestContext&) {
   JsonWriter out;
   out.begin_array();
@@ -252,6 +259,7 @@ void add_api_v3(http::Router& router, const std::shared_ptr<const api::ApiServic
   routes.read("annotations", annotations);
   routes.add_async("audit", http::Access::anyone, http::Effect::reads, audit);
   routes.add_async("clusters/:clusterHint/history", http::Access::anyone, http::Effect::reads, history);
+  routes.read("display", display, http::Answers::here);
   routes.read("group/members", group_members);
   routes.read("group/report", group_report, http::Answers::here);
   routes.read_authorized("hooks", hooks);
@@ -259,6 +267,7 @@ void add_api_v3(http::Router& router, const std::shared_ptr<const api::ApiServic
   routes.read("openapi.json", description, http::Answers::here);
   routes.add_async("recoveries/:uid/candidates", http::Access::anyone, http::Effect::reads, candidates_of);
   routes.add_async("recoveries/:uid/steps", http::Access::anyone, http::Effect::reads, steps_of);
+  add_cluster_views(routes);
   add_operation_actions(routes);
   add_login_routes(router, services, paths);
   add_adapted_routes(router, paths.url_prefix);

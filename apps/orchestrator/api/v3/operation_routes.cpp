@@ -4,7 +4,10 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <functional>
+#include <set>
 
+#include "api/cluster_health.hpp"
 #include "api/operation_order.hpp"
 #include "api/plan_json.hpp"
 #include "api/v3/action.hpp"
@@ -17,7 +20,7 @@ namespace {
 // The options as read_order() takes them.
 topology::Result<http::Query> operation_options(const std::string& body) {
   constexpr std::array<std::string_view, 3> flags{"dryRun", "force", "acceptDataLoss"};
-  constexpr std::array<std::string_view, 4> texts{"value", "channel", "pattern", "tag"};
+  constexpr std::array<std::string_view, 5> texts{"value", "channel", "pattern", "tag", "expectedTopology"};
   boost::system::error_code error;
   const auto value = boost::json::parse(body, error);
   if (error || !value.is_object()) {
@@ -38,6 +41,82 @@ topology::Result<http::Query> operation_options(const std::string& body) {
   return options;
 }
 
+std::vector<topology::InstanceKey> named_servers(const topology::operations::Request& request) {
+  return request.destination ? std::vector{request.instance, *request.destination} : std::vector{request.instance};
+}
+
+// With the cluster that a former master would rejoin.
+std::set<topology::ClusterIndex> affected_clusters(const api::Call& call,
+                                                   const topology::operations::Request& request) {
+  const auto former = api::former_masters(call);
+  std::set<topology::ClusterIndex> clusters;
+  for (const auto& key : named_servers(request)) {
+    if (const auto index = call.topology->find(key)) {
+      const auto own = call.topology->node(*index).cluster;
+      clusters.insert({own, api::home_cluster(call, former, own)});
+    }
+  }
+  return clusters;
+}
+
+// Changes when a member joins, leaves, moves, fails, stops replicating or changes read_only; not with positions or lag.
+std::string topology_version(const api::Call& call, const topology::operations::Request& request) {
+  std::string shape;
+  for (const auto cluster : affected_clusters(call, request)) {
+    for (const auto index : call.topology->cluster(cluster).members) {
+      const auto& node = call.topology->node(index);
+      shape += "\n" + node.key().to_string() + (node.observation->check.last_check_valid ? " up " : " down ");
+      if (const auto* const instance = node.instance()) {
+        shape += instance->server_uuid + (instance->read_only ? " ro" : " rw");
+        for (const auto& channel : instance->channels) {
+          shape += " " + channel.source.to_string() + (channel.is_replicating() ? "+" : "-");
+        }
+      }
+    }
+  }
+  return std::to_string(std::hash<std::string>()(shape));
+}
+
+// The last poll may be seconds old. A server that is known to be down is not waited for.
+boost::asio::awaitable<void> probe_named_servers(api::Fleet& fleet, std::vector<topology::InstanceKey> keys) {
+  for (const auto& key : keys) {
+    const auto known = fleet.topology();
+    if (const auto index = known->find(key); index && known->node(*index).observation->check.last_check_valid) {
+      [[maybe_unused]] const auto probed = co_await fleet.refresh(key);
+    }
+  }
+}
+
+// Empty when the dry run that the caller has seen still applies.
+std::string reason_for_new_dry_run(const api::Call& call, const topology::operations::Request& request,
+                                   const std::string& expected) {
+  if (topology_version(call, request) != expected) {
+    return "The topology has changed since the dry run; nothing was done";
+  }
+  // This operation would wait for the other one, and then run on a topology that the caller has not seen.
+  const auto clusters = affected_clusters(call, request);
+  for (const auto& other : call.services.operations.running()) {
+    const auto index = call.topology->find(other.request.instance);
+    if (index && clusters.contains(call.topology->node(*index).cluster)) {
+      return other.request.operation + " is running on " + other.request.instance.to_string() + "; nothing was done";
+    }
+  }
+  return {};
+}
+
+std::string failure_text(const api::OperationAnswer& answer) {
+  auto text = answer.message;
+  const auto& report = answer.result.report;
+  for (const auto* const details : {&report.errors, &report.lines}) {
+    for (const auto& detail : *details) {
+      if (text.find(detail) == std::string::npos) {
+        text += "\n" + detail;
+      }
+    }
+  }
+  return text;
+}
+
 boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& services, http::RequestContext context) {
   if (auto refused = refusal_of_action(context.request)) {
     co_return std::move(*refused);
@@ -50,6 +129,8 @@ boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& ser
   if (!options) {
     co_return http::problem(400, options.error().context);
   }
+  const auto expected = (*options)["expectedTopology"];
+  options->erase("expectedTopology");
   for (auto& [name, text] : *options) {
     context.request.query[name] = std::move(text);
   }
@@ -57,16 +138,25 @@ boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& ser
   if (!order) {
     co_return http::problem(422, order.error().context);
   }
+  if (order->mode == api::RunMode::dry_run || !expected.empty()) {
+    auto keys = named_servers(order->request);
+    co_await probe_named_servers(services.fleet, std::move(keys));
+  }
+  const api::Call before(services);
+  const auto outdated = expected.empty() ? "" : reason_for_new_dry_run(before, order->request, expected);
+  if (!outdated.empty()) {
+    co_return http::problem(409, outdated);
+  }
   const auto answer = co_await perform(services, *order, context.user);
   if (!answer || !answer->is_ok) {
-    co_return answer ? http::problem(422, answer->message) : http::problem(503, answer.error().message());
+    co_return answer ? http::problem(422, failure_text(*answer)) : http::problem(503, answer.error().message());
   }
   api::JsonWriter out;
-  out.begin_object()
-      .key("message")
-      .text(answer->message)
-      .key("report")
-      .raw(answer_json(api::Call(services), *order, *answer));
+  out.begin_object().key("message").text(answer->message);
+  out.key("report").raw(answer_json(api::Call(services), *order, *answer));
+  if (order->mode == api::RunMode::dry_run) {
+    out.key("topology").text(topology_version(before, order->request));
+  }
   co_return api::json_response(out.end_object().take());
 }
 

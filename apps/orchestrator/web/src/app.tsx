@@ -1,8 +1,11 @@
 // The frame around all pages.
-import { levelOf } from './findings.ts';
+import { useLayoutEffect } from 'preact/hooks';
 import type { Page } from './address.ts';
 import { connection } from './changes.ts';
+import { hiddenHostText } from './display.ts';
+import { needsAttention } from './health.ts';
 import { page } from './navigation.ts';
+import { OperationDialog, requestedOperation } from './operations/operation_dialog.tsx';
 import { AuditPage } from './pages/audit.tsx';
 import { ClusterPage } from './pages/cluster.tsx';
 import { ClustersPage, WallPage } from './pages/clusters.tsx';
@@ -18,13 +21,15 @@ import { RecoveryPage } from './pages/recovery.tsx';
 import { StatusPage } from './pages/status.tsx';
 import { StoresPage } from './pages/stores.tsx';
 import { CallerContext, LatestOutcome } from './parts/action_form.tsx';
+import { Message } from './parts/page_parts.tsx';
 import { Palette } from './parts/palette.tsx';
 import { Symbol } from './parts/symbol.tsx';
 import { useResource } from './resource.ts';
 import { sections } from './sections.ts';
 import { isPaletteOpen } from './shortcuts.ts';
-import { clock } from './text.ts';
+import { clock, zone } from './text.ts';
 import { switchTheme, theme } from './theme.ts';
+import { HealthContext, useHealth } from './use_health.ts';
 
 function Content({ at }: { at: Page }) {
   switch (at.name) {
@@ -64,16 +69,17 @@ function Content({ at }: { at: Page }) {
   }
 }
 
-function ConnectionState() {
+function ConnectionState({ isBlind }: { isBlind: boolean }) {
   const state = connection.value;
   if (state.state === 'stale') {
     return (
       <span class="connection stale" role="alert">
         <Symbol level="warning" />
-        Stale since {clock(state.since)}
+        Stale since {clock(state.since)} {zone(state.since)}
       </span>
     );
   }
+  if (isBlind) return <span class="connection stale"><Symbol level="warning" />No current data</span>;
   return <span class="connection">{state.state === 'live' ? 'Live' : 'Connecting …'}</span>;
 }
 
@@ -85,8 +91,10 @@ function skipToContent(event: MouseEvent): void {
 
 export function App() {
   const at = page.value;
-  const findings = useResource('/findings');
-  const failures = (findings.value ?? []).filter((finding) => ['critical', 'warning'].includes(levelOf(finding))).length;
+  const health = useHealth();
+  const failures = health.value?.filter(needsAttention).length ?? 0;
+  const display = useResource('/display').value;
+  useLayoutEffect(() => void (hiddenHostText.value = display?.hiddenHostText ?? ''), [display]);
   const caller = useResource('/caller').value;
   const automation = useResource('/automation').value;
   const dark = theme.value === 'dark';
@@ -104,22 +112,22 @@ export function App() {
           ))}
         </nav>
         {caller && (caller.user || !caller.mayChange) && <a class="caller" href="login">{caller.mayChange ? caller.user : 'Read-only'}</a>}
-        <ConnectionState />
+        <ConnectionState isBlind={Boolean(health.error)} />
         <button type="button" class="secondary" aria-keyshortcuts="Control+K" title="Ctrl+K" onClick={() => (isPaletteOpen.value = true)}>Go to …</button>
         <button type="button" class="plain" onClick={switchTheme} aria-label={`Use the ${dark ? 'light' : 'dark'} theme`} title={`Use the ${dark ? 'light' : 'dark'} theme`}>
           {dark ? '☀' : '☾'}
         </button>
       </header>
       <main id="main" tabIndex={-1}>
-        {automation === 'disabled' && (
-          <p class="message critical">
-            <Symbol level="critical" />
-            <a href="status">Automatic recoveries are disabled for all clusters.</a>
-          </p>
-        )}
-        <Content at={at} />
+        {health.error && <Message level="critical">{health.error}. <a href="group">Show the group</a></Message>}
+        {automation === 'disabled' && <Message level="critical"><a href="status">Automatic recoveries are disabled for all clusters.</a></Message>}
+        {display?.message && <Message level="notice">{display.message}</Message>}
+        <HealthContext.Provider value={health}>
+          <Content at={at} />
+        </HealthContext.Provider>
         <LatestOutcome />
       </main>
+      {requestedOperation.value && <OperationDialog request={requestedOperation.value} />}
       {isPaletteOpen.value && <Palette />}
     </CallerContext.Provider>
   );

@@ -10,8 +10,6 @@ export function levelOf(finding: Finding): Level {
 
 const order: Level[] = ['critical', 'warning', 'notice', 'muted', 'ok'];
 export const rank = (level: Level): number => order.indexOf(level);
-export const worstFirst = (findings: Finding[]): Finding[] =>
-  findings.toSorted((one, other) => rank(levelOf(one)) - rank(levelOf(other)));
 
 // The code, or the warning on the structure when nothing is worse.
 export function codeOf(finding: Finding): string {

@@ -8,6 +8,7 @@ import './style.css';
 import './controls.css';
 import './pages.css';
 import './tree.css';
+import './operations.css';
 
 applyTheme();
 followLinks();

@@ -27,7 +27,9 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/clusters/{clusterHint}/history': ['state'],
   '/clusters/{clusterHint}/instances': ['topology', 'annotations'],
   '/detections': ['recoveries'],
-  '/findings': ['findings', 'annotations'],
+  '/display': ['group'],
+  '/findings': ['findings', 'annotations', 'group'],
+  '/former-masters': ['topology', 'recoveries'],
   '/group/members': ['group'],
   '/group/report': ['group'],
   '/hooks': [],
@@ -35,11 +37,14 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/node': ['group'],
   '/openapi.json': [],
   '/operations': ['topology'],
+  '/overview': ['topology', 'annotations'],
   '/problems': ['topology', 'annotations'],
+  '/readiness': ['topology', 'annotations', 'recoveries', 'stores'],
   '/recoveries': ['recoveries'],
   '/recoveries/{uid}/candidates': ['recoveries'],
   '/recoveries/{uid}/steps': ['recoveries', 'progress', 'state'],
   '/stores': ['stores'],
+  '/what-if': ['topology', 'annotations', 'recoveries'],
 };
 
 class Loader<T> {
@@ -83,6 +88,8 @@ class Loader<T> {
   }
 }
 
+const nothingYet = {};
+
 // Values of null ask nothing.
 export function useResource<Path extends ReadPath>(path: Path, values: Values | null = {}): Resource<Answer<Path>> {
   const url = values && urlOf(path, values);
@@ -100,5 +107,5 @@ export function useResource<Path extends ReadPath>(path: Path, values: Values | 
       for (const end of ends) end();
     };
   }, [url]);
-  return shown.url === url ? shown.resource : {};
+  return shown.url === url ? shown.resource : nothingYet;
 }

@@ -19,15 +19,13 @@ async function exchange(url: string, request: RequestInit, withoutAnswer: string
   throw new Error(isProblem ? String(answer.title) : `The server answered with status ${response.status}`);
 }
 
-// Both throw an error for people.
+// Both throw errors that can be shown as they are.
 export async function ask<Path extends ReadPath>(path: Path, values?: Values): Promise<Answer<Path>> {
   const request = { signal: AbortSignal.timeout(15_000) };
   return (await exchange(urlOf(path, values), request, 'The server cannot be reached')) as Answer<Path>;
 }
 
-// What the server says it has done.
-export async function act(path: ActionPath, values: Values, body: Record<string, string>): Promise<string> {
+export async function post(path: ActionPath, values: Values, body: object): Promise<unknown> {
   const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
-  const answer = await exchange(urlOf(path, values), request, 'The server cannot be reached; whether it was done is not known');
-  return (answer as { message: string }).message;
+  return exchange(urlOf(path, values), request, 'The server cannot be reached; whether it was done is not known');
 }

@@ -36,10 +36,24 @@ export function clock(time: Date): string {
   return `${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())}`;
 }
 
-// In the viewer's time zone: "2026-11-24 05:35:00"
-export function dayAndClock(text: string): string {
+// The viewer's time zone at that moment: "UTC", "UTC+1", "UTC-3:30"
+export function zone(time: Date): string {
+  const offset = -time.getTimezoneOffset();
+  const minutes = Math.abs(offset) % 60;
+  return offset === 0 ? 'UTC' : `UTC${offset > 0 ? '+' : '-'}${Math.floor(Math.abs(offset) / 60)}${minutes ? `:${two(minutes)}` : ''}`;
+}
+
+// "2026-11-24 06:35:00 UTC+1"
+export function dayAndClock(text: string, precision: 'seconds' | 'milliseconds' = 'seconds'): string {
   const time = timeOf(text);
-  return time ? `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())} ${clock(time)}` : '';
+  if (!time) return '';
+  const fraction = precision === 'seconds' ? '' : `.${String(time.getMilliseconds()).padStart(3, '0')}`;
+  return `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())} ${clock(time)}${fraction} ${zone(time)}`;
+}
+
+// By alias where there is one: the name changes with each failover.
+export function recoveriesAddress({ ClusterAlias: alias, ClusterName: name }: ClusterInfo): string {
+  return alias && alias !== name ? `audit-recovery/alias/${encodeURIComponent(alias)}` : `audit-recovery/cluster/${encodeURIComponent(name)}`;
 }
 
 export function clusterAddress(cluster: ClusterInfo): string {

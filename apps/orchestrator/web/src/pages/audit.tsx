@@ -9,7 +9,7 @@ import { Empty, entriesPerPage, Heading, Loaded, Pager, Time } from '../parts/pa
 import { Table } from '../parts/table.tsx';
 import { useResource } from '../resource.ts';
 import { ask, messageOf } from '../server.ts';
-import { count, dayAndClock, nameOf } from '../text.ts';
+import { count, dayAndClock, nameOf, zone } from '../text.ts';
 
 type Filter = Listing['filter'];
 
@@ -57,11 +57,11 @@ function Filters({ filter }: { filter: Filter }) {
         <input name="instance" placeholder="host:port" defaultValue={filter['instance'] ?? ''} />
       </label>
       <label>
-        From
+        From ({zone(new Date())})
         <input name="since" type="datetime-local" defaultValue={toLocal(filter['since'])} />
       </label>
       <label>
-        Until
+        Until ({zone(new Date())})
         <input name="until" type="datetime-local" defaultValue={toLocal(filter['until'])} />
       </label>
       <button type="submit">Filter</button>

@@ -1,107 +1,98 @@
-// One cluster: its live tree, what is wrong, and what would happen if its master failed.
-import { useState } from 'preact/hooks';
+// One cluster: its problems, its live tree, and what would happen if its master failed.
+import { useContext, useMemo, useState } from 'preact/hooks';
 import type { Page } from '../address.ts';
-import type { ClusterInfo, Instance } from '../api_types.ts';
-import { worstFirst } from '../findings.ts';
-import { go } from '../navigation.ts';
-import { Field, FoldedAction, Permitted } from '../parts/action_form.tsx';
+import type { Instance } from '../api_types.ts';
+import { shortName } from '../display.ts';
+import { RunningOperations } from '../operations/running_operations.tsx';
+import { useMove } from '../operations/use_move.ts';
+import { useMayChange } from '../parts/action_form.tsx';
+import { ClusterActions } from '../parts/cluster_actions.tsx';
+import { ClusterProblems } from '../parts/cluster_problems.tsx';
 import { ExplanationDetails } from '../parts/explanation_view.tsx';
-import { FindingCard } from '../parts/finding_card.tsx';
-import { HooksPreview } from '../parts/hooks_preview.tsx';
 import { InstanceDrawer } from '../parts/instance_drawer.tsx';
 import { OpenRecoveries } from '../parts/open_recoveries.tsx';
 import { Checkbox, Heading, Loaded, ViewSwitch } from '../parts/page_parts.tsx';
+import { ReadinessFacts, Weaknesses } from '../parts/readiness_view.tsx';
+import { WhatIf } from '../parts/what_if.tsx';
 import { preference } from '../preferences.ts';
 import { useResource } from '../resource.ts';
-import { clusterAddress, clusterTitle, count, nameOf } from '../text.ts';
+import { clusterTitle, count, nameOf, recoveriesAddress } from '../text.ts';
 import { anonymised } from '../topology/anonymise.ts';
+import type { ShownInstance } from '../topology/instance_state.ts';
+import { recordLags } from '../topology/lag_history.ts';
 import { InstanceTable, PoolTables } from '../topology/table_view.tsx';
 import { TopologyTree } from '../topology/tree_view.tsx';
+import { HealthContext } from '../use_health.ts';
 
 type Address = Extract<Page, { name: 'cluster' }>;
-type View = 'tree' | 'table' | 'pools';
+type View = 'tree' | 'table' | 'pools' | 'what-if';
 
 const colouring = preference('colouring', ['state', 'data-centre']);
+const focusCard = (name: string) => document.querySelector<HTMLElement>(`[data-name="${CSS.escape(name)}"]`)?.focus();
 
-// By alias where there is one: the name changes with each failover.
-function recoveriesAddress({ ClusterAlias: alias, ClusterName: name }: ClusterInfo): string {
-  return alias && alias !== name ? `audit-recovery/alias/${encodeURIComponent(alias)}` : `audit-recovery/cluster/${encodeURIComponent(name)}`;
-}
-
-function ClusterActions({ cluster }: { cluster: ClusterInfo }) {
-  const name = cluster.ClusterName;
-  return (
-    <details class="panel">
-      <summary>Change the cluster</summary>
-      <Permitted>
-        <FoldedAction
-          title="Set its alias"
-          effect="Its master is published under the new alias. A cluster that has this alias now loses it, with its keys and its recovery filters."
-          path="/clusters/{clusterName}/set-alias"
-          values={{ clusterName: name }}
-          label="Set"
-          confirm={clusterTitle(cluster)}
-          onDone={({ alias = '' }) => go(clusterAddress({ ...cluster, ClusterAlias: alias }))}
-        >
-          <Field name="alias" label="New alias" />
-        </FoldedAction>
-        <FoldedAction
-          title="Force a failover"
-          effect={`${name} is replaced even if it is well: its clients lose their sessions.`}
-          preview={<HooksPreview failed="master" />}
-          path="/clusters/{clusterHint}/fail-over"
-          values={{ clusterHint: name }}
-          label="Fail over"
-          confirm={name}
-          onDone={() => go('audit-recovery')}
-        />
-      </Permitted>
-    </details>
-  );
-}
-
-function Instances({ instances, view, first }: { instances: Instance[]; view: View; first: string }) {
-  const annotations = new Map(useResource('/annotations').value?.map((each) => [nameOf(each.key), each]));
+function Instances({ instances, view, first }: { instances: ShownInstance[]; view: View; first: string }) {
+  const annotated = useResource('/annotations').value;
+  const annotations = useMemo(() => new Map(annotated?.map((each) => [nameOf(each.key), each])), [annotated]);
+  const shown = useMemo(() => instances.map((each) => (annotations.get(nameOf(each.Key))?.maintenance ? { ...each, isInMaintenance: true } : each)), [instances, annotations]);
   const [selected, setSelected] = useState(first);
-  const instance = instances.find((each) => nameOf(each.Key) === selected);
+  const move = useMove(shown);
+  const mayMove = useMayChange() && view === 'tree';
+  const instance = shown.find((each) => nameOf(each.Key) === selected);
   const close = () => {
-    document.querySelector<HTMLElement>(`[data-name="${CSS.escape(selected)}"]`)?.focus();
+    focusCard(selected);
     setSelected('');
   };
+  const startMove = () => {
+    move.pickUp(selected);
+    close();
+  };
   return (
-    <div class={instance ? 'with-drawer' : ''}>
-      {view === 'tree' && <TopologyTree instances={instances} colouring={colouring.value} selected={selected} onSelect={setSelected} />}
-      {view === 'table' && <InstanceTable instances={instances} onSelect={setSelected} />}
-      {view === 'pools' && <PoolTables instances={instances} annotations={annotations} onSelect={setSelected} />}
-      {instance && <InstanceDrawer key={selected} instance={instance} annotation={annotations.get(selected)} onClose={close} />}
-    </div>
+    <>
+      {mayMove && (
+        <p class="hint" role="status">
+          {move.name ? (
+            <>Choose a target for {shortName(move.name)} (arrow keys, Enter), or <button type="button" class="as-link" onClick={() => move.pickUp('')}>cancel</button> (Escape).</>
+          ) : (
+            'Drag a replica onto another server to move it, or onto its master to take over. Keyboard: M.'
+          )}
+        </p>
+      )}
+      <div class={instance ? 'with-drawer' : ''}>
+        {view === 'tree' && <TopologyTree instances={shown} colouring={colouring.value} selected={selected} onSelect={setSelected} move={mayMove ? move : undefined} />}
+        {view === 'what-if' && <WhatIf instances={shown} colouring={colouring.value} />}
+        {view === 'table' && <InstanceTable instances={shown} onSelect={setSelected} />}
+        {view === 'pools' && <PoolTables instances={shown} annotations={annotations} onSelect={setSelected} />}
+        {instance && <InstanceDrawer key={selected} instance={instance} all={shown} annotation={annotations.get(selected)} onMove={mayMove ? startMove : undefined} onClose={close} />}
+      </div>
+    </>
   );
 }
 
-function Troubles({ clusterName }: { clusterName: string }) {
-  const findings = useResource('/findings').value ?? [];
-  return (
-    <>
-      <OpenRecoveries clusterName={clusterName} />
-      {worstFirst(findings.filter((finding) => finding.ClusterDetails.ClusterName === clusterName)).map((finding) => (
-        <FindingCard key={nameOf(finding.AnalyzedInstanceKey)} finding={finding} />
-      ))}
-    </>
-  );
+// Marks the former masters; without current information, no instance is shown as healthy.
+function useShown(instances: Instance[] | undefined, isCurrent: boolean): ShownInstance[] {
+  const formerMasters = useResource('/former-masters').value;
+  return useMemo(() => {
+    if (isCurrent) recordLags(instances ?? []);
+    const fences = new Map(formerMasters?.map((former) => [nameOf(former.Key), former.State]));
+    return (instances ?? []).map((each) => ({ ...each, fence: fences.get(nameOf(each.Key)), ...(!isCurrent && { Problems: ['not_recently_checked'] }) }));
+  }, [instances, formerMasters, isCurrent]);
 }
 
 export function ClusterPage({ at }: { at: Address }) {
   const info = useResource('/clusters/{clusterHint}', { clusterHint: at.hint }).value;
   const instances = useResource('/clusters/{clusterHint}/instances', { clusterHint: at.hint });
+  const fleet = useContext(HealthContext);
+  const shown = useShown(instances.value, !instances.error && !fleet.error);
   const [view, setView] = useState<View>(at.view ?? 'tree');
-  // Sentences of the server hold names, so an anonymous page has the tree alone.
+  // The server's messages contain names, so an anonymous page has only the tree.
   const [isAnonymous, setAnonymous] = useState(false);
   const cluster = isAnonymous ? undefined : info;
+  const health = fleet.value?.find((each) => each.cluster.ClusterName === cluster?.ClusterName);
   return (
     <>
       <Heading title={isAnonymous ? 'Cluster' : cluster ? clusterTitle(cluster) : at.hint}>
         {cluster && (
-          <nav class="toolbar" aria-label="Past of the cluster">
+          <nav class="toolbar" aria-label="Records of the cluster">
             <span class="quiet">{count(cluster.CountInstances, 'instance')}</span>
             <a href={`cluster-history/${encodeURIComponent(at.hint)}`}>History</a>
             <a href={recoveriesAddress(cluster)}>Its recoveries</a>
@@ -109,17 +100,21 @@ export function ClusterPage({ at }: { at: Address }) {
           </nav>
         )}
       </Heading>
-      {cluster && <Troubles clusterName={cluster.ClusterName} />}
+      {health && <ReadinessFacts health={health} />}
+      {cluster && <OpenRecoveries clusterName={cluster.ClusterName} />}
+      {health && <ClusterProblems health={health} />}
       <div class="toolbar">
-        {!isAnonymous && <ViewSwitch<View> views={['tree', 'table', 'pools']} current={view} onChange={setView} />}
-        <Checkbox label="Colour by data centre" isOn={colouring.value === 'data-centre'} onChange={(isOn) => (colouring.value = isOn ? 'data-centre' : 'state')} />
-        <Checkbox label="Anonymise" isOn={isAnonymous} onChange={setAnonymous} />
+        {!isAnonymous && <ViewSwitch<View> views={['tree', 'table', 'pools', 'what-if']} current={view} onChange={setView} />}
+        <Checkbox label="Color by data center" isOn={colouring.value === 'data-centre'} onChange={(isOn) => (colouring.value = isOn ? 'data-centre' : 'state')} />
+        <Checkbox label="Anonymize" isOn={isAnonymous} onChange={setAnonymous} />
       </div>
       <Loaded from={instances}>
-        {(all) => (isAnonymous ? <TopologyTree instances={anonymised(all)} colouring={colouring.value} /> : <Instances instances={all} view={view} first={at.selected ?? ''} />)}
+        {() => (isAnonymous ? <TopologyTree instances={anonymised(shown)} colouring={colouring.value} /> : <Instances instances={shown} view={view} first={at.selected ?? ''} />)}
       </Loaded>
+      {cluster && <RunningOperations instances={shown} />}
       {cluster && <ExplanationDetails cluster={cluster.ClusterName} title="What a recovery would do" />}
-      {cluster && <ClusterActions cluster={cluster} />}
+      {health && <Weaknesses health={health} />}
+      {cluster && <ClusterActions cluster={cluster} instances={shown} />}
     </>
   );
 }

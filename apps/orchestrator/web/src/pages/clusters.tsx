@@ -1,103 +1,95 @@
-// All clusters, those with problems first.
-import { codeOf, levelOf, rank, worstFirst } from '../findings.ts';
-import type { ClusterInfo, Finding, Instance } from '../api_types.ts';
+// All clusters and whether each could fail over now, those with problems first.
+import { useContext } from 'preact/hooks';
+import type { Instance } from '../api_types.ts';
+import { shortName } from '../display.ts';
+import { needsAttention, type Health } from '../health.ts';
 import { searchFor } from '../navigation.ts';
 import { OpenRecoveries } from '../parts/open_recoveries.tsx';
-import { Empty, Heading, Loaded, Tag, ViewSwitch } from '../parts/page_parts.tsx';
+import { Empty, Heading, Host, Loaded, Tag, ViewSwitch } from '../parts/page_parts.tsx';
+import { ProblemList } from '../parts/problem_list.tsx';
+import { durabilityOf, failoverOf, ReadinessFacts, Successor, worstLagOf } from '../parts/readiness_view.tsx';
 import { Table } from '../parts/table.tsx';
 import { preference } from '../preferences.ts';
-import { useResource, type Resource } from '../resource.ts';
-import { byName, clusterAddress, clusterTitle, count, nameOf, words } from '../text.ts';
-import { stateOf, type Level } from '../topology/instance_state.ts';
+import { useResource } from '../resource.ts';
+import { clusterAddress, clusterTitle, count, instanceAddress, nameOf } from '../text.ts';
+import { stateOf } from '../topology/instance_state.ts';
+import { HealthContext } from '../use_health.ts';
 
 const chosenView = preference('clusters-view', ['tiles', 'table']);
+const problemsOnTile = 3;
+const mostMatches = 100;
 
-interface Tile {
-  cluster: ClusterInfo;
-  findings: Finding[];
-  problems: Instance[];
-  level: Level;
-}
+const WorstProblem = ({ health }: { health: Health }) => <Tag level={health.level}>{health.problems[0]?.title ?? 'Ready to fail over'}</Tag>;
 
-function tilesOf(clusters: ClusterInfo[], findings: Finding[], problems: Instance[]): Tile[] {
-  const tiles = clusters.map((cluster) => {
-    const name = cluster.ClusterName;
-    const ofCluster = worstFirst(findings.filter((finding) => finding.ClusterDetails.ClusterName === name));
-    const instances = problems.filter((instance) => instance.ClusterName === name);
-    const levels = [...ofCluster.map(levelOf), ...instances.map((instance) => stateOf(instance).level), 'ok' as const];
-    const level = levels.sort((one, other) => rank(one) - rank(other))[0] ?? 'ok';
-    return { cluster, findings: ofCluster, problems: instances, level };
-  });
-  return tiles.sort(
-    (one, other) => rank(one.level) - rank(other.level) || byName(clusterTitle(one.cluster), clusterTitle(other.cluster)),
-  );
-}
-
-function WorstProblem({ tile: { findings, problems, level } }: { tile: Tile }) {
-  const finding = findings.find((each) => levelOf(each) === level);
-  const instance = problems.find((each) => stateOf(each).level === level);
-  const text = finding ? words(codeOf(finding)) : instance ? `${nameOf(instance.Key)} ${stateOf(instance).text}` : 'No problem';
-  return <Tag level={level}>{text}</Tag>;
-}
-
-function ClusterTile({ tile }: { tile: Tile }) {
-  const { cluster, problems, level } = tile;
+function ClusterTile({ health }: { health: Health }) {
+  const { cluster, problems, level } = health;
   const title = clusterTitle(cluster);
   return (
     <li class={`tile ${level}`}>
       <h2>
-        <a href={clusterAddress(cluster)}>{title}</a>
+        <a href={clusterAddress(cluster)}>{title === cluster.ClusterName ? shortName(title) : title}</a> <small>{count(cluster.CountInstances, 'instance')}</small>
       </h2>
-      {title !== cluster.ClusterName && <p class="host quiet">{cluster.ClusterName}</p>}
-      <p>
-        <WorstProblem tile={tile} />
-      </p>
-      <p class="quiet">
-        {count(cluster.CountInstances, 'instance')}
-        {problems.length > 0 && `, ${problems.length} with problems`}
-        {cluster.HeuristicLag > 0 && `, lag ${cluster.HeuristicLag} s`}
-        {!cluster.HasAutomatedMasterRecovery && ', no automatic recovery'}
-      </p>
+      {title !== cluster.ClusterName && <p class="host quiet">{shortName(cluster.ClusterName)}</p>}
+      <ReadinessFacts health={health} />
+      {problems.length === 0 && <p><WorstProblem health={health} /></p>}
+      <ProblemList problems={problems.slice(0, problemsOnTile)} cluster={cluster} />
+      {problems.length > problemsOnTile && <p class="quiet">and {problems.length - problemsOnTile} more</p>}
     </li>
   );
 }
 
-function ClusterTable({ tiles }: { tiles: Tile[] }) {
+function ClusterTable({ rows }: { rows: Health[] }) {
   return (
     <Table
-      rows={tiles}
+      rows={rows}
       keyOf={({ cluster }) => cluster.ClusterName}
       columns={{
         Cluster: ({ cluster }) => <a href={clusterAddress(cluster)}>{clusterTitle(cluster)}</a>,
-        Master: ({ cluster }) => <span class="host">{cluster.ClusterName}</span>,
-        State: (tile) => <WorstProblem tile={tile} />,
+        Master: ({ cluster }) => <span class="host">{shortName(cluster.ClusterName)}</span>,
+        State: (health) => <WorstProblem health={health} />,
+        Failover: failoverOf,
+        Successor: (health) => <Successor health={health} />,
+        Durability: durabilityOf,
+        'Worst lag': worstLagOf,
         Instances: ({ cluster }) => cluster.CountInstances,
-        Lag: ({ cluster }) => `${cluster.HeuristicLag} s`,
-        Recovery: ({ cluster }) => (cluster.HasAutomatedMasterRecovery ? 'automatic' : 'by hand'),
       }}
     />
   );
 }
 
-// No cluster is shown before its problems are known: it would look well.
-function useTiles(): Resource<Tile[]> {
-  const clusters = useResource('/clusters');
-  const findings = useResource('/findings');
-  const problems = useResource('/problems');
-  const error = clusters.error || findings.error || problems.error || '';
-  return clusters.value && findings.value && problems.value ? { error, value: tilesOf(clusters.value, findings.value, problems.value) } : { error };
+function MatchingInstances({ instances }: { instances: Instance[] }) {
+  return (
+    <section>
+      <h2>{count(instances.length, 'matching instance')}{instances.length > mostMatches && `, the first ${mostMatches}`}</h2>
+      <Table
+        rows={instances.slice(0, mostMatches)}
+        keyOf={({ Key: key }) => nameOf(key)}
+        columns={{
+          Instance: ({ Key: key }) => <a href={instanceAddress(key)}><Host of={key} /></a>,
+          State: (instance) => <Tag level={stateOf(instance).level}>{stateOf(instance).text}</Tag>,
+          Source: (instance) => <Host of={instance.MasterKey} />,
+          Version: (instance) => instance.Version,
+          'Data center': (instance) => instance.DataCenter,
+        }}
+      />
+    </section>
+  );
 }
 
 function Fleet({ search, view }: { search: string; view: 'tiles' | 'table' | 'wall' }) {
-  // Any name of an instance leads to its cluster, too.
-  const hits = new Set(useResource('/instances', search ? { s: search } : null).value?.map((instance) => instance.ClusterName));
+  const instances = useResource('/instances', search ? { s: search } : null).value ?? [];
+  const hits = new Set(instances.map((instance) => instance.ClusterName));
   const text = search.toLowerCase();
-  const matches = ({ cluster: { ClusterAlias: alias, ClusterName: name } }: Tile) => alias.toLowerCase().includes(text) || name.toLowerCase().includes(text) || hits.has(name);
+  const matches = ({ cluster: { ClusterAlias: alias, ClusterName: name }, problems }: Health) =>
+    alias.toLowerCase().includes(text) || name.toLowerCase().includes(text) || hits.has(name) || problems.some(({ kind, key }) => kind === 'former-master' && hits.has(nameOf(key)));
+  // The frame shows the error.
+  const { value, error } = useContext(HealthContext);
+  if (!value?.length && error) return null;
   return (
-    <Loaded from={useTiles()}>
+    <Loaded from={value ? { value } : {}}>
       {(all) => {
-        const tiles = all.filter(matches);
-        const troubled = tiles.filter((tile) => tile.level === 'critical' || tile.level === 'warning').length;
+        const shown = all.filter(matches);
+        const ready = shown.filter((health) => health.readiness?.IsReady).length;
         return all.length === 0 ? (
           <Empty>
             No servers are known yet. <a href="discover">Discover one</a>, and the rest of its topology is found from there.
@@ -105,18 +97,17 @@ function Fleet({ search, view }: { search: string; view: 'tiles' | 'table' | 'wa
         ) : (
           <>
             <p class="summary" role="status">
-              {count(tiles.length, 'cluster')}
-              {search && ` with “${search}”`}, {troubled === 0 ? 'none' : troubled} with problems
+              {count(shown.length, 'cluster')}
+              {search && ` with “${search}”`}: {ready} ready to fail over, {shown.filter(needsAttention).length || 'none'} with problems
             </p>
             {view === 'table' ? (
-              <ClusterTable tiles={tiles} />
+              <ClusterTable rows={shown} />
             ) : (
               <ul class={view === 'wall' ? 'tiles wall' : 'tiles'}>
-                {tiles.map((tile) => (
-                  <ClusterTile key={tile.cluster.ClusterName} tile={tile} />
-                ))}
+                {shown.map((health) => <ClusterTile key={health.cluster.ClusterName} health={health} />)}
               </ul>
             )}
+            {instances.length > 0 && <MatchingInstances instances={instances} />}
           </>
         );
       }}

@@ -1,17 +1,19 @@
 // What is wrong now, and what would happen in each cluster.
-import { worstFirst } from '../findings.ts';
+import { useContext } from 'preact/hooks';
+import { needsAttention } from '../health.ts';
+import { ClusterProblems } from '../parts/cluster_problems.tsx';
 import { ExplanationDetails } from '../parts/explanation_view.tsx';
-import { FindingCard } from '../parts/finding_card.tsx';
 import { Empty, Heading, Loaded, Time } from '../parts/page_parts.tsx';
 import { useResource } from '../resource.ts';
-import { clusterTitle, nameOf, words } from '../text.ts';
+import { byName, clusterAddress, clusterTitle, nameOf, words } from '../text.ts';
+import { HealthContext } from '../use_health.ts';
 
 function BlockedRecoveries() {
   const { value } = useResource('/blocked-recoveries');
   if (!value || value.length === 0) return null;
   return (
     <section>
-      <h2>Recoveries that were not allowed</h2>
+      <h2>Blocked recoveries</h2>
       <ul class="rows">
         {value.map((each) => (
           <li key={nameOf(each.FailedInstanceKey)}>
@@ -27,8 +29,9 @@ function BlockedRecoveries() {
 }
 
 export function FailuresPage() {
-  const findings = useResource('/findings');
-  const clusters = useResource('/clusters');
+  const { value, error } = useContext(HealthContext); // the frame shows the error
+  const affected = value?.filter((health) => health.problems.length > 0);
+  const clusters = (value ?? []).map(({ cluster }) => cluster).sort((one, other) => byName(clusterTitle(one), clusterTitle(other)));
   return (
     <>
       <Heading title="Failures">
@@ -36,22 +39,26 @@ export function FailuresPage() {
           <a href="audit-failure-detection">Earlier failures</a>
         </p>
       </Heading>
-      <Loaded from={findings}>
-        {(all) =>
-          all.length === 0 ? (
-            <Empty>Nothing is wrong.</Empty>
-          ) : (
-            worstFirst(all).map((finding) => <FindingCard key={nameOf(finding.AnalyzedInstanceKey)} finding={finding} withCluster />)
-          )
-        }
-      </Loaded>
+      {!error && (
+        <Loaded from={affected ? { value: affected } : {}}>
+          {(all) => (
+            <>
+              {!all.some(needsAttention) && <Empty>No failure is detected.</Empty>}
+              {all.map((health) => (
+                <section key={health.cluster.ClusterName}>
+                  <h2><a href={clusterAddress(health.cluster)}>{clusterTitle(health.cluster)}</a></h2>
+                  <ClusterProblems health={health} />
+                </section>
+              ))}
+            </>
+          )}
+        </Loaded>
+      )}
       <BlockedRecoveries />
       <section>
         <h2>What would happen</h2>
-        <p class="quiet">For each cluster: who would be promoted, why nobody else, and what keeps it from happening.</p>
-        <Loaded from={clusters}>
-          {(all) => all.map((cluster) => <ExplanationDetails key={cluster.ClusterName} cluster={cluster.ClusterName} title={clusterTitle(cluster)} />)}
-        </Loaded>
+        <p class="quiet">For each cluster: the replica that would be promoted, why the others would not, and what blocks automatic recovery.</p>
+        {clusters.map((cluster) => <ExplanationDetails key={cluster.ClusterName} cluster={cluster.ClusterName} title={clusterTitle(cluster)} />)}
       </section>
     </>
   );

@@ -12,6 +12,7 @@ const shortcuts = [
   ...sections.map(({ key, title }) => ({ keys: `g ${key}`, effect: title })),
   { keys: 'Arrows, Home, End', effect: 'Move in a tree; left and right also fold and unfold' },
   { keys: 'Enter, Escape', effect: 'Open and close an instance' },
+  { keys: 'M', effect: 'Pick up a replica in the tree; Enter on another server shows the dry run of the move' },
 ];
 
 export function HelpPage() {
@@ -19,11 +20,11 @@ export function HelpPage() {
     <>
       <Heading title="Help and keys" />
       <p>
-        In an outage begin at <a href="clusters-analysis">Failures</a>: it says what is wrong, who would be promoted, and what is in the way. Programs can do all that
-        these pages do: <a href={urlOf('/openapi.json')}>openapi.json</a>.
+        In an outage, begin at <a href="clusters-analysis">Failures</a>: it shows each problem, its cause and the next step. The API behind these pages is described
+        in <a href={urlOf('/openapi.json')}>openapi.json</a>.
       </p>
       <Table rows={shortcuts} keyOf={(row) => row.keys} columns={{ Keys: (row) => <kbd>{row.keys}</kbd>, Effect: (row) => row.effect }} />
-      <Checkbox label="Use the shortcuts that are plain characters" isOn={characterKeys.value === 'on'} onChange={(isOn) => (characterKeys.value = isOn ? 'on' : 'off')} />
+      <Checkbox label="Enable single-key shortcuts" isOn={characterKeys.value === 'on'} onChange={(isOn) => (characterKeys.value = isOn ? 'on' : 'off')} />
     </>
   );
 }

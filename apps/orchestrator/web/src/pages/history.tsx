@@ -17,7 +17,7 @@ interface SideProps {
 }
 
 // A whole failover happens within one second.
-const preciseTime = (at: string): string => `${dayAndClock(at)}.${String(new Date(at).getMilliseconds()).padStart(3, '0')}`;
+const preciseTime = (at: string): string => dayAndClock(at, 'milliseconds');
 
 function Side({ title, moments, moment, members, changed, onChoose }: SideProps) {
   const position = moments.indexOf(moment);

@@ -38,7 +38,7 @@ function LoginOptions({ caller }: { caller: Caller }) {
       return <p>Only <code>HTTPAuthUser</code> may act. <a href="switch-user" target="_self">Log in as that user</a></p>;
     case 'none':
     case 'oauth':
-      return <p>This server tells no users apart, so the audit names nobody. Set <code>AuthenticationMethod</code> to change that.</p>;
+      return <p>Authentication is off, so audit entries have no user name. Set <code>AuthenticationMethod</code> to change that.</p>;
   }
 }
 

@@ -4,10 +4,10 @@ import { ActionForm, Field, Permitted } from '../parts/action_form.tsx';
 import { CertificateView } from '../parts/certificate_view.tsx';
 import { Verdicts } from '../parts/explanation_view.tsx';
 import { Empty, Heading, Loaded, Tag, Time } from '../parts/page_parts.tsx';
-import { resultOf } from '../parts/recovery_table.tsx';
 import { TimelineView } from '../parts/timeline_view.tsx';
+import { causeOf, resultOf } from '../recovery_result.ts';
 import { useResource } from '../resource.ts';
-import { clusterAddress, clusterTitle, nameOf, words } from '../text.ts';
+import { clusterAddress, clusterTitle, nameOf } from '../text.ts';
 
 function Names({ title, keys }: { title: string; keys: Key[] }) {
   if (keys.length === 0) return null;
@@ -31,7 +31,7 @@ function Summary({ recovery }: { recovery: Recovery }) {
       </div>
       <div>
         <dt>Failure</dt>
-        <dd>{words(analysis.Analysis)}</dd>
+        <dd>{causeOf(recovery)}</dd>
       </div>
       <div>
         <dt>Began</dt>
@@ -68,7 +68,7 @@ function Candidates({ recovery }: { recovery: Recovery }) {
   if (verdicts.length === 0) return null;
   return (
     <section class="panel">
-      <h2>Who could be promoted</h2>
+      <h2>Candidates</h2>
       <Verdicts verdicts={verdicts} />
     </section>
   );
@@ -78,7 +78,7 @@ function Acknowledgement({ recovery }: { recovery: Recovery }) {
   return (
     <section class="panel">
       <h2>Acknowledge it</h2>
-      <p class="quiet">Until somebody does, or RecoveryPeriodBlockSeconds have passed, no further failure of this cluster is recovered automatically.</p>
+      <p class="quiet">A successful recovery blocks the next automatic one in its cluster until it is acknowledged or RecoveryPeriodBlockSeconds have passed.</p>
       <Permitted>
         <ActionForm path="/recoveries/{uid}/acknowledge" values={{ uid: recovery.UID }} label="Acknowledge">
           <Field name="comment" label="What did you find?" />

@@ -23,7 +23,7 @@ function StoreSection({ store }: { store: Store }) {
             Published: (row) => <span class="host">{row.Value || 'nothing'}</span>,
             Master: (row) => <span class="host">{row.Master || 'none answers'}</span>,
             Epoch: (row) => row.Epoch,
-            State: (row) => <Tag level={row.IsInStep ? 'ok' : 'critical'}>{row.IsInStep ? 'in step' : 'not in step'}</Tag>,
+            State: (row) => <Tag level={row.IsInStep ? 'ok' : 'critical'}>{row.IsInStep ? 'in sync' : 'not in sync'}</Tag>,
           }}
         />
       )}

@@ -4,10 +4,13 @@ import { createContext, type ComponentChildren } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import type { ActionPath, Caller, Values } from '../api_types.ts';
 import { page } from '../navigation.ts';
-import { act, messageOf } from '../server.ts';
+import { messageOf, post } from '../server.ts';
+import { Message } from './page_parts.tsx';
 import { Symbol } from './symbol.tsx';
 
 export const CallerContext = createContext<Caller | undefined>(undefined);
+
+export const useMayChange = (): boolean => useContext(CallerContext)?.mayChange ?? false;
 
 // Shows actions to those who may act, and to others why they may not.
 export function Permitted({ children }: { children: ComponentChildren }) {
@@ -16,7 +19,7 @@ export function Permitted({ children }: { children: ComponentChildren }) {
   if (caller.mayChange) return <>{children}</>;
   return (
     <p class="quiet">
-      You{caller.user && ` (${caller.user})`} may look, and change nothing. <a href="login">Why, and how to log in</a>
+      You{caller.user && ` (${caller.user})`} have read-only access. <a href="login">How to log in</a>
     </p>
   );
 }
@@ -26,11 +29,12 @@ const outcome = signal('');
 page.subscribe(() => (outcome.value = ''));
 
 export function LatestOutcome() {
+  const level = outcome.value.includes(', with errors: ') ? 'warning' : 'ok'; // the server's words for a failed part
   return (
     <div class="outcome" aria-live="polite">
       {outcome.value && (
-        <p>
-          <Symbol level="ok" />
+        <p class={level}>
+          <Symbol level={level} />
           {outcome.value}
           <button type="button" class="plain" aria-label="Dismiss" onClick={() => (outcome.value = '')}>✕</button>
         </p>
@@ -48,20 +52,22 @@ interface Props {
   values?: Values;
   label: string; // of the button
   confirm?: string; // the name of what a destructive action acts on, which must be typed
+  isDisabled?: boolean;
+  bodyOf?: (fields: Record<string, string>) => object; // by default the fields themselves
   onDone?: (fields: Record<string, string>) => void;
   children?: ComponentChildren; // fields, whose names are the server's
 }
 
-export function ActionForm({ path, values = {}, label, confirm, onDone, children }: Props) {
+export function ActionForm({ path, values = {}, label, confirm, isDisabled = false, bodyOf, onDone, children }: Props) {
   const [state, setState] = useState({ isBusy: false, error: '' });
   const [typed, setTyped] = useState('');
-  const isConfirmed = confirm === undefined || typed.trim() === confirm;
+  const isConfirmed = !isDisabled && (confirm === undefined || typed.trim() === confirm);
   const submit = async (form: HTMLFormElement) => {
     const fields = fieldsOf(form);
     outcome.value = '';
     setState({ isBusy: true, error: '' });
     try {
-      const message = await act(path, values, fields);
+      const { message } = (await post(path, values, bodyOf?.(fields) ?? fields)) as { message: string };
       setState({ isBusy: false, error: '' });
       setTyped('');
       form.reset();
@@ -90,12 +96,7 @@ export function ActionForm({ path, values = {}, label, confirm, onDone, children
         {label}
         {state.isBusy && ' …'}
       </button>
-      {state.error && (
-        <p class="message critical" role="alert">
-          <Symbol level="critical" />
-          {state.error}
-        </p>
-      )}
+      {state.error && <Message level="critical">{state.error}</Message>}
     </form>
   );
 }
@@ -113,11 +114,11 @@ export function FoldedAction({ title, effect, preview, ...form }: Props & { titl
   );
 }
 
-export function Field({ name, label, initial = '' }: { name: string; label: string; initial?: string }) {
+export function Field({ name, label, initial = '', isOptional = false }: { name: string; label: string; initial?: string; isOptional?: boolean }) {
   return (
     <label>
       {label}
-      <input name={name} required defaultValue={initial} />
+      <input name={name} required={!isOptional} defaultValue={initial} />
     </label>
   );
 }

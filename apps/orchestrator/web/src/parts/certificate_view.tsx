@@ -5,9 +5,9 @@ import type { Level } from '../topology/instance_state.ts';
 import { Tag } from './page_parts.tsx';
 import { Table } from './table.tsx';
 
-const unknown = { level: 'warning', text: 'What was lost cannot be said.' } as const;
+const unknown = { level: 'warning', text: 'It is not known whether transactions were lost.' } as const;
 const verdicts: Partial<Record<string, { level: Level; text: string }>> = {
-  LOSSLESS: { level: 'ok', text: 'Nothing that was committed is lost.' },
+  LOSSLESS: { level: 'ok', text: 'No acknowledged transaction was lost.' },
   BOUNDED: { level: 'notice', text: '' },
 };
 
@@ -36,7 +36,7 @@ export function CertificateView({ certificate }: { certificate: Certificate }) {
     <section class="panel certificate">
       <header>
         <h2>What was lost</h2>
-        <Tag level={level}>{verdict}</Tag>
+        <Tag level={certificate.ProvisionalUntil ? 'warning' : level}>{verdict}{certificate.ProvisionalUntil && ', provisional'}</Tag>
       </header>
       <p>
         {survived || text} Reason: {certificate.Reason}.

@@ -33,7 +33,7 @@ export function ExplanationView({ cluster }: { cluster: string }) {
           </p>
           {plan.Blockers.length > 0 && (
             <>
-              <p class="part">What keeps it from happening automatically</p>
+              <p class="part">Automatic recovery is blocked</p>
               <ul class="blockers">
                 {plan.Blockers.map((blocker) => (
                   <li key={blocker.Reason}>
@@ -46,13 +46,13 @@ export function ExplanationView({ cluster }: { cluster: string }) {
           )}
           {plan.Verdicts.length > 0 && (
             <>
-              <p class="part">Who could take its place</p>
+              <p class="part">Candidates</p>
               <Verdicts verdicts={plan.Verdicts} />
             </>
           )}
           {plan.Steps.length > 0 && (
             <>
-              <p class="part">What would be done</p>
+              <p class="part">Steps</p>
               <ol class="plan">
                 {plan.Steps.map((step, at) => (
                   <li key={at}>

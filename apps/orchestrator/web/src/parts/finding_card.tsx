@@ -1,10 +1,11 @@
 // One thing that is wrong, with its evidence.
 import { codeOf, levelOf } from '../findings.ts';
 import type { Finding } from '../api_types.ts';
-import { clusterAddress, clusterTitle, count, nameOf, words } from '../text.ts';
-import { Tag } from './page_parts.tsx';
+import { count, words } from '../text.ts';
+import { Host, Tag } from './page_parts.tsx';
+import { NextStep } from './recover_form.tsx';
 
-export function FindingCard({ finding, withCluster = false }: { finding: Finding; withCluster?: boolean }) {
+export function FindingCard({ finding }: { finding: Finding }) {
   const level = levelOf(finding);
   const warnings = (finding.StructureAnalysis ?? []).filter((warning) => warning !== codeOf(finding));
   return (
@@ -12,17 +13,11 @@ export function FindingCard({ finding, withCluster = false }: { finding: Finding
       <header>
         <h2>{words(codeOf(finding))}</h2>
         <Tag level={level}>{level === 'muted' ? 'downtimed' : level}</Tag>
+        <span>
+          <Host of={finding.AnalyzedInstanceKey} />
+          {finding.CountReplicas > 0 && `, ${count(finding.CountReplicas, 'replica')}`}
+        </span>
       </header>
-      <p>
-        <span class="host">{nameOf(finding.AnalyzedInstanceKey)}</span>
-        {withCluster && (
-          <>
-            {' in '}
-            <a href={clusterAddress(finding.ClusterDetails)}>{clusterTitle(finding.ClusterDetails)}</a>
-          </>
-        )}
-        {finding.CountReplicas > 0 && `, ${count(finding.CountReplicas, 'replica')}`}
-      </p>
       {finding.Description && <p>{finding.Description}</p>}
       {warnings.length > 0 && <p class="quiet">Also: {warnings.map(words).join(', ')}</p>}
       {(finding.Evidence ?? []).length > 0 && (
@@ -32,6 +27,7 @@ export function FindingCard({ finding, withCluster = false }: { finding: Finding
           ))}
         </ul>
       )}
+      {finding.IsActionableRecovery && <NextStep finding={finding} />}
     </article>
   );
 }

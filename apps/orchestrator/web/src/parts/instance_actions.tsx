@@ -1,10 +1,14 @@
 // What can be done to an instance.
 import { useContext } from 'preact/hooks';
 import type { Annotation, Instance } from '../api_types.ts';
+import { canMove } from '../operations/moves.ts';
+import { OperationMenu } from '../operations/operation_menu.tsx';
 import { nameOf } from '../text.ts';
-import { isReplica } from '../topology/instance_state.ts';
+import { isReplica, type ShownInstance } from '../topology/instance_state.ts';
 import { ActionForm, CallerContext, Field, FoldedAction, Permitted, Select } from './action_form.tsx';
 import { HooksPreview } from './hooks_preview.tsx';
+import { FormerMasterButtons } from './problem_list.tsx';
+import { RecoverForm } from './recover_form.tsx';
 
 const base = '/instances/{host}/{port}';
 
@@ -17,25 +21,49 @@ function OwnerAndReason() {
   );
 }
 
-export function InstanceActions({ instance, annotation }: { instance: Instance; annotation: Annotation | undefined }) {
+function Recover({ instance, all }: { instance: Instance; all: Instance[] }) {
+  const replicas = all.filter((each) => nameOf(each.MasterKey) === nameOf(instance.Key)).map((each) => each.Key);
+  if (replicas.length === 0) return null;
+  return (
+    <details open>
+      <summary>Recover from its failure</summary>
+      <HooksPreview failed={isReplica(instance) && !instance.IsCoMaster ? 'intermediate-master' : 'master'} />
+      <RecoverForm failed={instance.Key} candidates={replicas} />
+    </details>
+  );
+}
+
+interface Props {
+  instance: ShownInstance;
+  all: Instance[]; // of its cluster
+  annotation: Annotation | undefined;
+  onMove: (() => void) | undefined;
+}
+
+export function InstanceActions({ instance, all, annotation, onMove }: Props) {
   const values = { host: instance.Key.Hostname, port: instance.Key.Port };
   const name = nameOf(instance.Key);
   const tagNames = (annotation?.tags ?? []).map((tag) => tag.replace(/=.*/s, ''));
-  const isOldMaster = instance.IsLastCheckValid && !isReplica(instance) && instance.DowntimeReason === 'lost-in-recovery';
   return (
     <Permitted>
+      <div class="toolbar">
+        {instance.fence && instance.IsLastCheckValid && <FormerMasterButtons of={instance.Key} />}
+        {onMove && canMove(instance) && <button type="button" class="secondary" onClick={onMove}>Move or take over …</button>}
+      </div>
+      {!instance.IsLastCheckValid && !instance.fence && <Recover instance={instance} all={all} />}
+      {instance.IsLastCheckValid && <OperationMenu instance={instance} />}
       {instance.IsDowntimed ? (
-        <ActionForm path={`${base}/end-downtime`} values={values} label="End the downtime" />
+        <div class="minor"><ActionForm path={`${base}/end-downtime`} values={values} label="End the downtime" /></div>
       ) : (
-        <FoldedAction title="Begin a downtime" effect="Meanwhile its failures start no recovery." path={`${base}/begin-downtime`} values={values} label="Begin it">
+        <FoldedAction title="Begin a downtime" effect="Failures of a downtimed instance start no automatic recovery." path={`${base}/begin-downtime`} values={values} label="Begin it">
           <OwnerAndReason />
           <Select name="duration" label="For" options={['10m', '1h', '8h', '1d', '7d']} />
         </FoldedAction>
       )}
       {annotation?.maintenance ? (
-        <ActionForm path={`${base}/end-maintenance`} values={values} label="End the maintenance" />
+        <div class="minor"><ActionForm path={`${base}/end-maintenance`} values={values} label="End the maintenance" /></div>
       ) : (
-        <FoldedAction title="Begin maintenance" effect="Tells others, for ten minutes, that you work on it." path={`${base}/begin-maintenance`} values={values} label="Begin it">
+        <FoldedAction title="Begin maintenance" effect="Locks the instance for ten minutes. It cannot be promoted during that time." path={`${base}/begin-maintenance`} values={values} label="Begin it">
           <OwnerAndReason />
         </FoldedAction>
       )}
@@ -47,24 +75,10 @@ export function InstanceActions({ instance, annotation }: { instance: Instance; 
           <Select name="tagName" label="Tag" options={tagNames} />
         </FoldedAction>
       )}
-      <FoldedAction title="Set the promotion rule" effect="It holds for CandidateInstanceExpireMinutes." path={`${base}/set-promotion-rule`} values={values} label="Set">
+      <FoldedAction title="Set the promotion rule" effect="The rule expires after an hour, unless CandidateInstanceExpireMinutes sets another time." path={`${base}/set-promotion-rule`} values={values} label="Set">
         <Select name="promotionRule" label="Rule" options={['prefer', 'neutral', 'prefer_not', 'must_not']} />
       </FoldedAction>
-      {!instance.IsLastCheckValid && (
-        <FoldedAction
-          title="Recover from its failure"
-          effect="Its replicas get another master now."
-          preview={<HooksPreview failed={isReplica(instance) && !instance.IsCoMaster ? 'intermediate-master' : 'master'} />}
-          path={`${base}/recover`}
-          values={values}
-          label="Recover"
-          confirm={name}
-        />
-      )}
-      {isOldMaster && (
-        <FoldedAction title="Let it rejoin" effect="It becomes a replica of its successor, unless it has transactions of its own." path={`${base}/rejoin`} values={values} label="Rejoin" confirm={name} />
-      )}
-      <FoldedAction title="Forget it" effect="It is no longer watched. One that still replicates is found again." path={`${base}/forget`} values={values} label="Forget" confirm={name} />
+      <FoldedAction title="Forget it" effect="It is no longer monitored. If it still replicates, it is discovered again." path={`${base}/forget`} values={values} label="Forget" confirm={name} />
     </Permitted>
   );
 }

@@ -2,16 +2,16 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Annotation, Instance } from '../api_types.ts';
 import { duration, nameOf } from '../text.ts';
-import { gtidOf, isReplica, lagOf, stateOf } from '../topology/instance_state.ts';
+import { errorOf, gtidOf, isReplica, lagOf, stateOf, type ShownInstance } from '../topology/instance_state.ts';
 import { InstanceActions } from './instance_actions.tsx';
 import { LagCurve } from './lag_curve.tsx';
-import { Facts, Tag, Time, type Fact } from './page_parts.tsx';
+import { Facts, Message, Tag, Time, type Fact } from './page_parts.tsx';
 
 const yes = (value: boolean): string => (value ? 'yes' : 'no');
 const thread = (state: number): string => (state === 1 ? 'running' : state === 0 ? 'stopped' : state < 0 ? 'none' : 'connecting');
 
 function replicationFacts(instance: Instance): Fact[] {
-  if (!isReplica(instance)) return [['Replicates from', 'nobody: it is a master']];
+  if (!isReplica(instance)) return [['Replicates from', 'no source']];
   return [
     ['Replicates from', nameOf(instance.MasterKey)],
     ['Lag', lagOf(instance) || 'not known'],
@@ -32,7 +32,7 @@ function groups(instance: Instance, annotation: Annotation | undefined): [string
         ['Version', instance.Version],
         ['Writes', instance.ReadOnly ? 'read-only' : 'writable'],
         ['Up for', duration(instance.Uptime * 1000)],
-        ['Data centre', instance.DataCenter],
+        ['Data center', instance.DataCenter],
         ['Last seen', <Time at={instance.LastSeenTimestamp} />],
         ['Last check', instance.LastCheckError],
         ['Probe warnings', (instance.ProbeWarnings ?? []).join('; ')],
@@ -56,7 +56,7 @@ function groups(instance: Instance, annotation: Annotation | undefined): [string
       ],
     ],
     [
-      'Operators say',
+      'Annotations',
       [
         ['Promotion rule', instance.PromotionRule],
         ['Downtime', instance.IsDowntimed ? `${instance.DowntimeReason} (${instance.DowntimeOwner})` : 'none'],
@@ -82,7 +82,15 @@ function AllAttributes({ instance }: { instance: Instance }) {
   );
 }
 
-export function InstanceDrawer({ instance, annotation, onClose }: { instance: Instance; annotation: Annotation | undefined; onClose: () => void }) {
+interface Props {
+  instance: ShownInstance;
+  all: Instance[]; // of its cluster
+  annotation: Annotation | undefined;
+  onMove: (() => void) | undefined;
+  onClose: () => void;
+}
+
+export function InstanceDrawer({ instance, all, annotation, onMove, onClose }: Props) {
   const name = nameOf(instance.Key);
   const heading = useRef<HTMLHeadingElement>(null);
   useLayoutEffect(() => heading.current?.focus(), [name]);
@@ -94,11 +102,12 @@ export function InstanceDrawer({ instance, annotation, onClose }: { instance: In
         <button type="button" class="plain" aria-label="Close" onClick={onClose}>✕</button>
       </header>
       <p>
-        <Tag level={state.level}>{state.text}</Tag>
+        <Tag level={state.level}>{instance.fence && 'former master, '}{state.text}</Tag>
       </p>
+      {errorOf(instance) && <Message level="warning">{errorOf(instance)}</Message>}
       <section>
         <h3>Actions</h3>
-        <InstanceActions instance={instance} annotation={annotation} />
+        <InstanceActions instance={instance} all={all} annotation={annotation} onMove={onMove} />
       </section>
       {groups(instance, annotation).map(([title, facts]) => (
         <section key={title}>

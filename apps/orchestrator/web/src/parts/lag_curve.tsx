@@ -1,12 +1,11 @@
-// Whether a replica catches up or falls behind: its lag since its drawer was opened.
+// Whether a replica catches up or falls behind: its recent lag.
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import type { Instance } from '../api_types.ts';
-import { clock } from '../text.ts';
+import { clock, nameOf, zone } from '../text.ts';
 import { theme } from '../theme.ts';
-
-const mostSamples = 600;
+import { lagHistory } from '../topology/lag_history.ts';
 
 function plotIn(element: HTMLElement): uPlot {
   const colour = (name: string) => () => getComputedStyle(element).getPropertyValue(name);
@@ -35,12 +34,15 @@ export function LagCurve({ instance }: { instance: Instance }) {
   }, []);
   useEffect(() => {
     if (!plot.current) return;
-    const { Valid: isValid, Int64: lag } = instance.ReplicationLagSeconds;
     const now = Date.now() / 1000;
-    const [earlierTimes, earlierLags = []] = plot.current.data;
-    const times = [...earlierTimes, now].slice(-mostSamples);
-    plot.current.setData([times, [...earlierLags, isValid && instance.IsLastCheckValid ? lag : null].slice(-mostSamples)], false);
+    const [times, lags] = lagHistory(nameOf(instance.Key));
+    plot.current.setData([[...times], [...lags]], false);
     plot.current.setScale('x', { min: Math.min(...times, now - 60), max: now });
   }, [instance, theme.value]);
-  return <div ref={element} class="curve" role="img" aria-label="Lag since this was opened" />;
+  return (
+    <>
+      <p class="quiet">Lag while this cluster was shown ({zone(new Date())})</p>
+      <div ref={element} class="curve" role="img" aria-label="Recent lag" />
+    </>
+  );
 }

@@ -1,8 +1,9 @@
 // Recoveries that run, or that nobody has acknowledged yet.
+import { shortName } from '../display.ts';
+import { recoveryAddress, resultOf } from '../recovery_result.ts';
 import { useResource } from '../resource.ts';
 import { clusterTitle, count, nameOf } from '../text.ts';
 import { Tag, Time } from './page_parts.tsx';
-import { recoveryAddress, resultOf } from './recovery_table.tsx';
 
 const mostShown = 3;
 
@@ -13,7 +14,7 @@ export function OpenRecoveries({ clusterName = '' }: { clusterName?: string }) {
   const all = value ?? [];
   if (all.length === 0) return null;
   return (
-    <section class="panel" aria-label="Recoveries to look at">
+    <section class="panel" aria-label="Unacknowledged recoveries">
       <ul class="rows">
         {all.slice(0, mostShown).map((recovery) => {
           const { level, text } = resultOf(recovery);
@@ -22,8 +23,8 @@ export function OpenRecoveries({ clusterName = '' }: { clusterName?: string }) {
             <li key={recovery.Id}>
               <Tag level={level}>{text}</Tag>
               <a href={recoveryAddress(recovery)}>
-                {clusterTitle(cluster)}: {nameOf(failed)}
-                {recovery.SuccessorKey && ` → ${nameOf(recovery.SuccessorKey)}`}
+                {clusterTitle(cluster)}: {shortName(nameOf(failed))}
+                {recovery.SuccessorKey && ` → ${shortName(nameOf(recovery.SuccessorKey))}`}
               </a>
               <span class="quiet">
                 <Time at={recovery.RecoveryStartTimestamp} />

@@ -1,9 +1,11 @@
 // What several pages are made of.
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
+import type { Key } from '../api_types.ts';
+import { shortName } from '../display.ts';
 import type { Resource } from '../resource.ts';
 import type { Level } from '../topology/instance_state.ts';
-import { dayAndClock, words } from '../text.ts';
+import { dayAndClock, nameOf, words } from '../text.ts';
 import { Symbol } from './symbol.tsx';
 
 export function Tag({ level, children }: { level: Level; children: ComponentChildren }) {
@@ -13,6 +15,19 @@ export function Tag({ level, children }: { level: Level; children: ComponentChil
       {children}
     </span>
   );
+}
+
+export function Message({ level, children }: { level: Level; children: ComponentChildren }) {
+  return (
+    <p class={`message ${level}`} role={level === 'critical' ? 'alert' : undefined}>
+      <Symbol level={level} />
+      <span>{children}</span>
+    </p>
+  );
+}
+
+export function Host({ of }: { of: Key }) {
+  return <span class="host" title={nameOf(of)}>{shortName(nameOf(of))}</span>;
 }
 
 export function Time({ at }: { at: string }) {
@@ -36,12 +51,7 @@ export function Loaded<T>({ from, children }: { from: Resource<T>; children: (va
   const { value, error } = from;
   return (
     <>
-      {error && (
-        <p class="message critical" role="alert">
-          <Symbol level="critical" />
-          {error}
-        </p>
-      )}
+      {error && <Message level="critical">{error}</Message>}
       {value !== undefined ? children(value) : !error && <p class="quiet">Loading …</p>}
     </>
   );

@@ -20,6 +20,9 @@ export function anonymised(instances: Instance[]): Instance[] {
     ...instance,
     Key: renamed(instance.Key),
     MasterKey: renamed(instance.MasterKey),
+    LastCheckError: '',
+    LastIOError: '',
+    LastSQLError: '',
     DataCenter: dataCentre(instance.DataCenter),
     ReplicationChannels: (instance.ReplicationChannels ?? []).map((channel) => ({ ...channel, MasterKey: renamed(channel.MasterKey) })),
   }));

@@ -40,8 +40,7 @@ export interface Layout {
   cardWidth: number;
 }
 
-export const cardHeight = 58;
-const cardWidth = 296;
+export const cardHeight = 92;
 export const columnGap = 40;
 export const rowGap = 12;
 const indent = 18;
@@ -81,14 +80,14 @@ function masters(instances: Map<string, TreeInstance>): Map<string, string> {
   return masterOf;
 }
 
-// Members of a group stand together, its primary first.
+// Members of a group stand together, its primary first. Former masters come last.
 const rankOf = ({ name, instance }: Branch): string => (instance?.ReplicationGroupName ? `${instance.ReplicationGroupName} ${instance.ReplicationGroupMemberRole ?? ''} ${name}` : name);
 
 function branches(instances: Map<string, TreeInstance>, masterOf: Map<string, string>): Branch {
   const all = new Map<string, Branch>();
   for (const [name, instance] of instances) all.set(name, { name, instance, replicas: [] });
   const top: Branch = { name: '', replicas: [] };
-  for (const [name, branch] of [...all].sort(([, one], [, other]) => byName(rankOf(one), rankOf(other)))) {
+  for (const [name, branch] of [...all].sort(([, one], [, other]) => Number(Boolean(one.instance?.fence)) - Number(Boolean(other.instance?.fence)) || byName(rankOf(one), rankOf(other)))) {
     (all.get(masterOf.get(name) ?? '') ?? top).replicas.push(branch);
   }
   return top;
@@ -138,7 +137,7 @@ function placesOf<Node extends HierarchyNode<Branch>>(root: Node, position: (nod
 }
 
 // The replicas of instances named in `folded` are left out. Pure.
-export function layOut(instances: TreeInstance[], folded: ReadonlySet<string>, room: number): Layout {
+export function layOut(instances: TreeInstance[], folded: ReadonlySet<string>, room: number, cardWidth = 296): Layout {
   const byKey = new Map(instances.map((instance) => [nameOf(instance.Key), instance]));
   const top = branches(byKey, masters(byKey));
   const root = hierarchy(top, (each) => (folded.has(each.name) ? [] : each.replicas));
@@ -151,13 +150,13 @@ export function layOut(instances: TreeInstance[], folded: ReadonlySet<string>, r
     const laid = tree<Branch>().nodeSize([cardHeight + rowGap, cardWidth + columnGap]).separation(() => 1)(root);
     // In the middle of hundreds of replicas, their master would be far below the window.
     const [master, ...otherRoots] = laid.children ?? [];
-    if (master && otherRoots.length === 0) master.x = Math.min(master.x, Math.min(...laid.leaves().map((node) => node.x)) + 3 * (cardHeight + rowGap));
+    if (master && otherRoots.length === 0) master.x = Math.min(master.x, Math.min(...laid.leaves().map((node) => node.x)) + 2 * (cardHeight + rowGap));
     const highest = Math.min(...laid.descendants().filter((node) => node.depth > 0).map((node) => node.x));
     places = placesOf(laid, (node) => ({ x: (node.depth - 1) * (cardWidth + columnGap) + margin, y: node.x - highest + margin }));
   }
   const deepest = Math.max(0, ...places.map((place) => place.x));
   const width = form === 'tree' ? Math.max(wanted, 0) : room;
   const height = Math.max(0, ...places.map((place) => place.y + cardHeight)) + footRoom;
-  const card = form === 'tree' ? cardWidth : Math.min(420, Math.max(180, room - deepest - rightMargin));
+  const card = form === 'tree' ? cardWidth : Math.min(Math.max(420, cardWidth), Math.max(180, room - deepest - rightMargin));
   return { form, places, edges, boxes: boxesAround(places, form, card), width, height, cardWidth: card };
 }

@@ -1,9 +1,10 @@
 // What the tree shows, as tables: of all instances, or one for each pool.
 import type { Annotation, Instance } from '../api_types.ts';
+import { shortName } from '../display.ts';
 import { Empty, Tag } from '../parts/page_parts.tsx';
 import { Table } from '../parts/table.tsx';
 import { byName, nameOf } from '../text.ts';
-import { marksOf, meaningOf, stateOf } from './instance_state.ts';
+import { marksOf, meaningOf, roleOf, settingsOf, stateOf } from './instance_state.ts';
 
 interface Props {
   instances: Instance[];
@@ -12,7 +13,7 @@ interface Props {
 
 function sourcesOf(instance: Instance): string {
   const keys = [instance.MasterKey, ...(instance.ReplicationChannels ?? []).map((channel) => channel.MasterKey)];
-  return [...new Set(keys.map(nameOf))].join(', ') || 'nobody';
+  return [...new Set(keys.map(nameOf))].map(shortName).join(', ') || 'none';
 }
 
 export function InstanceTable({ instances, onSelect }: Props) {
@@ -22,12 +23,13 @@ export function InstanceTable({ instances, onSelect }: Props) {
       keyOf={(instance) => nameOf(instance.Key)}
       columns={{
         Instance: ({ Key: key }) => (
-          <button type="button" class="as-link host" data-name={nameOf(key)} onClick={() => onSelect(nameOf(key))}>{nameOf(key)}</button>
+          <button type="button" class="as-link host" data-name={nameOf(key)} onClick={() => onSelect(nameOf(key))}>{shortName(nameOf(key))}</button>
         ),
+        Role: (instance) => roleOf(instance) || 'replica',
         State: (instance) => <Tag level={stateOf(instance).level}>{stateOf(instance).text}</Tag>,
         Source: (instance) => <span class="host">{sourcesOf(instance)}</span>,
         Replication: (instance) => marksOf(instance).map(meaningOf).join(' · '),
-        Version: (instance) => instance.Version,
+        Settings: (instance) => settingsOf(instance).join(' · '),
       }}
     />
   );

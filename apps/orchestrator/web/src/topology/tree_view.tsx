@@ -1,9 +1,12 @@
 // The live tree of a cluster: cards of instances over the lines between them.
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { count } from '../text.ts';
-import { Symbol } from '../parts/symbol.tsx';
-import { marksOf, meaningOf, roleOf, stateOf, type TreeInstance } from './instance_state.ts';
-import { cardHeight, layOut, type Layout, type Place } from './layout.ts';
+import { shortName } from '../display.ts';
+import { canMove } from '../operations/moves.ts';
+import { dragHandlers, type Move } from '../operations/use_move.ts';
+import { nameOf } from '../text.ts';
+import { Card } from './card.tsx';
+import type { TreeInstance } from './instance_state.ts';
+import { layOut, type Place } from './layout.ts';
 import { arrowheadOf, linksOf } from './links.ts';
 
 interface Props {
@@ -13,64 +16,13 @@ interface Props {
   changed?: ReadonlySet<string>; // names of those that are marked so
   selected?: string;
   onSelect?: (name: string) => void;
+  move?: Move | undefined; // without it, replicas cannot be moved
 }
 
-interface CardProps {
-  place: Place;
-  layout: Layout;
-  hue: number | undefined; // of its data centre
-  isChanged: boolean;
-  isSelected: boolean;
-  isCurrent: boolean; // where the keyboard is
-  isFolded: boolean;
-  onSelect: () => void;
-  onFold: () => void;
-}
-
-function Card({ place, layout, hue, isChanged, isSelected, isCurrent, isFolded, onSelect, onFold }: CardProps) {
-  const { instance, name, level, replicas, hidden } = place;
-  const state = stateOf(instance);
-  const role = roleOf(instance);
-  const marks = marksOf(instance);
-  return (
-    <div
-      role="treeitem"
-      class={`card ${state.level}${hue === undefined ? '' : ' tinted'}${isChanged ? ' changed' : ''}`}
-      style={{ left: `${place.x}px`, top: `${place.y}px`, width: `${layout.cardWidth}px`, height: `${cardHeight}px`, '--hue': hue }}
-      aria-level={level}
-      aria-selected={isSelected}
-      aria-expanded={replicas > 0 ? !isFolded : undefined}
-      tabIndex={isCurrent ? 0 : -1}
-      data-name={name}
-      onClick={onSelect}
-    >
-      <div class="card-name">
-        <Symbol level={state.level} />
-        <span class="host" title={name}>{name} </span>
-        {role && <span class="role">{role} </span>}
-      </div>
-      <div class="card-marks">
-        {isChanged && <em>changed </em>}
-        {state.level !== 'ok' && <strong>{state.text} </strong>}
-        {marks.map((mark) => (
-          <span key={mark} title={meaningOf(mark)}>{mark} </span>
-        ))}
-      </div>
-      {replicas > 0 && (
-        <span
-          class="fold"
-          aria-hidden="true"
-          title={isFolded ? `Show ${count(hidden, 'replica')}` : 'Fold its replicas'}
-          onClick={(event) => {
-            event.stopPropagation();
-            onFold();
-          }}
-        >
-          {isFolded ? `+${hidden}` : '−'}
-        </span>
-      )}
-    </div>
-  );
+// Wide enough for the longest name, whose font is monospaced, and for the settings where they are known.
+function cardWidthFor(instances: TreeInstance[]): number {
+  const longest = instances.reduce((most, { Key: key }) => Math.max(most, shortName(nameOf(key)).length), 0);
+  return Math.min(640, Math.max(instances[0]?.Version === undefined ? 296 : 376, Math.ceil(longest * 8.4) + 56));
 }
 
 // How wide the element is, now and later.
@@ -109,11 +61,12 @@ function target(places: Place[], at: number, key: string, isFolded: boolean): Pl
   }
 }
 
-export function TopologyTree({ instances, colouring, label = 'Topology', changed, selected, onSelect }: Props) {
+export function TopologyTree({ instances, colouring, label = 'Topology', changed, selected, onSelect, move }: Props) {
   const { element, width } = useWidth();
   const [folded, setFolded] = useState<ReadonlySet<string>>(new Set());
   const [current, setCurrent] = useState('');
-  const layout = useMemo(() => layOut(instances, folded, width), [instances, folded, width]);
+  const cardWidth = cardWidthFor(instances);
+  const layout = useMemo(() => layOut(instances, folded, width, cardWidth), [instances, folded, width, cardWidth]);
   const links = useMemo(() => linksOf(layout), [layout]);
   const dataCentres = colouring === 'state' ? [] : [...new Set(instances.map((instance) => instance.DataCenter))].filter(Boolean).sort();
   const hues = new Map(dataCentres.map((name, at) => [name, 300 - (240 * at) / dataCentres.length])); // not red, which means trouble
@@ -126,13 +79,16 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
   };
   const select = (name: string) => {
     setCurrent(name);
-    onSelect?.(name);
+    if (move?.name) move.dropOn(name);
+    else onSelect?.(name);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key === 'Enter' || event.key === ' ') {
       event.preventDefault();
       return select(currentName);
     }
+    if (event.key === 'Escape') return move?.pickUp('');
+    if (event.key.toLowerCase() === 'm' && !event.ctrlKey && !event.metaKey) return move?.pickUp(currentName);
     const at = layout.places.findIndex((place) => place.name === currentName);
     const next = target(layout.places, at, event.key, folded.has(currentName));
     if (next === undefined) return;
@@ -144,9 +100,9 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
 
   return (
     <div class="tree" ref={element}>
-      {colouring === 'data-centre' && hues.size === 0 && <p class="quiet">No data centre is known: set DataCenterPattern or DetectDataCenterQuery.</p>}
+      {colouring === 'data-centre' && hues.size === 0 && <p class="quiet">No data center is known: set DataCenterPattern or DetectDataCenterQuery.</p>}
       {width > 0 && (
-        <div class="tree-plane" role="tree" aria-label={label} style={{ width: `${layout.width}px`, height: `${layout.height}px` }} onKeyDown={onKeyDown}>
+        <div class="tree-plane" role="tree" aria-label={label} style={{ width: `${layout.width}px`, height: `${layout.height}px` }} onKeyDown={onKeyDown} onFocusIn={(event) => setCurrent((event.target as HTMLElement).dataset['name'] ?? current)} {...(move && dragHandlers(move))}>
           <svg width={layout.width} height={layout.height} aria-hidden="true">
             {layout.boxes.map((box) => (
               <rect key={`${box.x} ${box.y}`} class="group-box" x={box.x} y={box.y} width={box.width} height={box.height} rx={11} />
@@ -162,12 +118,14 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
             <Card
               key={place.name}
               place={place}
-              layout={layout}
+              width={layout.cardWidth}
               hue={hues.get(place.instance.DataCenter)}
               isChanged={changed?.has(place.name) ?? false}
               isSelected={place.name === selected}
               isCurrent={place.name === currentName}
               isFolded={folded.has(place.name)}
+              isDraggable={move !== undefined && canMove(place.instance)}
+              drop={move?.drops.get(place.name)}
               onSelect={() => select(place.name)}
               onFold={() => fold(place.name)}
             />

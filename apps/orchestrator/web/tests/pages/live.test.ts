@@ -99,3 +99,15 @@ test('the timeline goes on with the next leader, until the certificate and the l
   expect((await steps(followerPage).allTextContents()).join('\n')).toMatch(/passed before.*Claim.*Freeze.*Choose.*Apply.*Promote.*Publish.*passed after/s);
   expect(execute(sandbox, 'SELECT id FROM held.t', replica)).toBe('1');
 }, 120_000);
+
+test('without a quorum, no page says that all is well', async () => {
+  await followerPage.goto(follower.url('/web/clusters'));
+  await followerPage.locator('.tile').waitFor();
+  await third.stop('SIGKILL');
+  await followerPage.getByRole('alert').getByText('orchestrator has no leader').waitFor();
+  await followerPage.getByText('0 ready to fail over').waitFor();
+  await followerPage.getByRole('link', { name: 'Failures' }).click();
+  await followerPage.getByRole('heading', { name: 'Failures' }).waitFor();
+  expect(await followerPage.getByText('No failure is detected.').count()).toBe(0);
+  expect(await followerPage.locator('.symbol.ok').count()).toBe(0);
+}, 60_000);

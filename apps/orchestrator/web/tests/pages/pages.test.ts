@@ -118,7 +118,7 @@ test('the drawer changes what operators say of an instance, and the palette find
   await carryOut(page, 'Add a tag', { Tag: 'role=backup' });
   await fact('role=backup').waitFor();
   await page.keyboard.type('gk');
-  await page.getByRole('row').filter({ hasText: alias, hasNotText: '(former)' }).getByText('in step', { exact: true }).waitFor();
+  await page.getByRole('row').filter({ hasText: alias, hasNotText: '(former)' }).getByText('in sync', { exact: true }).waitFor();
   await page.keyboard.press('Control+k');
   await page.getByRole('combobox').fill('backup');
   await page.getByRole('option', { name: 'role=backup' }).waitFor();
@@ -148,8 +148,8 @@ test('a cluster is shown by pool, by data centre, and without names', async () =
   const page = await open(`/web/cluster-pools/${encodeURIComponent(alias)}`);
   await page.getByRole('heading', { name: 'readers' }).waitFor();
   expect(await page.getByRole('table').getByRole('button').allTextContents()).toEqual([`${replica.host}:${replica.port}`]);
-  await page.getByLabel('Colour by data centre').check();
-  await page.getByLabel('Anonymise').check();
+  await page.getByLabel('Color by data center').check();
+  await page.getByLabel('Anonymize').check();
   await page.getByRole('treeitem', { name: 'db-4' }).waitFor();
   expect(await page.getByRole('main').evaluate((main) => main.outerHTML)).not.toMatch(/127\.0|shop|east|west/);
   const colours = await page.getByRole('treeitem').evaluateAll((cards) => cards.map((card) => getComputedStyle(card).backgroundColor));
@@ -159,7 +159,7 @@ test('a cluster is shown by pool, by data centre, and without names', async () =
 
 test('who may not act sees why, and no actions', async () => {
   const page = await open(drawerOf(replica), 'guest');
-  await page.getByRole('complementary').getByText('You (guest) may look').waitFor();
+  await page.getByRole('complementary').getByText('You (guest) have read-only access').waitFor();
   expect(await page.locator('form').count()).toBe(0);
   await page.getByRole('link', { name: 'Read-only' }).click();
   await page.getByText('PowerAuthUsers').waitFor();
@@ -204,7 +204,7 @@ test('every answer is what openapi.json says', async () => {
   const [recovery] = await orchestrator.ask<Recovery[]>('audit-recovery');
   for (const [path, { get }] of Object.entries(document.paths)) {
     if (!get || path === '/events') continue;
-    const answer = await orchestrator.ask(`v3${path.replace('{clusterHint}', encodeURIComponent(alias)).replace('{uid}', recovery?.UID ?? '')}`);
+    const answer = await orchestrator.ask(`v3${path.replace('{clusterHint}', encodeURIComponent(alias)).replace('{uid}', recovery?.UID ?? '').replace('/what-if', '/what-if?kill-dc=east')}`);
     const schema = `api#/paths/${encodeURIComponent(path.replaceAll('/', '~1'))}/get/responses/200/content/application~1json/schema`;
     expect.soft(ajv.validate({ $ref: schema }, answer) || ajv.errorsText(), path).toBe(true);
   }
@@ -223,7 +223,7 @@ test('every page is whole, clean and readable', async () => {
     await expectAccessible(page, name);
     await expectReachableByKeyboard(page, name);
   }
-  await page.getByLabel('Colour by data centre').check();
+  await page.getByLabel('Color by data center').check();
   await page.getByRole('treeitem').last().click();
   await expectAccessible(page, 'drawer');
   await page.keyboard.press('Control+k');
@@ -255,7 +255,8 @@ test('with automatic recoveries disabled, every page says so, and a dead master 
   process.kill(second.pid, 'SIGKILL');
   await page.goto(orchestrator.url(drawerOf(second)));
   await page.getByRole('heading', { name: 'Dead master' }).waitFor();
-  await carryOut(page, 'Recover from its failure', { 'to confirm': `${second.host}:${second.port}` });
+  await page.getByRole('complementary').getByLabel('to confirm').first().fill(`${second.host}:${second.port}`);
+  await page.keyboard.press('Enter');
   await until('it is replaced', async () => (await orchestrator.ask<Recovery[]>('audit-recovery')).filter((each) => each.IsSuccessful).length === 2);
   await page.close();
 }, 60_000);

@@ -1,0 +1,117 @@
+// Reads the topology snapshot and the supervisor's fence list.
+#include "api/cluster_health.hpp"
+
+#include <algorithm>
+
+#include "api/instance_document.hpp"
+
+namespace orchestrator::api {
+namespace {
+
+std::string_view fence_state(const topology::Node& node) {
+  if (!node.observation->check.last_check_valid || node.instance() == nullptr) {
+    return "unreachable";
+  }
+  return node.instance()->read_only ? "fenced" : "writable";
+}
+
+std::string replication_problem(const topology::Topology& topology, const topology::Node& node) {
+  const auto& channels = node.instance()->channels;
+  for (const auto& channel : channels) {
+    if (channel.last_sql_errno != 0) {
+      return "does not replicate: SQL error " + std::to_string(channel.last_sql_errno) + ": " + channel.last_sql_error;
+    }
+  }
+  if (node.master && !topology.node(*node.master).observation->check.last_check_valid) {
+    return {};
+  }
+  for (const auto& channel : channels) {
+    if (channel.last_io_errno != 0) {
+      return "does not replicate: IO error " + std::to_string(channel.last_io_errno) + ": " + channel.last_io_error;
+    }
+  }
+  return "does not replicate: a replication thread is stopped";
+}
+
+std::string problem_text(const topology::Topology& topology, const topology::Node& node, topology::Problem problem) {
+  using topology::Problem;
+  switch (problem) {
+    case Problem::last_check_invalid:
+      return "is unreachable: " + node.observation->check.error;
+    case Problem::not_recently_checked:
+      return "has not been checked recently";
+    case Problem::not_replicating:
+      return replication_problem(topology, node);
+    case Problem::replication_lag:
+      return node.instance()->lag ? "lags by " + std::to_string(node.instance()->lag->count()) + " s" : "lags";
+    case Problem::errant_gtid:
+      return "has errant transactions: " + node.errant_gtid_set;
+    case Problem::group_replication_member_not_online:
+      return "is not online in its replication group";
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<FormerMaster> former_masters(const Call& call) {
+  std::vector<FormerMaster> found;
+  const auto nodes = call.topology->nodes();
+  for (topology::NodeIndex index = 0; index < nodes.size(); ++index) {
+    const auto successor = call.services.recoveries.successor_of(nodes[index].key());
+    const auto known = successor ? call.topology->find(*successor) : std::nullopt;
+    if (known && *known != index) {
+      found.push_back({index, *successor, nodes[*known].cluster});
+    }
+  }
+  return found;
+}
+
+topology::ClusterIndex home_cluster(const Call& call, const std::vector<FormerMaster>& former,
+                                    topology::ClusterIndex cluster) {
+  const auto headed_by_former = [&](topology::ClusterIndex index) {
+    return std::ranges::find(former, call.topology->cluster(index).root, &FormerMaster::node);
+  };
+  const auto found = headed_by_former(cluster);
+  // A cluster is never folded into one that is itself folded away: neither would be shown.
+  return found == former.end() || headed_by_former(found->cluster) != former.end() ? cluster : found->cluster;
+}
+
+std::string former_masters_json(const Call& call, const std::vector<FormerMaster>& former) {
+  JsonWriter out;
+  out.begin_array();
+  for (const auto& each : former) {
+    const auto& node = call.topology->node(each.node);
+    write_key(out.begin_object().key("Key"), node.key());
+    write_key(out.key("SuccessorKey"), each.successor);
+    out.key("ClusterName").text(call.topology->cluster(each.cluster).name);
+    out.key("State").text(fence_state(node)).end_object();
+  }
+  return out.end_array().take();
+}
+
+std::vector<std::string> member_problems(const Call& call, const topology::Cluster& cluster) {
+  std::vector<std::string> sentences;
+  for (const auto index : cluster.members) {
+    const auto& node = call.topology->node(index);
+    if (downtime_of(*call.view.annotations, node.key(), call.view.now) != nullptr ||
+        call.settings->ignores_problems_of(node.key().hostname)) {
+      continue;
+    }
+    for (const auto problem : topology::problems(node, call.view.now, call.view.policy)) {
+      if (const auto text = problem_text(*call.topology, node, problem); !text.empty()) {
+        sentences.push_back(node.key().to_string() + " " + text);
+      }
+    }
+  }
+  return sentences;
+}
+
+std::string reason_for_no_analysis(const Call& call) {
+  return call.services.recoveries.is_analyzing()
+             ? ""
+             : "orchestrator has no leader, so failures are neither detected nor recovered; "
+               "orchestrator-client -c raft-status shows which nodes are missing";
+}
+
+}  // namespace orchestrator::api

@@ -1,0 +1,142 @@
+// The objects have their legacy forms; only their grouping differs from that of the legacy routes.
+#include "api/v3/cluster_routes.hpp"
+
+#include <algorithm>
+
+#include "api/addressing.hpp"
+#include "api/analysis_json.hpp"
+#include "api/cluster_health.hpp"
+#include "http/problem.hpp"
+
+namespace orchestrator::web {
+namespace {
+
+using topology::ClusterIndex;
+using topology::NodeIndex;
+
+struct ClusterViews {
+  explicit ClusterViews(const api::Call& of) : call(of), former(api::former_masters(of)) {}
+
+  [[nodiscard]] ClusterIndex home(ClusterIndex cluster) const { return api::home_cluster(call, former, cluster); }
+
+  [[nodiscard]] std::vector<NodeIndex> members(ClusterIndex cluster) const {
+    auto all = call.topology->cluster(cluster).members;
+    for (const auto& each : former) {
+      const auto own = call.topology->node(each.node).cluster;
+      const auto& left_behind = call.topology->cluster(own);
+      if (own != cluster && left_behind.root == each.node && home(own) == cluster) {
+        all.insert(all.end(), left_behind.members.begin(), left_behind.members.end());
+      }
+    }
+    return all;
+  }
+
+  [[nodiscard]] topology::ClusterInfo info(ClusterIndex index) const {
+    const auto& cluster = call.topology->cluster(index);
+    auto found = topology::cluster_info(*call.topology, cluster);
+    found.has_automated_master_recovery = call.settings->recovers_master(cluster);
+    found.has_automated_intermediate_master_recovery = call.settings->recovers_intermediate_master(cluster);
+    found.count_instances = members(index).size();
+    return found;
+  }
+
+  const api::Call& call;
+  std::vector<api::FormerMaster> former;
+};
+
+template <class Write>
+http::Response each_cluster(const api::Call& call, Write write) {
+  const ClusterViews views(call);
+  api::JsonWriter out;
+  out.begin_array();
+  for (ClusterIndex index = 0; index < call.topology->clusters().size(); ++index) {
+    if (views.home(index) == index) {
+      write(out, views, index);
+    }
+  }
+  return api::json_response(out.end_array().take());
+}
+
+template <class Answer>
+http::Response one_cluster(const api::Call& call, const http::RequestContext& context, Answer answer) {
+  const auto index = api::cluster_index(context.parameters, call.services.fleet, *call.topology);
+  if (!index) {
+    return http::problem(404, index.error().context);
+  }
+  const ClusterViews views(call);
+  return api::json_response(answer(views, views.home(*index)));
+}
+
+// Whether the master's commits wait for a replica at this moment.
+std::string_view durability_of(const topology::Node& master) {
+  if (!master.observation->check.last_check_valid || master.instance() == nullptr) {
+    return "unknown";
+  }
+  const auto& semi_sync = master.instance()->semi_sync;
+  if (!semi_sync.master_enabled) {
+    return "asynchronous";
+  }
+  const bool is_acknowledged = semi_sync.master_clients >= std::max(1U, semi_sync.master_wait_for_replica_count);
+  return semi_sync.master_status && is_acknowledged ? "semi-sync" : "degraded";
+}
+
+void write_overview(api::JsonWriter& out, const ClusterViews& views, ClusterIndex index) {
+  const auto& topology = *views.call.topology;
+  const auto& cluster = topology.cluster(index);
+  std::optional<std::chrono::seconds> worst_lag;
+  for (const auto member : cluster.members) {
+    const auto& node = topology.node(member);
+    if (node.master && node.observation->check.last_check_valid && node.instance() != nullptr) {
+      worst_lag = std::max(worst_lag, node.instance()->lag);
+    }
+  }
+  api::write_cluster_info(out.begin_object().key("cluster"), views.info(index));
+  out.key("durability").text(durability_of(topology.node(cluster.root)));
+  if (worst_lag) {
+    out.key("worstLagSeconds").number(worst_lag->count());
+  }
+  out.end_object();
+}
+
+// A former master is meant to be read-only or down; former-masters reports it.
+http::Response current_findings(const api::Call& call, const http::RequestContext&) {
+  if (const auto reason = api::reason_for_no_analysis(call); !reason.empty()) {
+    return http::problem(503, reason);
+  }
+  auto findings = *call.services.recoveries.analysis();
+  for (const auto& former : api::former_masters(call)) {
+    std::erase_if(findings, [&](const auto& each) { return each.key == call.topology->node(former.node).key(); });
+  }
+  const auto& node = call.services.node;
+  return api::json_response(api::analyses_json(findings, {call.view.now, node.hostname, node.token}));
+}
+
+}  // namespace
+
+void add_cluster_views(api::RouteTable& routes) {
+  routes.read("clusters", [](const api::Call& call, const http::RequestContext&) {
+    return each_cluster(call, [](api::JsonWriter& out, const ClusterViews& views, ClusterIndex index) {
+      api::write_cluster_info(out, views.info(index));
+    });
+  });
+  routes.read("clusters/:clusterHint", [](const api::Call& call, const http::RequestContext& context) {
+    return one_cluster(call, context, [](const ClusterViews& views, ClusterIndex index) {
+      api::JsonWriter out;
+      api::write_cluster_info(out, views.info(index));
+      return out.take();
+    });
+  });
+  routes.read("clusters/:clusterHint/instances", [](const api::Call& call, const http::RequestContext& context) {
+    return one_cluster(call, context, [&](const ClusterViews& views, ClusterIndex index) {
+      return api::instances_json(*call.topology, views.members(index), call.view);
+    });
+  });
+  routes.read("findings", current_findings);
+  routes.read("former-masters", [](const api::Call& call, const http::RequestContext&) {
+    return api::json_response(api::former_masters_json(call, api::former_masters(call)));
+  });
+  routes.read("overview",
+              [](const api::Call& call, const http::RequestContext&) { return each_cluster(call, write_overview); });
+}
+
+}  // namespace orchestrator::web

@@ -1,0 +1,95 @@
+// Collects the problems of each cluster from everything that the server reports. Pure.
+import type { ClusterOverview, Finding, FormerMaster, Instance, Key, Readiness, ReadinessPoint, Recovery } from './api_types.ts';
+import { codeOf, levelOf, rank } from './findings.ts';
+import { resultOf } from './recovery_result.ts';
+import { byName, clusterTitle, nameOf, words } from './text.ts';
+import { errorOf, stateOf, type Level } from './topology/instance_state.ts';
+
+export type Problem = { level: Level; title: string; key: Key | null; cause: string } & (
+  | { kind: 'finding'; finding: Finding }
+  | { kind: 'instance'; instance: Instance }
+  | { kind: 'former-master'; former: FormerMaster }
+  | { kind: 'readiness'; point: ReadinessPoint }
+  | { kind: 'recovery'; recovery: Recovery }
+  | { kind: 'other' }
+);
+
+export interface Evidence {
+  clusters: ClusterOverview[];
+  findings: Finding[];
+  problems: Instance[];
+  formerMasters: FormerMaster[];
+  recoveries: Recovery[]; // that are not acknowledged
+  readiness: Readiness[] | undefined; // it comes later, since it may have to ask the servers
+  isCurrent: boolean; // false when any of it could not be renewed
+}
+
+export interface Health extends ClusterOverview {
+  readiness: Readiness | undefined;
+  problems: Problem[]; // worst first
+  level: Level;
+}
+
+export const needsAttention = ({ level }: { level: Level }): boolean => level === 'critical' || level === 'warning';
+
+function ofFinding(finding: Finding): Problem {
+  const cause = finding.Analysis === 'NoProblem' ? (finding.Evidence ?? []).join('; ') : finding.Description;
+  return { kind: 'finding', finding, level: levelOf(finding), title: words(codeOf(finding).replace(/StructureWarning$/, '')), key: finding.AnalyzedInstanceKey, cause };
+}
+
+function ofInstance(instance: Instance): Problem {
+  const { level, text } = stateOf(instance);
+  return { kind: 'instance', instance, level, title: words(text), key: instance.Key, cause: errorOf(instance) };
+}
+
+const formerStates = {
+  fenced: { level: 'notice', title: 'Former master, fenced', cause: 'It is kept read-only until it rejoins as a replica.' },
+  unreachable: { level: 'notice', title: 'Former master, unreachable', cause: 'It is fenced as soon as it answers.' },
+  writable: { level: 'critical', title: 'Former master is writable', cause: 'Clients may be writing to two masters.' },
+} as const;
+
+function ofPoint(point: ReadinessPoint): Problem {
+  const isByDesign = point.Kind === 'filter' || point.Kind === 'no-replica';
+  const title = isByDesign ? 'No automatic failover' : point.IsIntended || point.Kind === 'recent-recovery' ? 'Automatic failover blocked' : 'Cannot fail over';
+  return { kind: 'readiness', point, level: isByDesign ? 'notice' : 'warning', title, key: point.Key, cause: point.Problem };
+}
+
+function ofRecovery(recovery: Recovery): Problem {
+  const { level, text } = resultOf(recovery);
+  return { kind: 'recovery', recovery, level, title: words(text), key: recovery.AnalysisEntry.AnalyzedInstanceKey, cause: recovery.AllErrors?.join('; ') ?? '' };
+}
+
+const other = (level: Level, title: string, cause: string): Problem => ({ kind: 'other', level, title, key: null, cause });
+
+function problemsOf({ cluster, durability }: ClusterOverview, evidence: Evidence, readiness: Readiness | undefined): Problem[] {
+  const formerMasters = evidence.formerMasters.filter((former) => former.ClusterName === cluster.ClusterName);
+  const formerNames = formerMasters.map((former) => nameOf(former.Key));
+  // Replicas that were left below a former master carry its name as that of their cluster.
+  const names = new Set([cluster.ClusterName, ...formerNames]);
+  const findings = evidence.findings.filter((finding) => names.has(finding.ClusterDetails.ClusterName));
+  const explained = new Set([...formerNames, ...findings.filter(({ Analysis: code }) => code !== 'NoProblem').map((finding) => nameOf(finding.AnalyzedInstanceKey))]);
+  const latest = evidence.recoveries.find(({ AnalysisEntry: { ClusterDetails: of } }) => of.ClusterAlias === cluster.ClusterAlias || names.has(of.ClusterName));
+  return [
+    ...formerMasters.map((former): Problem => ({ kind: 'former-master', former, key: former.Key, ...formerStates[former.State] })),
+    ...findings.map(ofFinding),
+    ...evidence.problems.filter((instance) => names.has(instance.ClusterName) && !explained.has(nameOf(instance.Key))).map(ofInstance),
+    ...(latest && resultOf(latest).level !== 'ok' ? [ofRecovery(latest)] : []),
+    ...(readiness?.Points ?? []).filter((point) => point.Severity === 'prevents').map(ofPoint),
+    ...(readiness ? [] : [other('notice', 'Readiness unknown', 'The servers have not been checked yet.')]),
+    ...(durability === 'degraded' ? [other('warning', 'Semi-sync is degraded', 'Too few replicas acknowledge commits; a failover may lose transactions.')] : []),
+  ];
+}
+
+// Worst first.
+export function healthOf(evidence: Evidence): Health[] {
+  const all = evidence.clusters.map((overview): Health => {
+    if (!evidence.isCurrent) {
+      const problems = [other('warning', 'State unknown', 'orchestrator has no current information about this cluster.')];
+      return { cluster: overview.cluster, durability: 'unknown', readiness: undefined, problems, level: 'warning' };
+    }
+    const readiness = evidence.readiness?.find((each) => each.Cluster.ClusterName === overview.cluster.ClusterName);
+    const problems = problemsOf(overview, evidence, readiness).sort((one, next) => rank(one.level) - rank(next.level));
+    return { ...overview, readiness, problems, level: problems[0]?.level ?? 'ok' };
+  });
+  return all.sort((one, next) => rank(one.level) - rank(next.level) || byName(clusterTitle(one.cluster), clusterTitle(next.cluster)));
+}

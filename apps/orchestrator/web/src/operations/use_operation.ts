@@ -1,0 +1,62 @@
+// Takes an operation from its dry run through the confirmation to its result.
+import { useEffect, useState } from 'preact/hooks';
+import type { Key, OperationAnswer, OperationStep } from '../api_types.ts';
+import { ask, messageOf, post } from '../server.ts';
+import { entryOf, type OperationName } from './catalog.ts';
+
+export interface OperationRequest {
+  operation: OperationName;
+  instance: Key; // of a takeover: the master
+  destination?: Key;
+  options?: Record<string, string>; // value, channel
+}
+
+export interface Overrides {
+  force?: boolean;
+  acceptDataLoss?: boolean;
+}
+
+export type Stage =
+  | { name: 'checking' }
+  | { name: 'refused' | 'failed'; error: string }
+  | { name: 'planned' | 'done'; answer: OperationAnswer }
+  | { name: 'running'; steps: OperationStep[] };
+
+const pollMilliseconds = 250;
+
+async function send({ operation, instance, destination, options }: OperationRequest, body: object): Promise<OperationAnswer> {
+  const values = { operation, host: instance.Hostname, port: instance.Port, ...(destination && { designatedHost: destination.Hostname, designatedPort: destination.Port }) };
+  const path = destination ? '/operations/{operation}/{host}/{port}/{designatedHost}/{designatedPort}' : '/operations/{operation}/{host}/{port}';
+  return (await post(path, values, { ...options, ...body })) as OperationAnswer;
+}
+
+// A new `overrides` object makes a new dry run. An operation that only reads runs at once.
+export function useOperation(request: OperationRequest, overrides: Overrides) {
+  const [stage, setStage] = useState<Stage>({ name: 'checking' });
+  useEffect(() => {
+    let isWanted = true;
+    const reads = entryOf(request.operation).effect === 'reads';
+    setStage({ name: 'checking' });
+    void send(request, reads ? {} : { ...overrides, dryRun: true })
+      .then((answer): Stage => ({ name: reads ? 'done' : 'planned', answer }), (error: unknown): Stage => ({ name: 'refused', error: messageOf(error) }))
+      .then((next) => isWanted && setStage(next));
+    return () => void (isWanted = false);
+  }, [request, overrides]);
+
+  const confirm = async (expectedTopology: string) => {
+    const tag = `web-${Math.random().toString(36).slice(2)}`;
+    setStage({ name: 'running', steps: [] });
+    const poll = async () => {
+      const steps = (await ask('/operations').catch(() => [])).find((each) => each.Tag === tag)?.Steps;
+      setStage((now) => (steps && now.name === 'running' ? { name: 'running', steps } : now));
+    };
+    const timer = setInterval(() => void poll(), pollMilliseconds);
+    try {
+      setStage({ name: 'done', answer: await send(request, { ...overrides, tag, expectedTopology }) });
+    } catch (error) {
+      setStage({ name: 'failed', error: messageOf(error) });
+    }
+    clearInterval(timer);
+  };
+  return { stage, confirm };
+}

@@ -1,0 +1,49 @@
+// Whether a cluster could fail over now.
+import type { Health } from '../health.ts';
+import { count, nameOf } from '../text.ts';
+import { Facts, Host, Tag } from './page_parts.tsx';
+import { Remedy } from './problem_list.tsx';
+
+export const failoverOf = ({ readiness }: Health): string => (readiness ? (readiness.IsReady ? 'ready' : 'not ready') : 'unknown');
+export const durabilityOf = ({ durability }: Health): string => (durability === 'degraded' ? 'semi-sync, degraded' : durability);
+export const worstLagOf = ({ worstLagSeconds: lag }: Health): string => (lag === undefined ? 'unknown' : `${lag} s`);
+
+export function Successor({ health: { readiness } }: { health: Health }) {
+  return readiness?.SuccessorKey ? <Host of={readiness.SuccessorKey} /> : <>{readiness ? 'none' : 'unknown'}</>;
+}
+
+export function ReadinessFacts({ health }: { health: Health }) {
+  return (
+    <div class="readiness">
+      <Facts
+        facts={[
+          ['Failover', failoverOf(health)],
+          ['Durability', durabilityOf(health)],
+          ['Worst lag', worstLagOf(health)],
+          ['Successor', <Successor health={health} />],
+        ]}
+      />
+    </div>
+  );
+}
+
+// What does not prevent a failover, but would make it worse.
+export function Weaknesses({ health }: { health: Health }) {
+  const points = health.readiness?.Points.filter((point) => point.Severity !== 'prevents') ?? [];
+  if (points.length === 0) return null;
+  return (
+    <details class="panel">
+      <summary>{count(points.length, 'way')} to make a failover safer</summary>
+      <ul class="problems">
+        {points.map((point) => (
+          <li key={`${point.Kind} ${nameOf(point.Key)}`}>
+            <Tag level={point.Severity === 'note' ? 'muted' : 'notice'}>{point.Severity}</Tag>
+            {point.Key && <Host of={point.Key} />}
+            {point.Problem}
+            <Remedy point={point} />
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}

@@ -1,0 +1,174 @@
+// Moves, takeovers and the way out of an outage, in a real browser over real servers. The tests are one story.
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Instance } from '../../src/api_types.ts';
+import { catalog } from '../../src/operations/catalog.ts';
+import { expectAccessible, launch, unfold } from './browser.ts';
+import { execute, holdLocks, Orchestrator, startSandbox, until, type Sandbox } from './processes.ts';
+
+type Server = Sandbox['servers'][number];
+
+const orchestrator = new Orchestrator();
+let sandbox: Sandbox;
+let browser: Browser;
+let page: Page;
+let [first, second, third, fourth] = [] as unknown as [Server, Server, Server, Server];
+
+const nameOf = ({ host, port }: Server): string => `${host}:${port}`;
+const card = (server: Server) => page.locator(`.card[data-name="${nameOf(server)}"]`);
+const dialog = () => page.getByRole('dialog');
+const press = (name: string) => dialog().getByRole('button', { name, exact: true }).click();
+const sourcePortOf = (server: Server): number => Number(execute(sandbox, 'SHOW SLAVE STATUS', server).split('\t')[3]);
+const openCluster = () => page.goto(orchestrator.url('/web/cluster/alias/shop'));
+const isHealthy = () => until('all replicate', async () => (await orchestrator.ask<Instance[]>('v3/problems')).length === 0);
+
+async function finish(label: string): Promise<void> {
+  await press(label);
+  await dialog().locator('.message.ok').waitFor();
+  await press('Close');
+}
+
+beforeAll(async () => {
+  browser = await launch();
+  page = await browser.newPage({ viewport: { width: 1440, height: 1000 }, timezoneId: 'Asia/Kolkata' });
+  sandbox = await startSandbox('--servers', '4', '--layout', 'star');
+  [first, second, third, fourth] = sandbox.servers as [Server, Server, Server, Server];
+  const { name, password } = sandbox.accounts.replication;
+  await orchestrator.start(sandbox, {
+    RecoverMasterClusterFilters: [],
+    ReplicationCredentialsQuery: `SELECT '${name}', '${password}'`,
+    PostMasterFailoverProcesses: ['test {command} != recover'],
+    WebMessage: 'Change freeze <b>today</b>',
+    RemoveTextFromHostnameDisplay: '.0.0.1',
+  });
+  execute(sandbox, 'CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY)');
+  for (const { host, port } of sandbox.servers) await until('it is discovered', () => orchestrator.ask(`discover/${host}/${port}`));
+  await orchestrator.ask(`set-cluster-alias/${nameOf(first)}?alias=shop`);
+}, 120_000);
+
+afterAll(async () => {
+  await browser.close();
+  await orchestrator.stop().finally(sandbox.end);
+}, 60_000);
+
+test('a dragged replica moves after its dry run, unless the topology has changed', async () => {
+  await openCluster();
+  await page.getByText('Change freeze <b>today</b>').waitFor();
+  await card(third).getByText(`127:${third.port}`).waitFor();
+  await card(third).dragTo(card(second));
+  await dialog().getByText(/CHANGE MASTER/).waitFor();
+  await dialog().getByRole('heading', { name: 'Resulting topology' }).waitFor();
+  await expectAccessible(page, 'dry-run');
+  await page.setViewportSize({ width: 1440, height: 1000 });
+  execute(sandbox, 'STOP SLAVE', second);
+  await press('Move');
+  await dialog().getByText('The topology has changed since the dry run').waitFor();
+  expect(sourcePortOf(third)).toBe(first.port);
+  execute(sandbox, 'START SLAVE', second);
+  await isHealthy();
+  await press('Check again');
+  await finish('Move');
+  expect(sourcePortOf(third)).toBe(second.port);
+}, 120_000);
+
+test('the keyboard picks a replica up, and an invalid target says why', async () => {
+  await page.locator('[aria-level="3"]').waitFor();
+  await card(second).press('m');
+  await card(third).getByText('No: it replicates from the moved server').waitFor();
+  await card(first).getByText('Take over as master').waitFor();
+  await expectAccessible(page, 'moving');
+  await card(third).press('Enter');
+  await page.keyboard.press('Escape');
+  expect(await dialog().count()).toBe(0);
+  await card(third).press('m');
+  await page.keyboard.press('Home');
+  await page.keyboard.press('Enter');
+  await finish('Move');
+  expect(sourcePortOf(third)).toBe(first.port);
+  await page.setViewportSize({ width: 1440, height: 1000 });
+}, 120_000);
+
+test('a replica that is dropped on its master takes over, and the steps show while it waits', async () => {
+  await page.locator('[aria-level="3"]').waitFor({ state: 'detached' });
+  await isHealthy();
+  await card(second).dragTo(card(first));
+  await dialog().getByRole('heading', { name: 'Statements' }).waitFor();
+  const unlock = await holdLocks(sandbox, 'LOCK TABLES app.t READ', second);
+  execute(sandbox, 'INSERT INTO app.t VALUES (1)');
+  await press('Take over');
+  await dialog().filter({ hasText: 'Running' }).getByRole('list', { name: 'Steps' }).waitFor().finally(unlock);
+  await dialog().locator('.message.ok').waitFor();
+  await press('Close');
+  expect(execute(sandbox, 'SELECT @@read_only, id FROM app.t', second)).toBe('0\t1');
+  expect(sourcePortOf(first)).toBe(second.port);
+}, 120_000);
+
+test('the drawer stops a replica, and the failures page starts it again', async () => {
+  await isHealthy();
+  await card(fourth).click();
+  await page.getByLabel('Operation').selectOption('stop-replica');
+  await page.getByRole('button', { name: 'Dry run' }).click();
+  await finish('Stop replication');
+  await page.getByRole('link', { name: 'Failures' }).click();
+  await page.getByRole('button', { name: 'Start replication' }).click();
+  await finish('Start replication');
+  await page.getByText('No failure is detected.').waitFor();
+  for (const name of Object.keys(catalog)) {
+    const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"dryRun":true}' };
+    expect.soft((await fetch(orchestrator.url(`/api/v3/operations/${name}/nowhere/1`), request)).status, name).toBe(422);
+  }
+}, 60_000);
+
+test('what-if shows the successor of a selected master, and changes nothing', async () => {
+  await openCluster();
+  await page.getByRole('button', { name: 'What if' }).click();
+  await card(second).click();
+  await card(second).getByText('fails').waitFor();
+  await page.getByText('It would be the new master').waitFor();
+  await page.getByText(/^shop would have no master.*RecoverMasterClusterFilters|^shop would fail over/).waitFor();
+  await expectAccessible(page, 'what-if');
+  await page.setViewportSize({ width: 1440, height: 1000 });
+  expect(execute(sandbox, 'SELECT @@read_only', second)).toBe('0');
+}, 60_000);
+
+test('a replaced master stays in its cluster, fenced, until it rejoins', async () => {
+  await orchestrator.ask(`force-master-takeover/shop/${first.host}/${first.port}`);
+  await orchestrator.ask(`end-downtime/${second.host}/${second.port}`);
+  await openCluster();
+  await card(second).filter({ hasText: /former master.*fenced/ }).waitFor();
+  expect(await orchestrator.ask<unknown[]>('v3/clusters')).toHaveLength(1);
+  expect(await orchestrator.ask<unknown[]>('clusters')).toHaveLength(2);
+  await page.getByRole('link', { name: 'Clusters' }).click();
+  await page.getByRole('button', { name: 'Rejoin' }).click();
+  await finish('Rejoin');
+  expect(sourcePortOf(second)).toBe(first.port);
+  await page.getByText('Former master').waitFor({ state: 'detached' });
+}, 60_000);
+
+test('the card of a dead master says why it stays dead, and a failed hook is not green', async () => {
+  await isHealthy();
+  await openCluster();
+  process.kill(first.pid, 'SIGKILL');
+  const failure = page.getByRole('article');
+  await failure.getByText(/It will not be recovered automatically.*RecoverMasterClusterFilters/).waitFor();
+  await expectAccessible(page, 'outage');
+  await failure.getByLabel('Successor').selectOption(nameOf(third));
+  await failure.getByLabel('to confirm').fill(nameOf(first));
+  await failure.getByRole('button', { name: 'Recover' }).click();
+  await page.locator('.outcome p.warning').waitFor();
+  await page.getByRole('link', { name: 'Clusters' }).click();
+  await page.locator('.tile.warning').getByText('Recovered, 1 error').waitFor();
+  await page.getByText(/\d\d:\d\d:\d\d UTC\+5:30/).first().waitFor();
+  expect(execute(sandbox, 'SELECT @@read_only', third)).toBe('0');
+}, 120_000);
+
+test('a search lists instances, and the alias form names the cluster that would lose the alias', async () => {
+  execute(sandbox, 'STOP SLAVE; RESET SLAVE ALL', fourth);
+  await until('it is a cluster', async () => (await orchestrator.ask<unknown[]>('v3/clusters')).length === 2);
+  await page.getByRole('searchbox').fill(`:${fourth.port}`);
+  await page.getByRole('table').getByRole('link', { name: String(fourth.port) }).click();
+  await page.getByRole('button', { name: 'Close' }).click();
+  await unfold(page, 'Change the cluster');
+  await (await unfold(page, 'Set its alias')).getByLabel('New alias').fill('shop');
+  await page.getByText(`The cluster of ${nameOf(third)} has the alias shop and will lose it`).waitFor();
+}, 60_000);
