@@ -1,6 +1,8 @@
 // The operation's row says which arguments there are.
 #include "api/operation_order.hpp"
 
+#include <array>
+
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
 #include "api/plan_json.hpp"
@@ -31,6 +33,16 @@ Result<InstanceKey> master_to_replace(const Call& call, const http::PathParamete
 
 Result<void> read_options(const http::RequestContext& context, OperationOrder& order) {
   const auto& query = context.request.query;
+  constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss", "report"});
+  constexpr auto texts = std::to_array<std::string_view>({"channel", "pattern", "tag", "value", "q"});
+  // Earlier releases had rejoin, and ignored what they did not know. No parameter changes its target.
+  if (auto error = unknown_parameter(query, flags, texts);
+      !error.empty() && order.row->kind != operations::Kind::rejoin) {
+    return bad_order(std::move(error));
+  }
+  if (order.row->value_kind != operations::Value::statement && !query_value(context, "q").empty()) {
+    return bad_order(std::string(order.row->name) + " takes no q");
+  }
   bool is_dry_run = false;
   for (const auto& [name, flag] : {std::pair("dry-run", &is_dry_run), std::pair("force", &order.request.force),
                                    std::pair("accept-data-loss", &order.request.accept_data_loss)}) {
@@ -99,6 +111,9 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
   order.request.value = path.has("value")     ? path["value"]
                         : path.has("logFile") ? path["logFile"] + ":" + path["logPos"]
                                               : query_value(context, has_q ? "q" : "value");
+  if (const auto& value = query_value(context, "value"); !value.empty() && value != order.request.value) {
+    return bad_order("two different values were given; nothing was done");
+  }
   if (const auto read = read_options(context, order); !read) {
     return read.error();
   }

@@ -5,6 +5,8 @@
 #include <cctype>
 #include <charconv>
 
+#include "shared/edit_distance.hpp"
+
 namespace orchestrator::api {
 namespace {
 
@@ -34,20 +36,53 @@ const std::string& query_value(const http::RequestContext& context, std::string_
 }
 
 topology::Result<bool> is_set(const http::Query& query, std::string_view name) {
+  std::optional<bool> found;
   for (const auto& [given, value] : query) {
     if (plain_name(given) != plain_name(name)) {
       continue;
     }
-    if (value == "true" || value == "1") {
-      return true;
+    const bool is_on = value == "true" || value == "1";
+    if (!is_on && value != "false" && value != "0") {
+      return topology::make_error(topology::Errc::parse_error,
+                                  std::string(name) + " must be true or false, not '" + value + "'; nothing was done");
     }
-    if (value == "false" || value == "0") {
-      return false;
+    if (found.value_or(is_on) != is_on) {
+      return topology::make_error(topology::Errc::parse_error,
+                                  std::string(name) + " is both true and false; nothing was done");
     }
-    return topology::make_error(topology::Errc::parse_error,
-                                std::string(name) + " must be true or false, not '" + value + "'; nothing was done");
+    found = is_on;
   }
-  return false;
+  return found.value_or(false);
+}
+
+std::string unknown_parameter(const http::Query& query, std::span<const std::string_view> flags,
+                              std::span<const std::string_view> texts) {
+  for (const auto& parameter : query) {
+    const auto& name = parameter.first;
+    const auto is_meant = [&name](std::string_view flag) { return plain_name(flag) == plain_name(name); };
+    if (name.empty() || name == "_" || std::ranges::count(texts, name) > 0 || std::ranges::any_of(flags, is_meant)) {
+      continue;
+    }
+    std::string known;
+    for (const auto list : {flags, texts}) {
+      for (const auto each : list) known += (known.empty() ? "" : ", ") + std::string(each);
+    }
+    return "unknown parameter '" + name + "'; this route takes " + known + "; nothing was done";
+  }
+  return {};
+}
+
+std::string misspelled_flag(const http::Query& query, std::string_view flag) {
+  constexpr std::size_t most_typing_errors = 2;
+  for (const auto& parameter : query) {
+    const auto given = plain_name(parameter.first);
+    const auto distance = edit_distance(given, plain_name(flag));
+    const bool is_abbreviated = given.size() > most_typing_errors && plain_name(flag).starts_with(given);
+    if (distance > 0 && (distance <= most_typing_errors || is_abbreviated)) {
+      return "unknown parameter '" + parameter.first + "'; did you mean " + std::string(flag) + "? Nothing was done";
+    }
+  }
+  return {};
 }
 
 std::optional<std::uint64_t> id_of(std::string_view text) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -24,5 +25,13 @@ namespace orchestrator::api {
 
 // :page, of 20 entries each. Pages count from 0; a text that is no number is the first.
 [[nodiscard]] state::Page page_of(const http::RequestContext& context);
+
+// An error for the first parameter that is neither a flag, in any spelling that is_set() takes, nor a text; "" if there
+// is none. "_", which clients add to bypass caches, is ignored.
+[[nodiscard]] std::string unknown_parameter(const http::Query& query, std::span<const std::string_view> flags,
+                                            std::span<const std::string_view> texts);
+
+// For routes that must go on ignoring unknown parameters: an error for one that resembles the flag, or "".
+[[nodiscard]] std::string misspelled_flag(const http::Query& query, std::string_view flag);
 
 }  // namespace orchestrator::api

@@ -49,6 +49,7 @@ constexpr auto route_rules = std::to_array<RouteRule>({
     {"force-master-takeover", RuleKind::recovery, "force-master-takeover"},
     {"forget", RuleKind::usual, "forget"},
     {"forget-cluster", RuleKind::usual, "forget"},
+    {"grab-election", RuleKind::administration, "raft-yield"},
     {"login", RuleKind::session, "access-token"},
     {"logout", RuleKind::session, "access-token"},
     {"make-master", RuleKind::recovery, "recover"},
@@ -82,6 +83,7 @@ constexpr auto route_rules = std::to_array<RouteRule>({
 
 // What is checked of a request before its handler runs.
 struct RequestChecks {
+  bool acts = false;
   bool refuses_dry_run = false;
   bool limits_texts = false;
 };
@@ -129,6 +131,14 @@ bool is_within_clusters(const Call& call, const http::RequestContext& context) {
 std::string failed_check(const ApiServices& services, RequestChecks checks, const http::RequestContext& context) {
   if (!context.clusters.empty() && !is_within_clusters(Call(services), context)) {
     return "Unauthorized: the API token is limited to known instances of the clusters " + context.clusters;
+  }
+  if (checks.acts) {
+    if (auto error = misspelled_flag(context.request.query, "dry-run"); !error.empty()) {
+      return error;
+    }
+    if (const auto noop = is_set(context.request.query, "noop"); !noop || *noop) {
+      return "unknown parameter 'noop'; did you mean dry-run? Nothing was done";
+    }
   }
   if (checks.refuses_dry_run) {
     const auto dry_run = is_set(context.request.query, "dry-run");
@@ -188,7 +198,8 @@ void RouteTable::add(std::string_view pattern, http::Access access, http::Effect
   route.audit = effect == http::Effect::writes ? rule.audit : not_audited;
   route.handles_head = rule.kind == RuleKind::recovery;
   // A tag that is too long can still be removed.
-  const RequestChecks checks{.refuses_dry_run = route.acts() && is_listed && rule.kind != RuleKind::recovery,
+  const RequestChecks checks{.acts = route.acts(),
+                             .refuses_dry_run = route.acts() && is_listed && rule.kind != RuleKind::recovery,
                              .limits_texts = route.acts() && !name.starts_with("untag")};
   route.handler = after_look_up(pattern, with_checks(services_, checks, std::move(handler)));
   router_.add(std::move(route));

@@ -55,12 +55,12 @@ void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
   if (is_open && (!access.user.empty() || !access.password.empty())) {
     advise(advice, "HTTPAuthUser", "is ignored without AuthenticationMethod: anybody may make changes");
   }
-  const auto& address = served.listen_address;
-  const bool is_local = !served.listen_socket.empty() || address.starts_with("127.") || address.starts_with("[::1]") ||
-                        address.starts_with("localhost:");
-  if (is_open && !is_local && !configuration.api_tls.use_mutual_tls && served.allowed_hosts.empty()) {
+  // A browser on this machine reaches a loopback address too, and a page can set the proxy's headers itself.
+  if ((is_open || is_proxy) && served.listen_socket.empty() && !configuration.api_tls.use_mutual_tls &&
+      served.allowed_hosts.empty()) {
     advise(advice, "HTTPAllowedHosts",
-           "is not set, nor is AuthenticationMethod: a web page can control this server through DNS rebinding");
+           "is not set, and no password is required: a web page can control this server through DNS rebinding, even "
+           "on a loopback address; list the host names that clients use, or [\"localhost\"]");
   }
   const bool is_everybody = std::ranges::find(access.power_users, "*") != access.power_users.end();
   if (!access.power_groups.empty() && is_everybody && access.groups_header.empty()) {

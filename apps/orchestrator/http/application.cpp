@@ -167,7 +167,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
     co_return std::move(*refusal);
   }
   if (!match) {
-    co_return request.method == Method::other ? not_allowed(nullptr) : not_found(request);
+    co_return refusal_without_route(request);
   }
   const Route& route = *match->route;
   if (!allows(route, request.method)) {
@@ -190,9 +190,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
   auto claimed = std::get<Identity>(std::move(caller));
   const auto identity = co_await verified(route, std::move(claimed));
   if (!identity) {
-    auto refusal = text_response(401, "Not Authorized: the API token is unknown, expired or revoked");
-    refusal.headers.add("WWW-Authenticate", "Bearer");
-    co_return refusal;
+    co_return invalid_token();
   }
   if (!is_permitted(route, *identity)) {
     co_return unauthorized(request);
@@ -277,7 +275,10 @@ asio::awaitable<Response> Application::forward(const Route& route, Request reque
 }
 
 // A follower of an older release passes the text on to its client.
-Response Application::not_found(const Request& request) const {
+Response Application::refusal_without_route(const Request& request) const {
+  if (request.method == Method::other) {
+    return not_allowed(nullptr);
+  }
   std::string text(page_not_found);
   if (!forwarding_) {
     return text_response(404, text);

@@ -87,6 +87,8 @@ struct Forwarding {
   std::shared_ptr<LeaderClient> client;
   std::string node_name;   // of this node: the leader gets to know who forwards
   std::string url_prefix;  // of this node; the leader may have another
+  // A route of the leader that does nothing, below the prefix. It tells whether the leader knows a token.
+  std::string token_check_path = "/api/routed-leader-check";
   // How long the answer of a node that does not lead any more is waited for: it may still finish what it began, or be
   // stopped or cut off for good.
   std::chrono::milliseconds patience_with_former_leader{5'000};
@@ -114,8 +116,8 @@ class Application {
   // Never throws, except when the coroutine is cancelled. Its duration is the handler's, here or at the leader.
   [[nodiscard]] boost::asio::awaitable<Response> handle(Request request);
 
-  // For ServerOptions::admit: authenticates a request whose body has not been read.
-  [[nodiscard]] Admission admit(const Request& request);
+  // For ServerOptions::admit: authenticates a request whose body has not been read. The request outlives the call.
+  [[nodiscard]] boost::asio::awaitable<Admission> admit(const Request& request);
 
   // For the requests that come from now on.
   void set_authentication(AuthenticationPolicy policy) { authenticator_ = Authenticator(std::move(policy)); }
@@ -130,13 +132,15 @@ class Application {
   [[nodiscard]] std::variant<Identity, Response> authenticate(const Request& request, const Route* route);
   [[nodiscard]] std::optional<Response> refusal_of_action(const Route& route, const Request& request) const;
   [[nodiscard]] boost::asio::awaitable<std::optional<Identity>> verified(const Route& route, Identity identity);
+  [[nodiscard]] boost::asio::awaitable<std::optional<Response>> refusal_of_unknown_token(const Request& request);
+  [[nodiscard]] static Response invalid_token();
   [[nodiscard]] bool is_permitted(const Route& route, const Identity& identity) const;
   [[nodiscard]] Response unauthorized(const Request& request) const;
   [[nodiscard]] boost::asio::awaitable<Response> call(const Route& route, RequestContext context);
   [[nodiscard]] std::optional<LeaderTrouble> refusal_by_follower(const Route& route, const Request& request,
                                                                  const Leadership& leadership) const;
   [[nodiscard]] boost::asio::awaitable<Response> forward(const Route& route, Request request, LeaderAt leader);
-  [[nodiscard]] Response not_found(const Request& request) const;
+  [[nodiscard]] Response refusal_without_route(const Request& request) const;
   [[nodiscard]] bool wants_problems(std::string_view path) const;
   void tell_cut_off(const RunningRequest& request);
   [[nodiscard]] Response unavailable(const std::string& path, const LeaderTrouble& trouble);

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "http/application.hpp"
+#include "http/forwarding.hpp"
 #include "http/problem.hpp"
 #include "http/request_origin.hpp"
 
@@ -50,14 +51,52 @@ std::variant<Identity, Response> Application::authenticate(const Request& reques
   return authenticator_.refusal(request);
 }
 
-Admission Application::admit(const Request& request) {
+Response Application::invalid_token() {
+  auto refusal = text_response(401, "Not Authorized: the API token is unknown, expired or revoked");
+  refusal.headers.add("WWW-Authenticate", "Bearer");
+  return refusal;
+}
+
+// A follower may not have a new token yet, and a server that waits for a shared database has none.
+boost::asio::awaitable<std::optional<Response>> Application::refusal_of_unknown_token(const Request& request) {
+  const auto leadership = forwarding_ && !was_forwarded(request) ? forwarding_->leadership() : ThisNodeLeads{};
+  const auto* const known = std::get_if<LeaderAt>(&leadership);
+  if (known == nullptr) {
+    co_return invalid_token();
+  }
+  Request check = request;
+  check.method = Method::get;
+  check.path = check.target = forwarding_->url_prefix + forwarding_->token_check_path;
+  const Route reading;
+  auto leader = *known;
+  auto answer = co_await forward(reading, std::move(check), std::move(leader));
+  if (answer.status == 200) {
+    co_return std::nullopt;
+  }
+  co_return answer;
+}
+
+boost::asio::awaitable<Admission> Application::admit(const Request& request) {
   const auto match = router_.find(request.path);
   auto caller = authenticate(request, match ? match->route : nullptr);
+  Admission admission;
   if (auto* refusal = std::get_if<Response>(&caller)) {
-    return {.refusal = wants_problems(request.path) ? as_problem(std::move(*refusal)) : std::move(*refusal)};
+    admission.refusal = std::move(*refusal);
+  } else if (!match) {
+    admission.refusal = refusal_without_route(request);
+  } else {
+    auto claimed = std::get<Identity>(std::move(caller));
+    const Route& route = *match->route;
+    const auto identity = co_await verified(route, std::move(claimed));
+    admission.is_trusted = identity && identity->may_change;
+    if (!identity) {
+      admission.refusal = co_await refusal_of_unknown_token(request);
+    }
   }
-  // Tokens are verified later, possibly by the leader.
-  return {.is_trusted = std::get<Identity>(caller).may_change};
+  if (admission.refusal && wants_problems(request.path)) {
+    admission.refusal = as_problem(std::move(*admission.refusal));
+  }
+  co_return admission;
 }
 
 // Runs on the node that is asked, before it forwards. The routes that answer with problems take only a POST of JSON,

@@ -234,8 +234,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   }
 
   // Nothing when the body may be read.
-  std::optional<Response> refusal_of_body(const Request& request, RequestParser& parser, BodyReservation& reservation) {
-    auto admission = site_->options.admit(request);
+  std::optional<Response> refusal_of_body(Admission admission, RequestParser& parser, BodyReservation& reservation) {
     if (admission.refusal) {
       return std::move(admission.refusal);
     }
@@ -269,7 +268,12 @@ class StreamConnection final : public Connection, public std::enable_shared_from
       co_return arrival;
     }
     if (!parser.is_done()) {
-      arrival.refusal = refusal_of_body(*request, parser, reservation);
+      Admission admission{.is_trusted = true};
+      if (site_->options.admit) {
+        const Request& head = *request;
+        admission = co_await site_->options.admit(head);
+      }
+      arrival.refusal = refusal_of_body(std::move(admission), parser, reservation);
     }
     if (arrival.refusal) {
       co_return arrival;

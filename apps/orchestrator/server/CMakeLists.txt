@@ -8,6 +8,7 @@ add_library(orchestrator_server STATIC
   disaster_commands.cpp
   graphite_sender.cpp
   group_watch.cpp
+  hook_examiner.cpp
   housekeeping.cpp
   http_service.cpp
   leadership_controller.cpp

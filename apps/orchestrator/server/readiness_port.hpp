@@ -1,18 +1,17 @@
 // Connects the routes of failover readiness with the leader's service.
 #pragma once
 
-#include <utility>
-
 #include "api/readiness.hpp"
 #include "server/api_ports.hpp"
+#include "server/hook_examiner.hpp"
 
 namespace orchestrator {
 
 class LeaderReadiness final : public api::FailoverReadiness {
  public:
   // The settings, which may change, outlive it.
-  LeaderReadiness(LeaderServicesNow leader_services, const HookSettings& hooks)
-      : leader_services_(std::move(leader_services)), hooks_(hooks) {}
+  LeaderReadiness(const boost::asio::any_io_executor& executor, LeaderServicesNow leader_services,
+                  const HookSettings& hooks);
 
   boost::asio::awaitable<topology::Result<Clusters>> readiness(std::optional<topology::ClusterId> cluster,
                                                                Settings settings) override;
@@ -20,6 +19,7 @@ class LeaderReadiness final : public api::FailoverReadiness {
  private:
   LeaderServicesNow leader_services_;
   const HookSettings& hooks_;
+  HookExaminer examiner_;
 };
 
 }  // namespace orchestrator

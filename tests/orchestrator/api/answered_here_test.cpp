@@ -10,7 +10,7 @@ using orchestrator::http::Answers;
 namespace {
 
 // The routes that the former server answered on the node that was asked; some of them may not exist here. Not among
-// them: raft-yield and raft-yield-hint, which only the leader could do and refused elsewhere, and the routes of the
+// them: grab-election, raft-yield and raft-yield-hint, which only the leader can do, and the routes of the
 // host name cache, which only the leader has.
 constexpr const char* answered_here[] = {
     "/api/headers",
@@ -20,7 +20,6 @@ constexpr const char* answered_here[] = {
     "/api/_ping",
     "/api/leader-check",
     "/api/leader-check/503",
-    "/api/grab-election",
     "/api/raft-peers",
     "/api/raft-state",
     "/api/raft-leader",

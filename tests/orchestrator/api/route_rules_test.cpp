@@ -131,6 +131,24 @@ TEST_CASE("a token with a cluster pattern reaches no other cluster") {
   }
 }
 
+TEST_CASE("no route that reads shows another cluster to a token with a cluster pattern") {
+  ApiFixture fixture;
+  for (const std::string path :
+       {"tag/other1/3306/a/b", "begin-downtime/other1/3306/ann/disk", "begin-maintenance/other1/3306/ann/disk",
+        "submit-pool-instances/1?instances=other1"}) {
+    REQUIRE(fixture.get("/api/" + path).status == 200);
+  }
+  const auto shop = new_token(fixture, "name=shop&role=operator&clusters=shop");
+  const auto router = fixture.router();
+  for (const auto& route : router.routes()) {
+    if (route.acts() || route.pattern.starts_with("/api/resolve/")) continue;  // that would open a connection
+    for (const std::string query : {"", "&cluster=other1&instance=other1:3306&s=other"}) {
+      CAPTURE(route.pattern, query);
+      CHECK_THAT(fixture.get(sample_target(route.pattern) + query, shop).body, !Contains("other1.example.com"));
+    }
+  }
+}
+
 TEST_CASE("an API token is stored as a digest, expires, and can be revoked") {
   ApiFixture fixture;
   const auto token = new_token(fixture, "name=ci&role=viewer&duration=1h");
@@ -174,7 +192,9 @@ TEST_CASE("a proxy's groups decide the role") {
 TEST_CASE("what could change the target or the effect is not guessed") {
   ApiFixture fixture;
   for (const std::string path : {"force-master-failover/b1", "force-master-takeover/b1/db2/3306", "forget-cluster/b1",
-                                 "set-cluster-alias/b1?alias=x", "forget/db2/3306?dry-run=true"}) {
+                                 "set-cluster-alias/b1?alias=x", "forget/db2/3306?dry-run=true",
+                                 "forget/db2/3306?dry-rum=1", "force-master-failover/shop?noop=true",
+                                 "force-master-failover/shop?candidate=db2", "recover/db1/3306?skipProcess=true"}) {
     CAPTURE(path);
     CHECK(fixture.get("/api/" + path).status == 500);
   }
@@ -182,7 +202,7 @@ TEST_CASE("what could change the target or the effect is not guessed") {
   CHECK(fixture.get("/api/begin-downtime/db1/3306/ann/" + std::string(4097, 'x')).status == 500);
   CHECK(fixture.operators.audit_lines().empty());
   CHECK(fixture.get("/api/cluster/b1").status == 200);
-  fixture.get("/api/force-master-failover/db2");
+  fixture.get("/api/force-master-failover/db2?ticket=7");
   CHECK(fixture.recoveries.orders.size() == 1);
   CHECK_THAT(fixture.get("/api/set-cluster-alias/other1?alias=shop").body,
              Contains("taken from cluster db1.example.com:3306"));

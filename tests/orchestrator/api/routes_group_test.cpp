@@ -38,3 +38,12 @@ TEST_CASE("a health report is taken with the right token only") {
   CHECK(fixture.get("/api/raft-follower-health-report/token1/b/a").body == R"("health reported")");
   CHECK(fixture.get("/api/raft-follower-health-report/wrong/b/a").status == 500);
 }
+
+TEST_CASE("grab-election hands leadership to the node that was asked") {
+  ApiFixture fixture;
+  CHECK(value_of(fixture.get("/api/grab-election").body, "Message") == "Node elected as leader");
+  orchestrator::http::Headers forwarded;
+  forwarded.add("X-Orchestrator-Forwarded-By", "node2");
+  CHECK(value_of(fixture.get("/api/grab-election", forwarded).body, "Message") == "Node elected as leader");
+  CHECK(fixture.control.calls == std::vector<std::string>{"yield to node2"});
+}

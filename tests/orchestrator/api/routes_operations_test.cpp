@@ -20,6 +20,10 @@ class OperationsOfValues final : public orchestrator::api::Operations {
     co_return topology::supervisor::OperationResult{outcome, {}};
   }
 
+  [[nodiscard]] std::vector<topology::supervisor::RunningOperation> running() const override {
+    return {{{"stop-replica", {"db2.example.com", 3306}}, {}}, {{"set-read-only", {"other1.example.com", 3306}}, {}}};
+  }
+
   std::vector<Request> orders;
   int dry_runs = 0;
   std::optional<topology::Error> refusal;
@@ -123,4 +127,31 @@ TEST_CASE("a partial result is an error that names each replica, and is audited"
   CHECK_FALSE(fixture.port.orders.at(0).selects({"db4.example.com", 3306}));
   CHECK_THAT(fixture.operators.audit_lines(),
              Contains("relocate-replicas db1.example.com:3306 [") && Contains("partial: "));
+}
+
+TEST_CASE("a parameter that an operation would ignore changes nothing") {
+  OperationFixture fixture;
+  for (const std::string path :
+       {"relocate-replicas/db1/3306/db2/3306?patern=db3", "relocate-replicas/db1/3306/db2/3306?Pattern=db3",
+        "stop-replica/db2/3306?chanel=a", "stop-replica/db2/3306?q=a", "delay-replication/db2/3306/60?value=6",
+        "stop-replica/db2/3306?dry-run=false&dryRun=true", "rejoin/db1/3306?dry-rn=true"}) {
+    CAPTURE(path);
+    CHECK(fixture.get("/api/" + path).status == 500);
+  }
+  CHECK(fixture.port.orders.empty());
+  CHECK_THAT(fixture.get("/api/move-up-replicas/db2/3306?patern=a").body, Contains("'patern'") && Contains("pattern,"));
+  for (const std::string path : {"relocate-replicas/db1/3306/db2/3306?pattern=&_=1700000000", "stop-replica/db2/3306?",
+                                 "purge-binary-logs/db1/3306/bin.000002?force=true", "rejoin/db1/3306?ticket=7"}) {
+    CAPTURE(path);
+    CHECK(fixture.get("/api/" + path).status == 200);
+  }
+}
+
+TEST_CASE("a token with a cluster pattern sees only the running operations of its clusters") {
+  OperationFixture fixture;
+  const auto token = value_of(fixture.get("/api/create-api-token?name=a&role=viewer&clusters=shop").body, "Details");
+  orchestrator::http::Headers headers;
+  headers.add("Authorization", "Bearer " + token);
+  CHECK_THAT(fixture.get("/api/running-operations", headers).body, Contains("db2.example") && !Contains("other1"));
+  CHECK_THAT(fixture.get("/api/running-operations").body, Contains("db2.example") && Contains("other1"));
 }

@@ -199,6 +199,8 @@ TEST_CASE("check-config warns of settings that prevent failovers or leave the se
            {R"("RecoverMasterClusterFilters": ["alias=shop "])", "trailing space"},
            {R"("HTTPAuthUser": "dba")", "is ignored without AuthenticationMethod"},
            {R"("AuthenticationMethod": "proxy", "PowerAuthGroups": ["dba"])", "restricts nobody"},
+           {R"("ListenAddress": "127.0.0.1:3000")", "DNS rebinding"},
+           {R"("ListenAddress": "[::1]:3000", "AuthenticationMethod": "proxy")", "DNS rebinding"},
            {R"("ListenAddress": ":3000")", "DNS rebinding"}}) {
     CHECK_THAT(report(keys), Catch::Matchers::Contains(warning));
   }

@@ -173,13 +173,19 @@ TEST_CASE("a request is admitted by its Host and its credentials before its body
   Application application(sample_router(), policy, {});
   Request request;
   request.path = "/write";
-  CHECK(application.admit(request).refusal.value().status == 401);
+  const auto admit = [&] {
+    boost::asio::io_context loop;
+    auto admission = boost::asio::co_spawn(loop, application.admit(request), boost::asio::use_future);
+    loop.run();
+    return admission.get();
+  };
+  CHECK(admit().refusal.value().status == 401);
   request.headers.add("Authorization", basic_authorization("readonly", ""));
   for (const auto* host : {"ORC.example.com:3000", "192.0.2.1", "[::1]:3000", "localhost"}) {
     request.host = host;
-    CHECK_FALSE(application.admit(request).refusal);
-    CHECK_FALSE(application.admit(request).is_trusted);
+    CHECK_FALSE(admit().refusal);
+    CHECK_FALSE(admit().is_trusted);
   }
   request.host = "orc.example.com.example.net";
-  CHECK(application.admit(request).refusal.value().status == 403);
+  CHECK(admit().refusal.value().status == 403);
 }

@@ -36,7 +36,7 @@ class Node {
   explicit Node(std::string name, AuthenticationPolicy policy = {}, std::string prefix = {})
       : name_(std::move(name)),
         prefix_(std::move(prefix)),
-        server_({}, [this](Request request) { return application_->handle(std::move(request)); }) {
+        server_(server_options(), [this](Request request) { return application_->handle(std::move(request)); }) {
     LeaderClientOptions options;
     options.recheck_interval = 20ms;
     auto client = LeaderClient::make(server_.loop().get_executor(), std::move(options));
@@ -75,7 +75,21 @@ class Node {
     return server_.run([this] { return log_; });
   }
 
+  void knows_token(const std::string& token) {
+    server_.run([&] { token_ = token; });
+  }
+
  private:
+  ServerOptions server_options() {
+    ServerOptions options;
+    options.admit = [this](const Request& request) { return application_->admit(request); };
+    return options;
+  }
+  static boost::asio::awaitable<std::optional<Identity>> holder(bool is_known) {
+    std::optional<Identity> identity;
+    if (is_known) identity.emplace().role = UserRole::operator_;
+    co_return identity;
+  }
   Response describe(const RequestContext& context) const {
     Response response;
     response.status = 202;
@@ -110,6 +124,8 @@ class Node {
     router.add({"/read/:name", Access::anyone, Effect::reads, describes});
     router.add({prefix_ + "/write", Access::authorized, Effect::writes, describes});
     router.add({"/here", Access::anyone, Effect::reads, describes, Answers::here});
+    router.add({"/api/routed-leader-check", Access::anyone, Effect::reads,
+                SyncHandler([](const RequestContext&) { return Response(); })});
     router.add({"/long", Access::anyone, Effect::reads, is_long});
     router.add({"/wait", Access::anyone, Effect::writes, waits});
     return router;
@@ -119,6 +135,7 @@ class Node {
     made.unavailable = [](const LeaderTrouble& trouble) {
       return text_response(trouble.status, "-> " + trouble.cause);
     };
+    made.api_token_holder = [this](const std::string& token) { return holder(token == token_); };
     made.log_failure = [this](const std::string& line) { log_ += line + "\n"; };
     return made;
   }
@@ -127,6 +144,7 @@ class Node {
   std::string prefix_;
   Leadership leadership_ = ThisNodeLeads{};
   std::string log_;
+  std::string token_;
   boost::asio::steady_timer* gate_ = nullptr;
   std::promise<void> asked_;
   std::optional<Application> application_;
@@ -374,4 +392,15 @@ TEST_CASE("when a client goes away, his request to the leader is given up, and n
   CHECK(body_of(patient.response()) == "done");
   CHECK_THAT(patient.response(), Contains("X-Answered-By: node2"));
   CHECK(follower.log().empty());
+}
+
+TEST_CASE("a token is verified before the body is read, by the leader if the follower does not know it") {
+  Node leader("one");
+  Node follower("two");
+  follower.follows(LeaderAt{leader.uri()});
+  leader.knows_token("orc_new");
+  const std::string announced = "Content-Length: 2\r\nAuthorization: Bearer ";
+  CHECK_THAT(leader.ask("POST /write", announced + "orc_wrong\r\n"), StartsWith("HTTP/1.1 401"));
+  CHECK_THAT(follower.ask("POST /write", announced + "orc_wrong\r\n"), StartsWith("HTTP/1.1 401"));
+  CHECK_THAT(follower.ask("POST /write", announced + "orc_new\r\n", "{}"), StartsWith("HTTP/1.1 202"));
 }

@@ -189,8 +189,11 @@ TEST_CASE("a large body needs a trusted caller and room among the pending ones")
   Limits limits;
   limits.pending_body_bytes = 50'000;
   auto options = with(limits);
-  options.admit = [](const orchestrator::http::Request& request) {
-    return orchestrator::http::Admission{.is_trusted = request.path == "/trusted"};
+  options.admit =
+      [](const orchestrator::http::Request& request) -> boost::asio::awaitable<orchestrator::http::Admission> {
+    orchestrator::http::Admission admission;
+    admission.is_trusted = request.path == "/trusted";
+    co_return admission;
   };
   RunningServer server(options, echo);
   const auto head = [](const std::string& path, int size) {

@@ -17,16 +17,10 @@ struct Unsupported {
 
 constexpr std::string_view no_agents =
     "is not supported: there are no agents; provision servers with the clone plugin, XtraBackup or mariadb-backup";
-constexpr std::string_view other_metrics = "is not supported: /metrics has the latency of the state database";
 
 constexpr auto unsupported_routes = std::to_array<Unsupported>({
     {"regroup-replicas-bls", "is not supported: binlog servers are not moved; use regroup-replicas"},
     {"reload-cluster-alias", "has been retired: aliases are read at each probe"},
-    {"grab-election", "is not supported: use reelect, or raft-yield with the node's name"},
-    {"backend-query-metrics-raw", other_metrics},
-    {"backend-query-metrics-aggregated", other_metrics},
-    {"write-buffer-metrics-raw", other_metrics},
-    {"write-buffer-metrics-aggregated", other_metrics},
     {"agents", no_agents},
     {"agent", no_agents},
     {"agent-umount", no_agents},

@@ -4,6 +4,7 @@
 
 #include "api/audit_line.hpp"
 #include "api/route_table.hpp"
+#include "http/forwarding.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -28,6 +29,19 @@ asio::awaitable<Response> yield_to(const ApiServices& services, std::string user
 
 asio::awaitable<Response> reelect(const ApiServices& services, const RequestContext& context) {
   return yield_to(services, context.user, "", Call(services).envelope.ok("Set re-elections"));
+}
+
+// The node that was asked has forwarded the request, unless it leads already.
+asio::awaitable<Response> grab_election(const ApiServices& services, RequestContext context) {
+  auto done = Call(services).envelope.ok("Node elected as leader");
+  std::string asked(context.request.headers.find(http::forwarded_by_field).value_or(""));
+  if (asked.empty()) {
+    auto line = audit_line(Call(services, context.user), "raft-yield", {}, "requested for the leader itself");
+    co_await record_audit(services, std::move(line));
+  } else {
+    done = co_await yield_to(services, context.user, std::move(asked), std::move(done));
+  }
+  co_return done;
 }
 
 asio::awaitable<Response> raft_yield(const ApiServices& services, const RequestContext& context) {
@@ -97,6 +111,7 @@ Response health_report(const Call& call, const RequestContext& context) {
 
 void add_group_routes(RouteTable& routes) {
   routes.add_async("reelect", Access::authorized, Effect::writes, reelect);
+  routes.add_async("grab-election", Access::authorized, Effect::writes, grab_election);
   routes.add_async("raft-yield/:node", Access::authorized, Effect::writes, raft_yield);
   routes.add_async("raft-yield-hint/:hint", Access::authorized, Effect::writes, raft_yield_hint);
   routes.add_async("raft-add-peer/:addr", Access::authorized, Effect::writes, raft_add_peer);

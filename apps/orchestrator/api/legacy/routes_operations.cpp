@@ -1,6 +1,7 @@
 // The routes of planned operations, made from their table, with the legacy answers.
 #include <map>
 
+#include "api/api_token.hpp"
 #include "api/instance_document.hpp"
 #include "api/legacy/missing_routes.hpp"
 #include "api/operation_order.hpp"
@@ -117,6 +118,17 @@ asio::awaitable<Response> operate(const ApiServices& services, RequestContext co
   co_return answer->is_ok ? call.envelope.ok(answer->message, details) : call.envelope.error(answer->message, details);
 }
 
+Response running_operations(const Call& call, const RequestContext& context) {
+  auto running = call.services.operations.running();
+  std::erase_if(running, [&](const topology::supervisor::RunningOperation& each) {
+    const auto& known = *call.topology;
+    const auto node = known.find(each.request.instance);
+    return !context.clusters.empty() &&
+           !(node && is_among_clusters(known.cluster_of(known.node(*node)), context.clusters));
+  });
+  return call.envelope.ok("", running_json(running));
+}
+
 // The host names of instances and of their sources, each with the name that the fleet uses.
 Response resolved_names(const Call& call, const RequestContext& /*context*/) {
   std::map<std::string, std::string> names;
@@ -174,9 +186,7 @@ void add_operation_routes(RouteTable& routes) {
       }
     }
   }
-  routes.read("running-operations", [](const Call& call, const RequestContext&) {
-    return call.envelope.ok("", running_json(call.services.operations.running()));
-  });
+  routes.read("running-operations", running_operations);
   add_schema_change_routes(routes);
   routes.read("hostname-resolve-cache", resolved_names);
   routes.change("reset-hostname-resolve-cache", [](const Call& call, const RequestContext&) {

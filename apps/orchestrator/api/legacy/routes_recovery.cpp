@@ -51,6 +51,19 @@ bool means_cluster(RecoveryCommand command) {
   return command == RecoveryCommand::force_master_failover || command == RecoveryCommand::force_master_takeover;
 }
 
+// Released scripts may send parameters that mean nothing here, so only those that suggest another effect are refused.
+std::string ignored_option(const http::Query& query) {
+  for (const auto& [name, value] : query) {
+    const bool names_successor = name.starts_with("candidate") || name.starts_with("desti") ||
+                                 name.starts_with("designated") || name.starts_with("successor");
+    if (names_successor && !value.empty()) {
+      return "unknown parameter '" + name + "'; name the successor in the path of recover or " +
+             "force-master-takeover; nothing was done";
+    }
+  }
+  return misspelled_flag(query, "skipProcesses");
+}
+
 Result<RecoveryRequest> request_of(const Call& call, const RequestContext& context, RecoveryCommand command) {
   RecoveryRequest request{.command = command};
   const auto failed = means_cluster(command) ? master_of(call, context) : known_instance(call, context, "host", "port");
@@ -69,6 +82,9 @@ Result<RecoveryRequest> request_of(const Call& call, const RequestContext& conte
     request.candidate = *candidate;
   }
   const auto& query = context.request.query;
+  if (auto error = ignored_option(query); !error.empty()) {
+    return topology::make_error(topology::Errc::invalid_argument, std::move(error));
+  }
   const auto dry_run = is_set(query, "dry-run");
   const auto accept_data_loss = is_set(query, "accept-data-loss");
   const auto force = is_set(query, "force");
