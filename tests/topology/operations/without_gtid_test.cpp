@@ -1,6 +1,7 @@
 // Takeover, moves and failover on MySQL with gtid_mode=OFF.
 #include "operated_cluster.hpp"
 #include "recovery_fixture.hpp"
+#include "topology/recovery/intermediate_master_recovery.hpp"
 
 using namespace test;
 
@@ -68,4 +69,42 @@ TEST_CASE("In a failover without GTIDs a replica that is behind follows only by 
   CHECK(report.lost == (has_markers ? std::vector<topology::InstanceKey>() : std::vector{cluster.key(3)}));
   await_rows(2, "1,2,3");
   await_rows(3, has_markers ? "1,2,3" : "1");
+}
+
+TEST_CASE("Without GTIDs the replica of a dead intermediate master follows only by Pseudo-GTID") {
+  const bool has_markers = GENERATE(true, false);
+  auto& cluster = without_gtids("-001");
+  const auto insert = [&](int id) { cluster[0].execute("INSERT INTO app.t VALUES (" + std::to_string(-id) + ")"); };
+  const auto await_rows = [&](const std::string& rows) {
+    const auto has_them = [&] {
+      return cluster[3].query("SELECT GROUP_CONCAT(-id ORDER BY -id) FROM app.t WHERE id < 0").scalar() == rows;
+    };
+    REQUIRE(support::wait_until(has_them, generous_timeout));
+  };
+  insert(1);
+  cluster[0].execute("drop view if exists `_pseudo_gtid_`.`" + topology::recovery::marker_name({}, 1, 2) + "`");
+  insert(2);
+  await_rows("1,2");
+
+  Recovery recovery;
+  topology::recovery::IntermediateMasterFailure failure;
+  failure.uid = "test";
+  failure.lost.key = cluster.key(1);
+  failure.lost.instance = cluster.probe(1);
+  failure.replicas.emplace_back().instance = cluster.probe(3);
+  failure.servers.emplace_back().instance = cluster.probe(0);
+  failure.servers.emplace_back().instance = cluster.probe(2);
+  cluster[1].kill();
+  insert(3);
+  auto options = recovery_options();
+  options.connect_timeout = options.statement_timeout = generous_timeout;
+  if (has_markers) {
+    options.pseudo_gtid.is_marker = topology::recovery::is_own_marker;
+  }
+  const auto report = recovery.loop.run(topology::recovery::recover_intermediate_master(
+      std::move(failure), options, {recovery.journal, recovery.publication, recovery.hooks, recovery.witness}));
+  INFO(timeline(report));
+  CHECK(report.lost == (has_markers ? std::vector<topology::InstanceKey>() : std::vector{cluster.key(3)}));
+  CHECK(replication_status(cluster[3]).text("Source_Port") == std::to_string(cluster.key(has_markers ? 2 : 1).port));
+  await_rows(has_markers ? "1,2,3" : "1,2");
 }

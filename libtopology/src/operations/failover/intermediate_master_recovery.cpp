@@ -2,11 +2,13 @@
 #include "topology/recovery/intermediate_master_recovery.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/this_coro.hpp>
 #include <map>
 #include <memory>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "operations/failover/replica_sessions.hpp"
@@ -22,6 +24,12 @@ namespace {
 using Task = asio::awaitable<void>;
 
 constexpr auto keep_waiting = ReplicaSession::OnStall::keep_waiting;
+
+bool needs_coordinates(const Contender& replica, const Contender& source) {
+  return std::ranges::any_of(std::array{&replica, &source}, [](const Contender* server) {
+    return !server->instance->gtid_mode.empty() && !server->instance->supports_mysql_gtid();
+  });
+}
 
 class IntermediateMasterRecovery {
  public:
@@ -44,7 +52,9 @@ class IntermediateMasterRecovery {
   asio::awaitable<bool> ask_hooks();
   asio::awaitable<bool> choose_sources();
   Task wait_for_source(ReplicaSession& source, TransactionSet transactions);
-  Task move(const Move& move);
+  asio::awaitable<Result<BinlogCoordinates>> match(ReplicaSession& replica, InstanceKey source);
+  asio::awaitable<Result<BinlogCoordinates>> find_coordinates(Move& move);
+  Task move(Move& move);
   Task move_all();
   void sum_up();
 
@@ -153,7 +163,53 @@ asio::awaitable<void> IntermediateMasterRecovery::wait_for_source(ReplicaSession
   }
 }
 
-asio::awaitable<void> IntermediateMasterRecovery::move(const Move& move) {
+// A sibling may not have logged all that the replica has, and no GTIDs tell how long to wait for it.
+asio::awaitable<Result<BinlogCoordinates>> IntermediateMasterRecovery::match(ReplicaSession& replica,
+                                                                             InstanceKey source) {
+  constexpr std::chrono::milliseconds retry_pause{200};
+  const auto deadline = steady_clock::now() + options_.statement_timeout;
+  for (;;) {
+    auto matched = co_await replica.match(source);
+    if (matched || matched.error().code != Errc::timeout || steady_clock::now() >= deadline) {
+      co_return matched;
+    }
+    co_await pause_for(retry_pause);
+  }
+}
+
+// By Pseudo-GTID. Changes the move's source to the next best one while there is no match.
+asio::awaitable<Result<BinlogCoordinates>> IntermediateMasterRecovery::find_coordinates(Move& move) {
+  auto& replica = *move.replica;
+  if (!options_.pseudo_gtid.is_marker) {
+    co_return make_error(Errc::unsupported, "cannot find its position in the binary log of " + move.source.to_string() +
+                                                " without gtid_mode=ON, AutoPseudoGTID or PseudoGTIDPattern");
+  }
+  if (!replica.is_applying()) {
+    co_return make_error(Errc::unsupported, "it is stopped or delayed, and has no GTIDs; move it with relocate");
+  }
+  const auto applied = co_await replica.apply_received(keep_waiting);
+  if (!applied) {
+    co_return applied.error();
+  }
+  auto servers = servers_.contenders();
+  for (;;) {
+    const auto begun = steady_clock::now();
+    auto matched = co_await match(replica, move.source);
+    if (matched) {
+      co_return matched;
+    }
+    std::erase_if(servers, [&move](const Contender& server) { return server.instance->key == move.source; });
+    const auto next = choose_new_source(failure_.lost, replica.contender(), servers).source;
+    if (!next) {
+      co_return matched;
+    }
+    context_.done(Step::choose, begun, replica.key(),
+                  "goes to " + next->to_string() + ", because " + matched.error().context);
+    move.source = *next;
+  }
+}
+
+asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
   const auto begun = steady_clock::now();
   auto& replica = *move.replica;
   const auto running =
@@ -161,11 +217,19 @@ asio::awaitable<void> IntermediateMasterRecovery::move(const Move& move) {
   auto done = servers_.find(move.source)->is_usable()
                   ? Result<void>()
                   : Result<void>(make_error(Errc::timeout, move.source.to_string() + " has not applied enough"));
-  if (done && !replica.names_source(move.source) && replica.is_applying()) {
+  std::optional<BinlogCoordinates> coordinates;
+  if (done && needs_coordinates(replica.contender(), servers_.find(move.source)->contender())) {
+    coordinates.emplace();  // a replica that an interrupted recovery has moved keeps its own
+    if (!replica.names_source(move.source)) {
+      const auto found = co_await find_coordinates(move);
+      coordinates = found ? *found : BinlogCoordinates();
+      done = found ? done : found.error();
+    }
+  } else if (done && !replica.names_source(move.source) && replica.is_applying()) {
     done = co_await replica.apply_received(keep_waiting);
   }
   if (done) {
-    done = co_await replica.follow(move.source);
+    done = co_await replica.follow(move.source, coordinates);
   }
   if (done) {
     replicas_.report_follower(replica, move.source, begun);
@@ -196,7 +260,7 @@ asio::awaitable<void> IntermediateMasterRecovery::move_all() {
   }
   co_await run_all(std::move(waits));
   std::vector<Task> moving;
-  for (const auto& each : moves_) {
+  for (auto& each : moves_) {
     moving.push_back(move(each));
   }
   co_await run_all(std::move(moving));
