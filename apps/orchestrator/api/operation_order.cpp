@@ -102,6 +102,10 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
   OperationOrder order{&row, {row.name, *instance}};
   if (path.has("designatedHost")) {
     const auto destination = known_instance(call, context, "designatedHost", "designatedPort");
+    if (!destination && row.kind == operations::Kind::takeover) {
+      return bad_order(destination.error().context + " must be directly replicating from the master " +
+                       instance->to_string());
+    }
     if (!destination) {
       return destination.error();
     }

@@ -31,7 +31,11 @@ boost::asio::awaitable<Result<TransactionSet>> read_errant(Operation& operation,
     }
   }
   errant = errant.mysql() == nullptr ? errant : TransactionSet(errant.mysql()->without_uuids(upstream));
-  co_return errant.empty() ? Result<TransactionSet>(refusal("{} has no errant transactions", replica.key())) : errant;
+  if (errant.empty()) {
+    co_return refusal("{} will not operate on {}, which has no errant transactions", operation.row->name,
+                      replica.key());
+  }
+  co_return errant;
 }
 
 }  // namespace

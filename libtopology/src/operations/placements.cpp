@@ -178,6 +178,9 @@ Done make_co_master(Operation& operation, Server& replica) {
   auto reason = why_cannot_replicate(operation, master, replica);
   if (const auto* own = master.state.channel(channel->name);
       own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread))) {
+    if (&operation.source_of(*own) == &replica) {
+      co_return refusal("instance {} is already co master of {}", replica.key(), master.key());
+    }
     reason = "it replicates from " + own->source.to_string();
   } else if (!replica.state.read_only || !channel->is_replicating()) {
     reason = replica.state.read_only ? "that one's replication is not running"

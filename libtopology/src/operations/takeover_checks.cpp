@@ -11,11 +11,14 @@ namespace {
 
 using mysql::ServerControl;
 
+// Scripts written for the Go program look for the first words of some refusals.
 Result<Server*> find_candidate(Operation& operation, const Server& master, const std::vector<Server*>& replicas) {
   const auto& named = operation.request.destination;
   if (!named && replicas.size() > 1 && operation.row->variant != Variant::on) {
-    return refusal("{} has {} replicas; name one with -d, or use graceful-master-takeover-auto", master.key(),
-                   replicas.size());
+    return refusal(
+        "GracefulMasterTakeover: target instance not indicated, and {} has {} replicas; name one with -d, or use "
+        "graceful-master-takeover-auto",
+        master.key(), replicas.size());
   }
   if (!named) {
     return choose_candidate(operation, replicas, master, SourceRole::future_master);
@@ -23,6 +26,9 @@ Result<Server*> find_candidate(Operation& operation, const Server& master, const
   auto& candidate = operation.server(*named);
   if (&candidate == &master || (candidate.is_read() && candidate.state.server_id == master.state.server_id)) {
     return refusal("{} is the master already", *named);
+  }
+  if (candidate.is_read() && channel_from(operation, candidate, master) == nullptr) {
+    return refusal("{} must be directly replicating from the master {}; relocate it first", *named, master.key());
   }
   const auto reason = why_not_candidate(operation, candidate, master, SourceRole::future_master);
   return reason.empty() ? Result<Server*>(&candidate)

@@ -78,7 +78,7 @@ TEST_CASE("Without -auto the old master's replication stays stopped, and the dry
   cluster.must_as_in_dry_run(cluster.request("graceful-master-takeover", 0, 2U));
   CHECK(cluster.shape() == "22-");
   CHECK_FALSE(replication_runs(cluster[0]));
-  cluster.expect(End::refused, cluster.request(takeover, 0, 2U), "not a direct replica");
+  cluster.expect(End::refused, cluster.request(takeover, 0, 2U), "must be directly replicating from the master");
   cluster.must("start-replica", 0);
   cluster.must_as_in_dry_run(cluster.request(takeover, 2));
   cluster.check_data();
