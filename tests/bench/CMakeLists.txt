@@ -32,6 +32,7 @@ if(TARGET e2e_harness)
   orchestrator_add_bench(server_bench SOURCES server_bench.cpp DEPENDS e2e_harness)
   orchestrator_add_bench(failover_bench SOURCES failover_bench.cpp failover_run.cpp DEPENDS failover_harness)
   orchestrator_add_bench(relocate_bench SOURCES relocate_bench.cpp DEPENDS failover_harness)
+  orchestrator_add_bench(pseudo_gtid_bench SOURCES pseudo_gtid_bench.cpp DEPENDS failover_harness)
   orchestrator_add_bench(takeover_bench SOURCES takeover_bench.cpp DEPENDS failover_harness)
   orchestrator_add_bench(group_bench SOURCES group_bench.cpp provisioning/large_state.cpp
     DEPENDS e2e_harness orchestrator_group orchestrator_state fmt::fmt)

@@ -34,11 +34,15 @@ void measure_one(sandbox::Flavour flavour) {
     shop[2].execute(is_mysql ? "CHANGE REPLICATION SOURCE TO SOURCE_HOST='" + source.host() + "', SOURCE_PORT=" + port
                              : "CHANGE MASTER TO MASTER_HOST='" + source.host() + "', MASTER_PORT=" + port);
     shop[2].execute("START REPLICA");
-    if (!support::wait_until([&] { return sandbox::replication_runs(shop[2]); }, std::chrono::seconds(20),
-                             std::chrono::milliseconds(1)))
+    // As for relocate: the source names its log once it has accepted the replica. MariaDB first ends the dump thread
+    // that the same replica has left there.
+    const auto is_accepted = [&] {
+      return !sandbox::replication_status(shop[2]).text(is_mysql ? "Source_Log_File" : "Master_Log_File").empty();
+    };
+    if (!support::wait_until(is_accepted, std::chrono::seconds(20), std::chrono::milliseconds(1)))
       throw std::runtime_error("the replica does not connect");
   });
-  std::printf("%s: one relocate, median of 20: %.0f ms; the bare statements until the receiver runs: %.0f ms\n",
+  std::printf("%s: one relocate, median of 20: %.0f ms; the bare statements until the source sends: %.0f ms\n",
               is_mysql ? "MySQL" : "MariaDB", moved, bare);
 }
 
