@@ -49,7 +49,7 @@ Finding schema(const state::MysqlExamination& examination, const std::string& da
       return {Grade::good, "backend schema", fmt::format("the next start makes it in database {}", database), ""};
     case state::MysqlExamination::Contents::foreign:
       return {Grade::bad, "backend schema", fmt::format("database {} has the tables of another program", database),
-              "name another MySQLOrchestratorDatabase; that of the Go program cannot be taken over"};
+              "name another MySQLOrchestratorDatabase"};
     case state::MysqlExamination::Contents::ours:
       break;
   }

@@ -13,6 +13,7 @@
 #include "configuration/address.hpp"
 #include "group/damaged_log.hpp"
 #include "group/node_ports.hpp"
+#include "server/go_import.hpp"
 #include "server/go_state.hpp"
 #include "server/state_access.hpp"
 #include "settings/group_settings.hpp"
@@ -167,6 +168,15 @@ state::Result<std::unique_ptr<state::State>> open_state(const Configuration& con
   const auto applied = (*opened)->applied();
   if (!applied) {
     return applied.error();
+  }
+  if (*applied == 0 && !has_log(log_folder) && configuration.backend.kind == BackendKind::mysql) {
+    const auto imported = import_go_schema(**opened, configuration, database_options(configuration, owner));
+    if (!imported) {
+      return state::Error{imported.error().code, "cannot import the Go program's state: " + imported.error().context};
+    }
+    if (!imported->empty()) {
+      spdlog::warn("{}", *imported);
+    }
   }
   if (*applied == 0 || has_log(log_folder) || takes_turns(configuration)) {
     return opened;

@@ -5,35 +5,46 @@
 #include <SQLiteCpp/Statement.h>
 #include <fmt/format.h>
 
+#include <charconv>
 #include <filesystem>
 #include <functional>
 #include <utility>
 
 #include "leader/stored_observation.hpp"
 #include "state/layout.hpp"
+#include "state/mysql/mysql_connection.hpp"
 #include "state/proposal.hpp"
 
 namespace orchestrator {
 namespace {
 
-using GoRow = SQLite::Statement;
+using GoRow = const std::vector<std::string>;  // NULL is ""
+
+struct GoDatabase {
+  std::function<bool(const std::string& table)> has_table;
+  std::function<void(const std::string& query, const std::function<void(GoRow&)>& visit)> select;
+  std::string_view unix_time;  // of the timestamp {}
+};
 
 SQLite::Database open_go_file(const std::string& file) {
   constexpr int lock_wait_ms = 1000;
   return {std::filesystem::canonical(file).string(), SQLite::OPEN_READONLY, lock_wait_ms};
 }
 
-std::string text_at(GoRow& row, int column) {
-  return row.getColumn(column).getString();
+std::int64_t number_at(GoRow& row, std::size_t column) {
+  const auto& text = row.at(column);
+  std::int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
 }
 
 // A host name and the port in the next column.
-topology::InstanceKey key_at(GoRow& row, int column) {
-  return {text_at(row, column), static_cast<std::uint16_t>(row.getColumn(column + 1).getInt())};
+topology::InstanceKey key_at(GoRow& row, std::size_t column) {
+  return {row.at(column), static_cast<std::uint16_t>(number_at(row, column + 1))};
 }
 
-state::Time time_at(GoRow& row, int column) {
-  return state::Time(std::chrono::seconds(row.getColumn(column).getInt64()));
+state::Time time_at(GoRow& row, std::size_t column) {
+  return state::Time(std::chrono::seconds(number_at(row, column)));
 }
 
 std::string id_of_go_cluster(const std::string& name) {
@@ -45,14 +56,14 @@ std::string id_of_go_cluster(const std::string& name) {
 state::Command instance_of_go_row(GoRow& row) {
   topology::Instance instance;
   instance.key = key_at(row, 0);
-  instance.read_only = row.getColumn(5).getInt() != 0;
+  instance.read_only = number_at(row, 5) != 0;
   if (auto source = key_at(row, 2); source.is_valid()) instance.channels.emplace_back().source = std::move(source);
   state::InstanceRecord record{.key = instance.key,
-                               .cluster_id = id_of_go_cluster(text_at(row, 4)),
+                               .cluster_id = id_of_go_cluster(row.at(4)),
                                .master_key = instance.master_key(),
                                .last_seen = time_at(row, 6)};
   topology::Observation observation;
-  if (instance.is_replica() || row.getColumn(7).getInt() == 0) {
+  if (instance.is_replica() || number_at(row, 7) == 0) {
     observation.instance = std::make_shared<const topology::Instance>(std::move(instance));
   }
   record.record = to_stored(observation);
@@ -61,14 +72,14 @@ state::Command instance_of_go_row(GoRow& row) {
 
 class GoReader {
  public:
-  explicit GoReader(const std::string& file) : database_(open_go_file(file)) { database_.exec("BEGIN"); }
+  explicit GoReader(const GoDatabase& database) : database_(database) {}
 
   // Returns how many commands were added.
-  std::size_t add(const char* table, const char* columns, const char* rest,
+  std::size_t add(const std::string& table, const std::string& columns, const std::string& rest,
                   const std::function<state::Command(GoRow&)>& command_of) {
-    if (!database_.tableExists(table)) return 0;
+    if (!database_.has_table(table)) return 0;
     const std::size_t before = commands.size();
-    for (GoRow row(database_, fmt::format("SELECT {} FROM {} t {}", columns, table, rest)); row.executeStep();) {
+    database_.select(fmt::format("SELECT {} FROM {} t {}", columns, table, rest), [&](GoRow& row) {
       auto command = command_of(row);
       const auto bytes = state::encode_commands({&command, 1}, state::state_version);
       if (bytes && state::decode_commands(*bytes)) {
@@ -76,7 +87,7 @@ class GoReader {
       } else {
         ++invalid;
       }
-    }
+    });
     return commands.size() - before;
   }
 
@@ -84,8 +95,55 @@ class GoReader {
   std::size_t invalid = 0;
 
  private:
-  SQLite::Database database_;
+  const GoDatabase& database_;
 };
+
+// Names of tables and columns: go/db/generate_base.go and generate_patches.go of the Go program.
+GoTables read_go_database(const GoDatabase& database, std::chrono::minutes rule_lifetime) {
+  GoReader reader(database);
+  const auto time = [&](std::string_view column) { return fmt::format(fmt::runtime(database.unix_time), column); };
+  const auto now = time("CURRENT_TIMESTAMP");
+  const auto disabled = reader.add("global_recovery_disable", "1", "WHERE disable_recovery = 1",
+                                   [](GoRow&) { return state::SwitchRecoveries{true}; });
+  const auto instances =
+      reader.add("database_instance",
+                 "hostname, port, master_host, master_port, cluster_name, read_only, " +
+                     time("coalesce(last_seen, CURRENT_TIMESTAMP)") +
+                     ", (hostname, port) IN (SELECT master_host, master_port FROM database_instance)",
+                 "", instance_of_go_row);
+  const char* const has_instances =
+      "WHERE alias != '' AND cluster_name IN (SELECT cluster_name FROM database_instance)";
+  const auto cluster_of = [](GoRow& row) {
+    return state::RecordCluster{{.id = id_of_go_cluster(row.at(0)), .name = row.at(0), .alias = row.at(1)}};
+  };
+  reader.add("database_instance", "DISTINCT cluster_name, ''", "", cluster_of);
+  const auto aliases =
+      reader.add("cluster_alias", "cluster_name, nullif(alias, cluster_name)", has_instances, cluster_of);
+  const auto overrides = reader.add("cluster_alias_override", "cluster_name, alias", has_instances, [](GoRow& row) {
+    return state::SetClusterAlias{{id_of_go_cluster(row.at(0)), row.at(1)}};
+  });
+  const auto tags = reader.add("database_instance_tags", "hostname, port, tag_name, tag_value", "",
+                               [](GoRow& row) { return state::PutTag{{key_at(row, 0), row.at(2), row.at(3)}}; });
+  const auto downtimes = reader.add(
+      "database_instance_downtime",
+      "hostname, port, owner, reason, " + time("begin_timestamp") + ", " + time("end_timestamp"),
+      "WHERE downtime_active = 1 AND " + time("end_timestamp") + " > " + now, [](GoRow& row) {
+        return state::BeginDowntime{{key_at(row, 0), row.at(2), row.at(3), time_at(row, 4), time_at(row, 5)}};
+      });
+  const auto is_current = fmt::format("WHERE {} > {} - 60 * {}", time("last_suggested"), now, rule_lifetime.count());
+  const auto rules = reader.add(
+      "candidate_database_instance", "hostname, port, promotion_rule, " + time("last_suggested"), is_current,
+      [rule_lifetime](GoRow& row) {
+        const auto rule = topology::parse_promotion_rule(row.at(2)).value_or(topology::PromotionRule::neutral);
+        return state::RegisterCandidate{{key_at(row, 0), rule, time_at(row, 3), time_at(row, 3) + rule_lifetime}};
+      });
+  return GoTables{
+      std::move(reader.commands),
+      fmt::format("{} instances, {} aliases, {} alias overrides, {} tags, {} downtimes and {} promotion rules "
+                  "(recoveries are {}; {} invalid rows skipped)",
+                  instances, aliases, overrides, tags, downtimes, rules, disabled != 0 ? "disabled" : "enabled",
+                  reader.invalid)};
+}
 
 }  // namespace
 
@@ -97,52 +155,40 @@ bool is_go_database(const std::string& file) try {
 }
 
 state::Result<GoTables> read_go_tables(const std::string& file, std::chrono::minutes rule_lifetime) try {
-  GoReader reader(file);
-  const auto disabled = reader.add("global_recovery_disable", "1", "WHERE disable_recovery = 1",
-                                   [](GoRow&) { return state::SwitchRecoveries{true}; });
-  const auto instances = reader.add(
-      "database_instance",
-      "hostname, port, master_host, master_port, cluster_name, read_only, strftime('%s', coalesce(last_seen, 'now')), "
-      "(hostname, port) IN (SELECT master_host, master_port FROM database_instance)",
-      "", instance_of_go_row);
-  const char* const has_instances =
-      "WHERE alias != '' AND cluster_name IN (SELECT cluster_name FROM database_instance)";
-  const auto cluster_of = [](GoRow& row) {
-    return state::RecordCluster{
-        {.id = id_of_go_cluster(text_at(row, 0)), .name = text_at(row, 0), .alias = text_at(row, 1)}};
+  auto sqlite = open_go_file(file);
+  sqlite.exec("BEGIN");
+  const auto select = [&sqlite](const std::string& query, const std::function<void(GoRow&)>& visit) {
+    for (SQLite::Statement rows(sqlite, query); rows.executeStep();) {
+      std::vector<std::string> row;
+      for (int column = 0; column < rows.getColumnCount(); ++column) row.push_back(rows.getColumn(column).getString());
+      visit(row);
+    }
   };
-  reader.add("database_instance", "DISTINCT cluster_name, ''", "", cluster_of);
-  const auto aliases =
-      reader.add("cluster_alias", "cluster_name, nullif(alias, cluster_name)", has_instances, cluster_of);
-  const auto overrides = reader.add("cluster_alias_override", "cluster_name, alias", has_instances, [](GoRow& row) {
-    return state::SetClusterAlias{{id_of_go_cluster(text_at(row, 0)), text_at(row, 1)}};
-  });
-  const auto tags = reader.add("database_instance_tags", "hostname, port, tag_name, tag_value", "", [](GoRow& row) {
-    return state::PutTag{{key_at(row, 0), text_at(row, 2), text_at(row, 3)}};
-  });
-  const auto downtimes =
-      reader.add("database_instance_downtime",
-                 "hostname, port, owner, reason, strftime('%s', begin_timestamp), strftime('%s', end_timestamp)",
-                 "WHERE downtime_active = 1 AND datetime(end_timestamp) > datetime('now')", [](GoRow& row) {
-                   return state::BeginDowntime{
-                       {key_at(row, 0), text_at(row, 2), text_at(row, 3), time_at(row, 4), time_at(row, 5)}};
-                 });
-  const auto is_current =
-      fmt::format("WHERE datetime(last_suggested) > datetime('now', '-{} minutes')", rule_lifetime.count());
-  const auto rules = reader.add(
-      "candidate_database_instance", "hostname, port, promotion_rule, strftime('%s', last_suggested)",
-      is_current.c_str(), [rule_lifetime](GoRow& row) {
-        const auto rule = topology::parse_promotion_rule(text_at(row, 2)).value_or(topology::PromotionRule::neutral);
-        return state::RegisterCandidate{{key_at(row, 0), rule, time_at(row, 3), time_at(row, 3) + rule_lifetime}};
-      });
-  return GoTables{
-      std::move(reader.commands),
-      fmt::format("{} instances, {} aliases, {} alias overrides, {} tags, {} downtimes and {} promotion rules "
-                  "(recoveries are {}; {} invalid rows skipped)",
-                  instances, aliases, overrides, tags, downtimes, rules, disabled != 0 ? "disabled" : "enabled",
-                  reader.invalid)};
+  const auto has_table = [&sqlite](const std::string& table) { return sqlite.tableExists(table); };
+  return read_go_database({has_table, select, "CAST(strftime('%s', {}) AS INTEGER)"}, rule_lifetime);
 } catch (const std::exception& error) {
   return state::make_error(state::Errc::io_error, fmt::format("{}: {}", file, error.what()));
+}
+
+state::Result<GoTables> read_go_tables(state::MysqlConnection& connection, std::chrono::minutes rule_lifetime) try {
+  // In UTC no hour is ambiguous.
+  connection.execute("SET time_zone = '+00:00'; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
+  const auto select = [&connection](const std::string& query, const std::function<void(GoRow&)>& visit) {
+    const auto rows = connection.execute(query);
+    for (std::size_t at = 0; at < rows.size(); ++at) {
+      std::vector<std::string> row;
+      for (std::size_t column = 0; column < rows.column_count(); ++column) row.emplace_back(rows.row(at).text(column));
+      visit(row);
+    }
+  };
+  const auto has_table = [&connection](const std::string& table) {
+    return connection.number(
+               "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = " +
+               state::mysql_literal(table)) > 0;
+  };
+  return read_go_database({has_table, select, "UNIX_TIMESTAMP({})"}, rule_lifetime);
+} catch (const state::DatabaseFailure& failure) {
+  return failure.error;
 }
 
 }  // namespace orchestrator

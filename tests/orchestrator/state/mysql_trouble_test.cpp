@@ -189,6 +189,23 @@ TEST_CASE("The database of another program is refused and left as it is") {
   server().execute("DROP DATABASE " + database);
 }
 
+TEST_CASE("A prefix goes before the names of tables, and before nothing else") {
+  CHECK(with_table_prefix("SELECT `audit`, 'a\\' FROM `b`' FROM `audit` JOIN `tag`; DELETE FROM `db`.`t`", "p_") ==
+        "SELECT `audit`, 'a\\' FROM `b`' FROM `p_audit` JOIN `p_tag`; DELETE FROM `db`.`t`");
+  CHECK(with_table_prefix("RENAME TABLE `a` TO `b`, `c` TO `a`; DROP TABLE IF EXISTS `b`", "p_") ==
+        "RENAME TABLE `p_a` TO `p_b`, `p_c` TO `p_a`; DROP TABLE IF EXISTS `p_b`");
+}
+
+TEST_CASE("A connection that was refused as read-only is not used again") {
+  const ServerState owned;
+  const auto options = options_for(owned.database);
+  MysqlConnection connection(options);
+  connection.execute("START TRANSACTION READ ONLY");
+  CHECK(connection.is_alive());
+  CHECK(connection.query("DELETE FROM " + owned.database + ".tag").failure);
+  CHECK_FALSE(connection.is_alive());
+}
+
 TEST_CASE("Two orchestrators cannot use one database") {
   ServerState owned;
   const auto error = open_error(options_for(owned.database));

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <boost/asio/co_spawn.hpp>
 #include <optional>
 
@@ -84,6 +86,30 @@ std::string mysql_text(std::string_view text, std::span<const Value> values) {
   return filled;
 }
 
+std::string with_table_prefix(std::string_view statements, std::string_view prefix) {
+  constexpr auto keywords =
+      std::to_array<std::string_view>({" FROM ", " INTO ", " TABLE ", " EXISTS ", " JOIN ", " TO "});
+  std::string result;
+  for (std::size_t at = 0; at < statements.size();) {
+    const char quote = statements[at];
+    std::size_t end = at + 1;
+    if (quote == '\'' || quote == '`') {
+      while (end < statements.size() && statements[end] != quote)
+        end += quote == '\'' && statements[end] == '\\' ? 2U : 1U;
+      end = std::min(end + 1, statements.size());
+    }
+    const auto is_after = [&result](std::string_view keyword) { return result.ends_with(keyword); };
+    const auto rest = statements.substr(end);
+    const bool is_table = quote == '`' && !rest.starts_with('.') && !rest.starts_with('`') &&
+                          (rest.starts_with(" TO ") || std::ranges::any_of(keywords, is_after));
+    result += quote;
+    if (is_table) result += prefix;
+    result += statements.substr(at + 1, end - at - 1);
+    at = end;
+  }
+  return result;
+}
+
 template <class T>
 T MysqlConnection::wait(boost::asio::awaitable<T> operation) {
   std::optional<T> result;
@@ -113,8 +139,10 @@ MysqlConnection::MysqlConnection(const MysqlOptions& options) : options_(options
 
 mysql::StatementResults MysqlConnection::query(std::string statements) {
   const auto deadline = std::chrono::steady_clock::now() + options_.statement_timeout;
+  if (!table_prefix_.empty()) statements = with_table_prefix(statements, table_prefix_);
   auto results = wait(session_->query(std::move(statements), deadline));
   if (!results) throw DatabaseFailure{make_error(Errc::unreachable, results.error().message())};
+  is_read_only_ = is_read_only_ || (results->failure && code_of(results->failure->number) == Errc::read_only);
   return std::move(*results);
 }
 

@@ -8,6 +8,7 @@
 #include <random>
 #include <utility>
 
+#include "state/mysql/mysql_schema.hpp"
 #include "state/process_mark.hpp"
 
 namespace orchestrator::state {
@@ -123,7 +124,8 @@ void MysqlLease::run() {
 void MysqlLease::connect() {
   if (connection_ && connection_->is_alive()) return;
   connection_ = std::make_unique<MysqlConnection>(options_);
-  connection_->execute("USE " + mysql_identifier(options_.database) + "; SET SESSION innodb_lock_wait_timeout = 1");
+  use_mysql_database(*connection_, options_.database);
+  connection_->execute("SET SESSION innodb_lock_wait_timeout = 1");
 }
 
 void MysqlLease::renew() {

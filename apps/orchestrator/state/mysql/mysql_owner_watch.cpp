@@ -7,6 +7,8 @@
 #include <chrono>
 #include <utility>
 
+#include "state/mysql/mysql_schema.hpp"
+
 namespace orchestrator::state {
 namespace {
 
@@ -55,7 +57,7 @@ bool MysqlOwnerWatch::look() {
   try {
     if (!connection_ || !connection_->is_alive()) {
       connection_ = std::make_unique<MysqlConnection>(options_);
-      connection_->execute("USE " + mysql_identifier(options_.database));
+      use_mysql_database(*connection_, options_.database);
     }
     const auto owner = read_owner(*connection_);
     const bool is_free = silence_.is_gone(owner) && !is_used_by_older_program(*connection_, options_.database);

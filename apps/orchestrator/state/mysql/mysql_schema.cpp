@@ -83,11 +83,15 @@ void take_back(MysqlConnection& connection) {
   keep_version(connection, state_version);
 }
 
-std::set<std::string> tables_of(MysqlConnection& connection, const std::string& database) {
+// Those with the prefix, without it.
+std::set<std::string> tables_of(MysqlConnection& connection, const std::string& database, std::string_view prefix) {
   const auto found = connection.execute("SELECT table_name FROM information_schema.tables WHERE table_schema = " +
                                         mysql_literal(database));
   std::set<std::string> names;
-  for (std::size_t i = 0; i < found.size(); ++i) names.emplace(found.row(i).text(std::size_t{0}));
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    const auto name = found.row(i).text(std::size_t{0});
+    if (name.starts_with(prefix)) names.emplace(name.substr(prefix.size()));
+  }
   return names;
 }
 
@@ -95,7 +99,7 @@ std::set<std::string> tables_of(MysqlConnection& connection, const std::string& 
 std::int64_t version_of_tables(MysqlConnection& connection, const std::string& database) {
   const auto version = connection.number("SELECT `version` FROM `schema_version`");
   if (version == 0) return 0;
-  const auto there = tables_of(connection, database);
+  const auto there = tables_of(connection, database, connection.table_prefix());
   std::size_t expected = 0;
   std::vector<std::string_view> missing;
   for (const auto* table : table_layouts()) {
@@ -136,13 +140,19 @@ std::string grant_text(MysqlConnection& connection, const std::string& database,
                      account_of(connection));
 }
 
+std::string_view table_prefix_in(MysqlConnection& connection, const std::string& database) {
+  const auto tables = tables_of(connection, database, "");
+  const bool is_of_go = tables.contains("orchestrator_db_deployments") && !tables.contains("schema_version");
+  return is_of_go || tables.contains(std::string(prefix_beside_go) + "schema_version") ? prefix_beside_go : "";
+}
+
 bool is_foreign(MysqlConnection& connection, const std::string& database) {
-  const auto tables = "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = " + mysql_literal(database);
-  return connection.number(tables) > 0 && connection.number(tables + " AND table_name = 'schema_version'") == 0;
+  const auto tables = tables_of(connection, database, "");
+  return !tables.empty() && !tables.contains("schema_version") && table_prefix_in(connection, database).empty();
 }
 
 void rename_state_tables(MysqlConnection& connection, const std::string& database, std::string_view prefix) {
-  const auto there = tables_of(connection, database);
+  const auto there = tables_of(connection, database, connection.table_prefix());
   std::string renames;
   for (const auto* table : table_layouts()) {
     if (!there.contains(std::string(table->name))) continue;
@@ -154,7 +164,7 @@ void rename_state_tables(MysqlConnection& connection, const std::string& databas
 
 void use_mysql_database(MysqlConnection& connection, const std::string& database) {
   const auto used = connection.query("USE " + mysql_identifier(database));
-  if (!used.failure) return;
+  if (!used.failure) return connection.set_table_prefix(table_prefix_in(connection, database));
   if (is_denial(used.failure->number)) refuse_all(connection, database);
   throw connection.failure_of(*used.failure);
 }
@@ -169,8 +179,7 @@ void prepare_mysql(MysqlConnection& connection, const std::string& database) {
   use_mysql_database(connection, database);
   if (is_foreign(connection, database)) {
     throw DatabaseFailure{
-        make_error(Errc::foreign, fmt::format("database {}: name another one (the Go version's cannot be taken over)",
-                                              mysql_identifier(database)))};
+        make_error(Errc::foreign, fmt::format("database {}: name another one", mysql_identifier(database)))};
   }
   check_privileges(connection, database);
   connection.execute(std::string(version_table));
