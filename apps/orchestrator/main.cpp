@@ -55,6 +55,9 @@ int execute(const ServeCommand& command) {
     return 1;
   }
   try {
+    if (command.is_private) {
+      listen_privately(*outcome.configuration);
+    }
     const auto imported = import_go_state(*outcome.configuration);
     if (!imported) {
       say(stderr, early_log_line("cannot import the Go program's state: " + imported.error().message(), format));

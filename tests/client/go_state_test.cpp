@@ -1,10 +1,11 @@
-// Tests of moving from the Go program: its SQLite file, and its cron jobs while no server runs.
+// Tests of moving from the Go program: its SQLite file, its MySQL schema, and its cron jobs while no server runs.
 #include <SQLiteCpp/Database.h>
 
 #include <fstream>
 #include <iterator>
 
 #include "catch.hpp"
+#include "mariadb_servers.hpp"
 #include "running_server.hpp"
 #include "sandbox/topology.hpp"
 #include "text.hpp"
@@ -60,7 +61,77 @@ void write_go_file(const std::filesystem::path& file, const sandbox::Server& mas
   table("global_recovery_disable", "disable_recovery", "(1)");
 }
 
+// The columns that are imported, and two tables whose names the state uses too. Returns the names of all.
+std::string write_go_schema(sandbox::Server& master, const sandbox::Server& replica) {
+  const auto key = [](const sandbox::Server& server) {
+    return "'" + server.host() + "', " + std::to_string(server.port());
+  };
+  const std::string cluster = "'" + master.endpoint() + "'";
+  const std::string address = "hostname VARCHAR(128), port SMALLINT UNSIGNED, ";
+  master.execute("CREATE USER keeper@'127.0.0.1' IDENTIFIED BY 'kept secret'");
+  master.execute("GRANT ALL ON orchestrator.* TO keeper@'127.0.0.1'");
+  master.execute("CREATE DATABASE orchestrator CHARACTER SET ascii");
+  std::string names;
+  const auto table = [&](const std::string& name, const std::string& columns, const std::string& rows) {
+    master.execute("CREATE TABLE orchestrator." + name + " (" + columns + ")");
+    master.execute("INSERT INTO orchestrator." + name + " VALUES " + rows);
+    names += (names.empty() ? "orchestrator." : ", orchestrator.") + name;
+  };
+  table("orchestrator_db_deployments", "deployed_version VARCHAR(128)", "('3.2.6')");
+  table("audit", "audit_id BIGINT", "(1)");
+  table("access_token", "access_token_id BIGINT", "(1)");
+  table("database_instance",
+        address + "master_host VARCHAR(128), master_port SMALLINT UNSIGNED, cluster_name VARCHAR(128), " +
+            "read_only TINYINT, last_seen TIMESTAMP NULL",
+        "(" + key(master) + ", '', 0, " + cluster + ", 0, NOW()), (" + key(replica) + ", " + key(master) + ", " +
+            cluster + ", 1, NULL)");
+  table("cluster_alias_override", "cluster_name VARCHAR(128), alias VARCHAR(128)", "(" + cluster + ", 'shop')");
+  table("database_instance_tags", address + "tag_name VARCHAR(128), tag_value VARCHAR(128)",
+        "(" + key(replica) + ", 'note', 'it''s FROM `tag`')");
+  table("database_instance_downtime",
+        address + "downtime_active TINYINT, begin_timestamp TIMESTAMP NULL, end_timestamp TIMESTAMP NULL, " +
+            "owner VARCHAR(128), reason TEXT",
+        "(" + key(replica) + ", 1, NOW(), NOW() + INTERVAL 1 HOUR, 'ann', 'disk'), (" + key(master) +
+            ", 1, NOW() - INTERVAL 1 HOUR, NOW() - INTERVAL 1 MINUTE, 'ann', 'over')");
+  table("candidate_database_instance", address + "last_suggested TIMESTAMP NULL, promotion_rule VARCHAR(16)",
+        "(" + key(replica) + ", NOW(), 'must_not')");
+  table("global_recovery_disable", "disable_recovery TINYINT", "(1)");
+  return names;
+}
+
 }  // namespace
+
+TEST_CASE("the Go program's MySQL schema is imported once, into tables beside its own", "[client]") {
+  sandbox::Topology topology(master_and_replica());
+  const std::string replica = topology.at("node2").endpoint();
+  const auto go_tables = write_go_schema(topology.master(), topology.at("node2"));
+  const auto checksums = [&] { return topology.master().query("CHECKSUM TABLE " + go_tables).rows; };
+  const auto original = checksums();
+  e2e::RunningServer server(e2e::backend_settings(topology.master()));
+  CHECK(run_program(server, {"-c", "redeploy-internal-db"}).output == "Redeployed internal db\n");
+  server.start();
+  INFO(server.log());
+  CHECK(server.answer({"-c", "clusters-alias"}) == topology.master().endpoint() + ",shop\n");
+  CHECK(server.answer({"-c", "tags", "-i", replica}) == "note=it's FROM `tag`\n");
+  CHECK(server.answer({"-c", "downtimed"}) == replica + "\n");
+  CHECK(server.answer({"-c", "bulk-promotion-rules"}) == replica + " must_not\n");
+  CHECK(server.answer({"-c", "check-global-recoveries"}) == "disabled\n");
+  CHECK(server.client({"-c", "enable-global-recoveries"}).exit_status == 0);
+  CHECK(contains(server.get("backend-query-metrics-raw/600").body, R"(,"ExecuteLatency":)"));
+  CHECK(server.get("backend-query-metrics-aggregated/0").body.starts_with(R"({"Count":0,"MaxLatencySeconds":0,)"));
+  CHECK(support::wait_until(
+      [&] { return contains(server.get("write-buffer-metrics-raw/600").body, "EnqueuedInstances"); }, 20s));
+  REQUIRE(server.stop() == 0);
+  CHECK(checksums() == original);
+
+  e2e::RunningServer other(e2e::backend_settings(topology.master()));
+  other.start();
+  CHECK(other.answer({"-c", "check-global-recoveries"}) == "enabled\n");
+  REQUIRE(other.stop() == 0);
+  topology.master().execute("DROP TABLE " + go_tables);
+  other.start();
+  CHECK(other.answer({"-c", "downtimed"}) == replica + "\n");
+}
 
 TEST_CASE("the Go program's SQLite file is imported once, and is not changed", "[client]") {
   sandbox::Topology topology(master_and_replica());
@@ -107,6 +178,17 @@ TEST_CASE("orchestrator -c works on the state while no server runs", "[client]")
   CHECK(output({"-c", "begin-downtime", "-i", replica, "-reason", "disk", "-duration", "1h"}) == replica + "\n");
   CHECK(output({"-c", "which-cluster-master", "-i", replica}) == master + "\n");
   CHECK(output({"-c", "instance-status", "-i", replica}).starts_with("[0s,ok,"));
+  CHECK(output({"-c", "internal-suggest-promoted-replacement", "-i", master, "-d", replica}) == replica + "\n");
   server.start();
   CHECK(output({"-c", "which-downtimed-instances"}) == replica + "\n");
+}
+
+TEST_CASE("orchestrator -c needs no credentials on the server's own machine", "[client]") {
+  e2e::RunningServer server(e2e::Settings{{"AuthenticationMethod", R"("proxy")"}, {"PowerAuthUsers", R"(["ann"])"}});
+  server.start();
+  CHECK(server.client({"-c", "disable-global-recoveries"}).exit_status == 1);
+  CHECK(run_program(server, {"-c", "disable-global-recoveries"}).exit_status == 0);
+  CHECK(server.answer({"-c", "check-global-recoveries"}) == "disabled\n");
+  // Only the token of this very command exists.
+  CHECK(e2e::occurrences(run_program(server, {"-c", "api-tokens"}).output, "command-") == 1);
 }

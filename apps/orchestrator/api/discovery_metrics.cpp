@@ -2,55 +2,21 @@
 #include "api/discovery_metrics.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <numeric>
 #include <set>
 #include <string_view>
 
+#include "api/statistics.hpp"
 #include "api/timestamps.hpp"
 #include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
 namespace {
 
-using Values = std::vector<double>;
+using namespace statistics;
 
 double seconds_of(const ProbeRecord& record) {
   return std::chrono::duration<double>(record.latency).count();
 }
-
-double mean(const Values& values) {
-  return values.empty() ? 0 : std::accumulate(values.begin(), values.end(), 0.0) / static_cast<double>(values.size());
-}
-
-double minimum(const Values& sorted) {
-  return sorted.empty() ? 0 : sorted.front();
-}
-double maximum(const Values& sorted) {
-  return sorted.empty() ? 0 : sorted.back();
-}
-
-double median(const Values& sorted) {
-  const auto size = sorted.size();
-  if (size == 0) {
-    return 0;
-  }
-  return size % 2 == 1 ? sorted[size / 2] : (sorted[size / 2 - 1] + sorted[size / 2]) / 2;
-}
-
-// Nearest rank.
-double percentile_95(const Values& sorted) {
-  if (sorted.empty()) {
-    return 0;
-  }
-  const auto rank = static_cast<std::size_t>(std::ceil(0.95 * static_cast<double>(sorted.size())));
-  return sorted[std::max<std::size_t>(rank, 1) - 1];
-}
-
-struct Statistic {
-  std::string_view name;
-  double (*of)(const Values& sorted);
-};
 
 void write_three(JsonWriter& out, const std::string& prefix, double seconds) {
   out.key(prefix + "TotalSeconds").number(seconds);

@@ -31,9 +31,15 @@ constexpr Key authentication_keys[] = {
         "How users are told apart: basic (one account), multi (that account, or readonly with any password), proxy "
         "(a header set by a proxy), token; oauth is refused."}
         .restart(),
-    Key{"OAuthClientId", auth<&AuthenticationSettings::oauth_client_id>, "Unused."}.without_effect(),
-    Key{"OAuthClientSecret", auth<&AuthenticationSettings::oauth_client_secret>, "Unused."}.without_effect(),
-    Key{"OAuthScopes", auth<&AuthenticationSettings::oauth_scopes>, "Unused."}.without_effect(),
+    Key{"OAuthClientId", auth<&AuthenticationSettings::oauth_client_id>,
+        "OAuth is not supported; use an authenticating proxy."}
+        .without_effect(),
+    Key{"OAuthClientSecret", auth<&AuthenticationSettings::oauth_client_secret>,
+        "OAuth is not supported; use an authenticating proxy."}
+        .without_effect(),
+    Key{"OAuthScopes", auth<&AuthenticationSettings::oauth_scopes>,
+        "OAuth is not supported; use an authenticating proxy."}
+        .without_effect(),
     Key{"HTTPAuthUser", auth<&AuthenticationSettings::user>, "Account for basic and multi."},
     Key{"HTTPAuthPassword", auth<&AuthenticationSettings::password>, "Its password."},
     Key{"AuthUserHeader", auth<&AuthenticationSettings::user_header>, "Header with the user's name for proxy."},

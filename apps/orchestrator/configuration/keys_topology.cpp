@@ -69,7 +69,7 @@ constexpr Key discovery_keys[] = {
         .range(-1, 1000000)
         .without_effect(),
     Key{"BufferInstanceWrites", discovery<&DiscoverySettings::buffer_writes>,
-        "Write instances to the state database in batches; always done here."}
+        "Not needed: instances are always written in batches."}
         .without_effect(),
     Key{"InstanceFlushIntervalMilliseconds", discovery<&DiscoverySettings::flush_interval>,
         "Not needed: changes are written as they occur."}

@@ -29,7 +29,8 @@ add_library(orchestrator_server STATIC
   standby_watch.cpp
   state_access.cpp
   timed_state_machine.cpp
-  voter_views.cpp)
+  voter_views.cpp
+  write_metrics.cpp)
 orchestrator_configure_target(orchestrator_server)
 target_include_directories(orchestrator_server PUBLIC "${PROJECT_SOURCE_DIR}/apps/orchestrator")
 set_source_files_properties(program_version.cpp PROPERTIES COMPILE_DEFINITIONS ORCHESTRATOR_VERSION="${PROJECT_VERSION}")
@@ -41,4 +42,4 @@ add_executable(orchestrator ../main.cpp)
 orchestrator_configure_target(orchestrator)
 target_link_libraries(orchestrator PRIVATE orchestrator_doctor orchestrator_server fmt::fmt)
 install(TARGETS orchestrator RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT server)
-target_sources(orchestrator_server PRIVATE client_command.cpp go_state.cpp go_tables.cpp temporary_server.cpp)
+target_sources(orchestrator_server PRIVATE client_command.cpp go_import.cpp go_state.cpp go_tables.cpp temporary_server.cpp)

@@ -5,14 +5,19 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <csignal>
 #include <cstdio>
 #include <ctime>
 #include <optional>
 
 #include "client/commands.hpp"
+#include "client/instance_argument.hpp"
 #include "client/server_program.hpp"
+#include "client/uri.hpp"
 #include "configuration/address.hpp"
+#include "server/local_access.hpp"
 #include "server/temporary_server.hpp"
 #include "settings/raft_addresses.hpp"
 
@@ -62,6 +67,76 @@ bool needs_temporary_server(const Configuration& configuration) {
          is_nobody_listening(configuration, address.host, address.port);
 }
 
+// Empty when the server has no directory.
+std::string private_socket(const Configuration& configuration) {
+  const auto local = local_socket(configuration);
+  return local.empty() ? std::string() : (local.parent_path() / "api.socket").string();
+}
+
+// The socket of a server that was started with -c continuous, or else of one that is started for this command.
+std::string socket_without_listener(const Configuration& configuration, const ConfigurationFiles& files,
+                                    std::optional<TemporaryServer>& temporary) {
+  auto other = configuration;
+  other.http.listen_socket = private_socket(configuration);
+  std::error_code ignored;
+  if (std::filesystem::exists(other.http.listen_socket, ignored) && !is_nobody_listening(other, "", 0)) {
+    return other.http.listen_socket;
+  }
+  return temporary.emplace(configuration, files).socket();
+}
+
+client::Result<std::string> ask_api(client::Options options, std::string path) {
+  options.command = "api";
+  options.path = std::move(path);
+  options.dry_run = false;
+  auto answer = client::run(options);
+  if (answer || !answer.error().message.empty()) return answer;
+  return client::Failure{answer.error().output};
+}
+
+// A server that runs has deployed its tables.
+client::Result<std::string> redeploy_state(const client::Options& options) {
+  const auto health = ask_api(options, "health");
+  if (!health) return health.error();
+  return std::string("Redeployed internal db\n");
+}
+
+client::Result<std::string> suggest_successor(const client::Options& options) {
+  if (options.instance.empty() || options.destination.empty()) {
+    return client::Failure{"the master (-i) and a replica (-d) must be provided"};
+  }
+  const auto master = client::parse_instance(options.instance, options.default_port);
+  const auto replica = client::parse_instance(options.destination, options.default_port);
+  if (!master || !replica) return master ? replica.error() : master.error();
+  const auto answer =
+      ask_api(options, "explain/" + client::percent_encode(master->host) + "/" + std::to_string(master->port));
+  if (!answer) return answer.error();
+  const auto explanation = boost::json::parse(*answer);
+  const auto& successor = explanation.at_pointer("/Details/Plan/SuccessorKey");
+  if (!successor.is_object()) return client::display_key(replica->host, std::to_string(replica->port)) + "\n";
+  return client::display_key(std::string(successor.at("Hostname").as_string()), serialize(successor.at("Port"))) + "\n";
+}
+
+// The commands that orchestrator-client does not have.
+using OwnCommand = client::Result<std::string> (*)(const client::Options&);
+OwnCommand own_command(std::string_view name) {
+  if (name == "redeploy-internal-db") return redeploy_state;
+  return name == "internal-suggest-promoted-replacement" ? suggest_successor : nullptr;
+}
+
+// The Go program's commands worked on the database, whatever the AuthenticationMethod. Here the server's user and root,
+// who can read the state too, get a token through the local socket when the server wants more than they have.
+client::Result<std::string> run_as_owner(client::Options options, const std::filesystem::path& socket) {
+  const auto inform = [](const std::string& text) { log_line("INFO", text); };
+  auto result = client::run_as_server_program(options, inform);
+  if (result || !result.error().message.ends_with("Unauthorized") || !options.token.empty() || socket.empty()) {
+    return result;
+  }
+  const TemporaryToken token(socket);
+  options.token = token.text();
+  return options.token.empty() ? result : client::run_as_server_program(options, inform);
+}
+
 client::Options pointed_at_server(client::Options options, const Configuration& configuration) {
   const auto& tls = configuration.api_tls;
   const HostPort address = listening_address(configuration);
@@ -93,19 +168,23 @@ int run_client_command(const ClientCommand& command, const ConfigurationFiles& f
   options->command = command.name;
   options->progress = isatty(STDERR_FILENO) != 0;
   std::optional<TemporaryServer> temporary;
-  if (!options->help && command.name != "help" && client::find_command(command.name)) {
+  std::filesystem::path owner_socket;
+  const auto own = own_command(command.name);
+  if (own != nullptr && options->help) return std::fputs(usage_text().c_str(), stdout) < 0 ? 1 : 0;
+  if (!options->help && command.name != "help" && (own != nullptr || client::find_command(command.name))) {
     auto outcome = load_configuration(files, process_environment());
     if (!outcome.configuration) {
       std::fputs(to_lines(outcome.diagnostics).c_str(), stderr);
       return fatal("the configuration cannot be used");
     }
     if (needs_temporary_server(*outcome.configuration)) {
-      outcome.configuration->http.listen_socket = temporary.emplace(*outcome.configuration, files).socket();
+      outcome.configuration->http.listen_socket = socket_without_listener(*outcome.configuration, files, temporary);
     }
     *options = pointed_at_server(*options, *outcome.configuration);
+    owner_socket = local_socket(*outcome.configuration);
     if (temporary) client::probe_instances_for(*options);
   }
-  const auto result = client::run_as_server_program(*options, [](const std::string& text) { log_line("INFO", text); });
+  const auto result = own != nullptr ? own(*options) : run_as_owner(*options, owner_socket);
   const std::string& output = result ? *result : result.error().output;
   if (std::fwrite(output.data(), 1, output.size(), stdout) != output.size() || std::fflush(stdout) != 0) {
     return fatal("cannot write the result");
@@ -115,8 +194,19 @@ int run_client_command(const ClientCommand& command, const ConfigurationFiles& f
   return fatal(error.what());
 }
 
+void listen_privately(Configuration& configuration) {
+  if (configuration.raft.enabled) {
+    throw std::runtime_error("the nodes of a group need HTTP; start this one with: orchestrator http");
+  }
+  configuration.http.listen_socket = private_socket(configuration);
+  configuration.api_tls.use_ssl = configuration.api_tls.use_mutual_tls = false;
+  if (configuration.http.listen_socket.empty()) {
+    throw std::runtime_error("continuous needs a directory for its socket: name a writable one in SQLite3DataFile");
+  }
+}
+
 std::string command_names() {
-  std::string names = "dump-config";
+  std::string names = "continuous dump-config redeploy-internal-db";
   for (const auto& command : client::commands()) names += " " + std::string(command.name);
   return names;
 }

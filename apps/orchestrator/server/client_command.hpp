@@ -15,4 +15,8 @@ namespace orchestrator {
 // What may follow -c, separated by spaces.
 [[nodiscard]] std::string command_names();
 
+// For -c continuous: replaces the listener by a socket beside the log, where run_client_command() looks for it. Throws
+// std::runtime_error with RaftEnabled, and when the server has no directory.
+void listen_privately(Configuration& configuration);
+
 }  // namespace orchestrator

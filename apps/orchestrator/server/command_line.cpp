@@ -65,6 +65,15 @@ constexpr std::array commands{
                        "<URLPrefix>/web/access-token?publicToken=..."},
     CommandDescription{"[-config FILE] -c dump-config", "-c dump-config",
                        "print the effective configuration as JSON, with secrets redacted"},
+    CommandDescription{"[flags] -c continuous", "-c continuous",
+                       "discover and recover as http does, without opening a port; only orchestrator -c on this "
+                       "machine reaches the server. Not with RaftEnabled"},
+    CommandDescription{
+        "[-config FILE] -c redeploy-internal-db", "-c redeploy-internal-db",
+        "create or upgrade the tables of the state, as each start does, and check that they can be written"},
+    CommandDescription{"[-config FILE] -c internal-suggest-promoted-replacement -i MASTER -d REPLICA",
+                       "-c internal-suggest-promoted-replacement",
+                       "print the replica that a failover of the master would promote, or REPLICA if there is none"},
     CommandDescription{"[-config FILE] -c COMMAND [flags]", "-c COMMAND",
                        "have the running server of this configuration carry out a command of orchestrator-client; "
                        "-c help lists them, and help COMMAND describes one"},
@@ -260,6 +269,13 @@ std::optional<CommandLine> command_of_flags(const Parsed& parsed) {
   }
   if (parsed.command == "access-token") return AccessTokenCommand{config_file, parsed.owner};
   if (parsed.command == "dump-config") return DumpConfigurationCommand{config_file};
+  if (parsed.command == "continuous") {
+    if (parsed.help) return HelpCommand{};
+    if (parsed.noop) return UsageError{"continuous recovers dead masters and has no dry run; leave -noop out"};
+    auto command = parsed.serve;
+    command.is_private = true;
+    return command;
+  }
   ClientCommand command{config_file, parsed.command, parsed.command_flags};
   if (parsed.noop) command.arguments.emplace_back("-dry-run");
   if (parsed.help) command.arguments.emplace_back("-help");
@@ -343,7 +359,8 @@ std::string wrapped(std::string_view text, std::size_t indentation) {
 
 std::string entry(std::string_view term, std::string_view text) {
   constexpr std::size_t indentation = 24;
-  return fmt::format("  {:<{}}{}\n", term, indentation - 2, wrapped(text, indentation));
+  const auto gap = term.size() + 2 < indentation ? std::string() : " \n" + std::string(indentation, ' ');
+  return fmt::format("  {:<{}}{}{}\n", term, indentation - 2, gap, wrapped(text, indentation));
 }
 
 }  // namespace

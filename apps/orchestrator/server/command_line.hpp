@@ -20,6 +20,7 @@ struct ServeCommand {
   Verbosity verbosity = Verbosity::normal;
   bool discovery = true;
   std::optional<LogFormat> log_format{};  // nothing: as configured
+  bool is_private = false;                // -c continuous: no port is opened
 };
 
 // orchestrator [-config FILE] check-config: says what is wrong with the configuration; exit status 1 if anything is.

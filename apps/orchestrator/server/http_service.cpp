@@ -20,6 +20,7 @@
 #include "server/backend.hpp"
 #include "server/program_version.hpp"
 #include "server/state_access.hpp"
+#include "server/write_metrics.hpp"
 #include "settings/api_settings.hpp"
 #include "web/web_pages.hpp"
 
@@ -141,6 +142,8 @@ void HttpService::add_monitoring(http::Router& router) {
     return is_stopping_ ? api::NodeReadiness{false, "this node is about to stop"} : node_.readiness();
   };
   api::add_probe_routes(router, prefix, {readiness, [this] { return parts_.controller.leader_services() != nullptr; }});
+  api::RouteTable routes(router, services_, prefix + "/api/");
+  add_write_metrics_routes(routes, parts_.state);
   api::add_metrics_pages(router, prefix,
                          {[this] { return parts_.metrics.text(node_.figures()); },
                           [this] { return parts_.metrics.legacy_json(node_.figures()); }});
@@ -151,6 +154,8 @@ void HttpService::listen_locally(const std::filesystem::path& socket) {
     return;
   }
   auto router = api::make_local_router(services_);
+  api::RouteTable routes(router, services_, "/");
+  api::add_api_token_routes(routes);
   api::add_local_reload_route(router, services_, parts_.reload, parts_.restart_keys);
   auto access = LocalAccess::start(executor_, socket, std::move(router), services_);
   if (access) {

@@ -2,6 +2,7 @@
 #include "server/local_access.hpp"
 
 #include <spdlog/spdlog.h>
+#include <unistd.h>
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -20,6 +21,7 @@
 #include <chrono>
 #include <utility>
 
+#include "api/access_token.hpp"
 #include "api/legacy/api.hpp"
 #include "settings/group_settings.hpp"
 
@@ -148,6 +150,20 @@ asio::awaitable<void> LocalAccess::stop(std::chrono::milliseconds grace) {
 
 http::Result<std::string> ask_for_access_token(const std::filesystem::path& socket, const std::string& owner) {
   return ask_locally(socket, "/access-token?owner=" + percent_encoded(owner));
+}
+
+TemporaryToken::TemporaryToken(std::filesystem::path socket)
+    : socket_(std::move(socket)),
+      name_("command-" + std::to_string(::getuid()) + "-" + api::new_random_text().substr(0, 8)) {
+  if (const auto token = ask_locally(socket_, "/create-api-token?role=admin&duration=1h&name=" + name_)) {
+    text_ = *token;
+  }
+}
+
+TemporaryToken::~TemporaryToken() {
+  if (!text_.empty()) {
+    [[maybe_unused]] const auto revoked = ask_locally(socket_, "/revoke-api-token?name=" + name_);
+  }
 }
 
 std::string reload_running_server(const ConfigurationFiles& files) {

@@ -43,6 +43,24 @@ class LocalAccess {
 [[nodiscard]] http::Result<std::string> ask_for_access_token(const std::filesystem::path& socket,
                                                              const std::string& owner);
 
+// An API token with the role admin from the server that listens on the socket. The destructor revokes it; if that
+// fails, it expires after an hour. Both block likewise.
+class TemporaryToken {
+ public:
+  explicit TemporaryToken(std::filesystem::path socket);
+  ~TemporaryToken();
+  TemporaryToken(const TemporaryToken&) = delete;
+  TemporaryToken& operator=(const TemporaryToken&) = delete;
+
+  // Empty when the server gave none.
+  [[nodiscard]] const std::string& text() const { return text_; }
+
+ private:
+  std::filesystem::path socket_;
+  std::string name_;
+  std::string text_;
+};
+
 // Asks the server at control_socket(), or else that of these files, to read its configuration again. Returns what went
 // wrong; "" only if all of the configuration is in effect afterwards. Blocks likewise.
 [[nodiscard]] std::string reload_running_server(const ConfigurationFiles& files);
