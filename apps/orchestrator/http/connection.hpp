@@ -215,7 +215,9 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     const bool written = co_await write(response, stays ? keep_alive : KeepAlive::no, head_only);
     occupation_ = Occupation::idle;
     stalled_since = std::chrono::steady_clock::now() + limits().header_time;
-    co_return written&& stays;
+    // A server that began to stop during the write has closed its idle connections already.
+    const bool goes_on = written && stays && !site_->stopping;
+    co_return goes_on;
   }
 
   // Waits for a request's first byte, longer between requests than for the first one.
