@@ -27,6 +27,7 @@ void advise_on_hooks(Diagnostics& advice, const HookSettings& hooks) {
       {"PostFailoverProcesses", &hooks.post_failover},
       {"PostUnsuccessfulFailoverProcesses", &hooks.post_unsuccessful_failover},
       {"PostGracefulTakeoverProcesses", &hooks.post_graceful_takeover},
+      {"RebuildProcesses", &hooks.rebuild},
       {"PostTakeMasterProcesses", &hooks.post_take_master}};
   for (const auto& [key, commands] : lists) {
     advise(advice, key, why_hooks_cannot_run(hooks.shell, *commands));

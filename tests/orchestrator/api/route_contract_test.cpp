@@ -161,6 +161,7 @@ constexpr Promised promised[] = {
     {"/api/create-api-token", Access::authorized, Effect::writes},
     {"/api/api-tokens", Access::authorized, Effect::reads},
     {"/api/revoke-api-token", Access::authorized, Effect::writes},
+    {"/api/what-if", Access::anyone, Effect::reads},
     {"/api/grab-election", Access::authorized, Effect::writes},
     {"/api/reelect", Access::authorized, Effect::writes},
     {"/api/raft-yield/node2", Access::authorized, Effect::writes},

@@ -164,3 +164,15 @@ TEST_CASE("A writable server whose source is not known is a master") {
   fleet.add("outside");
   CHECK(fleet.code("db1") == "DeadIntermediateMaster");
 }
+
+TEST_CASE("A dead co-master stays in the analysis after its failover, and is not recovered again") {
+  SickFleet fleet;
+  fleet.add("db1", "");
+  fleet.add_replicas("db1", {"db2", "db3"});
+  fleet["db2"].replicas = {fleet["db1"].key};
+  fleet.fail("db2").fail("db3");
+  fleet.policy = {};
+  CHECK(keys(fleet.findings()) == "db2");
+  CHECK(fleet.finding("db2").code == topology::AnalysisCode::dead_co_master);
+  CHECK(fleet.finding("db2").recovery == topology::RecoveryKind::none);
+}
