@@ -127,7 +127,18 @@ TEST_CASE("the Go program's MySQL schema is imported once, into tables beside it
   e2e::RunningServer other(e2e::backend_settings(topology.master()));
   other.start();
   CHECK(other.answer({"-c", "check-global-recoveries"}) == "enabled\n");
+  server.start();
+  CHECK(server.get("grab-election").status == 200);
+  const auto has_taken_over = [&] {
+    try {
+      return server.get("leader-check").status == 200 && other.get("leader-check").status == 404;
+    } catch (const std::exception&) {
+      return false;  // both close their ports for a moment
+    }
+  };
+  CHECK(support::wait_until(has_taken_over, 30s));
   REQUIRE(other.stop() == 0);
+  REQUIRE(server.stop() == 0);
   topology.master().execute("DROP TABLE " + go_tables);
   other.start();
   CHECK(other.answer({"-c", "downtimed"}) == replica + "\n");

@@ -24,6 +24,7 @@ add_library(orchestrator_server STATIC
   recovery_port.cpp
   recovery_watch.cpp
   operation_port.cpp
+  reloader.cpp
   request_drain.cpp
   server.cpp
   standby_watch.cpp

@@ -50,15 +50,16 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
                 [this] { return parts_.metrics.legacy_json(node_.figures()); }) {}
 
 std::shared_ptr<const api::ApiServices> HttpService::make_services() {
-  api::ApiServices services{.fleet = fleet_,
-                            .masters = submission_,
-                            .control = control_,
-                            .operators = parts_.operators,
-                            .queue = queue_,
-                            .node = {},
-                            .recoveries = recoveries_,
-                            .readiness = readiness_,
-                            .operations = operations_};
+  api::ApiServices services{
+      .fleet = fleet_,
+      .masters = submission_,
+      .control = takes_turns(parts_.configuration) ? static_cast<api::GroupControl&>(shared_control_) : control_,
+      .operators = parts_.operators,
+      .queue = queue_,
+      .node = {},
+      .recoveries = recoveries_,
+      .readiness = readiness_,
+      .operations = operations_};
   services.node = {.hostname = parts_.hostname,
                    .token = api::new_random_text(),
                    .app_version = program_version(),

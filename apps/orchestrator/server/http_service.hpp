@@ -32,6 +32,7 @@
 #include "server/readiness_port.hpp"
 #include "server/recovery_port.hpp"
 #include "server/request_drain.hpp"
+#include "server/shared_database_control.hpp"
 
 namespace orchestrator {
 
@@ -51,6 +52,8 @@ class HttpService {
     Metrics& metrics;
     // The changed keys that the last reload could not apply.
     std::function<std::string()> restart_keys = [] { return std::string(); };
+    // Gives a shared database up for a waiting server.
+    std::function<void()> step_down = [] {};
   };
 
   HttpService(boost::asio::any_io_executor executor, const Parts& parts);
@@ -87,6 +90,7 @@ class HttpService {
   LeaderReadiness readiness_;
   LeaderOperations operations_;
   ServerGroup control_;
+  SharedDatabaseControl shared_control_{control_, parts_.step_down};
   api::QueueHistory queue_;
   boost::asio::steady_timer tick_;  // of the queue's samples
   BackendWatch backend_;

@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "group/damaged_log.hpp"
@@ -28,6 +29,7 @@
 #include "server/node_registry.hpp"
 #include "server/operator_store.hpp"
 #include "server/program_version.hpp"
+#include "server/reloader.hpp"
 #include "server/standby_watch.hpp"
 #include "server/state_access.hpp"
 #include "server/timed_state_machine.hpp"
@@ -48,14 +50,8 @@ namespace asio = boost::asio;
 namespace {
 
 constexpr std::chrono::seconds patience_with_successor{1};
-
-std::string errors_of(const Diagnostics& diagnostics) {
-  std::string errors;
-  for (const auto& one : diagnostics) {
-    if (one.severity == Severity::error) errors += (errors.empty() ? "" : "; ") + one.to_string();
-  }
-  return errors;
-}
+// Lets a waiting server, which checks five times a second, take the database first.
+constexpr std::chrono::seconds takeover_pause{2};
 
 bool has_other_voters(const group::GroupStatus& status) {
   return std::ranges::any_of(status.members, [&](const group::GroupMember& member) {
@@ -87,19 +83,20 @@ class Server {
          StateAccess::Attempt attempt, const NotifySettings& service_manager)
       : command_(command),
         configuration_(std::move(configuration)),
-        files_(std::move(files)),
         hostname_(machine_name()),
         attempt_(attempt),
         signals_(context_, SIGINT, SIGTERM, SIGHUP),
-        notifier_(context_.get_executor(), service_manager, [this] {
-          return service_status(health_->group_status(), http_->description(), health_->trouble());
-        }) {}
+        notifier_(context_.get_executor(), service_manager,
+                  [this] { return service_status(health_->group_status(), http_->description(), health_->trouble()); }),
+        reloader_(configuration_, std::move(files), notifier_, [this] { reconfigure(); }) {}
 
   int run();
   // After run(): the node's log cannot be used, and other nodes have what was in it.
   [[nodiscard]] bool may_join_anew() const { return may_join_anew_; }
   // After run(): another server has the state now, or has it no more.
   [[nodiscard]] bool begins_anew() const { return begins_anew_; }
+  // After run(): it has given the shared database up for another server.
+  [[nodiscard]] bool has_stepped_down() const { return has_stepped_down_ && begins_anew_; }
   // After run(): the group has gone on without this node, at that address; else "".
   [[nodiscard]] const std::string& superseded_at() const { return superseded_at_; }
   [[nodiscard]] const Configuration& configuration() const { return configuration_; }
@@ -115,9 +112,8 @@ class Server {
   asio::awaitable<bool> start();
   asio::awaitable<bool> start_group();
   asio::awaitable<bool> serve();
-  std::string reload(const std::filesystem::path& extra_file = {});
-  std::string take_configuration(const ConfigurationFiles& files);
-  std::string reload_as_asked(const std::string& file);
+  void reconfigure();
+  void step_down();
   asio::awaitable<void> hand_over();
   asio::awaitable<void> stop();
   asio::awaitable<void> watch_for_haste();
@@ -125,8 +121,6 @@ class Server {
 
   ServeCommand command_;
   Configuration configuration_;  // what the parts have of it is this, and changes with it
-  ConfigurationFiles files_;
-  std::string restart_keys_;  // changed in the files, but read only at start
   std::string hostname_;
   StateAccess::Attempt attempt_;
   int exit_status_ = 0;
@@ -134,12 +128,14 @@ class Server {
   bool may_join_anew_ = false;
   bool begins_anew_ = false;
   bool is_ending_ = false;
+  bool has_stepped_down_ = false;
   std::string superseded_at_;
 
   Metrics metrics_{program_version()};
   asio::io_context context_{1};
   asio::signal_set signals_;
   ServiceNotifier notifier_;
+  Reloader reloader_;
   StateAccess access_{context_.get_executor(),
                       {.on_owner_changed = [this](const std::string& reason) { begin_anew(reason); },
                        .on_lease_changed =
@@ -206,6 +202,16 @@ void Server::begin_anew(const std::string& reason) {
   if (http_) {
     http_->hurry();
   }
+  signals_.cancel();
+}
+
+// Stops as for SIGTERM, which finishes requests and recoveries and releases the lease, and then starts again.
+void Server::step_down() {
+  if (begins_anew_ || is_ending_) {
+    return;
+  }
+  spdlog::info("this server gives the state's database up for a waiting one");
+  begins_anew_ = has_stepped_down_ = true;
   signals_.cancel();
 }
 
@@ -316,10 +322,11 @@ asio::awaitable<bool> Server::serve() {
   } else {
     co_await controller_->look_at_state();
   }
-  http_.emplace(context_.get_executor(),
-                HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
-                                   [this](const std::string& file) { return reload_as_asked(file); }, *state_client_,
-                                   metrics_, [this] { return restart_keys_; }});
+  http_.emplace(
+      context_.get_executor(),
+      HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
+                         [this](const std::string& file) { return reloader_.reload_as_asked(file); }, *state_client_,
+                         metrics_, [this] { return reloader_.restart_keys(); }, [this] { step_down(); }});
   const auto serves = http_->start();
   if (!serves) {
     fail(serves.error().message());
@@ -338,52 +345,12 @@ asio::awaitable<bool> Server::serve() {
   co_return true;
 }
 
-// What is wrong with the configuration; "" when it is in use.
-std::string Server::reload(const std::filesystem::path& extra_file) {
-  auto files = files_;
-  if (!extra_file.empty()) {
-    files.paths.push_back(extra_file);
-  }
-  notifier_.on_reloading();
-  const auto errors = take_configuration(files);
-  notifier_.on_ready();
-  return errors;
-}
-
-std::string Server::take_configuration(const ConfigurationFiles& files) {
-  const auto outcome = reload_configuration(configuration_, files, process_environment());
-  log(outcome.diagnostics);
-  if (!outcome.configuration) {
-    spdlog::error("the configuration cannot be used; orchestrator keeps its configuration");
-    return errors_of(outcome.diagnostics);
-  }
-  configuration_ = *outcome.configuration;
-  restart_keys_ = outcome.restart_keys;
+void Server::reconfigure() {
   operators_->reconfigure(configuration_.general);
   housekeeping_->reconfigure(configuration_);
   controller_->reconfigure();
   monitor_->reconfigure(supervisor_policy(configuration_));
   http_->reconfigure();
-  spdlog::info("the configuration was read again");
-  return {};
-}
-
-// Who may use the API shall not have the server read any file, whose hooks it would run.
-std::string Server::reload_as_asked(const std::string& file) {
-  const bool is_read = std::ranges::find(files_.paths, std::filesystem::path(file)) != files_.paths.end();
-  if (file.empty() || is_read) {
-    return reload();
-  }
-  std::error_code error;
-  const auto path = std::filesystem::canonical(file, error);
-  const auto has_it = [&](const std::string& directory) {
-    return std::filesystem::equivalent(directory, path.parent_path(), error);
-  };
-  if (error || !std::filesystem::is_regular_file(path, error) ||
-      std::ranges::none_of(configuration_.general.extra_config_directories, has_it)) {
-    return file + " is not among the files that this server was started with, nor a file in ExtraConfigDirectories";
-  }
-  return reload(path);
 }
 
 // ---- stopping ------------------------------------------------------------------------------------------------------
@@ -415,6 +382,7 @@ asio::awaitable<void> Server::watch_for_haste() {
       continue;
     }
     spdlog::warn("orchestrator stops at once");
+    begins_anew_ = false;
     hasty_ = true;
     if (http_) {
       http_->hurry();
@@ -465,7 +433,7 @@ asio::awaitable<void> Server::live() {
   while (!ended && health_->failure().empty() && !begins_anew_) {
     const auto [code, number] = co_await signals_.async_wait(token);
     if (!code && number == SIGHUP) {
-      reload();
+      reloader_.reload();
     } else if (!code) {
       spdlog::info("orchestrator stops");
       ended = true;
@@ -474,6 +442,8 @@ asio::awaitable<void> Server::live() {
   is_ending_ = true;
   if (!begins_anew_) {
     notifier_.on_stopping();
+  }
+  if (!begins_anew_ || has_stepped_down_) {
     asio::co_spawn(context_, watch_for_haste(), asio::detached);
   }
   co_await stop();
@@ -505,18 +475,23 @@ int serve(const ServeCommand& command, Configuration configuration, const Config
   auto attempt = StateAccess::Attempt::first;
   for (bool again = true, anew = false; again;) {
     bool begins_anew = false;
+    bool has_stepped_down = false;
     std::string superseded_at;
     {
       Server server(command, configuration, files, attempt, service_manager);
       status = server.run();
       again = server.may_join_anew() && !anew;
       begins_anew = server.begins_anew();
+      has_stepped_down = server.has_stepped_down();
       superseded_at = server.superseded_at();
       configuration = server.configuration();
     }
     if (!superseded_at.empty() && !set_superseded_data_aside(configuration, superseded_at)) {
       status = 1;
       break;
+    }
+    if (has_stepped_down) {
+      std::this_thread::sleep_for(takeover_pause);
     }
     if (begins_anew) {
       attempt = StateAccess::Attempt::again;

@@ -42,6 +42,7 @@ TEST_CASE("a health report is taken with the right token only") {
 TEST_CASE("grab-election hands leadership to the node that was asked") {
   ApiFixture fixture;
   CHECK(value_of(fixture.get("/api/grab-election").body, "Message") == "Node elected as leader");
+  fixture.group.peers = {"node1:10008", "node2:10008"};
   orchestrator::http::Headers forwarded;
   forwarded.add("X-Orchestrator-Forwarded-By", "node2");
   CHECK(value_of(fixture.get("/api/grab-election", forwarded).body, "Message") == "Node elected as leader");

@@ -39,6 +39,10 @@ asio::awaitable<Response> grab_election(const ApiServices& services, RequestCont
     auto line = audit_line(Call(services, context.user), "raft-yield", {}, "requested for the leader itself");
     co_await record_audit(services, std::move(line));
   } else {
+    if (services.group().peers.size() <= 1) {  // servers that share a database
+      asked.clear();
+      done = Call(services).envelope.ok("The active node steps down; a waiting node takes over");
+    }
     done = co_await yield_to(services, context.user, std::move(asked), std::move(done));
   }
   co_return done;

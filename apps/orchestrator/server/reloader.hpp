@@ -1,0 +1,41 @@
+// Reads the configuration of a running server again.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "configuration/loader.hpp"
+#include "systemd/service_notifier.hpp"
+
+namespace orchestrator {
+
+// Confined to the server's executor. The configuration and the notifier outlive it. Each reload returns the errors, or
+// "" when the configuration has been replaced and on_changed has been called.
+class Reloader {
+ public:
+  Reloader(Configuration& configuration, ConfigurationFiles files, ServiceNotifier& notifier,
+           std::function<void()> on_changed)
+      : configuration_(configuration),
+        files_(std::move(files)),
+        notifier_(notifier),
+        on_changed_(std::move(on_changed)) {}
+
+  std::string reload(const std::filesystem::path& extra_file = {});
+  // The file must be empty, one of the server's, or in one of ExtraConfigDirectories.
+  [[nodiscard]] std::string reload_as_asked(const std::string& file);
+  // Changed in the files, but read only at start.
+  [[nodiscard]] const std::string& restart_keys() const { return restart_keys_; }
+
+ private:
+  std::string take_configuration(const ConfigurationFiles& files);
+
+  Configuration& configuration_;
+  ConfigurationFiles files_;
+  ServiceNotifier& notifier_;
+  std::function<void()> on_changed_;
+  std::string restart_keys_;
+};
+
+}  // namespace orchestrator
