@@ -21,7 +21,7 @@ void log_million_events(e2e::SupervisedCluster& shop) {
   master.execute(
       "CREATE PROCEDURE app.fill(n INT) WHILE n > 0 DO INSERT INTO app.events VALUES (); SET n = n - 1; END WHILE");
   master.execute("DROP VIEW IF EXISTS app.bench_marker");
-  constexpr int at_once = 2'000;
+  constexpr int at_once = 200;  // within the connection's timeout on a busy machine
   for (int done = 0; done < transactions; done += at_once)
     master.execute("CALL app.fill(" + std::to_string(at_once) + ")");
   const auto has_all = [&] {
