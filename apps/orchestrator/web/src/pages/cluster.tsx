@@ -74,7 +74,10 @@ function useShown(instances: Instance[] | undefined, isCurrent: boolean): ShownI
   return useMemo(() => {
     if (isCurrent) recordLags(instances ?? []);
     const fences = new Map(formerMasters?.map((former) => [nameOf(former.Key), former.State]));
-    return (instances ?? []).map((each) => ({ ...each, fence: fences.get(nameOf(each.Key)), ...(!isCurrent && { Problems: ['not_recently_checked'] }) }));
+    return (instances ?? []).map((each) => {
+      const fence = fences.get(nameOf(each.Key));
+      return !fence && isCurrent ? each : { ...each, fence, ...(!isCurrent && { Problems: ['not_recently_checked'] }) };
+    });
   }, [instances, formerMasters, isCurrent]);
 }
 

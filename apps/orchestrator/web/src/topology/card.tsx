@@ -6,8 +6,8 @@ import { count } from '../text.ts';
 import { errorOf, marksOf, meaningOf, roleOf, settingsOf, stateOf } from './instance_state.ts';
 import { cardHeight, type Place } from './layout.ts';
 
-interface Props {
-  place: Place;
+// All are plain values or keep their identity, so that @preact/signals skips the cards that have not changed.
+interface Props extends Place {
   width: number;
   hue: number | undefined; // of its data center
   isChanged: boolean;
@@ -16,14 +16,13 @@ interface Props {
   isFolded: boolean;
   isDraggable: boolean;
   drop: Drop | undefined; // while an instance is being moved
-  onSelect: () => void;
-  onFold: () => void;
+  actions: { current: { select: (name: string) => void; fold: (name: string) => void } | null };
 }
 
-const Marks = ({ marks }: { marks: string[] }) => <>{marks.map((mark) => <span key={mark} title={meaningOf(mark)}>{mark} </span>)}</>;
+// One element for all: a cluster may have a thousand cards.
+const inOneLine = (marks: string[]) => marks.length > 0 && <span title={marks.map(meaningOf).join(', ')}>{marks.join(' · ')} </span>;
 
-export function Card({ place, width, hue, isChanged, isSelected, isCurrent, isFolded, isDraggable, drop, onSelect, onFold }: Props) {
-  const { instance, name, level, replicas, hidden } = place;
+export function Card({ instance, name, level, replicas, hidden, x, y, width, hue, isChanged, isSelected, isCurrent, isFolded, isDraggable, drop, actions }: Props) {
   const state = stateOf(instance);
   const role = roleOf(instance);
   const note = drop?.text ?? instance.note ?? errorOf(instance);
@@ -32,14 +31,14 @@ export function Card({ place, width, hue, isChanged, isSelected, isCurrent, isFo
     <div
       role="treeitem"
       class={classes.filter(Boolean).join(' ')}
-      style={{ left: `${place.x}px`, top: `${place.y}px`, width: `${width}px`, height: `${cardHeight}px`, '--hue': hue }}
+      style={{ left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${cardHeight}px`, '--hue': hue }}
       aria-level={level}
       aria-selected={isSelected}
       aria-expanded={replicas > 0 ? !isFolded : undefined}
       tabIndex={isCurrent ? 0 : -1}
       draggable={isDraggable}
       data-name={name}
-      onClick={onSelect}
+      onClick={() => actions.current?.select(name)}
     >
       <div class="card-name">
         <Symbol level={state.level} />
@@ -49,9 +48,9 @@ export function Card({ place, width, hue, isChanged, isSelected, isCurrent, isFo
         {role && <span class="role">{role} </span>}
         {isChanged && <em>changed </em>}
         {state.level !== 'ok' && <strong>{state.text} </strong>}
-        <Marks marks={marksOf(instance)} />
+        {inOneLine(marksOf(instance))}
       </div>
-      {instance.Version && <div class="card-marks"><Marks marks={settingsOf(instance)} /></div>}
+      {instance.Version && <div class="card-marks">{inOneLine(settingsOf(instance))}</div>}
       {note && <div class="card-note" title={note}>{note}</div>}
       {replicas > 0 && (
         <span
@@ -60,7 +59,7 @@ export function Card({ place, width, hue, isChanged, isSelected, isCurrent, isFo
           title={isFolded ? `Show ${count(hidden, 'replica')}` : 'Hide its replicas'}
           onClick={(event) => {
             event.stopPropagation();
-            onFold();
+            actions.current?.fold(name);
           }}
         >
           {isFolded ? `+${hidden}` : '−'}

@@ -6,7 +6,7 @@ import { dragHandlers, type Move } from '../operations/use_move.ts';
 import { nameOf } from '../text.ts';
 import { Card } from './card.tsx';
 import type { TreeInstance } from './instance_state.ts';
-import { layOut, type Place } from './layout.ts';
+import { layOut, type Layout, type Place } from './layout.ts';
 import { arrowheadOf, linksOf } from './links.ts';
 
 interface Props {
@@ -17,6 +17,25 @@ interface Props {
   selected?: string;
   onSelect?: (name: string) => void;
   move?: Move | undefined; // without it, replicas cannot be moved
+}
+
+const manyCards = 50;
+
+function Lines({ layout }: { layout: Layout }) {
+  const links = linksOf(layout);
+  return (
+    <svg width={layout.width} height={layout.height} aria-hidden="true">
+      {layout.boxes.map((box) => (
+        <rect key={`${box.x} ${box.y}`} class="group-box" x={box.x} y={box.y} width={box.width} height={box.height} rx={11} />
+      ))}
+      {links.map((link) => (
+        <polyline key={`${link.from} ${link.to} ${link.kind}`} class={`link ${link.kind}`} points={link.points.join(' ')} />
+      ))}
+      {links.filter(({ kind }) => kind !== 'tree').map((link) => (
+        <polygon key={`${link.from} ${link.to}`} class="arrowhead" points={arrowheadOf(link).join(' ')} />
+      ))}
+    </svg>
+  );
 }
 
 // Wide enough for the longest name, whose font is monospaced, and for the settings where they are known.
@@ -67,7 +86,7 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
   const [current, setCurrent] = useState('');
   const cardWidth = cardWidthFor(instances);
   const layout = useMemo(() => layOut(instances, folded, width, cardWidth), [instances, folded, width, cardWidth]);
-  const links = useMemo(() => linksOf(layout), [layout]);
+  const lines = useMemo(() => <Lines layout={layout} />, [layout]);
   const dataCentres = colouring === 'state' ? [] : [...new Set(instances.map((instance) => instance.DataCenter))].filter(Boolean).sort();
   const hues = new Map(dataCentres.map((name, at) => [name, 300 - (240 * at) / dataCentres.length])); // not red, which means trouble
   const currentName = layout.places.some(({ name }) => name === current) ? current : (layout.places[0]?.name ?? '');
@@ -82,6 +101,8 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
     if (move?.name) move.dropOn(name);
     else onSelect?.(name);
   };
+  const actions = useRef({ select, fold });
+  actions.current = { select, fold };
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key === 'Enter' || event.key === ' ') {
       event.preventDefault();
@@ -102,22 +123,12 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
     <div class="tree" ref={element}>
       {colouring === 'data-centre' && hues.size === 0 && <p class="quiet">No data center is known: set DataCenterPattern or DetectDataCenterQuery.</p>}
       {width > 0 && (
-        <div class="tree-plane" role="tree" aria-label={label} style={{ width: `${layout.width}px`, height: `${layout.height}px` }} onKeyDown={onKeyDown} onFocusIn={(event) => setCurrent((event.target as HTMLElement).dataset['name'] ?? current)} {...(move && dragHandlers(move))}>
-          <svg width={layout.width} height={layout.height} aria-hidden="true">
-            {layout.boxes.map((box) => (
-              <rect key={`${box.x} ${box.y}`} class="group-box" x={box.x} y={box.y} width={box.width} height={box.height} rx={11} />
-            ))}
-            {links.map((link) => (
-              <polyline key={`${link.from} ${link.to} ${link.kind}`} class={`link ${link.kind}`} points={link.points.join(' ')} />
-            ))}
-            {links.filter(({ kind }) => kind !== 'tree').map((link) => (
-              <polygon key={`${link.from} ${link.to}`} class="arrowhead" points={arrowheadOf(link).join(' ')} />
-            ))}
-          </svg>
+        <div class={layout.places.length > manyCards ? 'tree-plane large' : 'tree-plane'} role="tree" aria-label={label} style={{ width: `${layout.width}px`, height: `${layout.height}px` }} onKeyDown={onKeyDown} onFocusIn={(event) => setCurrent((event.target as HTMLElement).dataset['name'] ?? current)} {...(move && dragHandlers(move))}>
+          {lines}
           {layout.places.map((place) => (
             <Card
               key={place.name}
-              place={place}
+              {...place}
               width={layout.cardWidth}
               hue={hues.get(place.instance.DataCenter)}
               isChanged={changed?.has(place.name) ?? false}
@@ -126,8 +137,7 @@ export function TopologyTree({ instances, colouring, label = 'Topology', changed
               isFolded={folded.has(place.name)}
               isDraggable={move !== undefined && canMove(place.instance)}
               drop={move?.drops.get(place.name)}
-              onSelect={() => select(place.name)}
-              onFold={() => fold(place.name)}
+              actions={actions}
             />
           ))}
         </div>

@@ -1,7 +1,7 @@
 // A server by itself, whose users log in before they act.
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { carryOut, expectAccessible, expectReachableByKeyboard, launch, unfold } from './browser.ts';
+import { expectAccessible, expectReachableByKeyboard, launch, unfold } from './browser.ts';
 import { execute, Orchestrator, startSandbox, type Sandbox } from './processes.ts';
 
 const orchestrator = new Orchestrator();
@@ -53,7 +53,10 @@ test('with a token one logs in, forces a failover, lets the old master rejoin, p
   await page.getByRole('row', { name: /recovered/ }).waitFor();
 
   await page.goto(orchestrator.url(`/web/cluster/instance/${host}/${port}?open`));
-  await carryOut(page, 'Let it rejoin', { 'to confirm': master });
+  await page.getByRole('complementary').getByRole('button', { name: 'Rejoin' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Rejoin' }).click();
+  await page.getByRole('dialog').locator('.message.ok').waitFor();
+  await page.keyboard.press('Escape');
   await page.getByRole('treeitem', { name: master, level: 2 }).waitFor();
 
   await page.goto(orchestrator.url('/web/stores'));
