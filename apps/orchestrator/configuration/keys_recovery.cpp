@@ -155,7 +155,10 @@ constexpr Key recovery_keys[] = {
     recovery<&R::max_automatic_recoveries_period>("MaxAutomaticRecoveriesSeconds",
                                                   "The time that MaxAutomaticRecoveries is about.")
         .range(1, 86'400),
-    recovery<&R::expect_failure_analysis_consensus>("ExpectFailureAnalysisConcensus", "Unused.").without_effect(),
+    recovery<&R::expect_failure_analysis_consensus>(
+        "ExpectFailureAnalysisConcensus",
+        "Not needed: the Go program ignored it too, and the other voters are always asked.")
+        .without_effect(),
 };
 
 template <auto M>

@@ -156,7 +156,8 @@ void take_stall(AnalysisFacts& facts, const CommitStall& stall, const Cluster& c
                 const AnalysisPolicy& policy) {
   facts.cannot_commit = true;
   facts.is_blocked_by_semi_sync = stall.waits_for_replicas;
-  facts.is_replaced_as_stuck = facts.count_valid_replicas > 0 && now - stall.since >= policy.stuck_master_timeout &&
+  facts.is_replaced_as_stuck = facts.count_valid_receiving_replicas > 0 &&
+                               now - stall.since >= policy.stuck_master_timeout &&
                                policy.recovers_stuck_master(cluster);
 }
 

@@ -6,6 +6,7 @@ target_sources(topology_mysql PRIVATE
   control_session.cpp
   control_statements.cpp
   decode_state.cpp
+  failed_commits.cpp
   failover_settings.cpp
   privileges.cpp
   server_control.cpp

@@ -4,6 +4,7 @@
 
 #include "control/control_backend.hpp"
 #include "control/failover_settings.hpp"
+#include "core/ascii.hpp"
 #include "core/format.hpp"
 #include "mysql/without_throwing.hpp"
 #include "topology/mysql/server_control.hpp"
@@ -176,22 +177,28 @@ Answer<std::vector<ScheduledEvent>> enabled_events(ControlBackend& backend, Dead
 }
 
 // States: MySQL Reference Manual and MariaDB Knowledge Base, "General Thread States"; seen with a full and with a
-// frozen file system. On MariaDB the column INFO would need a temporary table on that disk.
-ControlStatement waiting_commits_statement(const ServerVersion& version) {
-  const auto* const commits =
-      version.is_mariadb()
-          ? "STATE IN ('Commit', 'Writing to binlog', 'Waiting for someone to free space')"
-          : "(STATE IN ('waiting for handler commit', 'query end') OR (STATE = 'starting' AND INFO LIKE 'commit%')) "
-            "AND INFO NOT REGEXP '^[[:space:]]*(/[*].*[*]/)?[[:space:]]*(ALTER|CREATE|DROP|TRUNCATE|OPTIMIZE)'";
-  return {.text = format("SELECT ID, STATE FROM information_schema.processlist WHERE TIME >= 1 AND {}", commits),
-          .need = Need::see_sessions};
+// frozen file system. DDL may spend long in the same states, for example while it deletes a large file.
+bool is_in_commit(const Row& session) {
+  constexpr std::array<std::string_view, 5> states{"Commit", "Writing to binlog", "Waiting for someone to free space",
+                                                   "waiting for handler commit", "query end"};
+  constexpr std::array<std::string_view, 5> ddl{"alter", "create", "drop", "truncate", "optimize"};
+  auto text = session.text("Info");
+  if (const auto comment_end = text.find("*/"); text.starts_with("/*") && comment_end != std::string_view::npos) {
+    text.remove_prefix(comment_end + 2);
+  }
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+  const auto verb = lower_case(text.substr(0, text.find_first_of(" \t\r\n")));
+  const auto state = session.text("State");
+  return (std::ranges::count(states, state) > 0 && std::ranges::count(ddl, verb) == 0) ||
+         (state == "starting" && verb == "commit");
 }
 
 std::vector<WaitingCommit> decode_waiting_commits(const ResultSet& rows) {
   std::vector<WaitingCommit> commits;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    const auto state = rows.row(i).text("STATE");
-    commits.push_back({rows.row(i).number<std::uint64_t>("ID").value_or(0), state.ends_with("free space")});
+    if (const auto row = rows.row(i); row.number<std::int64_t>("Time") > 0 && is_in_commit(row)) {
+      commits.push_back({row.number<std::uint64_t>("Id").value_or(0), row.text("State").ends_with("free space")});
+    }
   }
   return commits;
 }
@@ -305,9 +312,10 @@ Answer<bool> ServerControl::uses_xa(Deadline deadline) {
       deadline, has_rows);
 }
 
+// MariaDB would put information_schema.processlist into a temporary table, on a disk that may be full.
 Answer<std::vector<WaitingCommit>> ServerControl::read_waiting_commits(Deadline deadline) {
-  return decoded<std::vector<WaitingCommit>>(*backend_, waiting_commits_statement(version()), deadline,
-                                             decode_waiting_commits);
+  return decoded<std::vector<WaitingCommit>>(*backend_, {.text = "SHOW PROCESSLIST", .need = Need::see_sessions},
+                                             deadline, decode_waiting_commits);
 }
 
 Answer<Texts> ServerControl::read_binary_logs(Deadline deadline) {

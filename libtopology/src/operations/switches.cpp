@@ -38,7 +38,10 @@ Done start_threads(Operation& operation, Server& replica, ReplicationChannel cha
   Changes start{StartThreads{channel.name}};
   if (has_semi_sync_priority(replica) && !is_started(channel.io_thread)) {
     const bool acknowledges = described(operation, replica).rule != PromotionRule::must_not;
-    start.insert(start.begin(), {mysql::SemiSyncSource(), mysql::SemiSyncReplica{acknowledges}});
+    start.insert(start.begin(), mysql::SemiSyncReplica{acknowledges});
+    if (replica.state.read_only && replica.state.semi_sync.master_clients == 0) {
+      start.insert(start.begin(), mysql::SemiSyncSource());  // it would stall the applier
+    }
   }
   auto done = co_await operation.commit(replica, std::move(start));
   if (done && !channel.source.is_detached()) {

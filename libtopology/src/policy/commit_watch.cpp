@@ -7,7 +7,7 @@ namespace topology::supervisor {
 
 namespace {
 
-constexpr std::chrono::milliseconds stall_threshold{2400};
+constexpr std::chrono::milliseconds stall_threshold{1900};
 constexpr std::chrono::seconds sample_lifetime{3};
 
 }  // namespace

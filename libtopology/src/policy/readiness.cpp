@@ -102,8 +102,8 @@ class Assessment {
                                      [&](const Recovery& each) { return each.cluster_id == cluster_.id; });
     if (recent != facts_.recent_recoveries.end()) {
       add(Severity::prevents, Kind::recent_recovery, {},
-          recent->key.to_string() +
-              " was recovered not long ago, so the next failure is not before RecoveryPeriodBlockSeconds have passed",
+          "the recovery of " + recent->key.to_string() +
+              " is not acknowledged; it blocks the next automatic one until RecoveryPeriodBlockSeconds have passed",
           "orchestrator-client -c ack-cluster-recoveries -alias " + shell_word(cluster_.alias) + " -r TEXT");
     }
     if (facts_.policy.analysis.ignore(master_.key())) {

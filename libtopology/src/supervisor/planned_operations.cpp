@@ -34,6 +34,8 @@ struct PlannedOperations::Job {
         ended(executor, steady_clock::time_point::max()) {}
 
   [[nodiscard]] bool is_takeover() const noexcept { return row.kind == operations::Kind::takeover; }
+  // It may take hours, and its server is outside the cluster meanwhile.
+  [[nodiscard]] bool is_rebuild() const noexcept { return row.kind == operations::Kind::rebuild; }
 
   operations::Request request;
   const operations::OperationRow& row;
@@ -471,7 +473,7 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
 
 bool PlannedOperations::holds(const ClusterId& cluster) const {
   return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
-    return job->locks.clusters.contains(cluster) &&
+    return job->locks.clusters.contains(cluster) && !job->is_rebuild() &&
            (job->stage == Job::Stage::running || (job->stage == Job::Stage::interrupted && job->is_takeover()));
   });
 }
@@ -494,7 +496,7 @@ asio::awaitable<bool> PlannedOperations::preempt(ClusterId cluster) {
   const auto deadline = steady_clock::now() + 2s;
   bool was_taken_over = false;
   for (const auto& job : jobs) {
-    while (!job->has_returned && (job->handle->is_committed || steady_clock::now() < deadline)) {
+    while (!job->has_returned && !job->is_rebuild() && (job->handle->is_committed || steady_clock::now() < deadline)) {
       co_await pause_for(2ms);
     }
     job->lease.give_up();

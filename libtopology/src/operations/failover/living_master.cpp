@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "control/failed_commits.hpp"
 #include "topology/instance.hpp"
 #include "topology/recovery/fence.hpp"
 
@@ -84,12 +85,18 @@ asio::awaitable<bool> LivingMaster::close() {
     co_return false;
   }
   is_closed_ = true;  // also after an error: read-only may have come to it late
+  const auto stall_deadline = steady_clock::now() + options_.statement_timeout;
+  const auto stalled_at = co_await mysql::find_stalled_position(**control, stall_deadline);
   auto connect = options_.connect_options(key_);
   const auto fenced = co_await fence(**control, std::move(connect));
   if (!fenced) {
     co_return tolerate(begun, fenced.error());
   }
   end_ = ended_master(fenced->state, std::chrono::system_clock::now());
+  if (stalled_at) {
+    const auto scan_deadline = steady_clock::now() + 30s;
+    committed_ = co_await mysql::find_committed(**control, *stalled_at, scan_deadline);
+  }
   context_.done(Step::fence, begun, key_,
                 "takes no more writes; " + (fenced->trouble.empty()
                                                 ? std::to_string(fenced->ended_sessions) + " client sessions were ended"

@@ -27,6 +27,8 @@ class LivingMaster {
   [[nodiscard]] boost::asio::awaitable<void> reopen();
   // Since when it takes no writes, and all that it has; nothing while it may take some.
   [[nodiscard]] const std::optional<EndedMaster>& end() const noexcept { return end_; }
+  // Those of them that may have been acknowledged. Only after end().
+  [[nodiscard]] const TransactionSet& committed() const { return committed_ ? *committed_ : end_.value().transactions; }
 
  private:
   using Control = std::unique_ptr<mysql::ServerControl>;
@@ -42,6 +44,7 @@ class LivingMaster {
   bool is_closed_;
   bool answers_pings_;  // when the recovery began
   std::optional<EndedMaster> end_;
+  std::optional<TransactionSet> committed_;  // when some commits are known to have failed
 };
 
 }  // namespace topology::recovery

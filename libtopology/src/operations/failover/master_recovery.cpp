@@ -165,7 +165,7 @@ asio::awaitable<bool> MasterRecovery::fence() {
     const auto running =
         context_.show_running(Step::fence, {}, "waiting for a replica to receive the last transactions");
     co_await replicas_.receive(master_.end()->transactions, deadline);
-    succession_.keep_all(master_.end()->transactions);
+    succession_.keep_all(master_.committed());
   }
   co_return allowed;
 }

@@ -52,8 +52,12 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
                    " and may be unable to apply the binary log of " + new_name + ", which runs " +
                    name_of(new_master.version) + ": upgrade it, or set LowerReplicaVersionAllowed");
   }
+  // A MariaDB cluster may have failed over before its first transaction.
+  const auto is_own = [&](const MariadbGtid& gtid) { return gtid.server_id == new_master.server_id; };
+  const bool was_empty = is_mariadb && old_master.log_bin && new_master.log_bin && old_master.binlog_state.empty() &&
+                         std::ranges::all_of(gtids_of(new_master.binlog_state), is_own);
   for (const auto* state : {&old_master, &new_master}) {
-    if (is_mariadb ? state->binlog_state.empty() : state->executed.empty()) {
+    if (!was_empty && (is_mariadb ? state->binlog_state.empty() : state->executed.empty())) {
       return refused(state->key.to_string() + " has no GTIDs, so that its transactions cannot be compared");
     }
   }

@@ -23,6 +23,9 @@ Done check_roles(Operation& operation, Server& server, Server& donor) {
     co_return refusal("{} is writable and has no source, so it may be a master; run set-read-only on it first",
                       server.key());
   }
+  if (server.state.channels.size() > 1) {
+    co_return refusal("{} has several sources, and a copy of one would lack the data of the others", server.key());
+  }
   auto replicas = operation.replicas_of(server.key());
   co_await operation.read_all(replicas);
   for (const auto* replica : replicas) {
@@ -59,13 +62,19 @@ Done list_losses(Operation& operation, Server& server, Server& donor) {
     co_return done;
   }
   const auto older = operation.request.force ? recovery::OlderReplicas::allowed : operation.options.older_replicas;
-  if (auto obstacle = recovery::find_obstacle(server.state, donor.state, older)) {
+  auto copy = server.state;  // as it will be
+  copy.executed = donor.state.executed;
+  copy.binlog_state = donor.state.binlog_state;
+  if (auto obstacle = recovery::find_obstacle(copy, donor.state, older)) {
     co_return std::move(*obstacle);
   }
   auto extra = recovery::find_extra_transactions(server.state, donor.state);
   const auto unapplied = server.state.received.subtracted(server.state.executed).subtracted(transactions_of(donor));
   if (!unapplied.empty()) {
     extra.ranges.push_back(unapplied.to_string() + " in its relay log");
+  }
+  if (server.state.executed.empty() && server.state.binlog_state.empty()) {
+    extra.ranges.emplace_back("whatever it holds, since it has no GTIDs to compare");
   }
   operation.report.lines = extra.ranges;
   operation.report.extra_transactions = extra.count;
@@ -104,10 +113,8 @@ Done await_restart(Operation& operation, Server& server) {
       co_return read;
     }
     if (Clock::now() >= deadline || !operation.check_canceled()) {
-      co_return refusal(
-          "{} has not restarted after its data was replaced{}; start it with read_only, then run rebuild "
-          "again or, for a former master, rejoin",
-          server.key(), read ? "" : " (" + text_of(read.error()) + ")");
+      co_return refusal("{} has not restarted after its data was replaced{}; start it with read_only", server.key(),
+                        read ? "" : " (" + text_of(read.error()) + ")");
     }
     co_await pause_for(250ms);
   }
@@ -129,7 +136,8 @@ Done check_rebuild(Operation& operation, Server& server, Server& donor) {
   co_return done;
 }
 
-// Nothing may be written or received between the list of losses and the copy.
+// Nothing may be written or received between the list of losses and the copy. Without a source the server is in no
+// cluster, so that no failover promotes a half-made copy.
 Done isolate(Operation& operation, Server& server, Server& donor) {
   Changes stop;
   for (const auto& channel : server.state.channels) {
@@ -141,6 +149,15 @@ Done isolate(Operation& operation, Server& server, Server& donor) {
   }
   if (done) {
     done = co_await list_losses(operation, server, donor);
+  }
+  if (done && !server.state.channels.empty()) {
+    const auto& channel = server.state.channels.front();
+    if (channel.sql_delay.count() > 0) {
+      operation.report.warnings.push_back(
+          format("its delay of {} s is not kept; use delay-replication", channel.sql_delay.count()));
+    }
+    Changes forget{mysql::ForgetSource{channel.name}};
+    done = co_await operation.commit(server, std::move(forget));
   }
   co_return done;
 }
@@ -190,7 +207,6 @@ Done rebuild(Operation& operation, Server& server) {
   }
   const auto begun = Clock::now();
   operation.step(recovery::Step::apply, begun, server.key(), format("copying the data of {}", donor.key()));
-  operation.keep(server);  // what it holds after a failed copy is unknown, so its replication stays stopped
   auto copy = operation.options.rebuilds_by_hook ? run_rebuild_hooks(operation) : clone(operation, server, donor);
   done = co_await std::move(copy);
   if (done) {
@@ -203,7 +219,9 @@ Done rebuild(Operation& operation, Server& server) {
     done = co_await attach_copy(operation, server, donor, std::move(*attachment));
   }
   report.message = format(operation.row->done, server.key(), donor.key()) + losses;
-  co_return done;
+  co_return done ? done
+                 : refusal("{}; {} is left without a source; to try again run rebuild -i {} -d {} --force",
+                           text_of(done.error()), server.key(), server.key(), donor.key());
 }
 
 }  // namespace topology::operations

@@ -16,6 +16,22 @@ namespace {
 
 using mysql::ServerControl;
 
+// A MariaDB server that was made from a backup names what it began with only in gtid_slave_pos.
+Done add_backup_position(Server& server) {
+  if (!server.state.version.is_mariadb()) {
+    co_return Result<void>();
+  }
+  const auto text = co_await server.ask(&ServerControl::read_variable, "gtid_slave_pos");
+  const auto position = text ? MariadbGtidPosition::parse(*text) : text.error();
+  if (!position) {
+    co_return position.error();
+  }
+  for (const auto& gtid : recovery::gtids_of(*position)) {
+    server.state.binlog_state.add(gtid);
+  }
+  co_return Result<void>();
+}
+
 // The first that answers and replicates from the new master; null when there is none.
 boost::asio::awaitable<Server*> find_sibling(Operation& operation, const Server& new_master) {
   constexpr std::size_t most_siblings = 3;
@@ -47,19 +63,14 @@ Changes replica_role(const ServerState& old_master, const ServerState& new_maste
 
 }  // namespace
 
-// The new master last: what it writes meanwhile would look like a loss otherwise. A MariaDB server that was made from a
-// backup names what it began with only in gtid_slave_pos.
+// The new master last: what it writes meanwhile would look like a loss otherwise.
 Done compare_masters(Operation& operation, Server& old_master, Server& new_master) {
   auto done = co_await new_master.read();
-  if (done && new_master.state.version.is_mariadb()) {
-    const auto text = co_await new_master.ask(&ServerControl::read_variable, "gtid_slave_pos");
-    const auto position = text ? MariadbGtidPosition::parse(*text) : text.error();
-    if (!position) {
-      co_return position.error();
-    }
-    for (const auto& gtid : recovery::gtids_of(*position)) {
-      new_master.state.binlog_state.add(gtid);
-    }
+  if (done) {
+    done = co_await add_backup_position(new_master);
+  }
+  if (done && old_master.state.binlog_state.empty()) {
+    done = co_await add_backup_position(old_master);
   }
   if (!done) {
     co_return done;
