@@ -1,0 +1,162 @@
+// Prints what a fleet costs at a poll interval of one second, and how fast the server still acts.
+// Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES]...
+#include <sys/resource.h>
+
+#include <atomic>
+#include <cstdio>
+#include <deque>
+#include <future>
+#include <span>
+
+#include "process_figures.hpp"
+#include "replayed_fleet.hpp"
+#include "running_server.hpp"
+#include "wait_until.hpp"
+
+namespace {
+
+using namespace std::chrono_literals;
+using namespace bench;
+
+constexpr std::size_t cluster_size = 3;
+
+// The masters are in data center 101, by their address.
+e2e::Settings fleet_settings(const sandbox::Account& account) {
+  return {{"MySQLTopologyUser", '"' + account.name + '"'},
+          {"MySQLTopologyPassword", '"' + account.password + '"'},
+          {"RecoverMasterClusterFilters", R"(["*"])"},
+          {"DataCenterPattern", R"json("[.]([0-9]+)$")json"}};
+}
+
+void await_instances(const e2e::RunningServer& server, std::size_t count) {
+  const auto are_known = [&] {
+    return count_of(server.get("all-instances").body, R"("IsLastCheckValid":true)") == count;
+  };
+  if (!support::wait_until(are_known, 300s, 2s)) {
+    throw std::runtime_error("not all instances were discovered:\n" + server.log().substr(0, 2000));
+  }
+}
+
+void let_pass(std::chrono::seconds time) {
+  static_cast<void>(support::wait_until([] { return false; }, time, 100ms));
+}
+
+void print_idle_cost(const std::string& label, const e2e::RunningServer& server) {
+  const auto start = Clock::now();
+  const auto before = cpu_milliseconds(server.pid());
+  let_pass(20s);
+  std::printf("%s: %.1f %% of a core, %.0f MB", label.c_str(),
+              100 * (cpu_milliseconds(server.pid()) - before) / milliseconds_since(start),
+              resident_megabytes(server.pid()));
+}
+
+std::string path_of(const sandbox::Server& server) {
+  return server.host() + "/" + std::to_string(server.port());
+}
+
+void measure_real(std::size_t servers, const std::vector<std::string>& programs) {
+  std::deque<sandbox::Topology> clusters;
+  while (clusters.size() < servers / cluster_size) {
+    clusters.emplace_back(sandbox::star(cluster_size));
+  }
+  const auto connections = [&] {
+    return std::stol(clusters.front().master().query("SHOW STATUS LIKE 'Connections'").text("Value"));
+  };
+  for (const auto& program : programs) {
+    e2e::RunningServer server(fleet_settings(sandbox::recovery_account()));
+    server.use_program(program);
+    server.start();
+    for (auto& cluster : clusters) {
+      static_cast<void>(server.get("discover/" + path_of(cluster.master())));
+    }
+    await_instances(server, clusters.size() * cluster_size);
+    let_pass(5s);
+    const auto before = connections();
+    print_idle_cost(std::to_string(servers) + " real servers" + (program == programs.front() ? "" : ", baseline"),
+                    server);
+    std::printf(", %ld new connections to a master in 20 s\n", connections() - before);
+  }
+}
+
+// Until a replica is writable.
+double failover_milliseconds(const e2e::RunningServer& server, sandbox::Topology& cluster) {
+  std::atomic<bool> is_reading = true;
+  std::atomic<int> answers = 0;
+  std::vector<std::future<void>> readers;
+  while (readers.size() < 8) {
+    readers.push_back(std::async(std::launch::async, [&] {
+      while (is_reading) {
+        answers += server.get("all-instances").status == 200 ? 1 : 0;
+      }
+    }));
+  }
+  const auto is_writable = [&](std::size_t number) {
+    return cluster[number].query("SELECT @@read_only + 0").scalar() == "0";
+  };
+  bool is_replaced = support::wait_until([&] { return answers >= 16; }, 60s);
+  const auto start = Clock::now();
+  cluster.master().kill();
+  is_replaced = is_replaced && support::wait_until([&] { return is_writable(1) || is_writable(2); }, 60s, 2ms);
+  const auto time = milliseconds_since(start);
+  is_reading = false;
+  return is_replaced ? time : -1;
+}
+
+void measure_replayed(std::size_t instances) {
+  const sandbox::Account account{"replay", ""};
+  const auto clusters = instances / cluster_size;
+  const ReplayedFleet fleet(clusters, account.name);
+  sandbox::Topology real(sandbox::star(cluster_size));
+  real.master().execute("CREATE USER replay; GRANT ALL ON *.* TO replay");
+  e2e::RunningServer server(fleet_settings(account));
+  server.start();
+  for (std::size_t cluster = 0; cluster < clusters; ++cluster) {
+    static_cast<void>(server.get("async-discover/" + fleet.master_path(cluster)));
+  }
+  static_cast<void>(server.get("discover/" + path_of(real.master())));
+  await_instances(server, (clusters + 1) * cluster_size);
+  let_pass(std::chrono::seconds(10 + clusters / 50));
+  print_idle_cost(std::to_string(clusters * cluster_size) + " instances, replayed traffic", server);
+  const auto start = Clock::now();
+  const auto answer = server.get("what-if?kill-dc=101").body;
+  std::printf("\n  what-if for %zu clusters, of which %zu keep a master: %.0f ms\n", clusters,
+              count_of(answer, R"("Survives":true)"), milliseconds_since(start));
+  std::printf("  failover of a real cluster while 8 clients read all-instances: %.0f ms\n",
+              failover_milliseconds(server, real));
+}
+
+}  // namespace
+
+int main(int argc, char* argv[]) {
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);
+  rlimit files{};
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &files);
+  try {
+    const auto given = std::span(argv, static_cast<std::size_t>(argc)).subspan(1);
+    std::deque<std::string> arguments(given.begin(), given.end());
+    std::vector<std::string> programs{e2e::program("orchestrator")};
+    if (arguments.size() >= 2 && arguments.front() == "--baseline") {
+      programs.push_back(arguments[1]);
+      arguments.erase(arguments.begin(), arguments.begin() + 2);
+    }
+    if (arguments.empty()) {
+      arguments = {"real:12", "real:120", "replayed:1000", "replayed:3000", "replayed:10000"};
+    }
+    for (const auto& argument : arguments) {
+      const auto count = std::stoul(argument.substr(argument.find(':') + 1));
+      if (argument.starts_with("real:")) {
+        measure_real(count, programs);
+      } else if (4 * count > files.rlim_cur) {
+        std::printf("%zu instances: not measured; the replay needs ulimit -n %zu\n", count, 4 * count);
+      } else {
+        measure_replayed(count);
+      }
+    }
+  } catch (const std::exception& error) {
+    std::fprintf(stderr, "fleet_bench: %s\n", error.what());
+    return 1;
+  }
+  return 0;
+}
