@@ -12,6 +12,7 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   readiness_test.cpp
   recovery_history_test.cpp
   recovery_pace_test.cpp
+  repair_rules_test.cpp
   replaced_masters_test.cpp
   two_writers_test.cpp
   DEPENDS orchestrator_recovery)

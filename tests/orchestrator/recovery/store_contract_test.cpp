@@ -37,6 +37,9 @@ class StoreUser {
   std::map<std::string, std::string> journals() {
     return wait_for(store->ask(std::mem_fn(&StoreView::journals))).value();
   }
+  std::map<std::string, std::string> cluster_records() {
+    return wait_for(store->ask(std::mem_fn(&StoreView::cluster_records))).value();
+  }
 
   boost::asio::io_context loop{1};
   OperationStore* store = nullptr;
@@ -84,6 +87,10 @@ void check_contract(StoreUser& user) {
   CHECK(user.store->annotations()->downtimes.size() == 1);
   for (const auto& save : {SaveJournal{"x", "1"}, SaveJournal{"y", "2"}, SaveJournal{"x", ""}}) user.apply(save);
   CHECK(user.journals() == std::map<std::string, std::string>{{"y", "2"}});
+  for (const auto& save : {SaveClusterRecord{"y", "3"}, SaveClusterRecord{"z", "4"}, SaveClusterRecord{"z", ""}})
+    user.apply(save);
+  CHECK(user.cluster_records() == std::map<std::string, std::string>{{"y", "3"}});
+  CHECK(user.journals().at("y") == "2");
 }
 
 TEST_CASE("The memory store keeps the contract") {

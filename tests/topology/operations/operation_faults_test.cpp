@@ -232,6 +232,27 @@ TEST_CASE("The old master stays read-only until a candidate that may be writable
   CHECK(cluster.writable() == std::vector{db(1)});
 }
 
+TEST_CASE("The old master stays read-only while a replica of the lost candidate lives and cannot be read") {
+  Modeled cluster({.semi_sync = true});
+  cluster.ports.record = [](const Report&) { return answer(Result<void>()); };
+  bool is_unreadable = false;
+  cluster.model->before_change = [&](const InstanceKey& key, const mysql::Change& change) {
+    if (auto& candidate = cluster.model->servers.at(db(1)); key == db(1) && opens(change)) {
+      cluster.model->apply(candidate, change);
+      candidate.is_dead = is_unreadable = true;
+      cluster.model->servers.at(db(2)).sessions.clear();
+      cluster.model->servers.at(db(2)).state.uptime = 1h;  // it has not restarted
+    }
+    return key == db(2) && is_unreadable ? Fault::refused : Fault::none;  // to end its earlier session
+  };
+  CHECK(cluster.run(takeover).end == End::unfinished);
+  CHECK(cluster.writable() == std::vector{db(1)});
+  is_unreadable = false;
+  cluster.model->servers.at(db(0)).state.uptime = 1h;
+  CHECK(cluster.resume().end != End::unfinished);
+  CHECK_FALSE(cluster.model->servers.at(db(0)).state.read_only);
+}
+
 TEST_CASE("A takeover whose undo has begun is never finished") {
   Modeled cluster({});
   const auto before = cluster.settings();

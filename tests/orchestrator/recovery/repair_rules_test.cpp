@@ -1,0 +1,172 @@
+// What is remembered of a cluster, what is repaired, and when commits count as stalled.
+#include "policy/repair_rules.hpp"
+
+#include "catch.hpp"
+#include "fleet.hpp"
+#include "policy/commit_watch.hpp"
+#include "policy/fleet_evidence.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+using namespace std::chrono_literals;
+using topology_test::key;
+using Texts = std::vector<std::string>;
+
+void acknowledging(Instance& instance) {
+  instance.uptime = 1000s;
+  instance.semi_sync = {.available = true,
+                        .replica_enabled = true,
+                        .master_timeout = 10s,
+                        .master_wait_for_replica_count = 1,
+                        .wait_point = "AFTER_SYNC",
+                        .replica_status = true};
+}
+
+// db1 waits for two of its three replicas.
+struct Protected {
+  Protected() {
+    fleet.add("db1", "", acknowledging);
+    for (const auto* name : {"db2", "db3", "db4"}) {
+      fleet.add(name, "db1", acknowledging);
+    }
+    wait_for(2);
+    record.master = key("db1");
+    repairs();
+  }
+
+  void wait_for(std::uint32_t count) {
+    auto& role = fleet["db1"].semi_sync;
+    role.master_enabled = count > 0;
+    role.master_wait_for_replica_count = std::max(count, 1U);
+    role.master_clients = 3;
+  }
+
+  // "db1 semi-sync-lowered 1": the server, the kind, and how many changes are made automatically.
+  Texts repairs() {
+    const FleetView view{std::make_shared<const Topology>(fleet.build()),
+                         std::make_shared<const Annotations>(annotations), topology_test::now};
+    record = updated(record, *view.topology, topology_test::node(*view.topology, "db1"), nullptr);
+    Texts texts;
+    changes.clear();
+    for (const auto& repair : repairs_of(topology_test::cluster(*view.topology, "db1"), record, view, policy)) {
+      const auto& name = repair.point.instance.hostname;
+      changes = repair.is_automatic && repair.changes ? repair.changes(observed_state(fleet[name])) : mysql::Changes();
+      texts.push_back(name + " " + std::string(to_string(repair.point.kind)) + " " + std::to_string(changes.size()));
+    }
+    return texts;
+  }
+
+  topology_test::Fleet fleet;
+  Annotations annotations;
+  SupervisorPolicy policy;
+  ClusterRecord record;
+  mysql::Changes changes;  // of the last repair
+};
+
+TEST_CASE_METHOD(Protected, "What an operator lowers on a running server stays so") {
+  wait_for(1);
+  fleet["db1"].semi_sync.master_timeout = 1s;
+  fleet["db2"].semi_sync.replica_enabled = false;
+  CHECK(repairs().empty());
+  wait_for(0);
+  CHECK(repairs().empty());
+  CHECK_FALSE(record.is_worth_storing());
+}
+
+TEST_CASE_METHOD(Protected, "What a restart lowers comes back as far as replicas are ready") {
+  wait_for(0);
+  fleet["db1"].uptime = 1s;
+  fleet["db1"].self_coordinates = {"log.000009", 4};
+  CHECK(repairs() == Texts{"db1 semi-sync-lowered 0"});  // every receiver is still at an earlier log
+
+  fleet["db2"].channels[0].read_coordinates = fleet["db1"].self_coordinates;
+  REQUIRE(repairs() == Texts{"db1 semi-sync-lowered 1"});
+  CHECK(std::get<mysql::SemiSyncSource>(changes[0]).wait_for_replica_count == 1);
+  wait_for(1);
+  fleet["db3"].channels[0].read_coordinates = fleet["db1"].self_coordinates;
+  annotations.downtimes[key("db3")] = {.ends_at =
+                                           std::chrono::time_point_cast<Time::duration>(topology_test::now + 1h)};
+  CHECK(repairs() == Texts{"db1 semi-sync-lowered 0"});
+  annotations = {};
+  REQUIRE(repairs() == Texts{"db1 semi-sync-lowered 1"});
+  CHECK(std::get<mysql::SemiSyncSource>(changes[0]).wait_for_replica_count == 2);
+  policy.restores_settings = false;
+  CHECK(repairs() == Texts{"db1 semi-sync-lowered 0"});
+  wait_for(2);
+  CHECK(repairs().empty());
+  CHECK(decode_cluster_record(encode(record)).value() == record);
+}
+
+TEST_CASE_METHOD(Protected, "A restarted replica acknowledges again unless its replication is stopped") {
+  fleet["db2"].uptime = 1s;
+  fleet["db2"].semi_sync.replica_enabled = fleet["db2"].semi_sync.replica_status = false;
+  CHECK(repairs() == Texts{"db2 semi-sync-lowered 3"});
+  fleet["db2"].channels[0].sql_thread = ThreadState::stopped;
+  CHECK(repairs().empty());
+}
+
+TEST_CASE_METHOD(Protected,
+                 "Only a receiver that has used all its retries is started, and only where that is allowed") {
+  auto& channel = fleet["db2"].channels[0];
+  channel.io_thread = ThreadState::stopped;
+  CHECK(repairs().empty());
+  channel.last_io_errno = 2003;
+  channel.last_io_error = "This was attempt 10/10, with a delay of 60 seconds";
+  CHECK(repairs() == Texts{"db2 receiver-gave-up 0"});
+  policy.repairs_drift = [](const Cluster&) { return true; };
+  CHECK(repairs() == Texts{"db2 receiver-gave-up 1"});
+  channel.last_io_error = "This was attempt 3/10, with a delay of 60 seconds";
+  CHECK(repairs() == Texts{"db2 receiver-gave-up 0"});
+}
+
+TEST_CASE_METHOD(Protected, "No semi-sync replica is disabled before the chosen ones acknowledge") {
+  auto probe = *policy.probe;
+  probe.queries.semi_sync_priority = "SELECT priority";
+  policy.probe = std::make_shared<const mysql::ProbeSettings>(probe);
+  policy.analysis.enforce_exact_semi_sync_replicas = true;
+  wait_for(1);
+  fleet["db3"].semi_sync.priority = 1;
+  fleet["db4"].semi_sync.priority = 5;
+  fleet["db4"].semi_sync.replica_enabled = fleet["db4"].semi_sync.replica_status = false;
+  CHECK(repairs() == Texts{"db4 semi-sync-replicas 3"});
+  fleet["db4"].semi_sync.replica_enabled = fleet["db4"].semi_sync.replica_status = true;
+  CHECK(repairs() == Texts{"db2 semi-sync-replicas 3", "db3 semi-sync-replicas 3"});
+}
+
+TEST_CASE("Commits are stalled only while the same session waits and nothing is committed") {
+  CommitWatch watch;
+  MasterLastSeen ping{.at = topology_test::now, .gtid = "0-1-1"};
+  const auto is_stalled_after = [&](const std::function<std::vector<mysql::WaitingCommit>(std::uint64_t)>& sample) {
+    for (std::uint64_t second = 0; second < 6; ++second) {
+      ping.at += 1s;
+      const auto sessions = sample(second);
+      if (watch.take_ping(ping)) {
+        watch.take_sessions(sessions, ping.at);
+      }
+    }
+    return watch.stall(ping.at).has_value();
+  };
+  using Sessions = std::vector<mysql::WaitingCommit>;
+  CHECK_FALSE(is_stalled_after([](auto) { return Sessions(); }));
+  CHECK_FALSE(is_stalled_after([](auto second) { return Sessions{{second}}; }));
+  CHECK_FALSE(is_stalled_after([&](auto) {
+    ping.gtid += "1";
+    return Sessions{{7}};
+  }));
+  REQUIRE(is_stalled_after([](auto) { return Sessions{{7, true}}; }));
+  CHECK_THAT(watch.stall(ping.at)->cause, Catch::Contains("its disk is full"));
+  CHECK_FALSE(watch.stall(ping.at + 10s));
+
+  ping.semi_sync.master_status = true;
+  ping.waiting_sessions = 1;
+  CHECK_FALSE(is_stalled_after([&](auto) {
+    ++ping.acknowledged;
+    return Sessions();
+  }));
+  REQUIRE(is_stalled_after([](auto) { return Sessions(); }));
+  CHECK(watch.stall(ping.at)->waits_for_replicas);
+}
+
+}  // namespace
+}  // namespace topology::supervisor
