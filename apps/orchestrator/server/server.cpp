@@ -10,12 +10,12 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <csignal>
 #include <filesystem>
 #include <memory>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "group/damaged_log.hpp"
@@ -90,7 +90,7 @@ class Server {
                   [this] { return service_status(health_->group_status(), http_->description(), health_->trouble()); }),
         reloader_(configuration_, std::move(files), notifier_, [this] { reconfigure(); }) {}
 
-  int run();
+  int run(std::chrono::seconds start_delay);
   // After run(): the node's log cannot be used, and other nodes have what was in it.
   [[nodiscard]] bool may_join_anew() const { return may_join_anew_; }
   // After run(): another server has the state now, or has it no more.
@@ -108,7 +108,7 @@ class Server {
   void on_group_failed(const group::Error& error);
   void begin_anew(const std::string& reason);
   void tell_backend_trouble(const std::string& trouble);
-  asio::awaitable<void> live();
+  asio::awaitable<void> live(std::chrono::seconds start_delay);
   asio::awaitable<bool> start();
   asio::awaitable<bool> start_group();
   asio::awaitable<bool> serve();
@@ -425,8 +425,10 @@ asio::awaitable<void> Server::stop() {
   }
 }
 
-asio::awaitable<void> Server::live() {
+asio::awaitable<void> Server::live(std::chrono::seconds start_delay) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  asio::steady_timer delay(context_, start_delay);
+  [[maybe_unused]] const auto [delay_code] = co_await delay.async_wait(token);
   notifier_.start();
   const bool started = co_await start();
   bool ended = !started;
@@ -451,8 +453,8 @@ asio::awaitable<void> Server::live() {
   context_.stop();
 }
 
-int Server::run() {
-  asio::co_spawn(context_, live(), [this](const std::exception_ptr& failure) {
+int Server::run(std::chrono::seconds start_delay) {
+  asio::co_spawn(context_, live(start_delay), [this](const std::exception_ptr& failure) {
     if (failure) {
       context_.stop();
       std::rethrow_exception(failure);
@@ -473,25 +475,22 @@ int serve(const ServeCommand& command, Configuration configuration, const Config
                  .node = machine_name()});
   int status = 1;
   auto attempt = StateAccess::Attempt::first;
+  std::chrono::seconds start_delay{0};
   for (bool again = true, anew = false; again;) {
     bool begins_anew = false;
-    bool has_stepped_down = false;
     std::string superseded_at;
     {
       Server server(command, configuration, files, attempt, service_manager);
-      status = server.run();
+      status = server.run(start_delay);
       again = server.may_join_anew() && !anew;
       begins_anew = server.begins_anew();
-      has_stepped_down = server.has_stepped_down();
+      start_delay = server.has_stepped_down() ? takeover_pause : std::chrono::seconds(0);
       superseded_at = server.superseded_at();
       configuration = server.configuration();
     }
     if (!superseded_at.empty() && !set_superseded_data_aside(configuration, superseded_at)) {
       status = 1;
       break;
-    }
-    if (has_stepped_down) {
-      std::this_thread::sleep_for(takeover_pause);
     }
     if (begins_anew) {
       attempt = StateAccess::Attempt::again;
