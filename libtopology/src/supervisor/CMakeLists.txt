@@ -22,6 +22,7 @@ target_sources(topology_supervisor PRIVATE
   refusal_check.cpp
   rejoin_options.cpp
   repairs.cpp
+  request_checks.cpp
   requests.cpp
   resumption.cpp
   server_settings.cpp

@@ -5,15 +5,16 @@
 
 #include "core/pause.hpp"
 #include "core/stored_json.hpp"
+#include "engine/operation.hpp"
 #include "engine/run_all.hpp"
 #include "policy/contenders.hpp"
-#include "supervisor/rejoin_options.hpp"
 #include "supervisor/takeover_record.hpp"
 
 namespace topology::supervisor {
 
 namespace asio = boost::asio;
 using namespace std::chrono_literals;
+using operations::refusal;
 using std::chrono::steady_clock;
 
 // The text of SaveJournal; a stored format.
@@ -55,10 +56,6 @@ struct PlannedOperations::Job {
 
 namespace {
 
-Error refused(std::string reason) {
-  return make_error(Errc::unsupported, std::move(reason));
-}
-
 OperationResult refusal_of(const Error& error) {
   OperationResult result;
   result.report.error = error;
@@ -71,11 +68,6 @@ OperationResult with_remedy(OperationResult result, const operations::Request& r
     result.report.message += "; if it was rebuilt, use --force";
   }
   return result;
-}
-
-// The rows that change where a replica replicates from.
-bool moves_replicas(const operations::OperationRow& row) {
-  return row.answer == operations::Answer::moved || row.scope == operations::Scope::replicas;
 }
 
 asio::awaitable<void> probe_again(Discovery& discovery, InstanceKey key) {
@@ -95,49 +87,13 @@ HookValues operation_hook_values(const operations::Request& request, const Topol
           .successor = HookSuccessor{request.instance}};
 }
 
-// The successor of a takeover is bound to the master's place like that of a failover.
-void veto_other_places(recovery::Contender& contender, const InstanceAttributes& master,
-                       const recovery::ChoicePolicy& policy) {
-  const auto& own = contender.instance->attributes;
-  if (policy.prevent_cross_region && !master.region.empty() && own.region != master.region) {
-    contender.veto = format("it is not in region {}, and PreventCrossRegionMasterFailover is on", master.region);
-  } else if (policy.prevent_cross_data_center && !master.data_center.empty() && own.data_center != master.data_center) {
-    contender.veto =
-        format("it is not in data center {}, and PreventCrossDataCenterMasterFailover is on", master.data_center);
-  }
-}
-
-// A former master is copied from its successor, and a replica from its source.
-Result<void> choose_donor(operations::Request& request, const Topology& topology, const DeposedMaster* deposed) {
-  const auto index = topology.find(request.instance);
-  if (deposed != nullptr && deposed->is_replaced && !deposed->is_settled) {
-    auto rejoin = rejoin_request(topology, *deposed);
-    request.destination = request.destination.value_or(rejoin.new_master);
-    request.tls = std::move(rejoin.tls);
-  } else if (!index || !topology.node(*index).master || topology.node(*index).is_co_master) {
-    if (!request.force || !request.destination) {
-      return refused(format("{} is neither a replica nor a former master; name the donor with -d and add --force",
-                            request.instance));
-    }
-  } else if (!request.destination) {
-    request.destination = topology.node(*topology.node(*index).master).key();
-  }
-  request.siblings.clear();
-  if (const auto donor = topology.find(*request.destination)) {
-    for (const auto replica : topology.node(*donor).replicas) {
-      request.siblings.push_back(topology.node(replica).key());
-    }
-  }
-  return {};
-}
-
 asio::awaitable<Result<bool>> run_operation_hooks(HookPort port, HookMoment moment, HookValues values) {
   if (!port.has_commands(moment)) {
     co_return false;
   }
   HookPort::Show unseen = [](const std::vector<RecoveryStep>&) {};
   const auto outcome = co_await port.run(moment, std::move(values), std::move(unseen));
-  co_return outcome.failure.empty() ? Result<bool>(true) : Result<bool>(refused(outcome.failure));
+  co_return outcome.failure.empty() ? Result<bool>(true) : Result<bool>(refusal("{}", outcome.failure));
 }
 
 }  // namespace
@@ -149,63 +105,6 @@ operations::Options PlannedOperations::options() const {
   options.rebuilds_by_hook = tools_.parts.hooks.has_commands(HookMoment::rebuild);
   options.describe = [this](recovery::Contender& contender) { renew(contender, tools_); };
   return options;
-}
-
-asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& request, operations::Options& options) {
-  const auto* const row = operations::find_operation(request.operation);
-  if (row == nullptr) {
-    co_return refused(format("there is no operation '{}'", request.operation));
-  }
-  const auto view = tools_.parts.view();
-  if (const auto* maintenance = maintenance_of(*view.annotations, request.instance, view.now);
-      maintenance != nullptr && moves_replicas(*row) && !request.force) {
-    co_return refused(format("{} is in maintenance by {}: {}; use end-maintenance or --force", request.instance,
-                             maintenance->owner, maintenance->reason));
-  }
-  if (const auto master = tools_.parts.discovery.observation(request.instance);
-      row->kind == operations::Kind::takeover && master && master->instance) {
-    options.describe = [this, instance = master->instance](recovery::Contender& contender) {
-      renew(contender, tools_);
-      veto_other_places(contender, instance->attributes, tools_.policy.choice);
-    };
-  }
-  const bool opens = row->name == "set-writeable" && !request.force;
-  if (row->kind != operations::Kind::rejoin && row->kind != operations::Kind::rebuild && !opens) {
-    co_return Result<void>();
-  }
-  const auto masters = co_await tools_.parts.store.ask(read_deposed_masters);
-  if (!masters) {
-    co_return masters.error();
-  }
-  const auto found = std::ranges::find(*masters, request.instance, &DeposedMaster::key);
-  if (row->kind == operations::Kind::rebuild) {
-    co_return choose_donor(request, *view.topology, found == masters->end() ? nullptr : &*found);
-  }
-  if (opens) {
-    const bool is_fenced = found != masters->end() && !found->is_settled;
-    const auto successor = is_fenced ? tools_.parts.discovery.observation(found->successor) : nullptr;
-    if (!is_fenced || (successor && successor->instance && successor->instance->read_only)) {
-      co_return Result<void>();
-    }
-    co_return refused(
-        format("{} is fenced because {} is the master; use rejoin, or --force to have two writable masters",
-               request.instance, found->successor));
-  }
-  if (found == masters->end() || !found->is_replaced) {
-    co_return refused(
-        format("no recovery that is on record has replaced {}, or it is a master again", request.instance));
-  }
-  if (request.accept_data_loss) {
-    co_return refused("a server cannot rejoin with transactions that its master lacks; nothing was done");
-  }
-  auto rejoin = rejoin_request(*view.topology, *found);
-  request.destination = rejoin.new_master;
-  request.siblings = std::move(rejoin.siblings);
-  request.tls = std::move(rejoin.tls);
-  if (!request.force) {
-    options.connect_options = expecting(options, found->identities()).connect_options;
-  }
-  co_return Result<void>();
 }
 
 asio::awaitable<OperationResult> PlannedOperations::dry_run(operations::Request request) {
@@ -222,7 +121,7 @@ asio::awaitable<OperationResult> PlannedOperations::dry_run(operations::Request 
 
 asio::awaitable<OperationResult> PlannedOperations::run(operations::Request request) {
   if (operations::find_operation(request.operation) == nullptr) {
-    co_return refusal_of(refused(format("there is no operation '{}'", request.operation)));
+    co_return refusal_of(refusal("there is no operation '{}'", request.operation));
   }
   const auto job = jobs_.emplace_back(std::make_shared<Job>(executor_, tools_.parts.store, std::move(request)));
   spawn(job);
@@ -247,11 +146,11 @@ asio::awaitable<Result<void>> PlannedOperations::lock(Job& job) {
     }
     job.locks = locks_of(job.request, *tools_.parts.discovery.topology());
     if (is_stopped_ || !is_loaded_) {
-      co_return refused(is_stopped_ ? "this node no longer leads" : "the state cannot be read");
+      co_return refusal("{}", is_stopped_ ? "this node no longer leads" : "the state cannot be read");
     }
     if (std::ranges::any_of(job.locks.clusters, [this](const ClusterId& id) { return active_->is_busy(id); })) {
-      co_return refused(
-          format("a recovery is running in the cluster of {}; try again when it has ended", job.request.instance));
+      co_return refusal("a recovery is running in the cluster of {}; try again when it has ended",
+                        job.request.instance);
     }
     const auto other = std::ranges::find_if(jobs_, [&](const JobPtr& each) {
       const bool is_open_takeover = each->stage == Job::Stage::interrupted && each->is_takeover() &&
@@ -262,8 +161,8 @@ asio::awaitable<Result<void>> PlannedOperations::lock(Job& job) {
       break;
     }
     if (steady_clock::now() >= deadline) {
-      co_return refused(format("{} of {} has not ended{}", (*other)->request.operation, (*other)->request.instance,
-                               (*other)->stage == Job::Stage::running ? "; try again later" : "; --force abandons it"));
+      co_return refusal("{} of {} has not ended{}", (*other)->request.operation, (*other)->request.instance,
+                        (*other)->stage == Job::Stage::running ? "; try again later" : "; --force abandons it");
     }
     co_await pause_for(5ms);
   }
@@ -290,7 +189,7 @@ asio::awaitable<bool> PlannedOperations::may_act(Job& job) {
 
 asio::awaitable<Result<void>> PlannedOperations::save(Job& job, std::string journal) {
   if (job.lease.is_lost()) {
-    co_return refused("this node no longer leads, or a failover has begun");
+    co_return refusal("this node no longer leads, or a failover has begun");
   }
   auto next = job.stored;
   next.journal = std::move(journal);
