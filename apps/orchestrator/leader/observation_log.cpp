@@ -50,6 +50,11 @@ void add_changes(std::vector<LogLine>& lines, const std::string& name, const Ins
   }
 }
 
+// The statement that failed may hold a password: "Error '…' on query. Default database: ''. Query: 'CREATE USER …'".
+std::string without_statement(const std::string& error) {
+  return error.substr(0, error.find(" Query: '"));
+}
+
 // Each error of a replication thread is logged once, when it is first seen.
 void add_replication_errors(std::vector<LogLine>& lines, const Observation& now, const Observation* before) {
   const std::vector<topology::ReplicationChannel> none;
@@ -60,7 +65,7 @@ void add_replication_errors(std::vector<LogLine>& lines, const Observation& now,
       if (channel.*number != 0 && (old == earlier.end() || (*old).*number != channel.*number)) {
         lines.push_back(
             warning(fmt::format("{}: {} thread of replication from {} has error {}: {}", now.key.to_string(), thread,
-                                channel.source.to_string(), channel.*number, log_text(text))));
+                                channel.source.to_string(), channel.*number, log_text(without_statement(text)))));
       }
     };
     add("IO", &topology::ReplicationChannel::last_io_errno, channel.last_io_error);

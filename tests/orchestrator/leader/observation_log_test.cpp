@@ -72,6 +72,18 @@ TEST_CASE("a changed master and a changed read_only are said") {
   CHECK(texts(lines_about(reachable(fenced), &before)) == Texts{"db1:3306 is now read-only"});
 }
 
+TEST_CASE("an error of a replication thread is logged once, without its statement") {
+  Instance replica;
+  replica.channels.emplace_back().source = {"db0", 3306};
+  const auto before = reachable(replica);
+  replica.channels[0].last_sql_errno = 1396;
+  replica.channels[0].last_sql_error = "Error 'failed' on query. Query: 'CREATE USER a IDENTIFIED BY 'secret''";
+  const auto now = reachable(replica);
+  CHECK(texts(lines_about(now, &before)) ==
+        Texts{"db1:3306: SQL thread of replication from db0:3306 has error 1396: Error 'failed' on query."});
+  CHECK(lines_about(now, &now).empty());
+}
+
 TEST_CASE("a warning of the probe is said when it is new") {
   auto now = reachable({});
   now.warnings.push_back({"semi-sync status", "access denied"});
