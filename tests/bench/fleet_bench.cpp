@@ -107,7 +107,8 @@ void measure_replayed(std::size_t instances) {
   const auto clusters = instances / cluster_size;
   const ReplayedFleet fleet(clusters, account.name);
   sandbox::Topology real(sandbox::star(cluster_size));
-  real.master().execute("CREATE USER replay; GRANT ALL ON *.* TO replay");
+  real.master().execute("CREATE USER " + account.name);
+  real.master().execute("GRANT ALL ON *.* TO " + account.name);
   e2e::RunningServer server(fleet_settings(account));
   server.start();
   for (std::size_t cluster = 0; cluster < clusters; ++cluster) {

@@ -58,7 +58,9 @@ ReplayedFleet::ReplayedFleet(std::size_t clusters, const std::string& account)
       master_port_(real_.master().port()),
       directory_(real_.master().directory().parent_path().filename()) {
   for (auto& server : real_.servers()) {
-    server.execute("SET sql_log_bin = 0; CREATE USER " + account + "; GRANT ALL ON *.* TO " + account);
+    server.execute("SET sql_log_bin = 0");
+    server.execute("CREATE USER " + account);
+    server.execute("GRANT ALL ON *.* TO " + account);
     auto& recording = recordings_.emplace_back(Recording{Socket(loop_)});
     recording.upstream.connect({asio::ip::make_address(server.host()), server.port()});
     recording.greeting = read_packet(recording.upstream);

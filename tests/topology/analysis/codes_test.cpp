@@ -287,12 +287,34 @@ TEST_CASE("Of a replication group only lost members with replicas are reported")
         "DeadMaster"}});
 }
 
+TEST_CASE("A master that cannot commit is replaced only where the policy says so, and while a replica receives") {
+  using topology::RecoveryKind;
+  SickFleet fleet;
+  master_of_two(fleet);
+  fleet.evidence.commit_stalls[key("db1")] = {now - std::chrono::seconds(15), false, "its disk is full"};
+  CHECK(fleet.code("db1") == "MasterCannotCommit");
+  CHECK_THAT(fleet.finding("db1").evidence.front(), Catch::EndsWith("its disk is full"));
+  CHECK(fleet.finding("db1").recovery == RecoveryKind::detection_only);
+  fleet.policy.recovers_stuck_master = [](const topology::Cluster&) { return true; };
+  CHECK(fleet.finding("db1").recovery == RecoveryKind::master);
+  fleet.policy.stuck_master_timeout = std::chrono::seconds(16);
+  CHECK(fleet.finding("db1").recovery == RecoveryKind::detection_only);
+  fleet.policy.stuck_master_timeout = std::chrono::seconds(3);
+  fleet.stop_replica("db2").stop_replica("db3");
+  CHECK(fleet.finding("db1").recovery == RecoveryKind::detection_only);
+
+  blocked_semi_sync_master(fleet);
+  fleet.policy.stuck_master_timeout = std::chrono::seconds(16);
+  fleet.evidence.commit_stalls[key("db1")].waits_for_replicas = true;
+  CHECK(fleet.code("db1") == "LockedSemiSyncMaster");
+}
+
 TEST_CASE("Every analysis code has a name of its own that leads back to it") {
   for (const auto& code : topology::analysis_codes()) {
     CHECK(topology::parse_analysis_code(code.name) == code.code);
     CHECK(&topology::info(code.code) == &code);
   }
-  CHECK(topology::analysis_codes().size() == 31);
+  CHECK(topology::analysis_codes().size() == 32);
   CHECK(topology::analysis_codes().back().code == AnalysisCode::no_problem);
   CHECK(topology::parse_analysis_code("Nonsense") == std::nullopt);
 }

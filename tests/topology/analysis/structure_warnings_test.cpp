@@ -164,5 +164,5 @@ TEST_CASE("Every structure warning has a name and a description") {
     CHECK(&topology::info(warning.warning) == &warning);
     CHECK_FALSE(warning.description.empty());
   }
-  CHECK(topology::structure_warnings().size() == 11);  // ten of them are of the legacy interface
+  CHECK(topology::structure_warnings().size() == 12);  // ten of them are of the legacy interface
 }
