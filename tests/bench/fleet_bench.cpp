@@ -1,4 +1,4 @@
-// Prints what a fleet costs at a poll interval of one second, and how fast the server still acts.
+// Prints what a fleet costs when it is idle, and how fast the server still acts.
 // Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES]...
 #include <sys/resource.h>
 
@@ -109,7 +109,12 @@ void measure_replayed(std::size_t instances) {
   sandbox::Topology real(sandbox::star(cluster_size));
   real.master().execute("CREATE USER " + account.name);
   real.master().execute("GRANT ALL ON *.* TO " + account.name);
-  e2e::RunningServer server(fleet_settings(account));
+  // One event loop cannot poll more than about 2,500 instances each second.
+  const auto slowdown = instances > 2000 ? instances / 1000 : 1;
+  auto settings = fleet_settings(account);
+  settings["InstancePollSeconds"] = std::to_string(slowdown);
+  settings["MasterPingIntervalMilliseconds"] = std::to_string(250 * slowdown);
+  e2e::RunningServer server(settings);
   server.start();
   for (std::size_t cluster = 0; cluster < clusters; ++cluster) {
     static_cast<void>(server.get("async-discover/" + fleet.master_path(cluster)));
@@ -117,7 +122,9 @@ void measure_replayed(std::size_t instances) {
   static_cast<void>(server.get("discover/" + path_of(real.master())));
   await_instances(server, (clusters + 1) * cluster_size);
   let_pass(std::chrono::seconds(10 + clusters / 50));
-  print_idle_cost(std::to_string(clusters * cluster_size) + " instances, replayed traffic", server);
+  print_idle_cost(std::to_string(clusters * cluster_size) + " instances, replayed traffic, polled every " +
+                      std::to_string(slowdown) + " s",
+                  server);
   const auto start = Clock::now();
   const auto answer = server.get("what-if?kill-dc=101").body;
   std::printf("\n  what-if for %zu clusters, of which %zu keep a master: %.0f ms\n", clusters,
@@ -143,7 +150,7 @@ int main(int argc, char* argv[]) {
       arguments.erase(arguments.begin(), arguments.begin() + 2);
     }
     if (arguments.empty()) {
-      arguments = {"real:12", "real:120", "replayed:1000", "replayed:3000", "replayed:10000"};
+      arguments = {"real:12", "real:120", "replayed:1000", "replayed:2000", "replayed:3000", "replayed:10000"};
     }
     for (const auto& argument : arguments) {
       const auto count = std::stoul(argument.substr(argument.find(':') + 1));

@@ -69,6 +69,7 @@ void measure(sandbox::Flavour flavour) {
 }  // namespace
 
 int main() {
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);
   try {
     measure(sandbox::Flavour::mariadb);
     measure(sandbox::Flavour::mysql);
