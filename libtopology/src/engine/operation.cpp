@@ -38,6 +38,12 @@ Operation::Operation(const boost::asio::any_io_executor& executor, Request asked
       ports(std::move(from)),
       saved_(executor, Clock::time_point::max()) {}
 
+Operation::Operation(const boost::asio::any_io_executor& executor, Options with,
+                     std::function<boost::asio::awaitable<bool>()> may_act)
+    : Operation(executor, {}, std::make_shared<const Topology>(), std::move(with), {.may_act = std::move(may_act)}) {
+  urgency_ = Urgency::recovery;
+}
+
 // ---- Servers -------------------------------------------------------------------------------------------------------
 
 Server& Operation::server(const InstanceKey& key) {
@@ -50,10 +56,14 @@ Server& Operation::server(const InstanceKey& key) {
   if (!connect.expected_identity && instance != nullptr && instance->server_id != 0) {
     connect.expected_identity = identity_of(*instance);
   }
-  connect.on_statement = [this](const InstanceKey& to, const std::string& text) {
+  connect.on_statement = [this, observer = std::move(connect.on_statement)](const InstanceKey& to,
+                                                                            const std::string& text) {
     report.statements.push_back({to, text});
+    if (observer) {
+      observer(to, text);
+    }
   };
-  auto& added = servers_.try_emplace(key, saved_.get_executor(), std::move(connect), options).first->second;
+  auto& added = servers_.try_emplace(key, saved_.get_executor(), std::move(connect), options, urgency_).first->second;
   added.instance = instance;
   return added;
 }
@@ -100,7 +110,8 @@ Done Operation::check_lease() {
 // Rule 3: a relay log is deleted only if the old or the new source can send it again.
 Done Operation::check_relay_log(Server& server, const mysql::Change& change) {
   const auto* discarded = discarded_relay_log(change, server.state);
-  if (discarded == nullptr || request.accept_data_loss) {
+  const bool is_compared = urgency_ == Urgency::recovery && !std::holds_alternative<mysql::StartThreads>(change);
+  if (discarded == nullptr || request.accept_data_loss || is_compared) {
     co_return Result<void>();
   }
   const auto unapplied = server.state.received.subtracted(server.state.executed);
@@ -120,10 +131,9 @@ Done Operation::check_relay_log(Server& server, const mysql::Change& change) {
       co_return Result<void>();
     }
   }
-  co_return refusal(
-      "{} would delete its relay log, whose transactions {} cannot send again; let it apply them first, or use "
-      "--accept-data-loss",
-      server.key(), holders.back()->key());
+  co_return refusal("{} would delete its relay log, whose transactions {} cannot send again{}", server.key(),
+                    holders.back()->key(),
+                    urgency_ == Urgency::planned ? "; let it apply them first, or use --accept-data-loss" : "");
 }
 
 // After a lost connection it is sent once more, unless a repetition could have another effect.
@@ -145,7 +155,8 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
                             std::optional<Clock::time_point> deadline) {
   // Coordinates and credentials of a source cannot be compared.
   const bool is_comparable = repetition == Repetition::again || !std::holds_alternative<mysql::SourceChange>(change);
-  if (is_comparable && is_in_effect(change, server.state) == true) {
+  const bool is_current = server.is_read() && (repetition == Repetition::again || urgency_ == Urgency::planned);
+  if (is_comparable && is_current && is_in_effect(change, server.state) == true) {
     co_return Result<void>();
   }
   auto done = co_await check_relay_log(server, change);
@@ -163,7 +174,8 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
     has_changed_ = true;
     done = co_await control->apply(change, limit);
   }
-  if ((!done && !is_outcome_unknown(done.error())) || !is_in_effect(change, server.state)) {
+  const bool is_silent = !done && done.error().code == Errc::timeout && urgency_ == Urgency::recovery;
+  if ((!done && !is_outcome_unknown(done.error())) || is_silent || !is_in_effect(change, server.state)) {
     co_return done;
   }
   // After a lost reply this also ends the session that may still be executing the change.

@@ -25,6 +25,10 @@ class Operation {
  public:
   Operation(const boost::asio::any_io_executor& executor, Request asked, std::shared_ptr<const Topology> fleet,
             Options with, Ports from);
+  // For a recovery, which journals the prior state of its servers as steps of its record, where nodes of earlier
+  // releases look for it. It uses attempt(), and settle() with the changes that restore that state.
+  Operation(const boost::asio::any_io_executor& executor, Options with,
+            std::function<boost::asio::awaitable<bool>()> may_act);
 
   // Not read yet unless is_read(). Lives as long as the operation.
   [[nodiscard]] Server& server(const InstanceKey& key);
@@ -40,7 +44,7 @@ class Operation {
   // The point of no return for this server: its earlier changes stay, and these are finished even after a crash. If the
   // server refuses the first one, nothing is committed.
   [[nodiscard]] Done commit(Server& server, Changes changes);
-  // Journals, then makes one change that has no inverse; what can be undone stays so.
+  // Journals, then makes one change without recording an inverse; what can be undone stays so.
   [[nodiscard]] Done attempt(Server& server, mysql::Change change,
                              std::optional<Clock::time_point> deadline = std::nullopt);
   // See recovery::fence().
@@ -90,6 +94,7 @@ class Operation {
   [[nodiscard]] boost::asio::awaitable<void> settle_and_report(Server& server);
 
   std::map<InstanceKey, Server> servers_;
+  Urgency urgency_ = Urgency::planned;
   boost::asio::steady_timer saved_;
   Clock::time_point start_ = Clock::now();
   std::string journal_;  // as it was last saved

@@ -8,8 +8,13 @@ namespace topology::operations {
 
 using namespace std::chrono_literals;
 
-Server::Server(const boost::asio::any_io_executor& executor, mysql::ConnectOptions connect, const Options& options)
-    : connect_(std::move(connect)), options_(options), turn_ended_(executor, Clock::time_point::max()) {
+Server::Server(const boost::asio::any_io_executor& executor, mysql::ConnectOptions connect, const Options& options,
+               Urgency urgency)
+    : login_timeout(options.connect_timeout),
+      connect_(std::move(connect)),
+      options_(options),
+      urgency_(urgency),
+      turn_ended_(executor, Clock::time_point::max()) {
   state.key = journaled.key = connect_.server;
   journaled.identity = connect_.expected_identity;
 }
@@ -25,7 +30,7 @@ boost::asio::awaitable<Result<Server::Turn>> Server::take_turn() {
   }
   is_taken_ = true;
   const EndTurn end{this};
-  if (control_ == nullptr || !control_->is_alive()) {
+  if (std::exchange(is_stale_, false) || !is_connected()) {
     const auto connected = co_await connect();
     if (!connected) {
       end(nullptr);
@@ -36,12 +41,15 @@ boost::asio::awaitable<Result<Server::Turn>> Server::take_turn() {
 }
 
 Done Server::connect() {
-  const auto deadline = Clock::now() + options_.connect_timeout;
+  control_.reset();
+  const auto begun = Clock::now();
+  const auto deadline = begun + login_timeout;
   auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
   if (!connected) {
     co_return connected.error();
   }
-  (*connected)->set_liveness_interval(options_.connect_timeout);
+  const auto took = std::chrono::ceil<std::chrono::milliseconds>(Clock::now() - begun);
+  (*connected)->set_liveness_interval(std::max({options_.connect_timeout, login_timeout, 2 * took}));
   const auto ended = co_await end_earlier_sessions(**connected);
   if (ended) {
     control_ = std::move(*connected);
@@ -60,7 +68,9 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
     co_return now.error();
   }
   const auto started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - now->uptime;
-  const bool is_new_process = journaled.started != std::chrono::sys_seconds() && started > journaled.started + 2s;
+  const auto tolerance = urgency_ == Urgency::planned ? 2s : 5s;
+  const bool is_new_process =
+      journaled.started != std::chrono::sys_seconds() && started > journaled.started + tolerance;
   has_restarted_ = has_restarted_ || is_new_process;
   journaled.started = started;
   for (const auto session : journaled.sessions) {
@@ -68,7 +78,7 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
       continue;
     }
     const auto ended = co_await control.end_session(session, deadline);
-    auto is_there = ended ? Result<bool>(true) : Result<bool>(ended.error());
+    auto is_there = ended ? Result<bool>(urgency_ == Urgency::planned) : Result<bool>(ended.error());
     while (is_there && *is_there) {
       co_await pause_for(2ms);
       is_there = co_await control.has_session(session, deadline);

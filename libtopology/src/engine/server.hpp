@@ -14,11 +14,17 @@ namespace topology::operations {
 using Done = boost::asio::awaitable<Result<void>>;
 using Clock = std::chrono::steady_clock;
 
+// A recovery cannot wait for a server that has stopped answering, nor for a session to go: STOP REPLICA can take a
+// minute to notice that it was killed. It therefore reads nothing after a timeout, and sends a change even if it seems
+// to be in effect. It also changes a source without asking the old one, having compared the replicas itself.
+enum class Urgency { planned, recovery };
+
 // Calls of several coroutines take turns. One that finds the session lost connects again, checks the identity, and ends
 // the earlier sessions first: until they are gone, a statement of theirs may still take effect.
 class Server {
  public:
-  Server(const boost::asio::any_io_executor& executor, mysql::ConnectOptions connect, const Options& options);
+  Server(const boost::asio::any_io_executor& executor, mysql::ConnectOptions connect, const Options& options,
+         Urgency urgency);
 
   [[nodiscard]] const InstanceKey& key() const noexcept { return connect_.server; }
   [[nodiscard]] const mysql::ConnectOptions& connect_options() const noexcept { return connect_; }
@@ -26,6 +32,11 @@ class Server {
   [[nodiscard]] bool is_read() const noexcept { return is_read_; }
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
   [[nodiscard]] Done read();
+  [[nodiscard]] bool is_connected() const noexcept { return control_ != nullptr && control_->is_alive(); }
+  // The next call opens a new session: a firewall may have dropped an idle one.
+  void renew_session() noexcept { is_stale_ = true; }
+  // Later sessions refuse any other server.
+  void expect(ServerIdentity identity) { connect_.expected_identity = journaled.identity = std::move(identity); }
 
   struct EndTurn {
     Server* server;
@@ -56,6 +67,7 @@ class Server {
   ServerState state;
   std::shared_ptr<const Instance> instance;  // from the topology; null when it has none
   JournaledServer journaled;
+  std::chrono::milliseconds login_timeout;
 
  private:
   [[nodiscard]] Done connect();
@@ -63,10 +75,12 @@ class Server {
 
   mysql::ConnectOptions connect_;
   const Options& options_;
+  const Urgency urgency_;
   std::unique_ptr<mysql::ServerControl> control_;
   std::unique_ptr<mysql::ServerControl> lock_;
   boost::asio::steady_timer turn_ended_;
   bool is_taken_ = false;
+  bool is_stale_ = false;
   bool is_read_ = false;
   bool has_restarted_ = false;
 };

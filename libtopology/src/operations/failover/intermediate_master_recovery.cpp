@@ -74,10 +74,12 @@ IntermediateMasterRecovery::IntermediateMasterRecovery(const asio::any_io_execut
     : failure_(std::move(failure)),
       options_(std::move(options)),
       interrupted_(read_journal(failure_.journal)),
-      context_(ports, failure_.uid, failure_.lost.key, options_.look_timeout),
+      context_(executor, ports, options_),
       report_(context_.report),
       replicas_(executor, std::move(failure_.replicas), failure_.lost, options_, context_),
       servers_(executor, std::move(failure_.servers), failure_.lost, options_, context_) {
+  report_.uid = failure_.uid;
+  report_.failed = failure_.lost.key;
   replicas_.resume(interrupted_.replicas);
 }
 

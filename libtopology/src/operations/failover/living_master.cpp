@@ -24,25 +24,24 @@ bool has_just_answered(const MasterPings& pings) {
 
 }  // namespace
 
-LivingMaster::LivingMaster(asio::any_io_executor executor, const MasterFailure& failure, const RecoveryOptions& options,
-                           RecoveryContext& context, bool is_closed)
-    : executor_(std::move(executor)),
-      failure_(failure),
+LivingMaster::LivingMaster(const MasterFailure& failure, const RecoveryOptions& options, RecoveryContext& context,
+                           bool is_closed)
+    : failure_(failure),
       key_(failure.lost.key),
       options_(options),
       context_(context),
+      server_(context.engine.server(key_)),
       is_closed_(is_closed),
-      answers_pings_(has_just_answered(failure.lost.pings)) {}
-
-asio::awaitable<Result<LivingMaster::Control>> LivingMaster::connect() {
-  auto connect = options_.connect_options(key_);
-  if (const auto& measured = failure_.lost.instance; measured != nullptr && measured->server_id != 0) {
-    connect.expected_identity = identity_of(*measured);
+      answers_pings_(has_just_answered(failure.lost.pings)) {
+  if (const auto& measured = failure.lost.instance; measured != nullptr && measured->server_id != 0) {
+    server_.expect(identity_of(*measured));
   }
+}
+
+void LivingMaster::prepare_login() {
   const bool lives = answers_pings_ || is_closed_;
-  const auto deadline = steady_clock::now() + std::max(options_.connect_timeout, lives ? slow_login_timeout : 0ms);
-  auto connected = co_await mysql::ServerControl::connect(executor_, std::move(connect), deadline);
-  co_return connected;
+  server_.login_timeout = std::max(options_.connect_timeout, lives ? slow_login_timeout : 0ms);
+  server_.renew_session();
 }
 
 bool LivingMaster::tolerate(steady_clock::time_point begun, const Error& error) {
@@ -56,7 +55,8 @@ bool LivingMaster::tolerate(steady_clock::time_point begun, const Error& error) 
 asio::awaitable<bool> LivingMaster::close() {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::fence, key_, "closing it for writes");
-  const auto control = co_await connect();
+  prepare_login();
+  const auto control = co_await server_.take_turn();
   if (!control && (is_from_server(control.error()) || control.error().code == Errc::tls_failed ||
                    (answers_pings_ && control.error().code == Errc::timeout))) {
     co_return tolerate(begun, control.error());
@@ -87,7 +87,7 @@ asio::awaitable<bool> LivingMaster::close() {
   is_closed_ = true;  // also after an error: read-only may have come to it late
   const auto stall_deadline = steady_clock::now() + options_.statement_timeout;
   const auto stalled_at = co_await mysql::find_stalled_position(**control, stall_deadline);
-  auto connect = options_.connect_options(key_);
+  auto connect = server_.connect_options();
   const auto fenced = co_await fence(**control, std::move(connect));
   if (!fenced) {
     co_return tolerate(begun, fenced.error());
@@ -118,14 +118,12 @@ asio::awaitable<void> LivingMaster::reopen() {
                     "is left read-only: " + context_.report.may_be_writable.front().to_string() + " may take writes");
     co_return;
   }
-  const auto control = co_await connect();
-  auto opened = control ? Result<void>() : Result<void>(control.error());
-  if (control) {
-    const auto deadline = steady_clock::now() + options_.statement_timeout;
-    opened = co_await (*control)->make_writable(deadline);
-    if (opened) {
-      opened = co_await (*control)->persist_role(deadline);
-    }
+  prepare_login();
+  mysql::Change writable = mysql::SetWriteAccess{mysql::WriteAccess::writable};
+  auto opened = co_await context_.engine.attempt(server_, std::move(writable));
+  if (opened) {
+    mysql::Change persist = mysql::PersistRole();
+    opened = co_await context_.engine.attempt(server_, std::move(persist));
   }
   if (opened) {
     context_.done(Step::thaw, begun, key_, "takes writes again");

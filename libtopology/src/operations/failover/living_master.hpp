@@ -1,9 +1,7 @@
 // A master that is replaced although it may live: it stops taking writes before another one begins to.
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <memory>
 #include <optional>
 
 #include "operations/failover/recovery_context.hpp"
@@ -16,8 +14,7 @@ namespace topology::recovery {
 class LivingMaster {
  public:
   // is_closed: another program has closed it for this recovery.
-  LivingMaster(boost::asio::any_io_executor executor, const MasterFailure& failure, const RecoveryOptions& options,
-               RecoveryContext& context, bool is_closed);
+  LivingMaster(const MasterFailure& failure, const RecoveryOptions& options, RecoveryContext& context, bool is_closed);
 
   // Ends its clients' sessions and makes it read-only. One that does not answer, or takes no writes, is left alone.
   // One that has just answered a ping lives, however slow its logins are.
@@ -31,16 +28,15 @@ class LivingMaster {
   [[nodiscard]] const TransactionSet& committed() const { return committed_ ? *committed_ : end_.value().transactions; }
 
  private:
-  using Control = std::unique_ptr<mysql::ServerControl>;
-  [[nodiscard]] boost::asio::awaitable<Result<Control>> connect();
+  void prepare_login();
   // False unless an operator overrides the failure.
   [[nodiscard]] bool tolerate(RecoveryContext::Clock::time_point begun, const Error& error);
 
-  boost::asio::any_io_executor executor_;
   const MasterFailure& failure_;
   InstanceKey key_;
   const RecoveryOptions& options_;
   RecoveryContext& context_;
+  operations::Server& server_;
   bool is_closed_;
   bool answers_pings_;  // when the recovery began
   std::optional<EndedMaster> end_;

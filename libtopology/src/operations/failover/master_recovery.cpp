@@ -83,12 +83,14 @@ MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFail
       options_(std::move(options)),
       ports_(ports),
       interrupted_(read_journal(failure_.journal)),
-      context_(ports, failure_.uid, failure_.lost.key, options_.look_timeout),
+      context_(executor, ports, options_),
       report_(context_.report),
       replicas_(executor, std::move(failure_.replicas), failure_.lost, options_, context_),
       succession_(failure_, options_, replicas_, context_),
-      master_(executor, failure_, options_, context_, interrupted_.has_closed_master),
+      master_(failure_, options_, context_, interrupted_.has_closed_master),
       repointed_(executor) {
+  report_.uid = failure_.uid;
+  report_.failed = failure_.lost.key;
   replicas_.resume(interrupted_.replicas);
   certified_.judged_at = std::chrono::system_clock::now();
 }

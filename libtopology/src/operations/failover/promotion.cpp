@@ -86,17 +86,12 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
 
 // The server itself tells whether it takes writes, also when the answer is lost.
 asio::awaitable<Result<void>> Succession::make_writable() {
-  auto done = co_await successor_->make_writable();
-  if (!done && !is_outcome_unknown(done.error())) {
+  const auto done = co_await successor_->make_writable();
+  if (done || (successor_->is_usable() && !is_outcome_unknown(done.error()))) {
     co_return done;
   }
-  co_await successor_->refresh();
   co_await wait_for(*successor_);
-  if (successor_->is_usable() && !successor_->contender().state.read_only) {
-    co_return Result<void>();
-  }
-  const auto& trouble = successor_->contender().trouble;
-  co_return !done ? done : make_error(Errc::query_failed, trouble.empty() ? "is still read-only" : trouble);
+  co_return successor_->is_usable() && !successor_->contender().state.read_only ? Result<void>() : done;
 }
 
 // The first write must be protected already, and must not wait for replicas that are not there.

@@ -4,13 +4,11 @@
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
 #include <map>
-#include <memory>
 #include <optional>
 
 #include "engine/run_all.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "recovery/transactions.hpp"
-#include "topology/mysql/server_control.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/recovery/journal.hpp"
 
@@ -42,12 +40,18 @@ TransactionSet lost_commits(const ServerState& master, const TransactionSet& els
 
 class MasterOpening {
  public:
-  MasterOpening(asio::any_io_executor executor, ReadOnlyMaster master, RecoveryOptions options, Ports ports)
-      : executor_(std::move(executor)),
-        master_(std::move(master)),
-        options_(std::move(options)),
+  MasterOpening(const asio::any_io_executor& executor, ReadOnlyMaster master, const RecoveryOptions& options,
+                Ports ports)
+      : master_(std::move(master)),
         ports_(ports),
-        context_(ports, master_.uid, master_.key, options_.look_timeout) {}
+        context_(executor, ports, options),
+        server_(context_.engine.server(master_.key)) {
+    context_.report.uid = master_.uid;
+    context_.report.failed = master_.key;
+    if (master_.identity) {
+      server_.expect(*master_.identity);
+    }
+  }
 
   asio::awaitable<RecoveryReport> run();
 
@@ -60,17 +64,13 @@ class MasterOpening {
   Task look_at_master();
   Task look_at_replica(const InstanceKey& key);
   Task publish();
-  [[nodiscard]] asio::awaitable<Result<ServerState>> read(const InstanceKey& key);
   void refuse(RecoveryEnd end, const InstanceKey& instance, std::string reason);
 
-  asio::any_io_executor executor_;
   ReadOnlyMaster master_;
-  RecoveryOptions options_;
   Ports ports_;
   RecoveryContext context_;
-  std::unique_ptr<mysql::ServerControl> control_;  // of the master
+  operations::Server& server_;  // the master
   std::optional<InstanceKey> rival_;
-  ServerState state_;                               // of the master
   std::map<InstanceKey, TransactionSet> received_;  // by its replicas
   bool is_open_ = false;
 };
@@ -97,42 +97,25 @@ asio::awaitable<bool> MasterOpening::prepare() {
 
 // ---- Looking -------------------------------------------------------------------------------------------------------
 
-asio::awaitable<Result<ServerState>> MasterOpening::read(const InstanceKey& key) {
-  auto connect = options_.connect_options(key);
-  if (key == master_.key && master_.identity) {
-    connect.expected_identity = master_.identity;
-  }
-  const auto deadline = steady_clock::now() + options_.connect_timeout;
-  auto connected = co_await mysql::ServerControl::connect(executor_, std::move(connect), deadline);
-  if (!connected) {
-    co_return connected.error();
-  }
-  const auto answer_deadline = steady_clock::now() + options_.look_timeout;
-  auto state = co_await (*connected)->read_state(answer_deadline);
-  if (key == master_.key) {
-    control_ = std::move(*connected);
-  }
-  co_return state;
-}
-
 asio::awaitable<void> MasterOpening::look_at_master() {
-  const auto state = co_await read(master_.key);
-  if (!state) {
-    refuse(RecoveryEnd::failed, master_.key, state.error().message());
-  } else if (replicates(*state)) {
-    refuse(RecoveryEnd::outdated, master_.key, "replicates from " + state->channels.front().source.to_string());
+  const auto read = co_await server_.read();
+  const auto& state = server_.state;
+  if (!read) {
+    refuse(RecoveryEnd::failed, master_.key, read.error().message());
+  } else if (replicates(state)) {
+    refuse(RecoveryEnd::outdated, master_.key, "replicates from " + state.channels.front().source.to_string());
   } else {
-    is_open_ = !state->read_only;
-    state_ = *state;
+    is_open_ = !state.read_only;
   }
 }
 
 asio::awaitable<void> MasterOpening::look_at_replica(const InstanceKey& key) {
-  const auto state = co_await read(key);
-  if (state) {
-    received_[key] = state->received;
+  auto& replica = context_.engine.server(key);
+  const auto read = co_await replica.read();
+  if (read) {
+    received_[key] = replica.state.received;
   }
-  if (state && !state->read_only && !replicates(*state)) {
+  if (read && !replica.state.read_only && !replicates(replica.state)) {
     rival_ = key;
   }
 }
@@ -158,7 +141,7 @@ asio::awaitable<bool> MasterOpening::look() {
   }
   received_[master_.key] = master_.last_seen;
   for (const auto& [holder, transactions] : received_) {
-    if (const auto lost = lost_commits(state_, transactions); !is_open_ && !lost.empty()) {
+    if (const auto lost = lost_commits(server_.state, transactions); !is_open_ && !lost.empty()) {
       refuse(RecoveryEnd::refused, master_.key,
              "has lost transactions that " + (holder == master_.key ? "it had before" : holder.to_string() + " has") +
                  " (" + brief(lost) + ") and would use their GTIDs again; replace it with force-master-failover");
@@ -179,21 +162,16 @@ asio::awaitable<bool> MasterOpening::open() {
       co_return false;
     }
     const auto begun = steady_clock::now();
-    const auto deadline = begun + options_.statement_timeout;
     const auto running = context_.show_running(Step::promote, master_.key, "opening it for writes again");
-    auto opened = co_await control_->make_writable(deadline);
-    if (opened) {
-      const auto state = co_await control_->read_state(deadline);
-      opened = !state             ? Result<void>(state.error())
-               : state->read_only ? Result<void>(make_error(Errc::query_failed, "is still read-only"))
-                                  : opened;
-    }
+    mysql::Change writable = mysql::SetWriteAccess{mysql::WriteAccess::writable};
+    const auto opened = co_await context_.engine.attempt(server_, std::move(writable));
     if (!opened) {
       context_.failed(Step::promote, begun, master_.key, opened.error().message());
       co_return false;
     }
     context_.done(Step::promote, begun, master_.key, "takes writes again");
-    const auto persisted = co_await control_->persist_role(deadline);
+    mysql::Change persist = mysql::PersistRole();
+    const auto persisted = co_await context_.engine.attempt(server_, std::move(persist));
     if (!persisted) {
       context_.failed(Step::promote, begun, master_.key,
                       "may be read-only after a restart: " + persisted.error().message());
@@ -239,7 +217,7 @@ asio::awaitable<RecoveryReport> MasterOpening::run() {
 
 asio::awaitable<RecoveryReport> detail::open_master(ReadOnlyMaster master, RecoveryOptions options, Ports ports) {
   const auto executor = co_await asio::this_coro::executor;
-  MasterOpening opening(executor, std::move(master), std::move(options), ports);
+  MasterOpening opening(executor, std::move(master), options, ports);
   auto report = co_await opening.run();
   co_return report;
 }

@@ -17,12 +17,22 @@ namespace asio = boost::asio;
 using std::chrono::duration_cast;
 using std::chrono::microseconds;
 
-RecoveryContext::RecoveryContext(Ports ports, std::string uid, InstanceKey failed,
-                                 std::chrono::milliseconds look_timeout)
-    : ports_(ports), look_timeout_(look_timeout) {
-  report.uid = std::move(uid);
-  report.failed = std::move(failed);
+namespace {
+
+operations::Options engine_options(const RecoveryOptions& recovery) {
+  operations::Options options;
+  options.connect_options = recovery.connect_options;
+  options.connect_timeout = recovery.connect_timeout;
+  options.statement_timeout = recovery.statement_timeout;
+  return options;
 }
+
+}  // namespace
+
+RecoveryContext::RecoveryContext(const asio::any_io_executor& executor, Ports ports, const RecoveryOptions& options)
+    : engine(executor, engine_options(options), [this] { return may_act(); }),
+      ports_(ports),
+      look_timeout_(options.look_timeout) {}
 
 asio::awaitable<bool> RecoveryContext::claim(Start start, Open open) {
   std::vector<asio::awaitable<void>> tasks;

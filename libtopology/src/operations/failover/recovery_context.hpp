@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/operation.hpp"
+#include "topology/recovery/master_recovery.hpp"
 #include "topology/recovery/ports.hpp"
 
 namespace topology::recovery {
@@ -20,7 +22,8 @@ class RecoveryContext {
  public:
   using Clock = std::chrono::steady_clock;
 
-  RecoveryContext(Ports ports, std::string uid, InstanceKey failed, std::chrono::milliseconds look_timeout);
+  // The caller fills in the report's uid and failed server.
+  RecoveryContext(const boost::asio::any_io_executor& executor, Ports ports, const RecoveryOptions& options);
 
   enum class Start {
     anew,
@@ -58,6 +61,7 @@ class RecoveryContext {
   void failed(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message);
 
   RecoveryReport report;
+  operations::Operation engine;  // has the sessions, and makes every change
 
  private:
   [[nodiscard]] boost::asio::awaitable<void> claim_cluster();

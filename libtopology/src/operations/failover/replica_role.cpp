@@ -7,7 +7,14 @@
 namespace topology::recovery {
 
 ReplicaSession::Done ReplicaSession::make_writable() {
-  return change(mysql::SetWriteAccess{mysql::WriteAccess::writable});
+  auto opening = change(mysql::SetWriteAccess{mysql::WriteAccess::writable});
+  const auto done = co_await std::move(opening);
+  if (done) {
+    take_state();
+  } else if (!server_.is_read() || is_outcome_unknown(done.error())) {
+    co_await refresh();
+  }
+  co_return done;
 }
 
 ReplicaSession::Done ReplicaSession::make_read_only() {
@@ -19,14 +26,12 @@ ReplicaSession::Done ReplicaSession::persist_role() {
 }
 
 boost::asio::awaitable<BinlogCoordinates> ReplicaSession::log_position() {
-  const auto deadline = statement_deadline();
-  const auto position = co_await control_->read_log_position(deadline);
+  const auto position = co_await server_.ask(&mysql::ServerControl::read_log_position);
   co_return position ? *position : BinlogCoordinates();
 }
 
 boost::asio::awaitable<void> ReplicaSession::check_locks() {
-  const auto deadline = statement_deadline();
-  const auto is_blocked = co_await control_->is_commit_blocked(deadline);
+  const auto is_blocked = co_await server_.ask(&mysql::ServerControl::is_commit_blocked);
   if (is_blocked && *is_blocked) {
     contender_.blocked_by = "a global lock, such as that of a backup, blocks its commits";
   }
@@ -106,7 +111,11 @@ boost::asio::awaitable<Result<BinlogCoordinates>> ReplicaSession::match(Instance
   if (state.log_bin && state.log_replica_updates) {
     end.coordinates = co_await log_position();
   }
-  const auto marker = co_await find_last_marker(*control_, std::move(end), options_.pseudo_gtid);
+  const auto turn = co_await server_.take_turn();
+  if (!turn) {
+    co_return turn.error();
+  }
+  const auto marker = co_await find_last_marker(**turn, std::move(end), options_.pseudo_gtid);
   if (!marker) {
     co_return marker.error();
   }
@@ -160,8 +169,7 @@ ReplicaSession::Done ReplicaSession::detach() {
   if (!frozen_ || (!is_applying() && !is_drained)) {
     co_return make_error(Errc::canceled, key().to_string() + ": what it has received is not being applied");
   }
-  const auto deadline = statement_deadline();
-  auto done = co_await control_->wait_until_applied(received, deadline);
+  auto done = co_await server_.ask(&mysql::ServerControl::wait_until_applied, received);
   if (done) {
     done = co_await change(std::move(nowhere));
   }

@@ -30,10 +30,12 @@ ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contend
       contender_(std::move(contender)),
       lost_(lost),
       options_(options),
-      context_(context) {
+      context_(context),
+      server_(context.engine.server(key())) {
   before_.key = key();
   if (contender_.instance->server_id != 0) {
     before_.identity = identity_of(*contender_.instance);
+    server_.expect(*before_.identity);
   }
   contender_.state.key = key();
 }
@@ -41,6 +43,11 @@ ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contend
 void ReplicaSession::resume(JournaledReplica before) {
   before.identity = before.identity ? before.identity : before_.identity;
   before_ = std::move(before);
+  if (before_.identity) {
+    server_.expect(*before_.identity);
+  }
+  server_.journaled.sessions = before_.sessions;
+  server_.journaled.started = before_.started;
   is_resumed_ = before_.source.is_valid();
   contender_.is_silent = contender_.is_silent || !is_resumed_;  // the other program has waited for it in vain
 }
@@ -89,67 +96,35 @@ mysql::SourceChange ReplicaSession::change_to(InstanceKey source) const {
 
 // ---- Session and state ---------------------------------------------------------------------------------------------
 
-ReplicaSession::Done ReplicaSession::connect() {
-  constexpr std::chrono::milliseconds silent_limit{300};
-  auto options = options_.connect_options(key());
-  options.expected_identity = before_.identity;
-  const auto limit = contender_.is_silent ? std::min(silent_limit, login_timeout_) : login_timeout_;
-  const auto begun = steady_clock::now();
-  const auto deadline = begun + limit;
-  auto connected = co_await mysql::ServerControl::connect(executor_, std::move(options), deadline);
-  if (!connected) {
-    co_return connected.error();
-  }
-  control_ = std::move(*connected);
-  contender_.is_silent = false;
-  const auto took = std::chrono::ceil<std::chrono::milliseconds>(steady_clock::now() - begun);
-  control_->set_liveness_interval(std::max(login_timeout_, 2 * took));
-  co_return Result<void>();
-}
-
-ReplicaSession::Done ReplicaSession::reconnect() {
-  if (control_ != nullptr && control_->is_alive()) {
-    co_return Result<void>();
-  }
-  const auto connected = co_await connect();
-  if (!connected) {
-    co_return connected;
-  }
-  const auto ended = co_await end_earlier_sessions();
-  co_return ended;
-}
-
 ReplicaSession::Done ReplicaSession::change(mysql::Change change, std::optional<std::chrono::milliseconds> timeout) {
-  auto done = co_await reconnect();
-  if (!done) {
-    co_return done;
-  }
-  const bool allowed = co_await context_.may_act();
-  if (!allowed) {
-    co_return make_error(Errc::canceled, key().to_string() + ": not changed, because the lease has ended");
+  // A slow login must not use up the time of the statement.
+  if (!server_.is_connected()) {
+    const auto turn = co_await server_.take_turn();
+    if (!turn) {
+      co_return turn.error();
+    }
   }
   const auto deadline = steady_clock::now() + timeout.value_or(options_.statement_timeout);
-  done = co_await control_->apply(std::move(change), deadline);
+  const auto done = co_await context_.engine.attempt(server_, std::move(change), deadline);
   co_return done;
 }
 
 asio::awaitable<void> ReplicaSession::refresh() {
-  const auto connected = co_await reconnect();
-  if (!connected) {
-    set_trouble(connected.error());
-    co_return;
-  }
   const auto deadline = statement_deadline();
-  auto state = co_await control_->read_state(deadline);
-  if (!state) {
-    set_trouble(state.error());
-    // On a silent host the statement ends early, after a second login has timed out.
-    if (steady_clock::now() >= deadline && options_.statement_timeout > 2 * login_timeout_) {
-      unread_ = Unread::alive;
-    }
+  const auto read = co_await server_.read();
+  if (read) {
+    take_state();
     co_return;
   }
-  contender_.state = std::move(*state);
+  set_trouble(read.error());
+  // On a silent host the statement ends early, after a second login has timed out.
+  if (steady_clock::now() >= deadline && options_.statement_timeout > 2 * login_timeout_) {
+    unread_ = Unread::alive;
+  }
+}
+
+void ReplicaSession::take_state() {
+  contender_.state = server_.state;
   contender_.state.purged = contender_.state.purged.united(purged_);
   if (semi_sync_changed_) {
     contender_.state.semi_sync.master_enabled = before_.semi_sync_source.value_or(false);
@@ -164,47 +139,29 @@ std::chrono::sys_seconds ReplicaSession::server_start() const {
   return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - contender_.state.uptime;
 }
 
-// A statement of theirs may still be under way. After a restart of the server their numbers belong to others.
-ReplicaSession::Done ReplicaSession::end_earlier_sessions() {
-  constexpr std::chrono::seconds tolerance{5};
-  const auto sessions = std::exchange(before_.sessions, {control_->connection_id()});
-  const auto restarted = server_start() > before_.started + tolerance;
-  const auto deadline = statement_deadline();
-  for (const auto session : sessions) {
-    if (restarted || session == control_->connection_id()) {
-      continue;
-    }
-    const auto ended = co_await control_->end_session(session, deadline);
-    if (!ended) {
-      co_return ended;
-    }
-  }
-  co_return Result<void>();
-}
-
 asio::awaitable<void> ReplicaSession::open() {
+  constexpr std::chrono::milliseconds silent_limit{300};
   contender_.trouble.clear();
-  auto done = co_await connect();
-  if (done && control_->version().is_mariadb()) {
+  server_.login_timeout = contender_.is_silent ? std::min(silent_limit, login_timeout_) : login_timeout_;
+  server_.renew_session();
+  bool is_mariadb = false;
+  {
+    const auto turn = co_await server_.take_turn();
+    if (!turn) {
+      set_trouble(turn.error());
+      co_return;
+    }
+    is_mariadb = (*turn)->version().is_mariadb();
+  }
+  contender_.is_silent = false;
+  server_.login_timeout = login_timeout_;
+  if (is_mariadb) {
     // Without an answer a gap in its binary log shows only when a replica is moved.
-    const auto deadline = statement_deadline();
-    const auto purged = co_await control_->read_purged(deadline);
+    const auto purged = co_await server_.ask(&mysql::ServerControl::read_purged);
     purged_ = purged ? *purged : purged_;
   }
-  if (done) {
-    co_await refresh();
-  }
-  if (done && is_usable()) {
-    const bool has_earlier = !before_.sessions.empty();
-    done = co_await end_earlier_sessions();
-    before_.started = server_start();
-    if (done && has_earlier) {
-      co_await refresh();
-    }
-  }
-  if (!done) {
-    set_trouble(done.error());
-  } else if (is_usable() && (is_resumed_ || is_changed())) {
+  co_await refresh();
+  if (is_usable() && (is_resumed_ || is_changed())) {
     find_changes();
   } else if (is_usable()) {
     remember_state();
@@ -294,7 +251,10 @@ bool ReplicaSession::is_opened() const noexcept {
 }
 
 std::vector<std::pair<std::string, std::string>> ReplicaSession::facts() const {
-  auto facts = journal_facts(before_);
+  auto journaled = before_;
+  journaled.sessions = server_.journaled.sessions;
+  journaled.started = server_.journaled.started;
+  auto facts = journal_facts(journaled);
   const auto name = key().to_string();
   if (!is_usable()) {
     facts.emplace_back(name + "/trouble", contender_.trouble);

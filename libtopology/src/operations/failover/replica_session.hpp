@@ -5,7 +5,6 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -19,8 +18,7 @@
 
 namespace topology::recovery {
 
-// Confined to one executor; one call at a time. A call that loses its session connects anew for the next one. Every
-// session checks the server's identity, and every change the lease.
+// Confined to one executor; one call at a time. The engine has the session, and makes every change.
 class ReplicaSession {
  public:
   using Done = boost::asio::awaitable<Result<void>>;
@@ -132,7 +130,6 @@ class ReplicaSession {
 
   [[nodiscard]] mysql::Deadline statement_deadline() const;
   [[nodiscard]] std::chrono::milliseconds stop_timeout() const;
-  // The only way in which the server is changed.
   [[nodiscard]] Done change(mysql::Change change, std::optional<std::chrono::milliseconds> timeout = std::nullopt);
 
   [[nodiscard]] Done stop_applier();
@@ -141,29 +138,26 @@ class ReplicaSession {
   [[nodiscard]] Done verify_following(const InstanceKey& source);
   [[nodiscard]] Done wait(std::optional<TransactionSet> transactions, OnStall on_stall);
   [[nodiscard]] mysql::SourceChange change_to(InstanceKey source) const;
-  [[nodiscard]] Done connect();
-  [[nodiscard]] Done reconnect();
-  [[nodiscard]] Done end_earlier_sessions();
   // A replica that is a semi-sync source, too, waits for acknowledgements of what it applies, and has nobody to give
   // them: its applier then stands still, and cannot be stopped, until the wait times out.
   [[nodiscard]] Done suspend_semi_sync();
   [[nodiscard]] Done restore_semi_sync();
   [[nodiscard]] Done start_applier();
   [[nodiscard]] Done stop_receiver();
-  [[nodiscard]] Done start_receiver();
+  [[nodiscard]] mysql::Changes changes_to_undo() const;
+  void take_state();
   void set_trouble(const Error& error);
   void end_stall() noexcept;
   void remember_state();
   void find_changes();
   [[nodiscard]] std::optional<InstanceKey> find_other_source() const;
-  [[nodiscard]] Result<void> may_start_thread() const;
 
   boost::asio::any_io_executor executor_;
   Contender contender_;
   const LostMaster& lost_;
   const RecoveryOptions& options_;
   RecoveryContext& context_;
-  std::unique_ptr<mysql::ServerControl> control_;
+  operations::Server& server_;
   JournaledReplica before_;  // the recovery
   bool is_resumed_ = false;
   bool is_following_ = false;

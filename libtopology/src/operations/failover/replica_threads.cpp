@@ -7,26 +7,9 @@
 
 namespace topology::recovery {
 
-// MariaDB deletes unapplied relay logs when a thread starts while both are stopped.
-Result<void> ReplicaSession::may_start_thread() const {
-  const auto* now = channel();
-  const auto& state = contender_.state;
-  const bool both_stopped = now != nullptr && !is_started(now->io_thread) && now->sql_thread != ThreadState::running;
-  if (!state.version.is_mariadb() || !both_stopped || state.executed.contains(state.received)) {
-    return {};
-  }
-  return make_error(
-      Errc::canceled,
-      key().to_string() +
-          ": both replication threads are stopped, and starting one would delete what it has received and not applied");
-}
-
 ReplicaSession::Done ReplicaSession::start_applier() {
-  auto done = may_start_thread();
-  if (done) {
-    auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::applier});
-    done = co_await std::move(starting);
-  }
+  auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::applier});
+  const auto done = co_await std::move(starting);
   if (done) {
     applier_ = before_.sql_thread == ThreadState::running ? Applier::as_before : Applier::started;
   }
@@ -42,19 +25,9 @@ ReplicaSession::Done ReplicaSession::stop_receiver() {
   auto stopping = change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::receiver}, stop_timeout());
   const auto stopped = co_await std::move(stopping);
   if (stopped) {
-    co_await refresh();
+    take_state();
   }
   co_return stopped;
-}
-
-ReplicaSession::Done ReplicaSession::start_receiver() {
-  auto done = may_start_thread();
-  if (done) {
-    auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::receiver});
-    done = co_await std::move(starting);
-  }
-  frozen_ = frozen_ && !done;
-  co_return done;
 }
 
 boost::asio::awaitable<void> ReplicaSession::freeze() {
@@ -68,7 +41,7 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
   const auto deadline = std::chrono::steady_clock::now() + stop_timeout();
   const auto stopped = co_await stop_receiver();
   // A statement that has used all of its time was slow; on a lost or silent host it ends earlier.
-  if (!stopped && !control_->is_alive() && std::chrono::steady_clock::now() < deadline) {
+  if (!stopped && !server_.is_connected() && std::chrono::steady_clock::now() < deadline) {
     set_trouble(stopped.error());
   } else if (!stopped) {
     auto reason = stopped.error().message();
@@ -76,32 +49,38 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
   }
 }
 
+// The applier starts first and stops last, so that MariaDB keeps the relay log.
+mysql::Changes ReplicaSession::changes_to_undo() const {
+  using Threads = mysql::ReplicationThreads;
+  const bool applied = before_.sql_thread == ThreadState::running;
+  const bool has_switched_applier = moved_ || applier_ != Applier::as_before;
+  mysql::Changes changes;
+  if (semi_sync_changed_) {
+    changes.emplace_back(mysql::SemiSyncSource{before_.semi_sync_source.value_or(false), wait_count_before_});
+  }
+  if (moved_ && !names_source(before_.source)) {
+    changes.emplace_back(change_to(before_.source));
+  }
+  if (has_switched_applier && applied) {
+    changes.emplace_back(mysql::StartThreads{before_.channel, Threads::applier});
+  }
+  if (frozen_ || (moved_ && will_receive())) {
+    changes.emplace_back(mysql::StartThreads{before_.channel, Threads::receiver});
+  }
+  if (has_switched_applier && !applied) {
+    changes.emplace_back(mysql::StopThreads{before_.channel, Threads::applier});
+  }
+  return changes;
+}
+
 ReplicaSession::Done ReplicaSession::thaw() {
-  auto done = co_await reconnect();
-  if (!done) {
-    co_return done;
+  auto done = co_await server_.read();
+  if (done) {
+    take_state();
+    server_.journaled.pending = changes_to_undo();
+    done = co_await context_.engine.settle(server_);
   }
-  co_await refresh();
-  const auto restored = co_await restore_semi_sync();
-  if (moved_) {
-    auto back = change_to(before_.source);
-    done = co_await change(std::move(back));
-    moved_ = moved_ && !done;
-    frozen_ = frozen_ && !done;
-    co_return done ? restored : done;
-  }
-  if (applier_ == Applier::stopped) {
-    done = co_await start_applier();
-    co_await refresh();
-  }
-  if (done && frozen_) {
-    done = co_await start_receiver();
-  }
-  if (done && applier_ == Applier::started) {
-    done = co_await stop_applier();
-    applier_ = done ? Applier::as_before : applier_;
-  }
-  co_return done ? restored : done;
+  co_return done;
 }
 
 // An applier that has nothing whole left and does not stop waits for the rest of a transaction. It can commit nothing

@@ -57,19 +57,24 @@ ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transact
   apply_deadline_ = apply_deadline_.value_or(steady_clock::now() + options_.apply_timeout);
   auto progressed_at = steady_clock::now();
   auto position = channel() == nullptr ? BinlogCoordinates() : channel()->exec_coordinates;
-  auto done = co_await reconnect();
+  auto done = Result<void>();
   for (auto pause = first_look; done; pause = std::min(2 * pause, longest_pause)) {
     if (transactions) {
+      const auto turn = co_await server_.take_turn();
+      if (!turn) {
+        done = turn.error();
+        break;
+      }
       const auto next_look =
           std::max(std::min(*apply_deadline_, steady_clock::now() + pause), steady_clock::now() + first_look);
       const auto& wanted = *transactions;
-      done = co_await control_->wait_until_applied(wanted, next_look);
+      done = co_await (*turn)->wait_until_applied(wanted, next_look);
     } else {
       const Condition is_applied = has_applied_all;
       const bool applied = co_await await_channel(is_applied, pause);
       done = applied ? Result<void>() : fault(Errc::timeout, "has not applied all that it received");
     }
-    if (done || done.error().code != Errc::timeout || !control_->is_alive() ||
+    if (done || done.error().code != Errc::timeout || !server_.is_connected() ||
         steady_clock::now() >= *apply_deadline_) {
       break;
     }
