@@ -6,6 +6,7 @@ target_include_directories(consensus_scripted_disk PUBLIC "${CMAKE_CURRENT_SOURC
 target_link_libraries(consensus_scripted_disk PUBLIC consensus::core)
 
 orchestrator_add_test(consensus_scenario_test LABELS scenario
-  SOURCES election_test.cpp group.cpp invariants.cpp membership_test.cpp read_test.cpp replication_test.cpp
-    snapshot_test.cpp storage_test.cpp transfer_test.cpp
+  SOURCES appends_test.cpp changes_test.cpp compaction_test.cpp election_test.cpp group.cpp invariants.cpp
+    membership_test.cpp read_rounds_test.cpp read_test.cpp replication_test.cpp snapshot_test.cpp storage_test.cpp
+    transfer_test.cpp votes_test.cpp
   DEPENDS consensus_scripted_disk)

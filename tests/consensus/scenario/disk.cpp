@@ -2,6 +2,7 @@
 #include "disk.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <stdexcept>
 
 namespace scenario {
@@ -82,7 +83,9 @@ StoredLog Disk::stored() const {
   log.commit = commit_;
   log.base = base_;
   log.last = entries_.empty() ? base_ : entries_.back().position();
-  log.tail = entries_;
+  std::ranges::copy_if(entries_, std::back_inserter(log.tail), [&](const Entry& entry) {
+    return entry.index > commit_ || distance(entry.index, log.last.index) < tail_limit;
+  });
   for (const auto& [index, configuration] : configurations_) {
     if (index <= base_.index) {
       log.base_configuration = {index, configuration};

@@ -25,6 +25,8 @@ class Disk {
   // What a core starts from.
   [[nodiscard]] consensus::StoredLog stored() const;
 
+  std::size_t tail_limit = 1'000'000;  // of the committed entries, so many are in memory after a start
+
  private:
   void remember_configurations();
 

@@ -22,6 +22,14 @@ std::vector<Entry> entries_of(const CommittedRange& range, const Disk& disk) {
   return range.entries.empty() ? disk.read(range.first, range.last) : range.entries;
 }
 
+void restore(ScriptedNode& node, const SnapshotMeta& snapshot) {
+  node.ranges.clear();  // of a state that is replaced
+  node.applied = snapshot.position.index;
+  node.snapshot = snapshot;
+  node.restores.push_back(snapshot);
+  node.inputs.push_back(input::Applied{node.applied});
+}
+
 }  // namespace
 
 CoreOptions calm_options() {
@@ -31,6 +39,25 @@ CoreOptions calm_options() {
   options.snapshot_after_bytes = 0;
   options.trailing_entries = 0;
   return options;
+}
+
+CoreOptions brisk_options() {
+  CoreOptions options = calm_options();
+  options.election_timeout = std::chrono::milliseconds(300);
+  return options;
+}
+
+void receive(Group& group, const std::string& from, const std::string& to, Term term, MessageBody body) {
+  group.input(to, input::Received{{NodeId(from), NodeId(to), term, std::move(body)}});
+}
+
+std::vector<Entry> entries(const std::vector<std::uint64_t>& terms, LogPosition previous) {
+  std::vector<Entry> made;
+  for (const std::uint64_t term : terms) {
+    made.push_back(make_entry(previous, Term(term), EntryKind::command, Payload("t" + std::to_string(term))));
+    previous = made.back().position();
+  }
+  return made;
 }
 
 MemberChange add_voter(const std::string& name) {
@@ -147,8 +174,10 @@ void Group::carry_out(const std::string& name, Output output) {
     } else {
       finish_write(name, std::move(held));
     }
-  } else if (!output.send_after_write.empty() || output.restore) {
+  } else if (!output.send_after_write.empty()) {
     throw std::logic_error("something waits for a write that is not there");
+  } else if (output.restore) {
+    restore(it, *output.restore);  // at a start
   }
   if (output.apply) it.ranges.push_back(std::move(*output.apply));
   if (output.take_snapshot) it.snapshot_wanted = true;
@@ -169,13 +198,7 @@ void Group::finish_write(const std::string& name, ScriptedNode::HeldWrite held) 
   it.writes.push_back(std::move(held.write));
   send(std::move(held.messages), it.disk);
   it.inputs.push_back(input::Written{id});
-  if (held.restore) {
-    it.ranges.clear();  // of a state that is replaced
-    it.applied = held.restore->position.index;
-    it.snapshot = held.restore;
-    it.restores.push_back(*held.restore);
-    it.inputs.push_back(input::Applied{it.applied});
-  }
+  if (held.restore) restore(it, *held.restore);
 }
 
 void Group::finish_applies(const std::string& name) {
@@ -252,6 +275,12 @@ void Group::deliver(std::size_t position) {
   const bool is_snapshot = carries<InstallSnapshot>(message);
   if (arrives) input(to, input::Received{std::move(message)});
   if (is_snapshot && node(from).core != nullptr) input(from, input::SnapshotSent{NodeId(to), arrives});
+}
+
+void Group::deliver(const std::string& from, const std::string& to) {
+  for (auto left = std::ranges::count_if(in_flight_, on_the_way(from, to)); left > 0; --left) {
+    deliver_one(on_the_way(from, to));
+  }
 }
 
 void Group::lose_at(std::size_t position) {

@@ -19,6 +19,8 @@ namespace scenario {
 
 // Half a second to an election, a tenth to a heartbeat; no snapshots by themselves.
 [[nodiscard]] consensus::CoreOptions calm_options();
+// The same with 300 ms to an election.
+[[nodiscard]] consensus::CoreOptions brisk_options();
 
 // One member. What a write or an application needs is kept here while the script holds it back.
 struct ScriptedNode {
@@ -79,11 +81,15 @@ class Group {
   // Delivers the first message that fits, if there is one.
   template <class Fits>
   bool deliver_one(Fits fits);
+  // Delivers what is in flight from one to the other now.
+  void deliver(const std::string& from, const std::string& to);
   // Loses what fits.
   template <class Fits>
   void lose(Fits fits);
   // Time passes, with everything that becomes due and is sent meanwhile.
   void advance(consensus::Duration duration);
+  // Time passes, and nobody notices.
+  void skip(consensus::Duration duration) { now_ += duration; }
   // Campaigns and lets the group settle; true when it leads.
   bool elect(const std::string& name);
 
@@ -172,6 +178,23 @@ template <class Body>
     return message.from.name() == from && message.to.name() == to;
   };
 }
+
+// The bodies of one kind that are in flight from one to the other.
+template <class Body>
+[[nodiscard]] std::vector<Body> under_way(Group& group, const std::string& from, const std::string& to) {
+  std::vector<Body> found;
+  for (const consensus::Message& message : group.in_flight()) {
+    if (carries<Body>(message) && on_the_way(from, to)(message)) found.push_back(std::get<Body>(message.body));
+  }
+  return found;
+}
+
+// Gives a node a message that the script has made up.
+void receive(Group& group, const std::string& from, const std::string& to, consensus::Term term,
+             consensus::MessageBody body);
+// Commands with these terms that follow the position.
+[[nodiscard]] std::vector<consensus::Entry> entries(const std::vector<std::uint64_t>& terms,
+                                                    consensus::LogPosition previous = {});
 
 [[nodiscard]] consensus::MemberChange add_voter(const std::string& name);
 [[nodiscard]] consensus::MemberChange add_learner(const std::string& name);
