@@ -1,5 +1,5 @@
 # Key-value stores behind one interface.
-#   kvstore::kvstore  the interface, the in-memory store, MasterPublisher
+#   kvstore::kvstore  the interface, the in-memory store, MasterPublisher, Reconciler
 #   kvstore::http     what the stores that are reached over HTTP share: TLS options, kept connections
 #   kvstore::consul   Consul over its HTTP API
 #   kvstore::etcd     etcd v3 over its JSON gateway
@@ -12,6 +12,7 @@ orchestrator_add_component(kvstore kvstore
     kvstore/master_layout.hpp
     kvstore/master_publisher.hpp
     kvstore/memory_store.hpp
+    kvstore/reconciler.hpp
     kvstore/replica_layout.hpp
     kvstore/transaction.hpp
     kvstore/views.hpp
@@ -22,6 +23,8 @@ orchestrator_add_component(kvstore kvstore
     src/master_layout.cpp
     src/master_publisher.cpp
     src/memory_store.cpp
+    src/publication_history.cpp
+    src/reconciler.cpp
     src/replica_layout.cpp
     src/store_publication.cpp
     src/transaction.cpp

@@ -5,7 +5,6 @@ add_library(orchestrator_leader STATIC
   key_registry.cpp
   leader_services.cpp
   observation_log.cpp
-  publication_history.cpp
   published_key_rows.cpp
   published_keys.cpp
   published_masters.cpp
@@ -18,7 +17,6 @@ add_library(orchestrator_leader STATIC
   repair_check.cpp
   repair_prober.cpp
   replica_reconciler.cpp
-  store_reconciler.cpp
   store_set.cpp
   store_status.cpp
   store_writes.cpp

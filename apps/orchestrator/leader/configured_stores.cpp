@@ -79,7 +79,13 @@ kvstore::Result<ConfiguredStore> zookeeper_store(const KvSettings& settings) {
   options.password = settings.zk_password.reveal();
   options.access = access_of(settings.zk_acl);
 #ifdef ORCHESTRATOR_WITH_ZOOKEEPER
-  return in_batches_of(keys_of_a_batch, kvstore::make_zookeeper_store(std::move(options)));
+  // The client leaves a server that hangs after two thirds of the session's timeout.
+  const auto timeout = options.session_timeout;
+  auto store = in_batches_of(keys_of_a_batch, kvstore::make_zookeeper_store(std::move(options)));
+  if (store) {
+    store->timeout = timeout;
+  }
+  return store;
 #else
   return kvstore::make_error(kvstore::Errc::invalid_argument,
                              "ZkAddress: this program was built without libzookeeper-mt-dev");

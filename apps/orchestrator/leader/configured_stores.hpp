@@ -1,6 +1,7 @@
 // The key-value stores that a configuration names.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -22,6 +23,7 @@ struct ConfiguredStore {
   // Kubernetes takes only the clusters that have a Service; unset for a store that takes all.
   std::optional<NamesByAlias> master_services{};
   std::optional<NamesByAlias> replica_services{};
+  std::optional<std::chrono::milliseconds> timeout{};  // of one publication, if the usual one is too short
 };
 
 // Reads TLS files and connects to nothing. Errors: an address, account or TLS file that cannot be used.

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "logging/log_text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 namespace {
@@ -63,9 +63,9 @@ void add_replication_errors(std::vector<LogLine>& lines, const Observation& now,
     const auto old = std::ranges::find(earlier, channel.name, &topology::ReplicationChannel::name);
     const auto add = [&](std::string_view thread, auto number, const std::string& text) {
       if (channel.*number != 0 && (old == earlier.end() || (*old).*number != channel.*number)) {
-        lines.push_back(
-            warning(fmt::format("{}: {} thread of replication from {} has error {}: {}", now.key.to_string(), thread,
-                                channel.source.to_string(), channel.*number, log_text(without_statement(text)))));
+        lines.push_back(warning(fmt::format("{}: {} thread of replication from {} has error {}: {}",
+                                            now.key.to_string(), thread, channel.source.to_string(), channel.*number,
+                                            topology::log_text(without_statement(text)))));
       }
     };
     add("IO", &topology::ReplicationChannel::last_io_errno, channel.last_io_error);

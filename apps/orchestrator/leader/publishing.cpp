@@ -43,7 +43,7 @@ std::string value_of(const topology::InstanceKey& master) {
 
 class Publishing::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  using Masters = StoreReconciler::Masters;
+  using Masters = kvstore::Reconciler::Masters;
   using TopologyPtr = std::shared_ptr<const topology::Topology>;
   using Only = std::optional<topology::ClusterIndex>;
 
@@ -113,13 +113,17 @@ StoreSet::Member Publishing::Impl::with_reconcilers(StoreSet::Member member, con
                                     .max_keys_per_write = store.max_keys_per_write,
                                     .may_write = may_write_,
                                     .timeout_per_cluster = std::chrono::milliseconds(10)};
-  StoreReconciler::Ports ports;
+  options.store_timeout = store.timeout.value_or(options.store_timeout);
+  kvstore::Reconciler::Ports ports;
   ports.wanted = [this, member] { return wanted(shared_from_this(), member); };
-  ports.check = [this](StoreRepair repair) { return RepairProber::check(prober_, std::move(repair)); };
-  ports.is_former = [this, prefix = member.place.prefix](const kvstore::ClusterMaster& master) {
+  ports.check = [this, prefix = member.place.prefix](kvstore::Repair repair) {
     const auto picture = picture_();
-    const auto* cluster = cluster_with(*picture, {master.hostname, master.port});
-    return prefix != keys().prefix() || (cluster != nullptr && cluster->alias != master.alias);
+    const auto* cluster = cluster_with(*picture, {repair.master.hostname, repair.master.port});
+    const bool is_former = prefix != keys().prefix() || (cluster != nullptr && cluster->alias != repair.master.alias);
+    return RepairProber::check(prober_, {std::move(repair), is_former}, prefix);
+  };
+  ports.log = [](kvstore::Severity severity, const std::string& message) {
+    spdlog::log(severity == kvstore::Severity::warning ? spdlog::level::warn : spdlog::level::info, "{}", message);
   };
   ports.before_write = [this, member](const Masters& masters) { return announce(member, masters); };
   ports.on_report = [weak = weak_from_this()](const kvstore::PublishReport& report) {
@@ -133,7 +137,8 @@ StoreSet::Member Publishing::Impl::with_reconcilers(StoreSet::Member member, con
     return wanted_replicas(member, keys().keys_in(member.place, *picture), *picture);
   };
   ReplicaReconciler::Ports replica_ports{wanted_lists, ports.on_report};
-  member.reconciler = std::make_shared<StoreReconciler>(timer_.get_executor(), store.store, options, std::move(ports));
+  member.reconciler =
+      std::make_shared<kvstore::Reconciler>(timer_.get_executor(), store.store, options, std::move(ports));
   if (store.replica_store && member.place.prefix == keys().prefix()) {
     options.prefix = store.replica_prefix;
     member.replicas = std::make_shared<ReplicaReconciler>(timer_.get_executor(), store.replica_store, options,
@@ -296,7 +301,7 @@ asio::awaitable<kvstore::PublishReport> Publishing::Impl::submit(TopologyPtr pic
     return !only && !keys().blocker(*cluster_with(*picture, master.key), *picture).empty();
   });
   const auto masters = co_await publishable(self, std::move(published));
-  StoreWrites writes{.write = only ? StoreReconciler::force : StoreReconciler::publish};
+  StoreWrites writes{.write = only ? &kvstore::Reconciler::force : &kvstore::Reconciler::publish};
   for (const auto& member : stores_.members()) {
     if (member.place.prefix == keys().prefix()) {
       auto& taken = writes.masters.emplace_back(member.reconciler, masters).second;
@@ -315,7 +320,7 @@ asio::awaitable<kvstore::PublishReport> Publishing::Impl::submit(PublishedMaster
   const auto picture = picture_();
   std::vector<PublishedMaster> published{promoted};
   const auto found = co_await with_addresses(std::move(published));
-  StoreWrites writes{.write = StoreReconciler::force, .wait = StoreWrites::Wait::for_first};
+  StoreWrites writes{.write = &kvstore::Reconciler::force, .wait = StoreWrites::Wait::for_first};
   for (const auto& member : stores_.members()) {
     const auto promotion = keys().promotion(member.place, promoted, *picture);
     auto masters = promotion.writes_alias ? found : Masters();

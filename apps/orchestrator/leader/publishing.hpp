@@ -40,7 +40,7 @@ struct PublishingSettings {
   std::chrono::seconds poll_interval{1};
 };
 
-// Confined to one executor. Each store has a StoreReconciler of its own, so that one that fails or hangs delays no
+// Confined to one executor. Each store has a kvstore::Reconciler of its own, so that one that fails or hangs delays no
 // other. The log also warns of each server that could be taken for a master and is not, with or without stores.
 class Publishing {
  public:

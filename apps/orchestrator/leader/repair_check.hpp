@@ -4,18 +4,13 @@
 #include <optional>
 #include <string>
 
-#include "kvstore/master_layout.hpp"
+#include "kvstore/reconciler.hpp"
 #include "topology/topology.hpp"
 
 namespace orchestrator {
 
-// A store differs from the master that this leader knows.
-struct StoreRepair {
-  kvstore::ClusterMaster master;
-  std::string stored;                // the value of the cluster's first key; "" when it is missing
-  bool is_own_value = false;         // it names a master that this leader published earlier, or that was replaced
-  bool has_published_alias = false;  // the store has agreed with this leader before
-  bool is_former_key = false;        // see ClusterKey
+struct StoreRepair : kvstore::Repair {
+  bool is_former_key = false;  // see ClusterKey
 };
 
 enum class RepairVerdict {

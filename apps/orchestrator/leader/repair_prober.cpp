@@ -27,9 +27,11 @@ asio::awaitable<ObservationPtr> RepairProber::probe(topology::InstanceKey key) {
 }
 
 // The master is probed last, so that the write follows at once.
-asio::awaitable<RepairVerdict> RepairProber::check(std::shared_ptr<RepairProber> self, StoreRepair repair) {
+asio::awaitable<kvstore::RepairDecision> RepairProber::check(std::shared_ptr<RepairProber> self, StoreRepair repair,
+                                                             std::string prefix) {
+  using Decision = kvstore::RepairDecision;
   if (!self->settings_.inspect) {
-    co_return RepairVerdict::write;
+    co_return Decision();
   }
   ObservationPtr rival;
   if (auto key = possible_rival(repair); key && !self->stopped_ && !self->settings_.is_replaced(*key)) {
@@ -39,15 +41,18 @@ asio::awaitable<RepairVerdict> RepairProber::check(std::shared_ptr<RepairProber>
   topology::InstanceKey key{repair.master.hostname, repair.master.port};
   const auto master = co_await self->probe(std::move(key));
   if (self->stopped_) {
-    co_return RepairVerdict::master_unconfirmed;
+    co_return Decision{Decision::Action::retry};
   }
   const auto picture = self->picture_();
   const auto verdict = judge_repair(repair, {master.get(), rival.get()}, *picture);
-  if (const auto* cluster =
-          verdict == RepairVerdict::rival ? rightful_cluster(repair, rival->key, *picture) : nullptr) {
+  if (verdict != RepairVerdict::rival) {
+    co_return Decision{verdict == RepairVerdict::write ? Decision::Action::write : Decision::Action::retry};
+  }
+  if (const auto* cluster = rightful_cluster(repair, rival->key, *picture)) {
     self->settings_.grant_claimed_alias(*cluster);
   }
-  co_return verdict;
+  Decision keep{Decision::Action::keep, rival_text(repair, prefix)};
+  co_return keep;
 }
 
 }  // namespace orchestrator

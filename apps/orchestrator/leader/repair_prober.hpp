@@ -17,8 +17,8 @@ class RepairProber {
       : settings_(std::move(settings)), picture_(std::move(picture)) {}
 
   // Ends within seconds.
-  [[nodiscard]] static boost::asio::awaitable<RepairVerdict> check(std::shared_ptr<RepairProber> self,
-                                                                   StoreRepair repair);
+  [[nodiscard]] static boost::asio::awaitable<kvstore::RepairDecision> check(std::shared_ptr<RepairProber> self,
+                                                                             StoreRepair repair, std::string prefix);
   // None of the given functions is called afterwards.
   void stop() { stopped_ = true; }
 

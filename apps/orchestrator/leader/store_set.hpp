@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "kvstore/reconciler.hpp"
 #include "leader/configured_stores.hpp"
 #include "leader/key_registry.hpp"
 #include "leader/replica_reconciler.hpp"
-#include "leader/store_reconciler.hpp"
 
 namespace orchestrator {
 
@@ -20,7 +20,7 @@ class StoreSet {
   struct Member {
     KeyPlace place;
     std::string datacenter;  // "" for the agent's own, and for other kinds of store
-    std::shared_ptr<StoreReconciler> reconciler{};
+    std::shared_ptr<kvstore::Reconciler> reconciler{};
     std::shared_ptr<ReplicaReconciler> replicas{};  // null if none are published here
     // See ConfiguredStore.
     std::optional<NamesByAlias> master_services{};

@@ -49,8 +49,9 @@ std::vector<ClusterKey> shown_keys(const PublishedKeys& keys, const KeyPlace& pl
   return shown;
 }
 
-boost::asio::awaitable<api::StoreStatus> read_status(std::shared_ptr<StoreReconciler> reconciler,
-                                                     std::vector<ClusterKey> keys, StoreReconciler::Masters masters) {
+boost::asio::awaitable<api::StoreStatus> read_status(std::shared_ptr<kvstore::Reconciler> reconciler,
+                                                     std::vector<ClusterKey> keys,
+                                                     kvstore::Reconciler::Masters masters) {
   std::map<std::string, kvstore::ClusterMaster> by_alias;
   for (const auto& master : masters) {
     by_alias.emplace(master.alias, master);
@@ -60,15 +61,25 @@ boost::asio::awaitable<api::StoreStatus> read_status(std::shared_ptr<StoreReconc
     masters.push_back(by_alias[key.alias]);
     masters.back().alias = key.alias;
   }
-  auto status = co_await StoreReconciler::status(std::move(reconciler), std::move(masters));
-  for (std::size_t at = 0; at < status.clusters.size(); ++at) {
-    auto& stored = status.clusters[at];
-    stored.is_former = keys[at].is_former;
-    if (keys[at].cluster != nullptr) {
-      stored.alias = keys[at].cluster->alias;
-    } else {
-      stored.problem = forgotten_cluster_text(stored.key);
-    }
+  const auto state = co_await reconciler->look(masters);
+  const auto health = reconciler->health();
+  api::StoreStatus status{.store = state.store,
+                          .error = state.error ? state.error->message() : health.write_error,
+                          .last_error = health.last_error,
+                          .last_error_at = health.last_error_at};
+  const auto& prefix = reconciler->prefix();
+  for (std::size_t at = 0; at < state.clusters.size(); ++at) {
+    const auto& stored = state.clusters[at];
+    const auto* cluster = keys[at].cluster;
+    status.clusters.push_back(
+        {.alias = cluster != nullptr ? cluster->alias : stored.alias,
+         .value = stored.value,
+         .master = masters[at].hostname.empty() ? "" : kvstore::master_pairs(prefix, masters[at]).front().value,
+         .epoch = stored.epoch,
+         .is_in_step = stored.is_in_step,
+         .key = prefix + stored.alias,
+         .is_former = keys[at].is_former,
+         .problem = cluster != nullptr ? "" : forgotten_cluster_text(prefix + stored.alias)});
   }
   // A key that has been deleted along with its cluster misleads no client.
   std::erase_if(status.clusters, [](const auto& stored) { return !stored.problem.empty() && stored.value.empty(); });
@@ -98,7 +109,13 @@ void add_unused_services(api::StoreStatus& status, const StoreSet::Member& membe
 std::vector<api::StoreHealth> health_of(const StoreSet& stores) {
   std::vector<api::StoreHealth> all;
   for (const auto& member : stores.members()) {
-    const auto health = member.reconciler->health();
+    const auto now = member.reconciler->health();
+    const api::StoreHealth health{.store = member.reconciler->name(),
+                                  .is_reachable = now.is_reachable,
+                                  .is_in_sync = now.error.empty(),
+                                  .error = now.error,
+                                  .last_error = now.last_error,
+                                  .last_error_at = now.last_error_at};
     auto& entry = entry_for(all, member, health);
     entry.is_reachable = entry.is_reachable && health.is_reachable;
     entry.is_in_sync = entry.is_in_sync && health.is_in_sync;

@@ -19,9 +19,9 @@ namespace orchestrator {
                                                  std::optional<topology::ClusterIndex> only);
 
 // `masters` are those of the keys that have one. The topology of the keys outlives the call.
-[[nodiscard]] boost::asio::awaitable<api::StoreStatus> read_status(std::shared_ptr<StoreReconciler> reconciler,
+[[nodiscard]] boost::asio::awaitable<api::StoreStatus> read_status(std::shared_ptr<kvstore::Reconciler> reconciler,
                                                                    std::vector<ClusterKey> keys,
-                                                                   StoreReconciler::Masters masters);
+                                                                   kvstore::Reconciler::Masters masters);
 
 // Makes one entry of the prefixes of a store. Call it in the order of StoreSet::members().
 void merge_status(std::vector<api::StoreStatus>& stores, const StoreSet::Member& member, api::StoreStatus status);

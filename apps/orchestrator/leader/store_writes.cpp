@@ -2,6 +2,7 @@
 #include "leader/store_writes.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "leader/gather.hpp"
 #include "leader/publishing.hpp"
@@ -24,7 +25,7 @@ asio::awaitable<kvstore::PublishReport> write_to_stores(StoreWrites writes) {
   kvstore::PublishReport report;
   std::vector<asio::awaitable<kvstore::StoreReport>> calls;
   for (auto& [reconciler, masters] : writes.masters) {
-    calls.push_back(writes.write(reconciler, std::move(masters)));
+    calls.push_back(std::invoke(writes.write, reconciler, std::move(masters)));
     auto& late = report.stores.emplace_back();
     late.store = reconciler->name();
     late.error =

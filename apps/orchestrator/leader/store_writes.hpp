@@ -6,15 +6,15 @@
 #include <utility>
 #include <vector>
 
-#include "leader/store_reconciler.hpp"
+#include "kvstore/reconciler.hpp"
 
 namespace orchestrator {
 
 struct StoreWrites {
-  decltype(&StoreReconciler::publish) write = nullptr;
+  decltype(&kvstore::Reconciler::publish) write = nullptr;
   // for_first: once a store has everything, the others get half a second. A late one is an error in the report.
   enum class Wait { for_all, for_first } wait = Wait::for_all;
-  std::vector<std::pair<std::shared_ptr<StoreReconciler>, StoreReconciler::Masters>> masters{};
+  std::vector<std::pair<std::shared_ptr<kvstore::Reconciler>, kvstore::Reconciler::Masters>> masters{};
 };
 
 // The report has no pairs.

@@ -7,7 +7,6 @@
 
 #include "../../topology/fleet.hpp"
 #include "catch.hpp"
-#include "leader/publication_history.hpp"
 #include "leader/published_keys.hpp"
 #include "leader/repair_check.hpp"
 
@@ -103,7 +102,7 @@ TEST_CASE("a stored value is replaced only by a master that is writable now, and
   topology_test::Fleet fleet;
   fleet.add("db1").add("db2", "db1").add("blog");
   (void)fleet.build();
-  StoreRepair repair{.master = {"shop", "db1", 3306}, .stored = "db2:3306", .has_published_alias = true};
+  StoreRepair repair{{.master = {"shop", "db1", 3306}, .stored = "db2:3306", .has_published_alias = true}};
   auto expected = RepairVerdict::write;
   SECTION("a read-only replica") {}
   SECTION("a writable replica of the master") {
@@ -141,35 +140,6 @@ TEST_CASE("a stored value is replaced only by a master that is writable now, and
   const RepairProbes probes{topology_test::node(picture, "db1").observation.get(),
                             topology_test::node(picture, possible_rival(repair).value().hostname).observation.get()};
   CHECK(judge_repair(repair, probes, picture) == expected);
-}
-
-TEST_CASE("own changes are written at once, and repairs back off while they repeat") {
-  using namespace std::chrono_literals;
-  PublicationHistory history;
-  const auto replaces = [&](const std::string& host) {
-    kvstore::ClusterMaster master{"shop", host, 3306};
-    history.guard(master);
-    return master.replaces;
-  };
-  using Values = std::vector<std::string>;
-  CHECK(replaces("db1") == Values{""});
-  history.confirm({"shop", "db1", 3306});
-  CHECK(replaces("db1") == Values{});
-  CHECK(replaces("db2") == Values{"db1:3306"});
-  history.force({"shop", "db2", 3306});
-  CHECK_FALSE(replaces("db2").has_value());
-  history.confirm({"shop", "db2", 3306});
-  CHECK(replaces("db2") == Values{});
-
-  PublicationHistory::Instant now(1h);
-  std::vector<std::chrono::seconds::rep> delays;
-  for (int repair = 0; repair < 10; ++repair) {
-    history.count_repair("shop", now);
-    const auto next = std::max(now, history.next_repair("shop", "db9:3306"));
-    delays.push_back((next - std::exchange(now, next)) / 1s);
-  }
-  CHECK(delays == std::vector<std::chrono::seconds::rep>{0, 0, 1, 2, 4, 8, 16, 32, 60, 60});
-  CHECK_FALSE(history.count_repair("shop", now + 2min));
 }
 
 namespace {

@@ -1,4 +1,4 @@
-// Remembers what this leader has published to one store.
+// Remembers what a reconciler has published to one store.
 #pragma once
 
 #include <chrono>
@@ -9,23 +9,23 @@
 
 #include "kvstore/master_layout.hpp"
 
-namespace orchestrator {
+namespace kvstore {
 
 // Whether both give the same pairs.
-[[nodiscard]] bool has_same_pairs(const kvstore::ClusterMaster& one, const kvstore::ClusterMaster& other);
+[[nodiscard]] bool has_same_pairs(const ClusterMaster& one, const ClusterMaster& other);
 
-// Tells this leader's own changes, which are written at once, from repairs of what another writer set, which are
+// Tells a reconciler's own changes, which are written at once, from repairs of what another writer set, which are
 // checked first and back off when they repeat. Pure; clusters are known by alias.
 class PublicationHistory {
  public:
   using Instant = std::chrono::steady_clock::time_point;
 
   // A recovery or an operator has chosen this master: it replaces any value until the store has it.
-  void force(const kvstore::ClusterMaster& master);
+  void force(const ClusterMaster& master);
   // Sets ClusterMaster::replaces to the values that may be replaced without a check.
-  void guard(kvstore::ClusterMaster& master) const;
+  void guard(ClusterMaster& master) const;
   // The store has this master.
-  void confirm(const kvstore::ClusterMaster& master);
+  void confirm(const ClusterMaster& master);
 
   [[nodiscard]] bool has_published(const std::string& alias) const;
   [[nodiscard]] bool has_published(const std::string& alias, const std::string& value) const;
@@ -39,7 +39,7 @@ class PublicationHistory {
 
  private:
   struct Entry {
-    std::optional<kvstore::ClusterMaster> latest;
+    std::optional<ClusterMaster> latest;
     std::set<std::string> values;  // of all confirmed masters
     std::string forced_value;
     std::string kept_value;
@@ -52,4 +52,4 @@ class PublicationHistory {
   std::unordered_map<std::string, Entry> entries_;
 };
 
-}  // namespace orchestrator
+}  // namespace kvstore

@@ -1,20 +1,23 @@
 // One coroutine watches the store, and wakes the other one, which writes.
-#include "leader/store_reconciler.hpp"
-
-#include <spdlog/spdlog.h>
+#include "kvstore/reconciler.hpp"
 
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <iterator>
+#include <map>
+#include <set>
 #include <utility>
 
-#include "leader/gather.hpp"
+#include "publication_history.hpp"
+#include "run_all.hpp"
 
-namespace orchestrator {
+namespace kvstore {
 
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
@@ -30,7 +33,7 @@ constexpr std::chrono::seconds store_check_timeout{2};
 constexpr std::chrono::milliseconds pause_between_watches{50};
 
 // "" when there is none.
-std::string first_error(const kvstore::StoreReport& report) {
+std::string first_error(const StoreReport& report) {
   if (report.error) {
     return report.error->message();
   }
@@ -42,30 +45,98 @@ std::string first_error(const kvstore::StoreReport& report) {
   return {};
 }
 
-bool is_in_store(const kvstore::ClusterReport& cluster) {
-  return cluster.outcome == kvstore::PublishOutcome::published || cluster.outcome == kvstore::PublishOutcome::unchanged;
+bool is_in_store(const ClusterReport& cluster) {
+  return cluster.outcome == PublishOutcome::published || cluster.outcome == PublishOutcome::unchanged;
 }
 
 // An alias that cannot be a key does not become one by trying again.
-bool needs_retry(const kvstore::ClusterReport& cluster) {
+bool needs_retry(const ClusterReport& cluster) {
   if (cluster.error) {
-    return cluster.error->code != make_error_code(kvstore::Errc::invalid_argument);
+    return cluster.error->code != make_error_code(Errc::invalid_argument);
   }
   return !cluster.kept_value && !is_in_store(cluster);
 }
 
-kvstore::PublisherOptions with_may_write(kvstore::PublisherOptions options,
-                                         std::function<asio::awaitable<bool>()> may_write) {
+PublisherOptions with_may_write(PublisherOptions options, std::function<asio::awaitable<bool>()> may_write) {
   options.may_write = std::move(may_write);
   return options;
 }
 
 }  // namespace
 
-StoreReconciler::StoreReconciler(const asio::any_io_executor& executor, std::shared_ptr<kvstore::KvStore> store,
-                                 const kvstore::PublisherOptions& options, Ports ports)
+// Its coroutines keep it alive.
+class Reconciler::Impl : public std::enable_shared_from_this<Impl> {
+ public:
+  using Self = std::shared_ptr<Impl>;
+
+  Impl(const asio::any_io_executor& executor, std::shared_ptr<KvStore> store, const PublisherOptions& options,
+       Ports ports);
+
+  void start();
+  void stop();
+  [[nodiscard]] std::string name() const { return std::string(store_->name()); }
+  [[nodiscard]] const std::string& prefix() const noexcept { return prefix_; }
+  [[nodiscard]] ReconcilerHealth health() const;
+  void reconnect(std::shared_ptr<KvStore> store);
+  static asio::awaitable<StoreReport> publish(Self self, Masters masters);
+  static asio::awaitable<StoreReport> force(Self self, Masters masters);
+  static asio::awaitable<StoreState> look(Self self, Masters masters);
+
+ private:
+  using Repairs = std::vector<Repair>;
+  struct Written {
+    StoreReport report;
+    Repairs repairs;  // that are needed; the report has these clusters as superseded
+  };
+
+  // Guards the masters that have no ClusterMaster::replaces yet.
+  static asio::awaitable<Written> write(Self self, Masters masters);
+  // Reports the clusters that were written or have an error.
+  static asio::awaitable<StoreReport> repair(Self self, Repairs repairs);
+  void start_due_repairs(Repairs repairs);
+  void log_repair(const ClusterReport& cluster);
+  // Counts and logs a conflict with another writer.
+  ClusterReport report_conflict(const std::string& alias, const std::string& text);
+  void warn_once(const std::string& alias, const std::string& text);
+  void take_report(const StoreReport& report);
+  void compare_by(steady_clock::time_point time) { compare_at_ = std::min(compare_at_, time); }
+  static asio::awaitable<void> reconcile(Self self);
+  asio::awaitable<void> watch();
+  asio::awaitable<void> check_store();
+  asio::awaitable<bool> may_write();
+  void compare_soon();
+  void log_outcome(const StoreReport& report);
+  asio::awaitable<void> check(Repair repair, RepairDecision& decision);
+  void log(Severity severity, const std::string& message) const;
+
+  std::shared_ptr<KvStore> store_;
+  const std::string prefix_;
+  std::function<asio::awaitable<bool>()> may_write_;
+  MasterPublisher publisher_;
+  Ports ports_;
+  asio::steady_timer timer_;
+  asio::cancellation_signal end_of_watch_;
+  steady_clock::time_point compare_at_{};  // even if the masters are the same
+  PublicationHistory history_;
+  std::set<std::string> repairing_;              // aliases
+  std::map<std::string, std::string> warnings_;  // the latest one about a repair, by alias
+  std::map<std::string, std::string> unsynced_;  // the reason, by alias
+  std::string read_error_;                       // of the latest read
+  std::string write_error_;                      // of the latest check_store()
+  std::string checked_key_;                      // "" while there are no masters
+  Masters unannounced_;                          // of the writes in progress, until Ports::before_write has had them
+  unsigned writes_in_progress_ = 0;
+  std::string logged_error_;
+  std::string last_error_;
+  std::chrono::system_clock::time_point last_error_at_{};
+  bool started_ = false;
+  bool stopped_ = false;
+};
+
+Reconciler::Impl::Impl(const asio::any_io_executor& executor, std::shared_ptr<KvStore> store,
+                       const PublisherOptions& options, Ports ports)
     : store_(std::move(store)),
-      prefix_(kvstore::master_key(options.prefix, "")),
+      prefix_(master_key(options.prefix, "")),
       may_write_(options.may_write),
       // The publisher works on a strand of its own.
       publisher_({store_},
@@ -74,7 +145,7 @@ StoreReconciler::StoreReconciler(const asio::any_io_executor& executor, std::sha
       ports_(std::move(ports)),
       timer_(executor) {}
 
-void StoreReconciler::start() {
+void Reconciler::Impl::start() {
   if (std::exchange(started_, true)) {
     return;
   }
@@ -83,14 +154,14 @@ void StoreReconciler::start() {
   asio::co_spawn(timer_.get_executor(), watch(), asio::bind_cancellation_slot(end_of_watch_.slot(), keep_alive));
 }
 
-void StoreReconciler::stop() {
+void Reconciler::Impl::stop() {
   if (!std::exchange(stopped_, true)) {
     timer_.cancel();
     end_of_watch_.emit(asio::cancellation_type::terminal);
   }
 }
 
-void StoreReconciler::reconnect(std::shared_ptr<kvstore::KvStore> store) {
+void Reconciler::Impl::reconnect(std::shared_ptr<KvStore> store) {
   if (store != store_) {
     store_ = std::move(store);
     publisher_.set_stores({store_});
@@ -98,17 +169,23 @@ void StoreReconciler::reconnect(std::shared_ptr<kvstore::KvStore> store) {
   }
 }
 
-api::StoreHealth StoreReconciler::health() const {
+ReconcilerHealth Reconciler::Impl::health() const {
   auto error = read_error_.empty() ? write_error_ : read_error_;
   const bool is_reachable = error.empty();
   if (is_reachable && !unsynced_.empty()) {
     error = "cluster " + unsynced_.begin()->first + ": " + unsynced_.begin()->second;
   }
-  return {name(), is_reachable, error.empty(), error, last_error_, last_error_at_};
+  return {error, is_reachable, write_error_, last_error_, last_error_at_};
+}
+
+void Reconciler::Impl::log(Severity severity, const std::string& message) const {
+  if (ports_.log) {
+    ports_.log(severity, name() + ": " + message);
+  }
 }
 
 // Finds what a comparison cannot: a store that is full, or one that is down while there is nothing to compare.
-asio::awaitable<void> StoreReconciler::check_store() {
+asio::awaitable<void> Reconciler::Impl::check_store() {
   const auto store = store_;
   const auto deadline = steady_clock::now() + store_check_timeout;
   if (checked_key_.empty()) {
@@ -121,13 +198,13 @@ asio::awaitable<void> StoreReconciler::check_store() {
   }
   const auto writable = co_await store->check_writable(checked_key_, deadline);
   const auto error = writable ? "" : writable.error().message();
-  if (std::exchange(write_error_, error) != error && !writable && !kvstore::is_retryable(writable.error())) {
-    spdlog::warn("{}: the next master cannot be published: {}", name(), error);
+  if (std::exchange(write_error_, error) != error && !writable && !is_retryable(writable.error())) {
+    log(Severity::warning, "the next master cannot be published: " + error);
   }
 }
 
-asio::awaitable<bool> StoreReconciler::may_write() {
-  if (!stopped_) {
+asio::awaitable<bool> Reconciler::Impl::may_write() {
+  if (!stopped_ && ports_.before_write) {
     auto masters = std::exchange(unannounced_, {});
     co_await ports_.before_write(std::move(masters));
   }
@@ -138,14 +215,14 @@ asio::awaitable<bool> StoreReconciler::may_write() {
   co_return is_allowed;
 }
 
-void StoreReconciler::compare_soon() {
+void Reconciler::Impl::compare_soon() {
   compare_at_ = {};
   timer_.cancel();
 }
 
-asio::awaitable<void> StoreReconciler::watch() {
+asio::awaitable<void> Reconciler::Impl::watch() {
   asio::steady_timer pause(timer_.get_executor());
-  auto seen = kvstore::Revision::none;
+  auto seen = Revision::none;
   steady_clock::time_point next_check{};
   while (!stopped_) {
     const auto store = store_;
@@ -154,7 +231,7 @@ asio::awaitable<void> StoreReconciler::watch() {
     if (!revision || *revision != seen) {
       compare_soon();
     }
-    seen = revision ? *revision : kvstore::Revision::none;
+    seen = revision ? *revision : Revision::none;
     if (steady_clock::now() >= next_check || !health().is_reachable) {
       next_check = steady_clock::now() + store_check_interval;
       co_await check_store();
@@ -164,7 +241,7 @@ asio::awaitable<void> StoreReconciler::watch() {
   }
 }
 
-asio::awaitable<void> StoreReconciler::reconcile(std::shared_ptr<StoreReconciler> self) {
+asio::awaitable<void> Reconciler::Impl::reconcile(Self self) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   Masters published;
   while (!self->stopped_) {
@@ -174,10 +251,10 @@ asio::awaitable<void> StoreReconciler::reconcile(std::shared_ptr<StoreReconciler
       self->compare_at_ = now + full_comparison_interval;
       published = wanted;
       const auto valid = std::ranges::find_if(
-          wanted, [&](const auto& master) { return kvstore::check_master(self->prefix_, master).has_value(); });
+          wanted, [&](const auto& master) { return check_master(self->prefix_, master).has_value(); });
       self->checked_key_ = valid == wanted.end() ? "" : self->prefix_ + valid->alias;
       std::erase_if(self->unsynced_, [&](const auto& each) {
-        return std::ranges::find(wanted, each.first, &kvstore::ClusterMaster::alias) == wanted.end();
+        return std::ranges::find(wanted, each.first, &ClusterMaster::alias) == wanted.end();
       });
       auto written = co_await write(self, std::move(wanted));
       self->log_outcome(written.report);
@@ -190,8 +267,7 @@ asio::awaitable<void> StoreReconciler::reconcile(std::shared_ptr<StoreReconciler
   }
 }
 
-asio::awaitable<StoreReconciler::Written> StoreReconciler::write(std::shared_ptr<StoreReconciler> self,
-                                                                 Masters masters) {
+asio::awaitable<Reconciler::Impl::Written> Reconciler::Impl::write(Self self, Masters masters) {
   auto& history = self->history_;
   std::erase_if(masters, [](const auto& master) { return master.alias.empty(); });  // the report leaves them out
   for (auto& master : masters) {
@@ -200,7 +276,7 @@ asio::awaitable<StoreReconciler::Written> StoreReconciler::write(std::shared_ptr
     }
   }
   std::ranges::copy_if(masters, std::back_inserter(self->unannounced_),
-                       [&](const auto& master) { return kvstore::check_master(self->prefix_, master).has_value(); });
+                       [&](const auto& master) { return check_master(self->prefix_, master).has_value(); });
   ++self->writes_in_progress_;
   auto all = co_await self->publisher_.publish(masters);
   if (--self->writes_in_progress_ == 0) {
@@ -212,10 +288,9 @@ asio::awaitable<StoreReconciler::Written> StoreReconciler::write(std::shared_ptr
     if (is_in_store(cluster)) {
       history.confirm(masters[at]);
     } else if (const auto& value = cluster.kept_value) {
-      written.repairs.push_back({masters[at], *value, history.has_published(cluster.alias, *value),
-                                 history.has_published(cluster.alias),
-                                 !self->stopped_ && self->ports_.is_former(masters[at])});
-      cluster.outcome = kvstore::PublishOutcome::superseded;
+      written.repairs.push_back(
+          {masters[at], *value, history.has_published(cluster.alias, *value), history.has_published(cluster.alias)});
+      cluster.outcome = PublishOutcome::superseded;
       cluster.error.reset();
     }
   }
@@ -223,8 +298,10 @@ asio::awaitable<StoreReconciler::Written> StoreReconciler::write(std::shared_ptr
   co_return written;
 }
 
-void StoreReconciler::take_report(const kvstore::StoreReport& report) {
-  ports_.on_report({.stores = {report}});
+void Reconciler::Impl::take_report(const StoreReport& report) {
+  if (ports_.on_report) {
+    ports_.on_report({.stores = {report}});
+  }
   if (!report.clusters.empty()) {
     read_error_ = report.error ? report.error->message() : "";
   }
@@ -246,7 +323,7 @@ void StoreReconciler::take_report(const kvstore::StoreReport& report) {
   }
 }
 
-asio::awaitable<kvstore::StoreReport> StoreReconciler::force(std::shared_ptr<StoreReconciler> self, Masters masters) {
+asio::awaitable<StoreReport> Reconciler::Impl::force(Self self, Masters masters) {
   for (auto& master : masters) {
     if (!master.replaces) {
       self->history_.force(master);
@@ -262,18 +339,18 @@ asio::awaitable<kvstore::StoreReport> StoreReconciler::force(std::shared_ptr<Sto
   co_return std::move(written.report);
 }
 
-asio::awaitable<kvstore::StoreReport> StoreReconciler::publish(std::shared_ptr<StoreReconciler> self, Masters masters) {
+asio::awaitable<StoreReport> Reconciler::Impl::publish(Self self, Masters masters) {
   auto written = co_await write(self, std::move(masters));
   if (!written.repairs.empty()) {
     const auto repaired = co_await repair(self, std::move(written.repairs));
     for (const auto& cluster : repaired.clusters) {
-      *std::ranges::find(written.report.clusters, cluster.alias, &kvstore::ClusterReport::alias) = cluster;
+      *std::ranges::find(written.report.clusters, cluster.alias, &ClusterReport::alias) = cluster;
     }
   }
   co_return std::move(written.report);
 }
 
-void StoreReconciler::start_due_repairs(Repairs repairs) {
+void Reconciler::Impl::start_due_repairs(Repairs repairs) {
   const auto now = steady_clock::now();
   Repairs due;
   for (auto& each : repairs) {
@@ -289,7 +366,7 @@ void StoreReconciler::start_due_repairs(Repairs repairs) {
   if (due.empty()) {
     return;
   }
-  const auto on_end = [self = shared_from_this(), due](const std::exception_ptr&, const kvstore::StoreReport&) {
+  const auto on_end = [self = shared_from_this(), due](const std::exception_ptr&, const StoreReport&) {
     for (const auto& each : due) {
       self->repairing_.erase(each.master.alias);
     }
@@ -297,17 +374,23 @@ void StoreReconciler::start_due_repairs(Repairs repairs) {
   asio::co_spawn(timer_.get_executor(), repair(shared_from_this(), std::move(due)), on_end);
 }
 
-asio::awaitable<kvstore::StoreReport> StoreReconciler::repair(std::shared_ptr<StoreReconciler> self, Repairs repairs) {
-  kvstore::StoreReport report{.store = self->name()};
+asio::awaitable<void> Reconciler::Impl::check(Repair repair, RepairDecision& decision) {
+  if (ports_.check && !stopped_) {
+    decision = co_await ports_.check(std::move(repair));
+  }
+}
+
+asio::awaitable<StoreReport> Reconciler::Impl::repair(Self self, Repairs repairs) {
+  StoreReport report{.store = self->name()};
   if (self->stopped_) {
     co_return report;
   }
-  std::vector<asio::awaitable<RepairVerdict>> checks;
-  for (const auto& each : repairs) {
-    checks.push_back(self->ports_.check(each));
+  std::vector<RepairDecision> decisions(repairs.size());
+  std::vector<asio::awaitable<void>> checks;
+  for (std::size_t at = 0; at < repairs.size(); ++at) {
+    checks.push_back(self->check(repairs[at], decisions[at]));
   }
-  const GatherLimits<RepairVerdict> no_limits;
-  const auto verdicts = co_await gather(std::move(checks), no_limits);
+  co_await run_all(std::move(checks));
   if (self->stopped_) {
     co_return report;
   }
@@ -318,11 +401,11 @@ asio::awaitable<kvstore::StoreReport> StoreReconciler::repair(std::shared_ptr<St
     auto& master = repairs[at].master;
     const auto& stored = repairs[at].stored;
     const auto is_it = [&master](const auto& each) { return has_same_pairs(each, master); };
-    if (verdicts[at] == RepairVerdict::master_unconfirmed || std::ranges::none_of(wanted, is_it)) {
+    if (decisions[at].action == RepairDecision::Action::retry || std::ranges::none_of(wanted, is_it)) {
       self->compare_by(steady_clock::now() + reconcile_interval);
-    } else if (verdicts[at] == RepairVerdict::rival) {
+    } else if (decisions[at].action == RepairDecision::Action::keep) {
       self->history_.keep(master.alias, stored, steady_clock::now());
-      report.clusters.push_back(self->report_conflict(master.alias, rival_text(repairs[at], self->prefix_)));
+      report.clusters.push_back(self->report_conflict(master.alias, decisions[at].reason));
     } else {
       master.replaces = std::vector{stored};
       approved.push_back(master);
@@ -336,13 +419,13 @@ asio::awaitable<kvstore::StoreReport> StoreReconciler::repair(std::shared_ptr<St
   co_return report;
 }
 
-void StoreReconciler::log_repair(const kvstore::ClusterReport& cluster) {
+void Reconciler::Impl::log_repair(const ClusterReport& cluster) {
   if (cluster.error) {
     warn_once(cluster.alias, "cannot repair its keys: " + cluster.error->message() + "; retrying");
   } else if (cluster.kept_value) {
     compare_soon();
-  } else if (cluster.outcome == kvstore::PublishOutcome::published) {
-    spdlog::info("{}: the master of {} is published", name(), cluster.alias);
+  } else if (cluster.outcome == PublishOutcome::published) {
+    log(Severity::info, "the master of " + cluster.alias + " is published");
     if (history_.count_repair(cluster.alias, steady_clock::now())) {
       report_conflict(cluster.alias, "another writer keeps changing its keys, so further repairs are delayed");
     } else {
@@ -351,23 +434,23 @@ void StoreReconciler::log_repair(const kvstore::ClusterReport& cluster) {
   }
 }
 
-kvstore::ClusterReport StoreReconciler::report_conflict(const std::string& alias, const std::string& text) {
-  kvstore::ClusterReport cluster{.alias = alias, .error = kvstore::make_error(kvstore::Errc::conflict, text)};
+ClusterReport Reconciler::Impl::report_conflict(const std::string& alias, const std::string& text) {
+  ClusterReport cluster{.alias = alias, .error = make_error(Errc::conflict, text)};
   take_report({.store = name(), .clusters = {cluster}});
   warn_once(alias, text);
   return cluster;
 }
 
-void StoreReconciler::warn_once(const std::string& alias, const std::string& text) {
+void Reconciler::Impl::warn_once(const std::string& alias, const std::string& text) {
   if (std::exchange(warnings_[alias], text) != text) {
-    spdlog::warn("{}: cluster {}: {}", name(), alias, text);
+    log(Severity::warning, "cluster " + alias + ": " + text);
   }
 }
 
-void StoreReconciler::log_outcome(const kvstore::StoreReport& report) {
+void Reconciler::Impl::log_outcome(const StoreReport& report) {
   for (const auto& cluster : report.clusters) {
-    if (cluster.outcome == kvstore::PublishOutcome::published) {
-      spdlog::info("{}: the master of {} is published", report.store, cluster.alias);
+    if (cluster.outcome == PublishOutcome::published) {
+      log(Severity::info, "the master of " + cluster.alias + " is published");
     }
   }
   const auto error = first_error(report);
@@ -375,30 +458,64 @@ void StoreReconciler::log_outcome(const kvstore::StoreReport& report) {
     return;  // without masters the store was not asked
   }
   if (error.empty()) {
-    spdlog::info("{}: masters are published again", report.store);
+    log(Severity::info, "masters are published again");
   } else {
-    spdlog::warn("{}: masters cannot be published: {}", report.store, error);
+    log(Severity::warning, "masters cannot be published: " + error);
   }
 }
 
-asio::awaitable<api::StoreStatus> StoreReconciler::status(std::shared_ptr<StoreReconciler> self, Masters masters) {
-  const auto states = co_await self->publisher_.look(masters);
-  const auto& state = states.front();
-  if (!state.error) {
+asio::awaitable<StoreState> Reconciler::Impl::look(Self self, Masters masters) {
+  auto states = co_await self->publisher_.look(std::move(masters));
+  if (!states.front().error) {
     co_await self->check_store();
   }
-  api::StoreStatus status{.store = state.store,
-                          .error = state.error ? state.error->message() : self->write_error_,
-                          .last_error = self->last_error_,
-                          .last_error_at = self->last_error_at_};
-  for (std::size_t at = 0; at < state.clusters.size(); ++at) {
-    const auto& stored = state.clusters[at];
-    const auto master =
-        masters[at].hostname.empty() ? "" : kvstore::master_pairs(self->prefix_, masters[at]).front().value;
-    status.clusters.push_back(
-        {stored.alias, stored.value, master, stored.epoch, stored.is_in_step, self->prefix_ + stored.alias});
-  }
-  co_return status;
+  co_return std::move(states.front());
 }
 
-}  // namespace orchestrator
+// ---- The public --------------------------------------------------------------------------------------------
+
+Reconciler::Reconciler(const asio::any_io_executor& executor, std::shared_ptr<KvStore> store,
+                       const PublisherOptions& options, Ports ports)
+    : impl_(std::make_shared<Impl>(executor, std::move(store), options, std::move(ports))) {}
+
+Reconciler::~Reconciler() {
+  impl_->stop();
+}
+
+void Reconciler::start() {
+  impl_->start();
+}
+
+void Reconciler::stop() {
+  impl_->stop();
+}
+
+std::string Reconciler::name() const {
+  return impl_->name();
+}
+
+const std::string& Reconciler::prefix() const noexcept {
+  return impl_->prefix();
+}
+
+ReconcilerHealth Reconciler::health() const {
+  return impl_->health();
+}
+
+void Reconciler::reconnect(std::shared_ptr<KvStore> store) {
+  impl_->reconnect(std::move(store));
+}
+
+asio::awaitable<StoreReport> Reconciler::publish(Masters masters) {
+  return Impl::publish(impl_, std::move(masters));
+}
+
+asio::awaitable<StoreReport> Reconciler::force(Masters masters) {
+  return Impl::force(impl_, std::move(masters));
+}
+
+asio::awaitable<StoreState> Reconciler::look(Masters masters) {
+  return Impl::look(impl_, std::move(masters));
+}
+
+}  // namespace kvstore

@@ -1,10 +1,10 @@
 // Keeps one entry for each alias.
-#include "leader/publication_history.hpp"
+#include "publication_history.hpp"
 
 #include <algorithm>
 #include <tuple>
 
-namespace orchestrator {
+namespace kvstore {
 namespace {
 
 constexpr unsigned repairs_before_backoff = 3;
@@ -13,14 +13,14 @@ constexpr std::chrono::seconds longest_repair_backoff{60};
 constexpr std::chrono::seconds repair_count_lifetime{60};
 constexpr std::chrono::seconds rival_check_interval{5};
 
-std::string first_value(const kvstore::ClusterMaster& master) {
-  const auto pairs = kvstore::master_pairs("", master);
+std::string first_value(const ClusterMaster& master) {
+  const auto pairs = master_pairs("", master);
   return pairs.empty() ? "" : pairs.front().value;
 }
 
 }  // namespace
 
-bool has_same_pairs(const kvstore::ClusterMaster& one, const kvstore::ClusterMaster& other) {
+bool has_same_pairs(const ClusterMaster& one, const ClusterMaster& other) {
   return std::tie(one.alias, one.hostname, one.port, one.ipv4, one.ipv6) ==
          std::tie(other.alias, other.hostname, other.port, other.ipv4, other.ipv6);
 }
@@ -31,11 +31,11 @@ const PublicationHistory::Entry& PublicationHistory::find(const std::string& ali
   return found == entries_.end() ? none : found->second;
 }
 
-void PublicationHistory::force(const kvstore::ClusterMaster& master) {
+void PublicationHistory::force(const ClusterMaster& master) {
   entries_[master.alias].forced_value = first_value(master);
 }
 
-void PublicationHistory::guard(kvstore::ClusterMaster& master) const {
+void PublicationHistory::guard(ClusterMaster& master) const {
   const auto& entry = find(master.alias);
   master.replaces.emplace();
   if (!entry.forced_value.empty() && entry.forced_value == first_value(master)) {
@@ -47,7 +47,7 @@ void PublicationHistory::guard(kvstore::ClusterMaster& master) const {
   }
 }
 
-void PublicationHistory::confirm(const kvstore::ClusterMaster& master) {
+void PublicationHistory::confirm(const ClusterMaster& master) {
   auto& entry = entries_[master.alias];
   const auto value = first_value(master);
   entry.latest = master;
@@ -89,4 +89,4 @@ bool PublicationHistory::count_repair(const std::string& alias, Instant now) {
   return true;
 }
 
-}  // namespace orchestrator
+}  // namespace kvstore
