@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "api/instance_document.hpp"
-#include "api/timestamps.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -60,7 +60,7 @@ void write_verdict(JsonWriter& out, const Finding& finding, const AnalysisView& 
   // The legacy program counts from the end, so what remains is negative; scripts have adapted to it.
   const auto ends_at = finding.downtime ? finding.downtime->ends_at : topology::SystemTime();
   const auto since_end = finding.downtime ? view.now - ends_at : topology::SystemTime::duration(0);
-  out.key("DowntimeEndTimestamp").text(timestamp(ends_at));
+  out.key("DowntimeEndTimestamp").text(topology::timestamp(ends_at));
   out.key("DowntimeRemainingSeconds").number(std::chrono::floor<std::chrono::seconds>(since_end).count());
 }
 

@@ -1,7 +1,7 @@
 // The legacy audit line.
 #include "api/audit_line.hpp"
 
-#include "logging/log_text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 
@@ -12,7 +12,7 @@ state::Time request_time(const Call& call) {
 state::Command audit_line(const Call& call, const std::string& type, const topology::InstanceKey& key,
                           const std::string& message) {
   state::Audit audit{
-      .at = request_time(call), .type = type, .key = key, .message = message, .actor = log_text(call.actor)};
+      .at = request_time(call), .type = type, .key = key, .message = message, .actor = topology::log_text(call.actor)};
   if (const auto index = call.topology->find(key)) {
     const auto& cluster = call.topology->cluster_of(call.topology->node(*index));
     audit.cluster_name = cluster.name;
@@ -27,7 +27,7 @@ state::Command cluster_audit_line(const Call& call, const std::string& type, con
                              .type = type,
                              .cluster_name = cluster.name,
                              .message = message,
-                             .actor = log_text(call.actor),
+                             .actor = topology::log_text(call.actor),
                              .cluster_id = cluster.id}};
 }
 

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "api/statistics.hpp"
-#include "api/timestamps.hpp"
 #include "shared/json_writer.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -39,7 +39,7 @@ std::string probe_records_json(const std::vector<ProbeRecord>& records) {
   JsonWriter out;
   out.begin_array();
   for (const auto& record : records) {
-    out.begin_object().key("Timestamp").text(rfc3339(record.at));
+    out.begin_object().key("Timestamp").text(topology::rfc3339(record.at));
     out.key("Hostname").text(record.key.hostname).key("Port").number(record.key.port);
     out.key("BackendLatencySeconds").number(0).key("InstanceLatencySeconds").number(seconds_of(record));
     out.key("TotalLatencySeconds").number(seconds_of(record)).key("Err").text(record.error).end_object();
@@ -67,8 +67,8 @@ std::string aggregated_probes_json(const std::vector<ProbeRecord>& records) {
   const auto [first, last] = std::minmax_element(records.begin(), records.end(), earlier);
   JsonWriter out;
   out.begin_object();
-  out.key("FirstSeen").text(rfc3339(records.empty() ? topology::SystemTime{} : first->at));
-  out.key("LastSeen").text(rfc3339(records.empty() ? topology::SystemTime{} : last->at));
+  out.key("FirstSeen").text(topology::rfc3339(records.empty() ? topology::SystemTime{} : first->at));
+  out.key("LastSeen").text(topology::rfc3339(records.empty() ? topology::SystemTime{} : last->at));
   out.key("CountDistinctInstanceKeys").number(all.size());
   out.key("CountDistinctOkInstanceKeys").number(ok.size());
   out.key("CountDistinctFailedInstanceKeys").number(failed.size());

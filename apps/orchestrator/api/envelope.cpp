@@ -8,10 +8,19 @@
 namespace orchestrator::api {
 namespace {
 
-std::string envelope(std::string_view code, std::string_view message, std::string_view details) {
+http::Response envelope(unsigned status, std::string message, std::string_view details) {
   JsonWriter out;
-  out.begin_object().key("Code").text(code).key("Message").text(message).key("Details").raw(details).end_object();
-  return out.take();
+  out.begin_object()
+      .key("Code")
+      .text(status == 200 ? "OK" : "ERROR")
+      .key("Message")
+      .text(message)
+      .key("Details")
+      .raw(details)
+      .end_object();
+  auto response = json_response(out.take(), status);
+  response.outcome = {std::move(message), std::string(details)};
+  return response;
 }
 
 }  // namespace
@@ -25,11 +34,11 @@ http::Response json_response(std::string json, unsigned status) {
 }
 
 http::Response Envelope::ok(std::string_view message, std::string_view details) const {
-  return json_response(envelope("OK", prefix_ + std::string(message), details));
+  return envelope(200, prefix_ + std::string(message), details);
 }
 
 http::Response Envelope::error(std::string_view message, std::string_view details) const {
-  return json_response(envelope("ERROR", prefix_ + std::string(message), details), 500);
+  return envelope(500, prefix_ + std::string(message), details);
 }
 
 }  // namespace orchestrator::api

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "logging/shell_word.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -51,9 +51,10 @@ class Examination {
   [[nodiscard]] bool is_silent(const MemberStatus& member) const { return group_.has_leader_view && !member.is_heard; }
 
   [[nodiscard]] std::string removal_of(const MemberStatus& member) const {
-    const auto api =
-        group_.leader_uri.empty() ? "" : " -U " + shell_word(group_.leader_uri + group_.leader_prefix + "/api");
-    return fmt::format("orchestrator-client{} -c raft-remove-peer -H {}", api, shell_word(member.address));
+    const auto api = group_.leader_uri.empty()
+                         ? ""
+                         : " -U " + topology::shell_word(group_.leader_uri + group_.leader_prefix + "/api");
+    return fmt::format("orchestrator-client{} -c raft-remove-peer -H {}", api, topology::shell_word(member.address));
   }
 
   void count_voters() {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "api/quoted_message.hpp"
-#include "api/timestamps.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -154,7 +154,7 @@ void add_annotations(InstanceDocument& to, const Observation& observation, const
     to.is_downtimed = true;
     to.downtime_reason = downtime->reason;
     to.downtime_owner = downtime->owner;
-    to.downtime_end_timestamp = timestamp(downtime->ends_at);
+    to.downtime_end_timestamp = topology::timestamp(downtime->ends_at);
     to.elapsed_downtime = std::chrono::nanoseconds(elapsed).count();
   }
   const auto unresolved = annotations.unresolved_hostnames.find(observation.key.hostname);
@@ -182,7 +182,7 @@ InstanceDocument to_document(const Observation& observation, const InstanceView&
   add_annotations(document, observation, view);
   const auto& check = observation.check;
   const auto fresh = freshness(check, view.now, view.policy);
-  document.last_seen_timestamp = timestamp(check.last_seen);
+  document.last_seen_timestamp = topology::timestamp(check.last_seen);
   document.is_last_check_valid = fresh.last_check_valid;
   document.is_up_to_date = fresh.up_to_date;
   document.is_recently_checked = fresh.recently_checked;

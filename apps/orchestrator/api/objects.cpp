@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "api/instance_document.hpp"
-#include "api/timestamps.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -20,9 +20,12 @@ void write_texts(JsonWriter& out, const std::vector<std::string>& texts) {
 void write_node(JsonWriter& out, const NodeIdentity& node, topology::SystemTime now) {
   out.begin_object();
   out.key("Hostname").text(node.hostname).key("Token").text(node.token).key("AppVersion").text(node.app_version);
-  out.key("FirstSeenActive").text(timestamp(node.started_at)).key("LastSeenActive").text(timestamp(now));
+  out.key("FirstSeenActive")
+      .text(topology::timestamp(node.started_at))
+      .key("LastSeenActive")
+      .text(topology::timestamp(now));
   out.key("ExtraInfo").text("").key("Command").text(node.command).key("DBBackend").text(node.db_backend);
-  out.key("LastReported").text(rfc3339(now)).end_object();
+  out.key("LastReported").text(topology::rfc3339(now)).end_object();
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 #include "api/plan_json.hpp"
 #include "api/request_values.hpp"
 #include "configuration/pattern.hpp"
-#include "logging/log_text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 
@@ -142,8 +142,9 @@ boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& servi
         report.end == operations::End::done ? std::string() : std::string(to_string(report.end)) + ": ";
     const auto successor =
         report.is_promoted && report.successor ? " to " + report.successor->to_string() : std::string();
-    auto line = audit_line(before, order.request.operation, order.request.instance,
-                           log_text(outcome + report.message + successor + (order.request.force ? " (forced)" : "")));
+    auto line =
+        audit_line(before, order.request.operation, order.request.instance,
+                   topology::log_text(outcome + report.message + successor + (order.request.force ? " (forced)" : "")));
     co_await record_audit(services, std::move(line));
   }
   co_return answer;

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "api/instance_document.hpp"
-#include "api/timestamps.hpp"
 #include "shared/json_writer.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 
@@ -16,7 +16,7 @@ std::string maintenances_json(const std::vector<state::Maintenance>& maintenance
     const auto elapsed = std::chrono::floor<std::chrono::seconds>(now - each.begins_at);
     out.begin_object().key("MaintenanceId").number(each.id).key("Key");
     write_key(out, each.key);
-    out.key("BeginTimestamp").text(timestamp(each.begins_at));
+    out.key("BeginTimestamp").text(topology::timestamp(each.begins_at));
     out.key("SecondsElapsed").number(std::max<std::int64_t>(elapsed.count(), 0));
     out.key("IsActive").boolean(each.active).key("Owner").text(each.owner).key("Reason").text(each.reason);
     out.end_object();
@@ -28,7 +28,7 @@ std::string audits_json(const std::vector<state::Audit>& audits, AuditForm form)
   JsonWriter out;
   out.begin_array();
   for (const auto& each : audits) {
-    out.begin_object().key("AuditId").number(each.id).key("AuditTimestamp").text(timestamp(each.at));
+    out.begin_object().key("AuditId").number(each.id).key("AuditTimestamp").text(topology::timestamp(each.at));
     out.key("AuditType").text(each.type).key("AuditInstanceKey");
     write_key(out, each.key);
     out.key("Message").text(each.message);
@@ -49,8 +49,8 @@ std::string candidates_json(const std::vector<state::Candidate>& candidates) {
   for (const auto& each : candidates) {
     out.begin_object().key("Hostname").text(each.key.hostname).key("Port").number(each.key.port);
     out.key("PromotionRule").text(to_string(each.rule));
-    out.key("LastSuggestedString").text(timestamp(each.registered_at));
-    out.key("PromotionRuleExpiry").text(timestamp(each.expires_at)).end_object();
+    out.key("LastSuggestedString").text(topology::timestamp(each.registered_at));
+    out.key("PromotionRuleExpiry").text(topology::timestamp(each.expires_at)).end_object();
   }
   return out.end_array().take();
 }

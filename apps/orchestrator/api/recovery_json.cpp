@@ -4,9 +4,9 @@
 #include "api/analysis_json.hpp"
 #include "api/instance_document.hpp"
 #include "api/objects.hpp"
-#include "api/timestamps.hpp"
 #include "shared/json_writer.hpp"
 #include "topology/recovery/certificate_json.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -41,7 +41,7 @@ bool is_active(const state::Recovery& recovery, const RecoveryView& view) {
 
 std::string time_text(topology::SystemTime time, const RecoveryView& view) {
   const bool is_rfc3339 = view.times == RecoveryView::Times::rfc3339 && time != topology::SystemTime();
-  return is_rfc3339 ? rfc3339(std::chrono::floor<std::chrono::seconds>(time)) : timestamp(time);
+  return is_rfc3339 ? topology::rfc3339(std::chrono::floor<std::chrono::seconds>(time)) : topology::timestamp(time);
 }
 
 void write_successor(JsonWriter& out, const state::Recovery& recovery) {
@@ -61,7 +61,10 @@ void write_successor(JsonWriter& out, const state::Recovery& recovery) {
 }
 
 void write_acknowledgement(JsonWriter& out, const state::Acknowledgement& acknowledgement) {
-  out.key("Acknowledged").boolean(acknowledgement.given).key("AcknowledgedAt").text(timestamp(acknowledgement.at));
+  out.key("Acknowledged")
+      .boolean(acknowledgement.given)
+      .key("AcknowledgedAt")
+      .text(topology::timestamp(acknowledgement.at));
   out.key("AcknowledgedBy").text(acknowledgement.by).key("AcknowledgedComment").text(acknowledgement.comment);
 }
 
@@ -96,7 +99,10 @@ void write_detection(JsonWriter& out, const state::Detection& detection) {
   out.key("IsActive").boolean(detection.active).key("IsSuccessful").boolean(false);
   out.key("LostReplicas").begin_array().end_array().key("ParticipatingInstanceKeys").begin_array().end_array();
   out.key("AllErrors").null();
-  out.key("RecoveryStartTimestamp").text(timestamp(detection.detected_at)).key("RecoveryEndTimestamp").text("");
+  out.key("RecoveryStartTimestamp")
+      .text(topology::timestamp(detection.detected_at))
+      .key("RecoveryEndTimestamp")
+      .text("");
   out.key("ProcessingNodeHostname").text(detection.node_hostname);
   out.key("ProcessingNodeToken").text(detection.node_token);
   write_acknowledgement(out, {});
@@ -138,7 +144,7 @@ std::string detections_json(const std::vector<state::Detection>& detections) {
 std::string recovery_steps_json(const std::vector<state::RecoveryStep>& steps) {
   return list_json(steps, [](JsonWriter& out, const state::RecoveryStep& step) {
     out.begin_object().key("Id").number(step.id).key("RecoveryUID").text(step.recovery_uid);
-    out.key("AuditAt").text(timestamp(step.at)).key("Message").text(message_of(step)).end_object();
+    out.key("AuditAt").text(topology::timestamp(step.at)).key("Message").text(message_of(step)).end_object();
   });
 }
 
@@ -147,7 +153,7 @@ std::string blocked_recoveries_json(const std::vector<state::BlockedRecovery>& b
     out.begin_object().key("FailedInstanceKey");
     write_key(out, each.key);
     out.key("ClusterName").text(each.cluster_name).key("Analysis").text(each.analysis);
-    out.key("LastBlockedTimestamp").text(timestamp(each.blocked_at));
+    out.key("LastBlockedTimestamp").text(topology::timestamp(each.blocked_at));
     out.key("BlockingRecoveryId").number(each.blocking_recovery_id).end_object();
   });
 }

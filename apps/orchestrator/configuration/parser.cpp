@@ -10,8 +10,8 @@
 
 #include "configuration/json_places.hpp"
 #include "configuration/key.hpp"
-#include "configuration/utf8.hpp"
 #include "shared/utf16.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 namespace {
@@ -41,7 +41,7 @@ bool is_comment(std::string_view name) {
 // With U+FFFD for each byte that is not UTF-8.
 std::string with_valid_utf8(std::string_view text) {
   std::string valid;
-  while (const auto bad = find_invalid_utf8(text)) {
+  while (const auto bad = topology::find_invalid_utf8(text)) {
     valid += text.substr(0, *bad);
     valid += "\xef\xbf\xbd";
     text.remove_prefix(*bad + 1);
@@ -86,7 +86,7 @@ class FileReader {
       text_ = decoded_;
     }
     if (text_.starts_with("\xef\xbb\xbf")) text_.remove_prefix(3);
-    if (const auto bad = find_invalid_utf8(text_)) {
+    if (const auto bad = topology::find_invalid_utf8(text_)) {
       report(Severity::warning, {}, *bad, "the file is not UTF-8 here; U+FFFD stands for what cannot be read");
       decoded_ = with_valid_utf8(text_);
       text_ = decoded_;

@@ -5,7 +5,7 @@
 
 #include "doctor/examination.hpp"
 #include "doctor/server_question.hpp"
-#include "logging/shell_word.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::doctor {
 namespace {
@@ -28,7 +28,8 @@ Finding out_of_sync(const std::string& subject, const json::value& key, const st
   return {Grade::bad, subject,
           fmt::format("{}, {}{}", stored, value == master ? "but a key below it differs" : "the master is " + master,
                       last_error.empty() ? "" : "; last error: " + last_error),
-          problem.empty() ? "orchestrator-client -c submit-masters-to-kv-stores -alias " + shell_word(alias) : problem};
+          problem.empty() ? "orchestrator-client -c submit-masters-to-kv-stores -alias " + topology::shell_word(alias)
+                          : problem};
 }
 
 void judge_store(const json::value& store, Findings& findings) {

@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-#include "logging/log_text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 namespace {
@@ -21,7 +21,7 @@ std::string end_of_output(const HookResult& result) {
     left_out += output.size() - longest_output;
     output.remove_prefix(output.size() - longest_output);
   }
-  const auto text = log_text(output);
+  const auto text = topology::log_text(output);
   return left_out == 0 ? ": " + text : fmt::format(": ({} bytes left out) {}", left_out, text);
 }
 
@@ -43,9 +43,9 @@ std::string HookResult::to_string() const {
     case HookEnding::cancelled:
       return fmt::format("stopped with the server, after {:.3f} s{}", seconds, end_of_output(*this));
     case HookEnding::not_started:
-      return log_text(problem);
+      return topology::log_text(problem);
     case HookEnding::in_background:
-      return problem.empty() ? "started in the background" : log_text(problem);
+      return problem.empty() ? "started in the background" : topology::log_text(problem);
   }
   return {};
 }

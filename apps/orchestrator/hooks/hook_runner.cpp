@@ -11,7 +11,7 @@
 
 #include "hooks/hook_process.hpp"
 #include "hooks/placeholders.hpp"
-#include "logging/log_text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 
@@ -84,7 +84,7 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
                         fmt::format("{} {} of {}", list.name, report.results.size() + 1, list.commands.size())};
       auto prepared = prepare(command, texts);
       shell.text = std::move(prepared.text);
-      self->tell(label, "running " + log_text(command));
+      self->tell(label, "running " + topology::log_text(command));
       if (before_command) before_command(report);
       HookResult result;
       if (self->stopped_) {

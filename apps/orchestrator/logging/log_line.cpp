@@ -8,8 +8,8 @@
 
 #include <utility>
 
-#include "logging/log_text.hpp"
 #include "shared/json_writer.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 
@@ -39,7 +39,7 @@ void append(spdlog::memory_buf_t& to, std::string_view text) {
 class TextFlag final : public spdlog::custom_flag_formatter {
  public:
   void format(const spdlog::details::log_msg& message, const std::tm&, spdlog::memory_buf_t& to) override {
-    append(to, log_text(payload_of(message).text));
+    append(to, topology::log_text(payload_of(message).text));
   }
   [[nodiscard]] std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<TextFlag>(); }
 };

@@ -7,7 +7,7 @@
 #include <boost/asio/detached.hpp>
 
 #include "logging/log.hpp"
-#include "logging/log_text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 
@@ -25,7 +25,7 @@ state::Command automatic_recovery_line(const topology::Finding& finding,
        .type = "automatic-recovery",
        .key = finding.key,
        .cluster_name = finding.cluster.name,
-       .message = log_text(fmt::format("{}: {}; recovery {}", to_string(finding.code), outcome, report.uid)),
+       .message = topology::log_text(fmt::format("{}: {}; recovery {}", to_string(finding.code), outcome, report.uid)),
        .cluster_id = finding.cluster.id}};
 }
 
@@ -69,7 +69,7 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
                                    .type = "automatic-repair",
                                    .key = server,
                                    .cluster_name = cluster.name,
-                                   .message = log_text(message),
+                                   .message = topology::log_text(message),
                                    .cluster_id = cluster.id}};
     boost::asio::co_spawn(executor, audit_in_background(operators, {line}), boost::asio::detached);
   };

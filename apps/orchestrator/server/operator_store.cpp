@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "api/timestamps.hpp"
 #include "state/annotations_query.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 
@@ -23,7 +23,7 @@ std::string printable(std::string text) {
 
 // The legacy line of a file: fields between tabs.
 std::string file_line(const state::Audit& audit) {
-  return api::timestamp(audit.at) + "\t" + audit.type + "\t" + printable(audit.key.hostname) + "\t" +
+  return topology::timestamp(audit.at) + "\t" + audit.type + "\t" + printable(audit.key.hostname) + "\t" +
          std::to_string(audit.key.port) + "\t[" + printable(audit.cluster_name) + "]\t" + printable(audit.message) +
          "\t\n";
 }

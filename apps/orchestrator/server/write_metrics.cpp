@@ -3,8 +3,8 @@
 
 #include "api/request_values.hpp"
 #include "api/statistics.hpp"
-#include "api/timestamps.hpp"
 #include "shared/json_writer.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 namespace {
@@ -16,7 +16,11 @@ std::string raw_writes_json(const StateWrites& writes, WriteKind kind) {
   api::JsonWriter out;
   out.begin_array();
   for (const auto& write : writes) {
-    out.begin_object().key("Timestamp").text(api::rfc3339(write.begun)).key("WaitLatency").number(write.wait.count());
+    out.begin_object()
+        .key("Timestamp")
+        .text(topology::rfc3339(write.begun))
+        .key("WaitLatency")
+        .number(write.wait.count());
     if (kind == WriteKind::buffer) {
       out.key("FlushLatency").number(write.execution.count()).key("EnqueuedInstances").number(write.instances);
     } else if (write.error.empty()) {

@@ -5,14 +5,14 @@
 
 #include <utility>
 
-#include "configuration/utf8.hpp"
 #include "state/bytes.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::state {
 namespace {
 
 std::string_view problem_of_text(const FieldText& field, std::string_view text) {
-  if (find_invalid_utf8(text)) return "is not UTF-8";
+  if (topology::find_invalid_utf8(text)) return "is not UTF-8";
   if (text.size() > longest_text) return "is longer than 4 MiB";
   return field.is_required() || field.in_key() ? problem_of_key_text(text) : "";
 }

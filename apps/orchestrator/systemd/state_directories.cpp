@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "logging/shell_word.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator {
 namespace {
@@ -58,7 +58,7 @@ bool is_own(const fs::path& directory, const std::string& own_file) {
 std::string problem_with_directory(const fs::path& directory, const std::string& own_file) {
   std::error_code code;
   const auto user = name_of_server_user();
-  const auto word = shell_word(directory.string());
+  const auto word = topology::shell_word(directory.string());
   const auto status = fs::status(directory, code);
   if (const auto remedy = read_only_remedy(directory); !remedy.empty()) {
     return fmt::format("{} is on a read-only file system; {}", directory.string(), remedy);
@@ -83,7 +83,7 @@ std::string problem_with_file(const fs::path& file) {
     return {};
   }
   return fmt::format("{} cannot read and write {}; to mend it: chown {} {}*", name_of_this_user(), file.string(),
-                     name_of_server_user(), shell_word(file.string()));
+                     name_of_server_user(), topology::shell_word(file.string()));
 }
 
 void add(Diagnostics& diagnostics, std::string_view key, std::string problem) {
@@ -109,7 +109,7 @@ std::string read_only_remedy(const fs::path& directory) {
   return fmt::format(
       "the service's ProtectSystem= and ProtectHome= make /usr, /etc and /home read-only: use a directory below "
       "/var/lib/orchestrator, or add ReadWritePaths={} with: systemctl edit orchestrator",
-      shell_word(directory.string()));
+      topology::shell_word(directory.string()));
 }
 
 Diagnostics examine_state_directories(const Configuration& configuration) {

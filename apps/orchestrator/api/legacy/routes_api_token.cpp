@@ -7,9 +7,8 @@
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
 #include "api/simple_duration.hpp"
-#include "api/timestamps.hpp"
 #include "configuration/pattern.hpp"
-#include "logging/log_text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -33,7 +32,7 @@ topology::Result<ApiToken> requested_token(const Call& call, const RequestContex
   }
   ApiToken token{.name = query_value(context, "name"),
                  .clusters = query_value(context, "clusters"),
-                 .created_by = log_text(context.user)};
+                 .created_by = topology::log_text(context.user)};
   if (!is_api_token_name(token.name)) {
     return invalid("name must consist of 1 to 64 letters, digits, '-', '_' and '.'");
   }
@@ -100,7 +99,10 @@ asio::awaitable<Response> list_api_tokens(const ApiServices& services, RequestCo
     if (const auto token = parse_api_token_row(row)) {
       out.begin_object().key("Name").text(token->name).key("Role").text(http::role_name(token->role));
       out.key("Clusters").text(token->clusters).key("CreatedBy").text(token->created_by);
-      out.key("CreatedAt").text(rfc3339(token->created_at)).key("ExpiresAt").text(rfc3339(token->expires_at));
+      out.key("CreatedAt")
+          .text(topology::rfc3339(token->created_at))
+          .key("ExpiresAt")
+          .text(topology::rfc3339(token->expires_at));
       out.end_object();
     }
   }

@@ -21,8 +21,8 @@ using http::RequestContext;
 using http::Response;
 using topology::NodeIndex;
 
-// A few milliseconds of work.
-constexpr std::size_t instances_at_a_time = 100;
+// Each step of a failover waits for one such piece of every list that is being written.
+constexpr std::size_t instances_at_a_time = 10;
 
 // Encodes a long list and lets other work of the server run in between.
 asio::awaitable<Response> long_list(const ApiServices& services, std::vector<NodeIndex> indexes,

@@ -3,8 +3,7 @@
 #include "api/audit_line.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
-#include "api/timestamps.hpp"
-#include "logging/log_text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -15,7 +14,7 @@ std::string stores_json(const std::vector<StoreStatus>& stores) {
   for (const auto& store : stores) {
     out.begin_object().key("Store").text(store.store).key("Error").text(store.error);
     out.key("LastError").text(store.last_error);
-    out.key("LastErrorTimestamp").text(store.last_error.empty() ? "" : timestamp(store.last_error_at));
+    out.key("LastErrorTimestamp").text(store.last_error.empty() ? "" : topology::timestamp(store.last_error_at));
     out.key("Clusters").begin_array();
     for (const auto& cluster : store.clusters) {
       out.begin_object().key("ClusterAlias").text(cluster.alias).key("Value").text(cluster.value);
@@ -60,7 +59,7 @@ boost::asio::awaitable<http::Response> retire(const ApiServices& services, http:
   if (!retired) {
     co_return call.envelope.error("Cannot retire the " + what + ": " + retired.error().context);
   }
-  auto line = audit_line(call, "retire-kv-" + what, {}, log_text(retirement.name));
+  auto line = audit_line(call, "retire-kv-" + what, {}, topology::log_text(retirement.name));
   co_await record_audit(services, std::move(line));
   co_return call.envelope.ok("Retired " + retirement.name + "; its values stay as they are and are no longer updated",
                              json_text(retirement.name));

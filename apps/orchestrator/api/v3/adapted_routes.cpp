@@ -119,18 +119,9 @@ asio::awaitable<Response> ask(const http::Handler& handler, RequestContext conte
   co_return response;
 }
 
-struct Unwrapped {
-  std::string message;
-  std::string details;  // JSON
-};
-
-// Bare answers, which may be megabytes, are not parsed.
-Unwrapped unwrap(std::string body) {
-  if (!body.starts_with(R"({"Code":)")) {
-    return {"Done", std::move(body)};
-  }
-  const auto envelope = json::parse(body);
-  return {std::string(envelope.at("Message").as_string()), json::serialize(envelope.at("Details"))};
+// A route that only reads may answer with bare JSON.
+http::Outcome outcome_of(Response& response) {
+  return response.outcome ? std::move(*response.outcome) : http::Outcome{"Done", std::move(response.body)};
 }
 
 // Legacy errors have no kinds. Where the path names something, they are that it is not known.
@@ -141,7 +132,7 @@ asio::awaitable<Response> read(const Adapter& adapter, const http::Handler& hand
     }
   }
   auto response = co_await ask(handler, std::move(context));
-  auto answer = unwrap(std::move(response.body));
+  auto answer = outcome_of(response);
   if (response.status != 200) {
     co_return problem(adapter.takes_names || adapter.pattern.find(':') != std::string_view::npos ? 404 : 500,
                       answer.message);
@@ -177,7 +168,7 @@ asio::awaitable<Response> carry_out(const Adapter& action, const http::Handler& 
     }
   }
   auto response = co_await ask(handler, std::move(context));
-  const auto answer = unwrap(std::move(response.body));
+  const auto answer = outcome_of(response);
   if (response.status != 200) {
     co_return problem(422, answer.message);
   }

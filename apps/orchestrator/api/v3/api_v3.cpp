@@ -13,12 +13,12 @@
 #include "api/record_json.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
-#include "api/timestamps.hpp"
 #include "api/v3/adapted_routes.hpp"
 #include "api/v3/cluster_routes.hpp"
 #include "api/v3/login_routes.hpp"
 #include "api/v3/operation_routes.hpp"
 #include "http/problem.hpp"
+#include "topology/text.hpp"
 #include "web/embedded_assets.hpp"
 
 namespace orchestrator::web {
@@ -27,13 +27,12 @@ namespace {
 namespace asio = boost::asio;
 using api::json_response;
 using api::JsonWriter;
-using api::rfc3339;
 
 std::string steps_json(const std::vector<state::RecoveryStep>& steps, topology::SystemTime now) {
   JsonWriter out;
   out.begin_array();
   for (const auto& step : steps) {
-    out.begin_object().key("id").number(step.id).key("at").text(rfc3339(step.at));
+    out.begin_object().key("id").number(step.id).key("at").text(topology::rfc3339(step.at));
     out.key("name").text(step.name).key("phase").text(step.phase).key("message").text(step.message);
     if (step.phase == api::running_phase) {
       out.key("elapsedMilliseconds").number(std::max<std::int64_t>(0, (now - step.at) / std::chrono::milliseconds(1)));
@@ -103,7 +102,7 @@ std::string events_json(const std::vector<state::TopologyEvent>& events, const s
   JsonWriter out;
   out.begin_array();
   for (const auto& event : events) {
-    out.begin_object().key("at").text(rfc3339(event.at)).key("key").raw(api::key_json(event.key));
+    out.begin_object().key("at").text(topology::rfc3339(event.at)).key("key").raw(api::key_json(event.key));
     out.key("isMember").boolean(event.cluster_id == cluster_id).key("master").raw(api::key_json(event.master_key));
     out.key("isReachable").boolean(event.status.reachable).key("isReadOnly").boolean(event.status.read_only);
     out.key("isReplicating").boolean(event.status.replicating).end_object();
@@ -224,7 +223,7 @@ http::Response this_node(const api::Call& call, const http::RequestContext&) {
   const auto group = call.services.group();
   JsonWriter out;
   out.begin_object().key("hostname").text(node.hostname).key("version").text(node.app_version);
-  out.key("backend").text(node.db_backend).key("startedAt").text(rfc3339(node.started_at));
+  out.key("backend").text(node.db_backend).key("startedAt").text(topology::rfc3339(node.started_at));
   out.key("role").text(to_string(group.role)).key("leaderUri").text(group.leader_uri);
   out.key("error").text(call.services.trouble());
   return json_response(out.end_object().take());
