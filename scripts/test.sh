@@ -21,6 +21,14 @@ list_slowest() {
     LC_ALL=C awk 'NR <= 20 { printf "%8.1f s  %s\n", $1, $2 }'
 }
 
+# use_memory_for_servers: a test server starts twice as fast when it does not wait for a disk.
+use_memory_for_servers() {
+  local free_kib
+  [[ -z ${TMPDIR:-} && -w /dev/shm && $(findmnt --noheadings --output OPTIONS /dev/shm) != *noexec* ]] || return 0
+  free_kib=$(df --output=avail /dev/shm | tail -n 1)
+  ((free_kib < 6 * 1024 * 1024)) || export TMPDIR=/dev/shm
+}
+
 # run_tests [--preset P] [--target T] [--allow-skip REGEX] [ctest arguments]
 # With --allow-skip a skipped test is a failure unless its reason matches.
 run_tests() {
@@ -47,6 +55,7 @@ run_tests() {
   directory=$(build_directory "$preset")
   local output="$directory/dev-test.log"
   say "testing"
+  use_memory_for_servers
   # Most tests count as two jobs; see tests/schedule.cmake.
   ctest --test-dir "$directory" --parallel 4 --output-on-failure --no-tests=error "$@" 2>&1 </dev/null |
     tee "$output" || status=$?

@@ -2,8 +2,13 @@
 include(TestPrograms)
 include("${CMAKE_CURRENT_SOURCE_DIR}/schedule.cmake")
 
+add_library(test_support STATIC support/certificates.cpp support/scripted_server.cpp)
+target_include_directories(test_support PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/support")
+target_link_libraries(test_support PUBLIC orchestrator::boost PRIVATE OpenSSL::SSL)
+orchestrator_set_test_options(test_support)
+
 add_library(test_main STATIC support/catch_main.cpp)
-target_include_directories(test_main PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/support")
+target_link_libraries(test_main PUBLIC test_support)
 orchestrator_set_test_options(test_main)
 
 # What a sanitizer reports ends the program, so that a test sees it in a server too that it kills at the end.
@@ -24,7 +29,8 @@ function(orchestrator_get_test_command name result)
 endfunction()
 
 # orchestrator_add_test(NAME LABELS … SOURCES … DEPENDS … [TIMEOUT seconds] [OWN_PROGRAM]) makes one Catch2 program and
-# one ctest entry of the same name. Labels: unit, scenario, simulation, integration, e2e, fuzz, package, docs, lint.
+# one ctest entry of the same name. Labels: unit, scenario, simulation, integration, e2e, fuzz, package, docs, lint; and
+# long, for a test that runs only in that preset.
 # OWN_PROGRAM is for a test that cannot be linked with the others of its folder, or that a script runs.
 function(orchestrator_add_test name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "OWN_PROGRAM" "TIMEOUT" "LABELS;SOURCES;DEPENDS")
@@ -45,6 +51,10 @@ function(orchestrator_add_test name)
     math(EXPR arg_TIMEOUT "${arg_TIMEOUT} * 5")  # property tests take many times as long there
   endif()
   orchestrator_get_test_command(${name} command)
+  if(long IN_LIST arg_LABELS)
+    orchestrator_add_long_test(${name} ${command})
+    return()
+  endif()
   add_test(NAME ${name} COMMAND ${command} COMMAND_EXPAND_LISTS)
   # A test program exits with 77 when it has skipped a case and none has failed (support/skip.hpp).
   set_tests_properties(${name} PROPERTIES LABELS "${arg_LABELS}" TIMEOUT ${arg_TIMEOUT} SKIP_RETURN_CODE 77

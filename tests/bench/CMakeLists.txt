@@ -44,10 +44,9 @@ endif()
 
 if(TARGET orchestrator_leader AND TARGET kvstore::zookeeper)
   orchestrator_add_bench(publishing_bench SOURCES publishing_bench.cpp
-    DEPENDS orchestrator_leader kvstore::consul kvstore::etcd kvstore::zookeeper sandbox spdlog::spdlog)
+    DEPENDS orchestrator_leader kvstore::consul kvstore::etcd kvstore::zookeeper sandbox test_support spdlog::spdlog)
   target_include_directories(publishing_bench PRIVATE ../kvstore ../topology)
 endif()
 
-orchestrator_add_bench(transport_bench SOURCES transport_bench.cpp ../topology/mysql/certificates.cpp
-  DEPENDS consensus::transport sandbox OpenSSL::SSL)
-target_include_directories(transport_bench PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
+orchestrator_add_bench(transport_bench SOURCES transport_bench.cpp
+  DEPENDS consensus::transport sandbox test_support)

@@ -10,22 +10,25 @@ namespace {
 using Milliseconds = std::chrono::duration<double, std::milli>;
 using std::chrono::steady_clock;
 
-// One marker, then single-row transactions. MariaDB logs five events for each, and so does MySQL.
-void log_million_events(e2e::SupervisedCluster& shop) {
-  constexpr int transactions = 200'000;
+// One marker, then transactions of ten inserts. Besides two or three events for the transaction, MariaDB logs three
+// for each insert and MySQL two.
+void log_million_events(e2e::SupervisedCluster& shop, sandbox::Flavour flavour) {
+  constexpr int at_once = 500;  // transactions, within the connection's timeout on a busy machine
+  const int transactions = flavour == sandbox::Flavour::mysql ? 43'500 : 31'500;
   auto& master = shop[0];
   for (const std::size_t number : {0U, 1U}) {
     shop[number].execute("SET GLOBAL sync_binlog = 0, innodb_flush_log_at_trx_commit = 0");
   }
   master.execute("CREATE TABLE app.events (id INT PRIMARY KEY AUTO_INCREMENT)");
   master.execute(
-      "CREATE PROCEDURE app.fill(n INT) WHILE n > 0 DO INSERT INTO app.events VALUES (); SET n = n - 1; END WHILE");
+      "CREATE PROCEDURE app.fill(n INT) WHILE n > 0 DO IF n % 10 = 0 THEN START TRANSACTION; END IF; "
+      "INSERT INTO app.events VALUES (); IF n % 10 = 1 THEN COMMIT; END IF; SET n = n - 1; END WHILE");
   master.execute("DROP VIEW IF EXISTS app.bench_marker");
-  constexpr int at_once = 200;  // within the connection's timeout on a busy machine
-  for (int done = 0; done < transactions; done += at_once)
-    master.execute("CALL app.fill(" + std::to_string(at_once) + ")");
+  for (int done = 0; done < transactions; done += at_once) {
+    master.execute("CALL app.fill(" + std::to_string(10 * at_once) + ")");
+  }
   const auto has_all = [&] {
-    return shop[1].query("SELECT MAX(id) FROM app.events").scalar() == std::to_string(transactions);
+    return shop[1].query("SELECT MAX(id) FROM app.events").scalar() == std::to_string(10 * transactions);
   };
   if (!support::wait_until(has_all, std::chrono::minutes(20)))
     throw std::runtime_error("the replica does not catch up");
@@ -48,7 +51,7 @@ double longest_commit(sandbox::Server& master, Action action) {
 // The replica's log and the master's are each read from the marker to their end.
 void measure(sandbox::Flavour flavour) {
   e2e::SupervisedCluster shop({.flavour = flavour, .servers = 2}, {{"PseudoGTIDPattern", R"("bench_marker")"}});
-  log_million_events(shop);
+  log_million_events(shop, flavour);
   std::vector<double> times;
   double longest = 0;
   for (int run = 0; run < 5; ++run) {

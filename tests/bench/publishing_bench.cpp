@@ -8,7 +8,7 @@
 
 #include "fleet.hpp"
 #include "leader/publishing.hpp"
-#include "loop.hpp"
+#include "store_client.hpp"
 #include "three_stores.hpp"
 
 namespace {

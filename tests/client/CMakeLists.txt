@@ -10,7 +10,7 @@ target_compile_definitions(client_reference_page_test PRIVATE
   REFERENCE_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/client-commands.md")
 
 orchestrator_add_test(client_program_test LABELS e2e TIMEOUT 120
-  SOURCES certificate.cpp http_server.cpp operations_test.cpp program.cpp program_test.cpp server_program_test.cpp tls_test.cpp transport_test.cpp
+  SOURCES operations_test.cpp program.cpp program_test.cpp server_program_test.cpp tls_test.cpp transport_test.cpp
   DEPENDS orchestrator::boost)
 add_dependencies(client_program_test orchestrator orchestrator-client)
 target_compile_definitions(client_program_test PRIVATE CLIENT_PROGRAM="$<TARGET_FILE:orchestrator-client>"

@@ -1,71 +1,55 @@
-// A small real HTTP server, with or without TLS, that answers as a test says.
+// A server that answers the client as a test says, once for each connection.
 #pragma once
 
-#include <condition_variable>
-#include <cstdint>
 #include <functional>
-#include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <thread>
-#include <vector>
+
+#include "scripted_server.hpp"
+#include "wait_until.hpp"
 
 namespace client_test {
 
-// The whole bytes of an answer; empty closes the connection unanswered, nothing holds it open until the server's end.
+// The whole bytes of an answer; empty closes the connection unanswered, nothing holds it open.
 using Reply = std::optional<std::string>;
 using Answering = std::function<Reply(const std::string& target)>;
 
-std::string reply(std::string_view status_line, std::string_view body, std::string_view headers = {});
+inline std::string reply(const std::string& status_line, std::string_view body, const std::string& headers = {}) {
+  return test::http_answer(std::string(body), status_line,
+                           "Content-Type: application/json; charset=UTF-8\r\n" + headers);
+}
 inline std::string json(std::string_view body) {
   return reply("200 OK", body);
 }
 
-// Listens on 127.0.0.1 and a free port from construction to destruction; serves one connection after the other. The
-// members may be called from the test's thread at any time.
-class HttpServer {
+class HttpServer : public test::ScriptedServer {
  public:
-  explicit HttpServer(Answering answering);
-  // With TLS, from a PEM certificate with its key. With a client certificate (PEM), only its owner is served.
-  HttpServer(Answering answering, const std::string& certificate, const std::string& key,
-             const std::string& client_certificate = {});
-  HttpServer(const HttpServer&) = delete;
-  HttpServer& operator=(const HttpServer&) = delete;
-  ~HttpServer();
+  explicit HttpServer(Answering answering, const test::Certificate* own = nullptr,
+                      const test::Certificate* client = nullptr)
+      : ScriptedServer(
+            [answering = std::move(answering)](const std::string& request, std::size_t /*number*/) {
+              const auto start = request.find(' ') + 1;
+              const auto answer = answering(request.substr(start, request.find(' ', start) - start));
+              return test::Reply{answer.value_or(""), answer ? test::Reply::Then::close : test::Reply::Then::hang};
+            },
+            own, client) {}
 
-  std::uint16_t port() const;
-  std::string url() const;
-  // The requests so far, each with its headers.
-  std::vector<std::string> requests() const;
-  // False when no request has come within ten seconds.
-  bool wait_for_request() const;
-
- private:
-  struct Listener;
-  void serve();
-
-  Answering answering_;
-  std::unique_ptr<Listener> listener_;
-  mutable std::mutex mutex_;
-  mutable std::condition_variable arrived_;
-  std::vector<std::string> requests_;
-  std::thread thread_;
+  [[nodiscard]] bool wait_for_request() const {
+    return support::wait_until([this] { return !requests().empty(); }, std::chrono::seconds(10));
+  }
 };
 
-// A port of 127.0.0.1 on which connecting is refused as long as the object lives.
+// A port of 127.0.0.1 that is bound and does not listen, so that every connection is refused.
 class ClosedPort {
  public:
-  ClosedPort();
-  ClosedPort(const ClosedPort&) = delete;
-  ClosedPort& operator=(const ClosedPort&) = delete;
-  ~ClosedPort();
-  std::string url() const;
+  [[nodiscard]] std::string url() const {
+    return "http://127.0.0.1:" + std::to_string(socket_.local_endpoint().port());
+  }
 
  private:
-  int socket_;
-  std::uint16_t port_;
+  boost::asio::io_context context_;
+  boost::asio::ip::tcp::socket socket_{context_, {boost::asio::ip::address_v4::loopback(), 0}};
 };
 
 }  // namespace client_test

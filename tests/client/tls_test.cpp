@@ -1,9 +1,7 @@
 // Tests of https: certificates are checked unless the user says otherwise.
 #include "catch.hpp"
-#include "certificate.hpp"
 #include "http_server.hpp"
 #include "program.hpp"
-#include "temporary_file.hpp"
 
 using namespace client_test;
 
@@ -16,8 +14,8 @@ Reply answer(const std::string&) {
 }  // namespace
 
 TEST_CASE("a certificate that nobody vouches for is refused before anything is sent", "[client]") {
-  const Certificate own = make_certificate("IP:127.0.0.1");
-  HttpServer server(answer, own.certificate, own.key);
+  const test::Certificate own({.alternative_names = "IP:127.0.0.1"});
+  HttpServer server(answer, &own);
   const auto finished = run({{"-c", "clusters", "-U", server.url(), "-b", "dba:s3cret"}});
   CHECK(finished.exit_status == 1);
   CHECK(finished.output.empty());
@@ -27,37 +25,33 @@ TEST_CASE("a certificate that nobody vouches for is refused before anything is s
 }
 
 TEST_CASE("a certificate is accepted with its CA file or when the check is off", "[client]") {
-  const Certificate own = make_certificate("IP:127.0.0.1");
-  const TemporaryFile authority(own.certificate);
-  HttpServer server(answer, own.certificate, own.key);
-  CHECK(run({{"-c", "clusters", "-U", server.url(), "--ca-file", authority.path()}}).output == "db1:3306\n");
-  CHECK(run({{"-c", "clusters", "-U", server.url()}, {"ORCHESTRATOR_CA_FILE=" + authority.path()}}).output ==
+  const test::Certificate own({.alternative_names = "IP:127.0.0.1"});
+  HttpServer server(answer, &own);
+  CHECK(run({{"-c", "clusters", "-U", server.url(), "--ca-file", own.certificate_file()}}).output == "db1:3306\n");
+  CHECK(run({{"-c", "clusters", "-U", server.url()}, {"ORCHESTRATOR_CA_FILE=" + own.certificate_file()}}).output ==
         "db1:3306\n");
   CHECK(run({{"-c", "clusters", "-U", server.url(), "--insecure"}}).output == "db1:3306\n");
   CHECK(run({{"-c", "clusters", "-U", server.url()}, {"ORCHESTRATOR_INSECURE=1"}}).output == "db1:3306\n");
 }
 
 TEST_CASE("a certificate of another host is refused", "[client]") {
-  const Certificate other = make_certificate("DNS:elsewhere.example");
-  const TemporaryFile authority(other.certificate);
-  HttpServer server(answer, other.certificate, other.key);
-  const auto finished = run({{"-c", "clusters", "-U", server.url(), "--ca-file", authority.path()}});
+  const test::Certificate other({.alternative_names = "DNS:elsewhere.example"});
+  HttpServer server(answer, &other);
+  const auto finished = run({{"-c", "clusters", "-U", server.url(), "--ca-file", other.certificate_file()}});
   CHECK(finished.exit_status == 1);
   CHECK_THAT(finished.errors, Catch::Contains("/api: TLS: "));
   CHECK(server.requests().empty());
 }
 
 TEST_CASE("a client certificate is shown to a server that requires one", "[client]") {
-  const Certificate own = make_certificate("IP:127.0.0.1");
-  const Certificate client = make_certificate("DNS:client.example");
-  const TemporaryFile certificate(client.certificate);
-  const TemporaryFile key(client.key);
-  HttpServer server(answer, own.certificate, own.key, client.certificate);
+  const test::Certificate own({.alternative_names = "IP:127.0.0.1"});
+  const test::Certificate client({.alternative_names = "DNS:client.example"});
+  HttpServer server(answer, &own, &client);
   std::vector<std::string> arguments{"-c", "clusters", "-U", server.url(), "--insecure"};
   CHECK(run({arguments}).exit_status == 1);
-  arguments.insert(arguments.end(), {"--cert-file", certificate.path()});
+  arguments.insert(arguments.end(), {"--cert-file", client.certificate_file()});
   CHECK_THAT(run({arguments}).errors, Catch::Contains("Cannot read the private key from "));
-  arguments.insert(arguments.end(), {"--key-file", key.path()});
+  arguments.insert(arguments.end(), {"--key-file", client.key_file()});
   CHECK(run({arguments}).output == "db1:3306\n");
 }
 

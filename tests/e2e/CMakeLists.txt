@@ -27,10 +27,9 @@ target_compile_definitions(e2e_shared_database_mysql_test PRIVATE TEST_WITH_MYSQ
 
 if(TARGET kvstore::zookeeper)
   orchestrator_add_test(e2e_kv_stores_test LABELS e2e TIMEOUT 240
-    SOURCES "${PROJECT_SOURCE_DIR}/tests/topology/mysql/certificates.cpp" kv_stores_test.cpp
-    DEPENDS e2e_harness kvstore::consul kvstore::etcd kvstore::zookeeper OpenSSL::Crypto)
-  target_include_directories(e2e_kv_stores_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/kvstore"
-    "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
+    SOURCES kv_stores_test.cpp
+    DEPENDS e2e_harness kvstore::consul kvstore::etcd kvstore::zookeeper)
+  target_include_directories(e2e_kv_stores_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/kvstore")
 endif()
 
 # Failovers that are made hard: clusters whose servers come and go, clients that remember, and the judge of both.
@@ -83,11 +82,6 @@ orchestrator_add_version_runs(MARIADB e2e_mariadb_versions_test)
 
 orchestrator_add_test(e2e_https_group_test LABELS e2e SOURCES operations/https_group_test.cpp DEPENDS e2e_harness
   TIMEOUT 180)
-foreach(name IN ITEMS tls_reload_test group_tls_test backend_tls_test https_group_test)
-  target_sources(e2e_${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql/certificates.cpp")
-  target_include_directories(e2e_${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
-  target_link_libraries(e2e_${name} PRIVATE OpenSSL::Crypto)
-endforeach()
 
 # What a new user sees first, and what one with a group of servers does.
 add_test(NAME e2e_demo

@@ -5,12 +5,12 @@
 
 #include "catch.hpp"
 #include "certificates.hpp"
-#include "loop.hpp"
 #include "running_server.hpp"
 #include "sandbox/accounts.hpp"
 #include "sandbox/http.hpp"
 #include "sandbox/topology.hpp"
 #include "show_result.hpp"
+#include "store_client.hpp"
 #include "text.hpp"
 #include "three_stores.hpp"
 #include "wait_until.hpp"

@@ -60,7 +60,7 @@ sandbox::Layout star_of(Flavour flavour) {
 // As every server's option file should be.
 sandbox::Layout well_kept(Flavour flavour) {
   auto layout = star_of(flavour);
-  layout.settings = {"read-only=ON", "sync-binlog=1"};
+  layout.settings = {"read-only=ON", "sync-binlog=1", "innodb-flush-log-at-trx-commit=1"};
   return layout;
 }
 

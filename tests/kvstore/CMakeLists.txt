@@ -4,16 +4,17 @@ orchestrator_add_test(kvstore_unit_test LABELS unit
     master_layout_test.cpp
     master_publisher_test.cpp
     memory_store_test.cpp
+    reconciler_test.cpp
     store_contract.cpp
     transaction_test.cpp
   DEPENDS kvstore::kvstore)
+target_include_directories(kvstore_unit_test PRIVATE "${PROJECT_SOURCE_DIR}/libkvstore/src")
 
 orchestrator_add_test(kvstore_consul_unit_test LABELS unit
   SOURCES
     consul_lifetime_test.cpp
     consul_trouble_test.cpp
     consul_wire_test.cpp
-    scripted_server.cpp
   DEPENDS kvstore::consul)
 target_include_directories(kvstore_consul_unit_test PRIVATE "${PROJECT_SOURCE_DIR}/libkvstore/src")
 target_link_libraries(kvstore_consul_unit_test PRIVATE Boost::json)
@@ -27,14 +28,12 @@ orchestrator_add_test(kvstore_consul_test LABELS integration
 
 orchestrator_add_test(kvstore_etcd_test LABELS integration
   SOURCES
-    "${PROJECT_SOURCE_DIR}/tests/topology/mysql/certificates.cpp"
     etcd_store_test.cpp
     store_contract.cpp
-  DEPENDS kvstore::etcd sandbox OpenSSL::Crypto TIMEOUT 120)
-target_include_directories(kvstore_etcd_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
+  DEPENDS kvstore::etcd sandbox TIMEOUT 120)
 
 # Its cases for a real API server are run by tests/kubernetes/services.sh.
-orchestrator_add_test(kvstore_kubernetes_test LABELS unit SOURCES kubernetes_test.cpp scripted_server.cpp
+orchestrator_add_test(kvstore_kubernetes_test LABELS unit SOURCES kubernetes_test.cpp
   DEPENDS kvstore::kubernetes)
 
 if(TARGET kvstore::zookeeper)

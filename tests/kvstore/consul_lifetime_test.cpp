@@ -5,9 +5,9 @@
 #include <memory>
 
 #include "kvstore/consul.hpp"
-#include "loop.hpp"
 #include "scripted_server.hpp"
 #include "show_result.hpp"
+#include "store_client.hpp"
 #include "wait_until.hpp"
 
 using namespace kvstore;
@@ -17,20 +17,20 @@ namespace {
 
 const std::string one_entry = R"([{"Key":"k","Value":"dg==","ModifyIndex":5}])";
 
-ScriptedServer::Script answering(Reply::Then then) {
+test::ScriptedServer::Script answering(test::Reply::Then then) {
   return [then](const std::string&, std::size_t) {
-    return Reply{then == Reply::Then::hang ? "" : http_answer(one_entry), then};
+    return test::Reply{then == test::Reply::Then::hang ? "" : test::http_answer(one_entry), then};
   };
 }
 
-std::shared_ptr<KvStore> store_on(const ScriptedServer& server) {
+std::shared_ptr<KvStore> store_on(const test::ScriptedServer& server) {
   return *make_consul_store({.address = server.address()});
 }
 
 }  // namespace
 
 TEST_CASE("a store with a kept connection may end before or after its event loop") {
-  const ScriptedServer server(answering(Reply::Then::keep));
+  const test::ScriptedServer server(answering(test::Reply::Then::keep));
   auto loop = std::make_unique<Loop>();
   auto store = store_on(server);
   REQUIRE(loop->run(store->get("k", in(10s))));
@@ -48,7 +48,7 @@ TEST_CASE("a store with a kept connection may end before or after its event loop
 }
 
 TEST_CASE("a store is used on one event loop after another") {
-  const ScriptedServer server(answering(Reply::Then::keep));
+  const test::ScriptedServer server(answering(test::Reply::Then::keep));
   const auto store = store_on(server);
   for (std::size_t round = 1; round <= 20; ++round) {
     Loop loop;
@@ -59,7 +59,7 @@ TEST_CASE("a store is used on one event loop after another") {
 }
 
 TEST_CASE("a store is used on a loop and on a pool of threads at once, and outlives both") {
-  const ScriptedServer server(answering(Reply::Then::keep));
+  const test::ScriptedServer server(answering(test::Reply::Then::keep));
   const auto store = store_on(server);
   {
     Loop loop;
@@ -73,7 +73,7 @@ TEST_CASE("a store is used on a loop and on a pool of threads at once, and outli
 }
 
 TEST_CASE("a call under way is abandoned with its event loop, before or after its store") {
-  const ScriptedServer server(answering(Reply::Then::hang));
+  const test::ScriptedServer server(answering(test::Reply::Then::hang));
   auto loop = std::make_unique<Loop>();
   auto store = store_on(server);
   boost::asio::co_spawn(loop->context(), store->get("k", in(60s)), boost::asio::detached);

@@ -2,12 +2,12 @@
 #include <fstream>
 
 #include "kvstore/consul.hpp"
-#include "loop.hpp"
 #include "sandbox/port_lease.hpp"
 #include "sandbox/process.hpp"
 #include "sandbox/programs.hpp"
 #include "sandbox/temporary_directory.hpp"
 #include "show_result.hpp"
+#include "store_client.hpp"
 #include "wait_until.hpp"
 
 using namespace kvstore;

@@ -4,10 +4,10 @@
 
 #include "kvstore/consul.hpp"
 #include "kvstore/master_publisher.hpp"
-#include "loop.hpp"
 #include "sandbox/consul.hpp"
 #include "sandbox/http.hpp"
 #include "show_result.hpp"
+#include "store_client.hpp"
 #include "store_contract.hpp"
 #include "wait_until.hpp"
 

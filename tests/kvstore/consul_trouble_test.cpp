@@ -4,9 +4,9 @@
 
 #include "kvstore/consul.hpp"
 #include "kvstore/master_publisher.hpp"
-#include "loop.hpp"
 #include "scripted_server.hpp"
 #include "show_result.hpp"
+#include "store_client.hpp"
 #include "wait_until.hpp"
 
 using namespace kvstore;
@@ -18,7 +18,7 @@ const std::string one_entry = R"([{"Key":"k","Value":"dg==","ModifyIndex":5}])";
 
 // A store on a server with a script; the calls have a deadline of 10 s if not said otherwise.
 struct Trouble {
-  explicit Trouble(ScriptedServer::Script script, ConsulOptions options = {}) : server(std::move(script)) {
+  explicit Trouble(test::ScriptedServer::Script script, ConsulOptions options = {}) : server(std::move(script)) {
     options.address = server.address();
     store = *make_consul_store(std::move(options));
   }
@@ -29,12 +29,13 @@ struct Trouble {
   }
 
   Loop loop;
-  ScriptedServer server;
+  test::ScriptedServer server;
   std::shared_ptr<KvStore> store;
 };
 
-Trouble answering(const std::string& bytes, Reply::Then then = Reply::Then::keep, ConsulOptions options = {}) {
-  return Trouble([=](const std::string&, std::size_t) { return Reply{bytes, then}; }, std::move(options));
+Trouble answering(const std::string& bytes, test::Reply::Then then = test::Reply::Then::keep,
+                  ConsulOptions options = {}) {
+  return Trouble([=](const std::string&, std::size_t) { return test::Reply{bytes, then}; }, std::move(options));
 }
 
 std::uint16_t port_nobody_listens_on() {
@@ -58,7 +59,8 @@ TEST_CASE("a Consul that is down is a failed connection, and nothing was written
 
 TEST_CASE("requests go below the path of the agent's address") {
   Loop loop;
-  ScriptedServer server([](const std::string&, std::size_t) { return Reply{http_answer(one_entry)}; });
+  test::ScriptedServer server(
+      [](const std::string&, std::size_t) { return test::Reply{test::http_answer(one_entry)}; });
   for (const std::string end : {"/consul", "/consul/"}) {
     const auto store = *make_consul_store({.address = "http://" + server.address() + end});
     CHECK(loop.run(store->get("k", in(10s))).has_value());
@@ -67,7 +69,7 @@ TEST_CASE("requests go below the path of the agent's address") {
 }
 
 TEST_CASE("a 500 is a failed read, and leaves the outcome of a write open") {
-  Trouble trouble = answering(http_answer("No cluster leader\n", "500 Internal Server Error"));
+  Trouble trouble = answering(test::http_answer("No cluster leader\n", "500 Internal Server Error"));
   const std::string name(trouble.store->name());
   CHECK(trouble.get().error().message() == name + ": get k: HTTP 500 No cluster leader: the store cannot answer");
   CHECK(trouble.put().error().message() ==
@@ -76,7 +78,7 @@ TEST_CASE("a 500 is a failed read, and leaves the outcome of a write open") {
 }
 
 TEST_CASE("an answer that never comes ends at the deadline, and leaves the outcome of a write open") {
-  Trouble trouble = answering("", Reply::Then::hang);
+  Trouble trouble = answering("", test::Reply::Then::hang);
   const auto began = std::chrono::steady_clock::now();
   CHECK(has_code(trouble.get(50ms), Errc::timeout));
   CHECK(has_code(trouble.put(50ms), Errc::outcome_unknown));
@@ -85,14 +87,14 @@ TEST_CASE("an answer that never comes ends at the deadline, and leaves the outco
 }
 
 TEST_CASE("a cancelled call ends at once") {
-  Trouble trouble = answering("", Reply::Then::hang);
+  Trouble trouble = answering("", test::Reply::Then::hang);
   CHECK(trouble.loop.ends_when_cancelled(trouble.store->get("k", in(60s)), 50ms));
   CHECK(trouble.loop.ends_when_cancelled(trouble.store->put({"k", "v"}, in(60s)), 50ms));
   CHECK(trouble.server.requests().size() == 2);
 }
 
 TEST_CASE("half an answer is a lost connection, and leaves the outcome of a write open") {
-  Trouble trouble = answering("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\ntr", Reply::Then::close);
+  Trouble trouble = answering("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\ntr", test::Reply::Then::close);
   CHECK(has_code(trouble.get(), Errc::connection_lost));
   CHECK(has_code(trouble.put(), Errc::outcome_unknown));
   CHECK(trouble.server.requests().size() == 2);
@@ -100,8 +102,8 @@ TEST_CASE("half an answer is a lost connection, and leaves the outcome of a writ
 
 TEST_CASE("garbage is named as such") {
   for (const std::string& bytes :
-       {std::string("SSH-2.0-OpenSSH_9.2\r\n\r\n"), http_answer("<html>hello</html>"), http_answer("[{]"),
-        http_answer("nothing here", "404 Not Found", ""), http_answer("", "301 Moved Permanently")}) {
+       {std::string("SSH-2.0-OpenSSH_9.2\r\n\r\n"), test::http_answer("<html>hello</html>"), test::http_answer("[{]"),
+        test::http_answer("nothing here", "404 Not Found", ""), test::http_answer("", "301 Moved Permanently")}) {
     INFO(bytes);
     Trouble trouble = answering(bytes);
     CHECK(has_code(trouble.get(), Errc::protocol_error));
@@ -112,18 +114,19 @@ TEST_CASE("garbage is named as such") {
 }
 
 TEST_CASE("an answer about another key is refused") {
-  Trouble trouble = answering(http_answer(R"([{"Key":"other","Value":"dg==","ModifyIndex":5}])"));
+  Trouble trouble = answering(test::http_answer(R"([{"Key":"other","Value":"dg==","ModifyIndex":5}])"));
   CHECK(has_code(trouble.get(), Errc::protocol_error));
 }
 
 TEST_CASE("an answer over the limit is refused before it is kept") {
-  Trouble trouble = answering(http_answer(std::string(5000, 'x')), Reply::Then::keep, {.max_answer_bytes = 1000});
+  Trouble trouble =
+      answering(test::http_answer(std::string(5000, 'x')), test::Reply::Then::keep, {.max_answer_bytes = 1000});
   CHECK(has_code(trouble.get(), Errc::too_large));
   CHECK(has_code(trouble.put(), Errc::outcome_unknown));
 }
 
 TEST_CASE("a connection is used again, also from another coroutine") {
-  Trouble trouble = answering(http_answer(one_entry));
+  Trouble trouble = answering(test::http_answer(one_entry));
   for (int i = 0; i < 5; ++i) CHECK(trouble.get()->value == "v");
   CHECK(trouble.server.connections() == 1);
   CHECK(trouble.server.requests().size() == 5);
@@ -131,7 +134,7 @@ TEST_CASE("a connection is used again, also from another coroutine") {
 
 TEST_CASE("a kept connection that the server has closed is replaced, for writes too") {
   Trouble trouble([](const std::string& request, std::size_t) {
-    return Reply{http_answer(request.starts_with("GET") ? one_entry : "true"), Reply::Then::close};
+    return test::Reply{test::http_answer(request.starts_with("GET") ? one_entry : "true"), test::Reply::Then::close};
   });
   for (std::size_t call = 1; call <= 10; ++call) {
     if (call % 2 == 1) CHECK(trouble.get());
@@ -143,8 +146,8 @@ TEST_CASE("a kept connection that the server has closed is replaced, for writes 
 
 TEST_CASE("a kept connection that breaks under a request is tried once more for a read, never for a write") {
   Trouble trouble([](const std::string& request, std::size_t number) {
-    if (number == 2 || number == 4) return Reply{"", Reply::Then::close};
-    return Reply{http_answer(request.starts_with("GET") ? one_entry : "true")};
+    if (number == 2 || number == 4) return test::Reply{"", test::Reply::Then::close};
+    return test::Reply{test::http_answer(request.starts_with("GET") ? one_entry : "true")};
   });
   CHECK(trouble.get());                                   // 1: opens the connection
   CHECK(trouble.get());                                   // 2 is cut, 3 is the second try
@@ -155,7 +158,7 @@ TEST_CASE("a kept connection that breaks under a request is tried once more for 
 
 TEST_CASE("a server that keeps cutting connections is tried twice, not for ever") {
   Trouble trouble([](const std::string&, std::size_t number) {
-    return number == 1 ? Reply{http_answer(one_entry)} : Reply{"", Reply::Then::close};
+    return number == 1 ? test::Reply{test::http_answer(one_entry)} : test::Reply{"", test::Reply::Then::close};
   });
   CHECK(trouble.get());
   CHECK(has_code(trouble.get(), Errc::connection_lost));
@@ -164,8 +167,8 @@ TEST_CASE("a server that keeps cutting connections is tried twice, not for ever"
 
 TEST_CASE("the token and the datacenter are sent, and the token is in no error") {
   const std::string token = "secret-token-4711";
-  Trouble trouble = answering(http_answer("bad token '" + token + "' here", "403 Forbidden"), Reply::Then::keep,
-                              {.token = token, .datacenter = "dc2"});
+  Trouble trouble = answering(test::http_answer("bad token '" + token + "' here", "403 Forbidden"),
+                              test::Reply::Then::keep, {.token = token, .datacenter = "dc2"});
   const auto denied = trouble.get();
   REQUIRE(has_code(denied, Errc::access_denied));
   CHECK(denied.error().message().find(token) == std::string::npos);
@@ -179,10 +182,11 @@ TEST_CASE("the token and the datacenter are sent, and the token is in no error")
 TEST_CASE("a key that an agent refuses in a path is read and written by transactions") {
   Trouble trouble([](const std::string& request, std::size_t) {
     if (!request.starts_with("PUT /v1/txn HTTP/1.1\r\n"))
-      return Reply{http_answer("bad key", "500 Internal Server Error")};
+      return test::Reply{test::http_answer("bad key", "500 Internal Server Error")};
     const bool is_missing = request.find("missing") != std::string::npos;
-    if (is_missing) return Reply{http_answer(R"({"Errors":[{"What":"key doesn't exist"}]})", "409 Conflict")};
-    return Reply{http_answer(
+    if (is_missing)
+      return test::Reply{test::http_answer(R"({"Errors":[{"What":"key doesn't exist"}]})", "409 Conflict")};
+    return test::Reply{test::http_answer(
         R"({"Results":[{"KV":{"Key":"mysql/master/db1:3306","Value":"dg==","ModifyIndex":15}}],"Errors":null})")};
   });
   Client store(trouble.loop, *trouble.store);
@@ -211,7 +215,8 @@ TEST_CASE("options that cannot be are refused at once") {
 
 TEST_CASE("more calls than allowed are refused while the others go on") {
   Loop loop;
-  ScriptedServer server([](const std::string&, std::size_t) { return Reply{http_answer(one_entry)}; });
+  test::ScriptedServer server(
+      [](const std::string&, std::size_t) { return test::Reply{test::http_answer(one_entry)}; });
   const auto store = *make_consul_store({.address = server.address(), .max_calls = 3});
   int served = 0;
   int refused = 0;
@@ -228,7 +233,8 @@ TEST_CASE("more calls than allowed are refused while the others go on") {
 }
 
 TEST_CASE("one store is used from many threads at once") {
-  ScriptedServer server([](const std::string&, std::size_t) { return Reply{http_answer(one_entry)}; });
+  test::ScriptedServer server(
+      [](const std::string&, std::size_t) { return test::Reply{test::http_answer(one_entry)}; });
   boost::asio::thread_pool pool(4);
   const auto store = *make_consul_store({.address = server.address(), .max_calls = 1000});
   std::vector<std::future<Result<Entry>>> answers;
@@ -241,9 +247,10 @@ TEST_CASE("one store is used from many threads at once") {
 
 TEST_CASE("publishing to a Consul that hangs, one that fails and one that is gone ends in time and hides nothing") {
   Loop loop;
-  ScriptedServer hanging([](const std::string&, std::size_t) { return Reply{"", Reply::Then::hang}; });
-  ScriptedServer failing([](const std::string&, std::size_t) {
-    return Reply{http_answer("No cluster leader", "500 Internal Server Error")};
+  test::ScriptedServer hanging(
+      [](const std::string&, std::size_t) { return test::Reply{"", test::Reply::Then::hang}; });
+  test::ScriptedServer failing([](const std::string&, std::size_t) {
+    return test::Reply{test::http_answer("No cluster leader", "500 Internal Server Error")};
   });
   MasterPublisher publisher(
       {*make_consul_store({.address = hanging.address()}), *make_consul_store({.address = failing.address()}),
@@ -261,9 +268,9 @@ TEST_CASE("publishing to a Consul that hangs, one that fails and one that is gon
 
 TEST_CASE("datacenters of a Consul that stops answering are those known before") {
   Loop loop;
-  ScriptedServer server([](const std::string&, std::size_t number) {
-    if (number == 1 || number > 3) return Reply{http_answer("boom", "500 Internal Server Error")};
-    return Reply{http_answer(number == 2 ? R"(["dc1","dc2"])" : R"(["dc2","dc3"])")};
+  test::ScriptedServer server([](const std::string&, std::size_t number) {
+    if (number == 1 || number > 3) return test::Reply{test::http_answer("boom", "500 Internal Server Error")};
+    return test::Reply{test::http_answer(number == 2 ? R"(["dc1","dc2"])" : R"(["dc2","dc3"])")};
   });
   ConsulDatacenters datacenters({.address = server.address()});
   CHECK_FALSE(loop.run(datacenters.stores(in(10s))));

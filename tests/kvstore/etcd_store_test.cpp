@@ -2,10 +2,10 @@
 #include "certificates.hpp"
 #include "kvstore/etcd.hpp"
 #include "kvstore/master_publisher.hpp"
-#include "loop.hpp"
 #include "sandbox/etcd.hpp"
 #include "sandbox/http.hpp"
 #include "show_result.hpp"
+#include "store_client.hpp"
 #include "store_contract.hpp"
 #include "wait_until.hpp"
 

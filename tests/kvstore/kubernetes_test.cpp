@@ -6,8 +6,8 @@
 
 #include "catch.hpp"
 #include "kvstore/master_publisher.hpp"
-#include "loop.hpp"
 #include "scripted_server.hpp"
+#include "store_client.hpp"
 
 namespace kvstore_test {
 namespace {
@@ -25,7 +25,7 @@ std::string list_at(const std::string& version) {
   return R"({"metadata":{"resourceVersion":")" + version + R"("},"items":[)" + slice_at(version) + "]}";
 }
 
-std::shared_ptr<kvstore::KvStore> store_at(const ScriptedServer& server) {
+std::shared_ptr<kvstore::KvStore> store_at(const test::ScriptedServer& server) {
   return kvstore::make_kubernetes_store(
              {.address = "http://" + server.address(), .name_space = "ns", .services = {{"shop", "shop"}}})
       .value();
@@ -77,9 +77,10 @@ TEST_CASE("Names that Kubernetes does not allow are refused before anything is s
 
 TEST_CASE("A slice is written with the resourceVersion that was read, and read again after a 409") {
   std::string version = "7";
-  const ScriptedServer server([&version](const std::string& request, std::size_t) -> Reply {
-    if (request.starts_with("PUT") && std::exchange(version, "8") == "7") return {http_answer("{}", "409 Conflict")};
-    return {http_answer(slice_at(version))};
+  const test::ScriptedServer server([&version](const std::string& request, std::size_t) -> test::Reply {
+    if (request.starts_with("PUT") && std::exchange(version, "8") == "7")
+      return {test::http_answer("{}", "409 Conflict")};
+    return {test::http_answer(slice_at(version))};
   });
   kvstore::MasterPublisher publisher({store_at(server)}, {});
   Loop loop;
@@ -92,9 +93,10 @@ TEST_CASE("A slice is written with the resourceVersion that was read, and read a
 }
 
 TEST_CASE("After a 429 a call is repeated if its deadline allows the wait") {
-  const ScriptedServer server([](const std::string&, std::size_t number) -> Reply {
-    if (number > 2) return {http_answer(slice_at("7"))};
-    return {http_answer("{}", "429 Too Many Requests", number == 1 ? "Retry-After: 60\r\n" : "Retry-After: 1\r\n")};
+  const test::ScriptedServer server([](const std::string&, std::size_t number) -> test::Reply {
+    if (number > 2) return {test::http_answer(slice_at("7"))};
+    return {
+        test::http_answer("{}", "429 Too Many Requests", number == 1 ? "Retry-After: 60\r\n" : "Retry-After: 1\r\n")};
   });
   const auto store = store_at(server);
   Loop loop;
@@ -105,9 +107,10 @@ TEST_CASE("After a 429 a call is repeated if its deadline allows the wait") {
 
 TEST_CASE("A watch whose resourceVersion has expired lists again, and reports what it has missed") {
   const bool is_event = GENERATE(true, false);
-  const ScriptedServer server([is_event](const std::string& request, std::size_t number) -> Reply {
-    if (request.find("watch=true") == std::string::npos) return {http_answer(list_at(number < 3 ? "7" : "9"))};
-    return {is_event ? http_answer("{\"type\":\"ERROR\",\"object\":{\"code\":410}}\n") : http_answer("{}", "410 Gone")};
+  const test::ScriptedServer server([is_event](const std::string& request, std::size_t number) -> test::Reply {
+    if (request.find("watch=true") == std::string::npos) return {test::http_answer(list_at(number < 3 ? "7" : "9"))};
+    return {is_event ? test::http_answer("{\"type\":\"ERROR\",\"object\":{\"code\":410}}\n")
+                     : test::http_answer("{}", "410 Gone")};
   });
   const auto store = store_at(server);
   Loop loop;
@@ -118,7 +121,8 @@ TEST_CASE("A watch whose resourceVersion has expired lists again, and reports wh
 
 TEST_CASE("An answer that is not an EndpointSlice is an error, and nothing is written") {
   const std::string body = GENERATE(as<std::string>(), "<html>", "[]", "{}", slice_at(""), slice_at("x"));
-  const ScriptedServer server([body](const std::string&, std::size_t) { return Reply{http_answer(body)}; });
+  const test::ScriptedServer server(
+      [body](const std::string&, std::size_t) { return test::Reply{test::http_answer(body)}; });
   kvstore::MasterPublisher publisher({store_at(server)}, {});
   Loop loop;
   const auto report = only_cluster(loop.run(publisher.publish(master_at("192.0.2.1", 5))));

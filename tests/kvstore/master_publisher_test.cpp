@@ -5,8 +5,8 @@
 #include <boost/asio/use_future.hpp>
 
 #include "faulty_store.hpp"
-#include "loop.hpp"
 #include "show_result.hpp"
+#include "store_client.hpp"
 
 using namespace kvstore;
 using namespace kvstore_test;

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "kvstore/kv_store.hpp"
-#include "loop.hpp"
+#include "store_client.hpp"
 
 namespace kvstore_test {
 

@@ -4,9 +4,9 @@
 
 #include "kvstore/master_publisher.hpp"
 #include "kvstore/zookeeper.hpp"
-#include "loop.hpp"
 #include "sandbox/zookeeper.hpp"
 #include "show_result.hpp"
+#include "store_client.hpp"
 #include "store_contract.hpp"
 #include "wait_until.hpp"
 

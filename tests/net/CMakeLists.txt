@@ -1,11 +1,9 @@
 # The network parts that all libraries and programs share.
 orchestrator_add_test(net_test LABELS unit
   SOURCES
-    ../kvstore/scripted_server.cpp
     connect_test.cpp
     host_port_test.cpp
     http_connection_test.cpp
     resolve_test.cpp
     tls_test.cpp
   DEPENDS orchestrator::net OpenSSL::SSL)
-target_include_directories(net_test PRIVATE ../kvstore)

@@ -6,9 +6,9 @@
 #include "scripted_server.hpp"
 
 using namespace net_test;
-using kvstore_test::http_answer;
-using kvstore_test::Reply;
-using kvstore_test::ScriptedServer;
+using test::http_answer;
+using test::Reply;
+using test::ScriptedServer;
 using Cause = net::ExchangeError::Cause;
 using Outcome = boost::system::result<net::HttpResponse, net::ExchangeError>;
 
@@ -16,8 +16,8 @@ namespace {
 
 // One connection to a server that always answers the same.
 struct Conversation {
-  explicit Conversation(const std::string& bytes, Reply::Then then = Reply::Then::keep)
-      : server([bytes, then](const std::string&, std::size_t) { return Reply{bytes, then}; }),
+  explicit Conversation(const std::string& bytes, test::Reply::Then then = test::Reply::Then::keep)
+      : server([bytes, then](const std::string&, std::size_t) { return test::Reply{bytes, then}; }),
         connection(context.get_executor(), {.address = *net::parse_host_port(server.address())}) {
     CHECK_FALSE(run(context, connection.connect(in(10s))));
   }
@@ -27,14 +27,15 @@ struct Conversation {
   }
 
   boost::asio::io_context context{};
-  ScriptedServer server;
+  test::ScriptedServer server;
   net::HttpConnection connection;
 };
 
 }  // namespace
 
 TEST_CASE("interim answers are passed over, and the connection stays good for the next request") {
-  Conversation talk("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n" + http_answer("hello"));
+  Conversation talk("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n" +
+                    test::http_answer("hello"));
   for (int i = 0; i < 2; ++i) {
     const auto response = talk.ask();
     REQUIRE(response.has_value());
@@ -56,7 +57,7 @@ TEST_CASE("the fields of a trailer are no fields of the header") {
 }
 
 TEST_CASE("a request leaves with its body and its length, also a long one") {
-  Conversation talk(http_answer("hello"));
+  Conversation talk(test::http_answer("hello"));
   for (const std::size_t size : {0u, 5u, 100'000u}) {
     const std::string body(size, 'x');
     REQUIRE(talk.ask({.method = "PUT", .target = "/a?b", .fields = {{"Host", "x"}}, .body = body}).has_value());
@@ -66,21 +67,21 @@ TEST_CASE("a request leaves with its body and its length, also a long one") {
 }
 
 TEST_CASE("an answer may end with the connection, and half an answer is none") {
-  Conversation whole("HTTP/1.1 200 OK\r\n\r\nhello", Reply::Then::close);
+  Conversation whole("HTTP/1.1 200 OK\r\n\r\nhello", test::Reply::Then::close);
   const auto response = whole.ask();
   REQUIRE(response.has_value());
   CHECK(response->body == "hello");
   CHECK_FALSE(whole.connection.is_reusable());
   for (const auto* const bytes : {"", "HTTP/1.1 20", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello"}) {
     CAPTURE(bytes);
-    Conversation cut(bytes, Reply::Then::close);
+    Conversation cut(bytes, test::Reply::Then::close);
     CHECK(cut.ask().error().cause == Cause::ended);
   }
 }
 
 TEST_CASE("what is too long, no HTTP or never comes is told apart") {
-  CHECK(Conversation(http_answer(std::string(1001, 'x'))).ask().error().cause == Cause::too_long);
+  CHECK(Conversation(test::http_answer(std::string(1001, 'x'))).ask().error().cause == Cause::too_long);
   CHECK(Conversation("HTTP/1.1 200 OK\r\nX: " + std::string(70'000, 'x')).ask().error().cause == Cause::too_long);
   CHECK(Conversation("SSH-2.0-OpenSSH_9.2\r\n\r\n").ask().error().cause == Cause::malformed);
-  CHECK(Conversation("", Reply::Then::hang).ask({.target = "/"}, 50ms).error().cause == Cause::timed_out);
+  CHECK(Conversation("", test::Reply::Then::hang).ask({.target = "/"}, 50ms).error().cause == Cause::timed_out);
 }

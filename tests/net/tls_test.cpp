@@ -5,13 +5,12 @@
 
 #include <boost/asio/ssl/context.hpp>
 
-#include "authority.hpp"
 #include "catch.hpp"
+#include "certificates.hpp"
 
 using net::CertificateCheck;
 using net::make_tls_context;
 using net::TlsOptions;
-using net_test::Authority;
 using Role = TlsOptions::Role;
 
 namespace {
@@ -21,11 +20,18 @@ struct Session {
   std::unique_ptr<SSL, decltype(&SSL_free)> ssl;
 };
 
+// A root with an issuing authority below it, as companies have them.
+struct Authority {
+  test::Certificate root{{.name = "root"}};
+  test::Certificate issuing{{.name = "issuing", .is_authority = true}, &root};
+  test::Certificate server{{.name = "server", .alternative_names = "DNS:db1.example,IP:10.0.0.1"}, &issuing};
+};
+
 TlsOptions server_of(const Authority& authority) {
   return {.role = Role::server,
           .check = CertificateCheck::none,
-          .certificate_file = authority.file("server.pem"),
-          .key_file = authority.file("server.key")};
+          .certificate_file = authority.server.certificate_file(),
+          .key_file = authority.server.key_file()};
 }
 
 // Shakes hands in memory, asking for that name; empty, or why the client refuses the server's certificate.
@@ -63,17 +69,15 @@ std::string file_problem(const TlsOptions& options) {
 
 TEST_CASE("a CA file may hold the issuing authority alone, or the one above it") {
   const Authority authority;
-  authority.issue("server", "DNS:db1.example");
-  CHECK(refusal({.ca_file = authority.file("issuing.pem")}, server_of(authority), "db1.example").empty());
-  CHECK(refusal({.ca_file = authority.file("root.pem")}, server_of(authority), "db1.example").empty());
+  CHECK(refusal({.ca_file = authority.issuing.certificate_file()}, server_of(authority), "db1.example").empty());
+  CHECK(refusal({.ca_file = authority.root.certificate_file()}, server_of(authority), "db1.example").empty());
   const Authority other;
-  CHECK_FALSE(refusal({.ca_file = other.file("issuing.pem")}, server_of(authority), "db1.example").empty());
+  CHECK_FALSE(refusal({.ca_file = other.issuing.certificate_file()}, server_of(authority), "db1.example").empty());
 }
 
 TEST_CASE("the certificate must name the server that was asked for, whose name may end with a dot") {
   const Authority authority;
-  authority.issue("server", "DNS:db1.example,IP:10.0.0.1");
-  const TlsOptions client{.ca_file = authority.file("issuing.pem")};
+  const TlsOptions client{.ca_file = authority.issuing.certificate_file()};
   CHECK(refusal(client, server_of(authority), "db1.example.").empty());
   CHECK(refusal(client, server_of(authority), "10.0.0.1").empty());
   CHECK(refusal(client, server_of(authority), "db2.example") == "hostname mismatch");
@@ -83,9 +87,8 @@ TEST_CASE("the certificate must name the server that was asked for, whose name m
 
 TEST_CASE("an encrypted key is refused with the reason, and nobody is asked for its password") {
   const Authority authority;
-  authority.issue("server", "DNS:db1.example");
   auto options = server_of(authority);
-  options.key_file = authority.file("server.encrypted");
+  options.key_file = authority.server.encrypted_key_file();
   CHECK_THAT(file_problem(options), Catch::Matchers::StartsWith(options.key_file + ": the key is encrypted"));
   options.role = Role::client;
   CHECK_THAT(file_problem(options), Catch::Matchers::StartsWith(options.key_file + ": the key is encrypted"));
@@ -93,7 +96,6 @@ TEST_CASE("an encrypted key is refused with the reason, and nobody is asked for 
 
 TEST_CASE("a file that cannot be read is named, and a member of a group needs a CA file") {
   const Authority authority;
-  authority.issue("server", "DNS:db1.example");
   CHECK_THAT(file_problem({.ca_file = "/nonexistent/ca.pem"}), Catch::Matchers::StartsWith("/nonexistent/ca.pem: "));
   auto options = server_of(authority);
   options.certificate_file = "/nonexistent/server.pem";

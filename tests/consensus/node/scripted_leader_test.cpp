@@ -8,16 +8,17 @@
 #include "consensus/memory_snapshot_store.hpp"
 #include "consensus/memory_transport.hpp"
 #include "consensus/node.hpp"
+#include "event_loop.hpp"
 #include "list_machine.hpp"
 #include "node/envelope.hpp"
 #include "node/requests.hpp"
-#include "transport/loop.hpp"
 #include "transport/recorder.hpp"
 
 namespace consensus_test {
 namespace {
 
 using namespace consensus;
+using namespace std::chrono_literals;
 
 const NodeId self = make_node_id("a", Incarnation{1});
 const NodeId leader("b");
@@ -95,7 +96,7 @@ class Follower {
   Recorder recorder;
 
  private:
-  Loop loop_;
+  test::Loop loop_;
   AsioRuntime runtime_;
   LossyNetwork policy_;
   MemoryNetwork network_;
@@ -156,7 +157,11 @@ TEST_CASE("a new address is taken from members only: whoever was removed has to 
   alone.voters = {{self, "here"}};
   node.commit(node.append(Term(1), EntryKind::configuration, encode(alone)).index);
   node.start();
-  REQUIRE(node.wait([&] { return node.node().status().core.role == Role::leader; }));
+  // A new leader takes no change before it has committed an entry of its term.
+  REQUIRE(node.wait([&] {
+    const auto core = node.node().status().core;
+    return core.role == Role::leader && core.commit > Index(1);
+  }));
 
   NodeRequest request;
   request.body = MoveRequest{{make_node_id("c", Incarnation{3}), "b"}};

@@ -8,7 +8,7 @@
 #include "catch.hpp"
 #include "storage/snapshot_samples.hpp"
 #include "storage/snapshot_store_contract.hpp"
-#include "storage/temporary_folder.hpp"
+#include "temporary_directory.hpp"
 
 namespace consensus {
 namespace {
@@ -27,7 +27,7 @@ class Medium final : public SnapshotStoreMedium {
   }
 
  private:
-  TemporaryFolder folder_;
+  test::TemporaryDirectory folder_;
 };
 
 constexpr SnapshotFormat small{.chunk_size = 4096, .compression_level = 1};
@@ -63,7 +63,7 @@ TEST_CASE("snapshot files are for their owner only, and two for each snapshot") 
 }
 
 TEST_CASE("what goes past the cache is the file's, wherever it begins and however long it is") {
-  const TemporaryFolder place;
+  const test::TemporaryDirectory place;
   Result<std::unique_ptr<Folder>> folder = open_folder(place.path() / "files");
   REQUIRE(folder);
   Result<std::unique_ptr<FolderFile>> file = (*folder)->open("one", FileOpening::make_new);

@@ -16,7 +16,7 @@
 #include "storage/log_samples.hpp"
 #include "storage/log_workload.hpp"
 #include "storage/snapshot_samples.hpp"
-#include "storage/temporary_folder.hpp"
+#include "temporary_directory.hpp"
 
 namespace consensus {
 namespace {
@@ -38,7 +38,7 @@ void fill(const std::filesystem::path& file) {
 }
 
 TEST_CASE("on a full file system nothing is changed, and everything works again once there is space") {
-  const TemporaryFolder folder;
+  const test::TemporaryDirectory folder;
   mount_or_skip(folder.path());
   const std::filesystem::path filler = folder.path() / "filler";
   LogWorkload workload(5);
@@ -85,7 +85,7 @@ TEST_CASE("on a full file system nothing is changed, and everything works again 
 }
 
 TEST_CASE("a log that has filled its disk leaves room for the snapshot by which it is cut off, and then goes on") {
-  const TemporaryFolder folder;
+  const test::TemporaryDirectory folder;
   mount_or_skip(folder.path());
   SqliteLogStore store({.file = folder.path() / "raft.db", .kept_free_bytes = 1U << 20U});
   FileSnapshotStore snapshots({.folder = folder.path() / "snapshots", .format = {.compression_level = 0}});

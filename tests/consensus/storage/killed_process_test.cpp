@@ -15,7 +15,7 @@
 #include "consensus/simulator/random.hpp"
 #include "consensus/sqlite_log_store.hpp"
 #include "storage/log_samples.hpp"
-#include "storage/temporary_folder.hpp"
+#include "temporary_directory.hpp"
 
 namespace consensus {
 namespace {
@@ -65,7 +65,7 @@ std::uint64_t run_and_kill(const std::filesystem::path& file, std::uint64_t coun
 }
 
 void kill_again_and_again(int rounds, std::uint64_t seed) {
-  const TemporaryFolder folder;
+  const test::TemporaryDirectory folder;
   const std::filesystem::path file = folder.path() / "raft.db";
   simulator::Random random(seed);
   for (int round = 0; round < rounds; ++round) {

@@ -11,7 +11,7 @@
 #include "catch.hpp"
 #include "storage/log_samples.hpp"
 #include "storage/log_store_contract.hpp"
-#include "storage/temporary_folder.hpp"
+#include "temporary_directory.hpp"
 
 namespace consensus {
 namespace {
@@ -27,7 +27,7 @@ class Medium final : public LogStoreMedium {
   }
 
  private:
-  TemporaryFolder folder_;
+  test::TemporaryDirectory folder_;
 };
 
 TEST_CASE("the SQLite log store keeps the contract") {

@@ -23,7 +23,6 @@ orchestrator_add_test(consensus_transport_test LABELS integration
 
 orchestrator_add_test(consensus_tcp_transport_test LABELS integration
   SOURCES
-    ../../topology/mysql/certificates.cpp
     channel_test.cpp
     raw_peer.cpp
     recorder.cpp
@@ -31,5 +30,4 @@ orchestrator_add_test(consensus_tcp_transport_test LABELS integration
     tcp_transport_test.cpp
     tcp_world.cpp
   DEPENDS consensus::transport orchestrator::net sandbox OpenSSL::SSL)
-target_include_directories(consensus_tcp_transport_test PRIVATE
-  "${PROJECT_SOURCE_DIR}/libconsensus/src" "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
+target_include_directories(consensus_tcp_transport_test PRIVATE "${PROJECT_SOURCE_DIR}/libconsensus/src")

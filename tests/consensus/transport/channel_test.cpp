@@ -8,17 +8,18 @@
 
 #include "async/tasks.hpp"
 #include "catch.hpp"
-#include "loop.hpp"
+#include "event_loop.hpp"
 
 namespace consensus_test {
 namespace {
 
 using namespace consensus;
+using namespace std::chrono_literals;
 namespace asio = boost::asio;
 using Tcp = asio::ip::tcp;
 
 TEST_CASE("a frame that the system has taken is written, even if the channel is closed before anybody hears of it") {
-  Loop loop;
+  test::Loop loop;
   Tcp::acceptor acceptor(loop.context(), Tcp::endpoint(asio::ip::address_v4::loopback(), 0));
   Tcp::socket near(loop.context());
   near.connect(acceptor.local_endpoint());

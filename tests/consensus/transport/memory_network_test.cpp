@@ -11,7 +11,7 @@ namespace {
 using namespace consensus;
 
 struct Fixture {
-  Loop loop;
+  test::Loop loop;
   MemoryWorld world{loop};
   std::unique_ptr<WorldNode> a = world.start({.id = "a"});
   std::unique_ptr<WorldNode> b = world.start({.id = "b"});

@@ -42,7 +42,7 @@ asio::awaitable<std::string> exchange(tcp::endpoint endpoint, std::string bytes)
 
 }  // namespace
 
-std::string send_and_listen(Loop& loop, const std::string& address, const std::string& bytes) {
+std::string send_and_listen(test::Loop& loop, const std::string& address, const std::string& bytes) {
   const consensus::tcp::Address parsed = consensus::tcp::parse_address(address).value();
   return loop.run(exchange({asio::ip::make_address(parsed.host), parsed.port}, bytes));
 }
@@ -60,7 +60,7 @@ std::vector<ReceivedFrame> cut_into_frames(const std::string& bytes) {
   return frames;
 }
 
-DeafPeer::DeafPeer(Loop& loop, NodeId id)
+DeafPeer::DeafPeer(test::Loop& loop, NodeId id)
     : id_(std::move(id)), acceptor_(loop.context(), {asio::ip::address_v4::loopback(), 0}) {
   asio::co_spawn(loop.context(), serve(), asio::detached);
 }

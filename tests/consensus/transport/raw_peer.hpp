@@ -7,13 +7,15 @@
 #include <vector>
 
 #include "consensus/ids.hpp"
-#include "loop.hpp"
+#include "event_loop.hpp"
 #include "wire/frame.hpp"
 
 namespace consensus_test {
 
+using namespace std::chrono_literals;
+
 // Sends the bytes and returns all that comes back until the other side closes the connection.
-[[nodiscard]] std::string send_and_listen(Loop& loop, const std::string& address, const std::string& bytes);
+[[nodiscard]] std::string send_and_listen(test::Loop& loop, const std::string& address, const std::string& bytes);
 
 struct ReceivedFrame {
   consensus::wire::FrameKind kind;
@@ -24,7 +26,7 @@ struct ReceivedFrame {
 // Accepts connections, welcomes whoever calls as the member `id`, and then never reads again.
 class DeafPeer {
  public:
-  DeafPeer(Loop& loop, consensus::NodeId id);
+  DeafPeer(test::Loop& loop, consensus::NodeId id);
 
   [[nodiscard]] std::string address() const;
 

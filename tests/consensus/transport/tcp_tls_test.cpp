@@ -13,7 +13,7 @@ using namespace consensus;
 namespace fs = std::filesystem;
 
 struct Fixture {
-  Loop loop;
+  test::Loop loop;
   TcpWorld world{loop};
   sandbox::TemporaryDirectory directory;
   test::CertificateAuthority authority{subdirectory("ca")};

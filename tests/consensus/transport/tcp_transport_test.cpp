@@ -20,7 +20,7 @@ using namespace consensus;
 namespace asio = boost::asio;
 
 struct Fixture {
-  Loop loop;
+  test::Loop loop;
   TcpWorld world{loop};
 
   TcpTransport& tcp(WorldNode& node) { return dynamic_cast<TcpTransport&>(*node.transport); }
@@ -252,7 +252,7 @@ TEST_CASE("requests and answers that are too long, and too many at once, are ref
     co_await gate->async_wait(asio::redirect_error(asio::use_awaitable, ignored));
     co_return "late";
   };
-  std::vector<Loop::Outcome<Result<std::string>>> waiting;
+  std::vector<test::Loop::Outcome<Result<std::string>>> waiting;
   for (int i = 0; i < 3; ++i) waiting.push_back(f.loop.start(a->transport->request(b->address, "x", 5s)));
   REQUIRE(f.loop.wait_until([&] { return b->recorder->requests.size() == 3; }));
   CHECK(ask("one more").error().code == Errc::overloaded);

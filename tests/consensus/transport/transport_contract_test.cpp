@@ -26,7 +26,7 @@ void know_each_other(const std::vector<WorldNode*>& nodes) {
 }
 
 // Sends until something arrives, since messages may be lost before there is a connection.
-bool reach(Loop& loop, WorldNode& from, const WorldNode& to) {
+bool reach(test::Loop& loop, WorldNode& from, const WorldNode& to) {
   const auto arrived = [&] {
     const auto is_from = [&](const Message& message) { return message.from == from.id; };
     return std::ranges::count_if(to.recorder->messages, is_from);
@@ -40,7 +40,7 @@ bool reach(Loop& loop, WorldNode& from, const WorldNode& to) {
 
 template <class World>
 struct Pair {
-  Loop loop;
+  test::Loop loop;
   World world{loop};
   std::unique_ptr<WorldNode> a = world.start({.id = "a"});
   std::unique_ptr<WorldNode> b = world.start({.id = "b"});
@@ -115,7 +115,7 @@ TEMPLATE_TEST_CASE("a killed peer is reported lost at once, once, to whoever was
 }
 
 TEMPLATE_TEST_CASE("a peer that is not there is reported lost, and found when it comes", "", TcpWorld, MemoryWorld) {
-  Loop loop;
+  test::Loop loop;
   TestType world(loop);
   auto a = world.start({.id = "a"});
   const std::string address = world.vacant_address();
@@ -358,7 +358,7 @@ TEMPLATE_TEST_CASE("requests are answered, whoever asks", "", TcpWorld, MemoryWo
     CHECK(pair.b->recorder->requests.back() == "a: " + request);
   }
   // Many at a time.
-  std::vector<Loop::Outcome<Result<std::string>>> answers;
+  std::vector<test::Loop::Outcome<Result<std::string>>> answers;
   for (int i = 0; i < 30; ++i) {
     answers.push_back(pair.loop.start(pair.a->transport->request(pair.b->address, std::to_string(i), 5s)));
   }

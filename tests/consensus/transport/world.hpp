@@ -10,10 +10,12 @@
 #include "consensus/memory_transport.hpp"
 #include "consensus/tcp_transport.hpp"
 #include "consensus/transport.hpp"
-#include "loop.hpp"
+#include "event_loop.hpp"
 #include "recorder.hpp"
 
 namespace consensus_test {
+
+using namespace std::chrono_literals;
 
 // One started node. The recorder outlives it: what a node keeps on its disk.
 struct WorldNode {
@@ -35,7 +37,7 @@ struct NodeOptions {
 
 class TcpWorld {
  public:
-  explicit TcpWorld(Loop& loop) : loop_(loop) {}
+  explicit TcpWorld(test::Loop& loop) : loop_(loop) {}
 
   [[nodiscard]] std::unique_ptr<WorldNode> start(const NodeOptions& options);
   // As if its process was killed.
@@ -50,13 +52,13 @@ class TcpWorld {
   consensus::TcpTransportOptions defaults{.group = {}, .listen = "127.0.0.1:0"};
 
  private:
-  Loop& loop_;
+  test::Loop& loop_;
   std::vector<std::unique_ptr<consensus::AsioRuntime>> dead_;  // their last coroutines end later
 };
 
 class MemoryWorld {
  public:
-  explicit MemoryWorld(Loop& loop) : loop_(loop) {}
+  explicit MemoryWorld(test::Loop& loop) : loop_(loop) {}
 
   [[nodiscard]] std::unique_ptr<WorldNode> start(const NodeOptions& options);
   void kill(std::unique_ptr<WorldNode> node) {
@@ -66,7 +68,7 @@ class MemoryWorld {
   [[nodiscard]] std::string vacant_address() { return "nowhere"; }
 
  private:
-  Loop& loop_;
+  test::Loop& loop_;
   std::vector<std::unique_ptr<consensus::AsioRuntime>> dead_;
   consensus::AsioRuntime runtime_{loop_.context().get_executor(), "network"};
 

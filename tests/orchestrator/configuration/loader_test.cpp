@@ -32,7 +32,7 @@ bool says(const LoadOutcome& outcome, std::string_view text) {
 }  // namespace
 
 TEST_CASE("Without any file the defaults are used") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto outcome = load_configuration({{directory.path() / "none.json"}, MissingFile::skip}, variables({}));
   REQUIRE(outcome.configuration);
   CHECK(outcome.configuration->discovery.poll_interval == std::chrono::seconds(1));
@@ -43,7 +43,7 @@ TEST_CASE("Without any file the defaults are used") {
 }
 
 TEST_CASE("Later files override earlier ones, and missing ones are skipped") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto first = directory.write("a.json", R"({"InstancePollSeconds": 4, "MySQLTopologyUser": "first"})");
   const auto last = directory.write("c.json", R"({"MySQLTopologyUser": "last"})");
   const auto outcome =
@@ -54,7 +54,7 @@ TEST_CASE("Later files override earlier ones, and missing ones are skipped") {
 }
 
 TEST_CASE("A file that cannot be used is an error that says why") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   CHECK(report_of(load(directory.path() / "none.json")) == (directory.path() / "none.json").string() +
                                                                ": error: cannot open: No such file or directory\n"
                                                                "the configuration cannot be used: 1 error\n");
@@ -73,7 +73,7 @@ TEST_CASE("A file that cannot be used is an error that says why") {
 }
 
 TEST_CASE("What is missing because of an error is not said a second time") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto lines_of = [&](const std::string& text) {
     return to_lines(load(directory.write("f.json", text)).diagnostics);
   };
@@ -89,7 +89,7 @@ TEST_CASE("What is missing because of an error is not said a second time") {
 }
 
 TEST_CASE("A pipe is read to its end, and one that stays silent is given up") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   int ends[2];
   REQUIRE(::pipe(ends) == 0);
   const std::string_view text = R"({"InstancePollSeconds": 4})";
@@ -104,7 +104,7 @@ TEST_CASE("A pipe is read to its end, and one that stays silent is given up") {
 }
 
 TEST_CASE("Passwords are taken from the environment, and a variable that is not set is an error") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file =
       directory.write("f.json", "{\"MySQLTopologyUser\": \"u\",\n\"MySQLTopologyPassword\": \"${SECRET}\"}");
   CHECK(load(file, variables({{"SECRET", "hunter2"}})).configuration->topology.password == Secret("hunter2"));
@@ -119,7 +119,7 @@ TEST_CASE("Passwords are taken from the environment, and a variable that is not 
 }
 
 TEST_CASE("A credentials file replaces what it has and leaves the rest") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto credentials = directory.write("my.cnf", "[client]\npassword = \"${SECRET}\"\n");
   const auto file = directory.write("f.json",
                                     "{\"MySQLTopologyUser\": \"u\", \"MySQLTopologyPassword\": \"old\",\n"
@@ -141,7 +141,7 @@ TEST_CASE("A credentials file replaces what it has and leaves the rest") {
 }
 
 TEST_CASE("A secret in a file that everybody can read is a warning; a variable is not a secret") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.write(
       "f.json", R"({"MySQLTopologyPassword": "${SECRET}", "ConsulAclToken": "hunter2", "HTTPAuthPassword": ""})");
   std::filesystem::permissions(file, std::filesystem::perms::others_read, std::filesystem::perm_options::add);
@@ -153,7 +153,7 @@ TEST_CASE("A secret in a file that everybody can read is a warning; a variable i
 }
 
 TEST_CASE("The secrets of the stores may come from the environment") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto environment = variables({{"SECRET", "named"}, {"CONSUL_HTTP_TOKEN", "default"}});
   const auto named = directory.write("f.json", R"({"ConsulAddress": "consul", "ConsulAclToken": "${SECRET}",
       "EtcdPassword": "${SECRET}", "ZkPassword": "${SECRET}"})");
@@ -165,7 +165,7 @@ TEST_CASE("The secrets of the stores may come from the environment") {
 }
 
 TEST_CASE("The state goes where systemd says unless the file says otherwise") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto empty = directory.write("f.json", "{}");
   const auto named = directory.write("g.json", R"({"SQLite3DataFile": "x.db"})");
   const auto environment = variables({{"STATE_DIRECTORY", "/var/lib/orchestrator:/other"}});
@@ -174,7 +174,7 @@ TEST_CASE("The state goes where systemd says unless the file says otherwise") {
 }
 
 TEST_CASE("A secret comes from the environment or from a file") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto password = [&](const std::string& value) {
     const auto outcome = load_configuration(
         only_configuration_file(directory.write("c.json", R"({"HTTPAuthPassword": ")" + value + "\"}")),
@@ -188,7 +188,7 @@ TEST_CASE("A secret comes from the environment or from a file") {
 }
 
 TEST_CASE("check-config warns of settings that prevent failovers or leave the server open") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto report = [&](const std::string& keys) {
     return report_of(load(directory.write("c.json", R"({"MySQLTopologyUser": "u", )" + keys + "}")));
   };

@@ -11,7 +11,7 @@ const Environment no_variables = [](std::string_view) -> std::optional<std::stri
 }  // namespace
 
 TEST_CASE("A reload names what changed and keeps what needs a restart") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.write("f.json", R"({"MySQLTopologyUser": "u", "InstancePollSeconds": 4})");
   const auto files = only_configuration_file(file);
   const auto before = load_configuration(files, no_variables).configuration.value();
@@ -30,7 +30,7 @@ TEST_CASE("A reload names what changed and keeps what needs a restart") {
 }
 
 TEST_CASE("A key taken out of the file goes back to its default") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto files = only_configuration_file(directory.write("f.json", R"({"InstancePollSeconds": 4})"));
   const auto before = load_configuration(files, no_variables).configuration.value();
   directory.write("f.json", "{}");
@@ -39,7 +39,7 @@ TEST_CASE("A key taken out of the file goes back to its default") {
 }
 
 TEST_CASE("A bad file gives errors and no configuration") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto files = only_configuration_file(directory.write("f.json", "{}"));
   const auto before = load_configuration(files, no_variables).configuration.value();
   directory.write("f.json", "{\"InstancePollSeconds\": 0}");

@@ -141,7 +141,7 @@ TEST_CASE("A signal and a missing shell are failures with a reason") {
 }
 
 TEST_CASE("At its time limit a command ends with all that it started") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto pids = directory.path() / "pids";
   const Gate never(directory.path() / "gate");
   Hooks hooks({.termination_grace = milliseconds(200)});
@@ -161,7 +161,7 @@ TEST_CASE("At its time limit a command ends with all that it started") {
 }
 
 TEST_CASE("A command that ends with & is not waited for") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const Gate gate(directory.path() / "gate");
   Hooks hooks;
   const auto report = hooks.run({.name = "L",
@@ -177,7 +177,7 @@ TEST_CASE("A command that ends with & is not waited for") {
 }
 
 TEST_CASE("What a command does with its output breaks nothing") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const Gate gate(directory.path() / "gate");
   Hooks hooks({.output_limit = 1000});
   SECTION("it closes its output and goes on") {
@@ -227,7 +227,7 @@ TEST_CASE("A command inherits no descriptors, no blocked and no ignored signals"
 }
 
 TEST_CASE("When the server stops, what is waited for ends, and what is in the background goes on") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const Gate never(directory.path() / "never");
   const Gate gate(directory.path() / "gate");
   const auto proof = directory.path() / "proof";
@@ -249,7 +249,7 @@ TEST_CASE("When the server stops, what is waited for ends, and what is in the ba
 }
 
 TEST_CASE("A command whose recovery is given up does not go on") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const Gate never(directory.path() / "gate");
   const auto pid = directory.path() / "pid";
   {

@@ -1,7 +1,7 @@
 // Asking a leader that speaks TLS.
 #include "asking_node.hpp"
 #include "catch.hpp"
-#include "certificate.hpp"
+#include "certificates.hpp"
 #include "running_server.hpp"
 
 using Catch::Matchers::Contains;
@@ -19,13 +19,13 @@ boost::asio::awaitable<Response> show_units(Request request) {
   co_return response;
 }
 
-ServerOptions served_with(const Certificate& own) {
+ServerOptions served_with(const test::Certificate& own) {
   ServerOptions options;
   options.tls = TlsOptions{own.certificate_file(), own.key_file(), {}, ClientCertificates::ignored};
   return options;
 }
 
-LeaderClientOptions trusting(const Certificate& authority) {
+LeaderClientOptions trusting(const test::Certificate& authority) {
   LeaderClientOptions options;
   options.tls.ca_file = authority.certificate_file();
   return options;
@@ -45,7 +45,7 @@ std::string start_error(const LeaderClientOptions& options) {
 }  // namespace
 
 TEST_CASE("a leader is asked over TLS, on one connection for one question after the other") {
-  const Certificate own("server");
+  const test::Certificate own({.unit = "server"});
   RunningServer leader(served_with(own), show_units);
   AskingNode node(trusting(own));
   for (int i = 0; i < 3; ++i) {
@@ -55,8 +55,8 @@ TEST_CASE("a leader is asked over TLS, on one connection for one question after 
 }
 
 TEST_CASE("a certificate of an unknown CA, or made out to another host, is refused unless it is not verified") {
-  const Certificate own("server");
-  const Certificate other("server");
+  const test::Certificate own({.unit = "server"});
+  const test::Certificate other({.unit = "server"});
   RunningServer leader(served_with(own), show_units);
   AskingNode stranger(trusting(other));
   CHECK_THAT(text_of(stranger.ask(uri_of(leader), question_that(Effect::writes))),
@@ -74,8 +74,8 @@ TEST_CASE("a certificate of an unknown CA, or made out to another host, is refus
 }
 
 TEST_CASE("the node shows its certificate to the leader") {
-  const Certificate own("server");
-  const Certificate node_certificate("nodes");
+  const test::Certificate own({.unit = "server"});
+  const test::Certificate node_certificate({.unit = "nodes"});
   auto served = served_with(own);
   served.tls->ca_file = node_certificate.certificate_file();
   served.tls->client_certificates = ClientCertificates::verified_if_given;
@@ -88,15 +88,15 @@ TEST_CASE("the node shows its certificate to the leader") {
 }
 
 TEST_CASE("a leader that speaks plain HTTP where TLS is expected is no leader") {
-  const Certificate own("server");
+  const test::Certificate own({.unit = "server"});
   RunningServer leader({}, show_units);
   AskingNode node(trusting(own));
   CHECK_THAT(text_of(node.ask(uri_of(leader), question_that(Effect::writes))), StartsWith("not done: TLS handshake: "));
 }
 
 TEST_CASE("a TLS file of the asking node that is missing, encrypted or of another key is named") {
-  const Certificate own("nodes");
-  const Certificate other("nodes");
+  const test::Certificate own({.unit = "nodes"});
+  const test::Certificate other({.unit = "nodes"});
   LeaderClientOptions options;
   options.tls.ca_file = "/nonexistent-ca.pem";
   CHECK_THAT(start_error(options), StartsWith("CA file /nonexistent-ca.pem: "));

@@ -6,7 +6,7 @@
 #include <boost/asio/write.hpp>
 
 #include "catch.hpp"
-#include "certificate.hpp"
+#include "certificates.hpp"
 #include "running_server.hpp"
 
 using Catch::Matchers::Contains;
@@ -41,7 +41,7 @@ std::string ask(std::uint16_t port, ssl::context& context) {
   return code == asio::error::eof ? all : "read: " + code.message();
 }
 
-ServerOptions tls_options(const Certificate& own) {
+ServerOptions tls_options(const test::Certificate& own) {
   ServerOptions options;
   options.tls = TlsOptions{own.certificate_file(), own.key_file(), {}, ClientCertificates::ignored};
   return options;
@@ -56,7 +56,7 @@ std::string start_error(const ServerOptions& options) {
 }  // namespace
 
 TEST_CASE("requests are served over TLS, with the certificate that was configured") {
-  const Certificate own("server");
+  const test::Certificate own({.unit = "server"});
   RunningServer server(tls_options(own), show_peer);
   ssl::context context(ssl::context::tls_client);
   context.load_verify_file(own.certificate_file());
@@ -66,7 +66,7 @@ TEST_CASE("requests are served over TLS, with the certificate that was configure
 }
 
 TEST_CASE("TLS before 1.2 is refused") {
-  const Certificate own("server");
+  const test::Certificate own({.unit = "server"});
   RunningServer server(tls_options(own), show_peer);
   ssl::context context(ssl::context::tls_client);
   SSL_CTX_set_security_level(context.native_handle(), 0);
@@ -76,7 +76,7 @@ TEST_CASE("TLS before 1.2 is refused") {
 }
 
 TEST_CASE("a client that speaks plain HTTP to a TLS port does not disturb the others") {
-  const Certificate own("server");
+  const test::Certificate own({.unit = "server"});
   RunningServer server(tls_options(own), show_peer);
   RawClient plain(server.port());
   plain.send("GET / HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -86,8 +86,8 @@ TEST_CASE("a client that speaks plain HTTP to a TLS port does not disturb the ot
 }
 
 TEST_CASE("with mutual TLS the units of a verified client certificate are known, and a client may come without one") {
-  const Certificate own("server");
-  const Certificate client("dba");
+  const test::Certificate own({.unit = "server"});
+  const test::Certificate client({.unit = "dba"});
   auto options = tls_options(own);
   options.tls->ca_file = client.certificate_file();
   options.tls->client_certificates = ClientCertificates::verified_if_given;
@@ -101,9 +101,9 @@ TEST_CASE("with mutual TLS the units of a verified client certificate are known,
 }
 
 TEST_CASE("a client certificate of an unknown CA is refused") {
-  const Certificate own("server");
-  const Certificate client("dba");
-  const Certificate stranger("dba");
+  const test::Certificate own({.unit = "server"});
+  const test::Certificate client({.unit = "dba"});
+  const test::Certificate stranger({.unit = "dba"});
   auto options = tls_options(own);
   options.tls->ca_file = client.certificate_file();
   options.tls->client_certificates = ClientCertificates::verified_if_given;
@@ -116,8 +116,8 @@ TEST_CASE("a client certificate of an unknown CA is refused") {
 }
 
 TEST_CASE("a TLS file that is missing, encrypted or of another key is named") {
-  const Certificate own("server");
-  const Certificate other("server");
+  const test::Certificate own({.unit = "server"});
+  const test::Certificate other({.unit = "server"});
   auto options = tls_options(own);
   options.tls->certificate_file = "/nonexistent.pem";
   CHECK_THAT(start_error(options), Contains("certificate file /nonexistent.pem: "));
@@ -133,10 +133,10 @@ TEST_CASE("a TLS file that is missing, encrypted or of another key is named") {
 }
 
 TEST_CASE("a renewed certificate is served without a restart, and half a renewal changes nothing") {
-  const Certificate first("server");
-  const Certificate renewed("renewed");
+  const test::Certificate first({.unit = "server"});
+  const test::Certificate renewed({.unit = "renewed"});
   RunningServer server(tls_options(first), show_peer);
-  const auto trusting = [](const Certificate& certificate) {
+  const auto trusting = [](const test::Certificate& certificate) {
     ssl::context context(ssl::context::tls_client);
     context.load_verify_file(certificate.certificate_file());
     context.set_verify_mode(ssl::verify_peer);

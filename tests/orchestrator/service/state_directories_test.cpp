@@ -9,8 +9,8 @@
 #include <filesystem>
 #include <string>
 
-#include "../configuration/temporary_directory.hpp"
 #include "catch.hpp"
+#include "temporary_directory.hpp"
 
 using namespace orchestrator;
 
@@ -51,7 +51,7 @@ std::string seen_by_nobody(const Configuration& configuration) {
 }  // namespace
 
 TEST_CASE("A directory that can be written is nothing to speak of") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   CHECK(examine_state_directories(with_file(directory.path() / "state.sqlite3")).empty());
   CHECK(examine_state_directories(with_file(":memory:")).empty());
   auto group = with_file(":memory:");
@@ -61,7 +61,7 @@ TEST_CASE("A directory that can be written is nothing to speak of") {
 }
 
 TEST_CASE("A missing directory comes with its key and the command that makes it") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto missing = directory.path() / "it's missing";
   const auto found = examine_state_directories(with_file(missing / "state.sqlite3"));
   REQUIRE(found.size() == 1);
@@ -76,7 +76,7 @@ TEST_CASE("A missing directory comes with its key and the command that makes it"
 }
 
 TEST_CASE("What the server's user cannot write is named with what mends it") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   ::chmod(directory.path().c_str(), 0555);
   const auto file = directory.path() / "state.sqlite3";
   if (::geteuid() == 0) {

@@ -1,3 +1,2 @@
 orchestrator_add_test(fleet_settings_test LABELS unit SOURCES fleet_settings_test.cpp DEPENDS orchestrator_settings)
 orchestrator_add_test(raft_addresses_test LABELS unit SOURCES raft_addresses_test.cpp DEPENDS orchestrator_settings)
-target_include_directories(raft_addresses_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/orchestrator/configuration")

@@ -82,7 +82,7 @@ TEST_CASE("a node that is not among the nodes is an error, which says whose name
 }
 
 TEST_CASE("a node that has been one of them goes on while names cannot be looked up") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   directory.write("node-name", "orc-1:10008\n");
   CHECK(settle({}, "10.0.0.1:10008", three_names, "", directory.path().string()).address == "orc-1:10008");
   directory.write("node-name", "orc-9:10008\n");

@@ -16,10 +16,12 @@ foreach(backend IN ITEMS memory file)
   orchestrator_add_test(state_contract_${backend}_test LABELS unit OWN_PROGRAM
     SOURCES ${backend}_backend.cpp DEPENDS state_contract)
 endforeach()
+set(trouble_label_mariadb integration)
+set(trouble_label_mysql long)
 foreach(server IN ITEMS mariadb mysql)
   orchestrator_add_test(state_contract_${server}_test LABELS integration OWN_PROGRAM
     SOURCES mysql_backend.cpp DEPENDS state_contract sandbox TIMEOUT 600)
-  orchestrator_add_test(state_trouble_${server}_test LABELS integration
+  orchestrator_add_test(state_trouble_${server}_test LABELS ${trouble_label_${server}}
     SOURCES mysql_lease_test.cpp mysql_trouble_test.cpp mysql_backend.cpp DEPENDS orchestrator_state sandbox TIMEOUT 600)
 endforeach()
 target_compile_definitions(state_contract_mysql_test PRIVATE TEST_WITH_MYSQL)

@@ -1,6 +1,6 @@
 // Lets the contract's tests run on SQLite in a file.
-#include "configuration/temporary_directory.hpp"
 #include "sqlite_fixture.hpp"
+#include "temporary_directory.hpp"
 
 namespace orchestrator::state {
 namespace {
@@ -12,7 +12,7 @@ class FileBackend final : public Backend {
   }
 
  private:
-  TemporaryDirectory directory_;
+  test::TemporaryDirectory directory_;
 };
 
 }  // namespace

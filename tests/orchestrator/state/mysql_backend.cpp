@@ -1,7 +1,7 @@
 // Lets the contract's tests run on a MariaDB server, or with TEST_WITH_MYSQL on a MySQL server.
-#include "configuration/temporary_directory.hpp"
 #include "mysql_fixture.hpp"
 #include "sandbox/programs.hpp"
+#include "temporary_directory.hpp"
 
 namespace orchestrator::state {
 namespace {
@@ -44,7 +44,7 @@ sandbox::Server& server() {
 #else
   static const auto programs = sandbox::found_or_skip(sandbox::find_mariadb());
 #endif
-  static const TemporaryDirectory directory;
+  static const test::TemporaryDirectory directory;
   static auto running = [] {
     // Commits survive the death of the server, as they do with the servers' own defaults.
     const sandbox::ServerOptions options{.name = "backend", .settings = {"innodb_flush_log_at_trx_commit=1"}};

@@ -18,9 +18,9 @@
 #include <random>
 
 #include "catch.hpp"
-#include "configuration/temporary_directory.hpp"
 #include "skip.hpp"
 #include "sqlite_fixture.hpp"
+#include "temporary_directory.hpp"
 
 namespace {
 
@@ -133,7 +133,7 @@ std::optional<Errc> failure_of(const std::function<void()>& action) {
 }  // namespace
 
 TEST_CASE("SQLite finds nothing wrong in a restored file, and it goes on as any other") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   const auto texts = random_texts(7, 3000, 20000);
   {
@@ -178,7 +178,7 @@ TEST_CASE("A restore that is cut off anywhere leaves the old state or the new on
   bool is_complete = false;
   for (int calls = 0; !is_complete; ++calls) {
     CAPTURE(calls);
-    const TemporaryDirectory directory;
+    const test::TemporaryDirectory directory;
     const auto file = directory.path() / "state";
     must_apply(*open_state(file.string()), PutKeyValue{{"old", "1"}});
     is_complete = restore_until(calls, file);
@@ -194,7 +194,7 @@ TEST_CASE("A restore that is cut off anywhere leaves the old state or the new on
 }
 
 TEST_CASE("A sync that failed once is never forgotten, since the next one says nothing of it") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto database = open_database(directory.path() / "state");
   const auto replacement = database->replacement();
   put(*replacement, {{"new", "2"}});
@@ -206,7 +206,7 @@ TEST_CASE("A sync that failed once is never forgotten, since the next one says n
 }
 
 TEST_CASE("A program that dies while it writes the new file leaves the old state") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   {
     const auto state = open_state(file.string());
@@ -219,7 +219,7 @@ TEST_CASE("A program that dies while it writes the new file leaves the old state
 }
 
 TEST_CASE("A program that dies once the new file is complete finds it, and not the log of the old one") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto other = directory.path() / "other";
   {
     const auto database = open_database(other);
@@ -244,7 +244,7 @@ TEST_CASE("A program that dies once the new file is complete finds it, and not t
 }
 
 TEST_CASE("Who reads the old state meanwhile goes on reading it, and does the new one no harm") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   const auto database = open_database(file);
   database->begin();
@@ -267,7 +267,7 @@ TEST_CASE("Who reads the old state meanwhile goes on reading it, and does the ne
 }
 
 TEST_CASE("Other processes see that the new file is in use, and leave its log alone") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   const auto database = open_database(file);
   auto replacement = database->replacement();
@@ -318,7 +318,7 @@ SmallDisk restore_on_small_disk(const std::filesystem::path& mount_point, const 
 }  // namespace
 
 TEST_CASE("A restore that the disk has no room for leaves the state, and goes on when there is room") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto texts = random_texts(3, 3200, 3000);
   const auto result =
       std::async(std::launch::async, [&] { return restore_on_small_disk(directory.path(), texts); }).get();
@@ -329,7 +329,7 @@ TEST_CASE("A restore that the disk has no room for leaves the state, and goes on
 }
 
 TEST_CASE("The new file has the rights of the old one") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   const auto database = open_database(file);
   using std::filesystem::perms;

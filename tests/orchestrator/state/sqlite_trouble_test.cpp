@@ -9,9 +9,9 @@
 #include <future>
 
 #include "catch.hpp"
-#include "configuration/temporary_directory.hpp"
 #include "skip.hpp"
 #include "sqlite_fixture.hpp"
+#include "temporary_directory.hpp"
 #include "version_2.hpp"
 
 namespace orchestrator::state {
@@ -45,7 +45,7 @@ std::vector<Command> put(int number, std::size_t size) {
 }  // namespace
 
 TEST_CASE("The file is private, survives a restart, and is read by others while it is open") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   {
     const auto state = open(file);
@@ -64,7 +64,7 @@ TEST_CASE("The file is private, survives a restart, and is read by others while 
 }
 
 TEST_CASE("A file of the first version is upgraded, and keeps what it has") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   {
     SQLite::Database old(file.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE);
@@ -82,7 +82,7 @@ TEST_CASE("A file of the first version is upgraded, and keeps what it has") {
 }
 
 TEST_CASE("A file of version 2 keeps its audit, and takes what came with version 3") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   {
     SQLite::Database old(file.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE);
@@ -94,7 +94,7 @@ TEST_CASE("A file of version 2 keeps its audit, and takes what came with version
 }
 
 TEST_CASE("A file that is no database is refused and left as it is") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto garbage = directory.write("garbage", std::string(5000, 'g'));
   CHECK(open_error(garbage).code == Errc::corrupt);
   CHECK(content_of(garbage) == std::string(5000, 'g'));
@@ -104,12 +104,12 @@ TEST_CASE("A file that is no database is refused and left as it is") {
 }
 
 TEST_CASE("An empty file becomes a state") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   CHECK(propose(*open(directory.write("empty", "")), put(1, 1)).has_value());
 }
 
 TEST_CASE("A database of another program is refused and left as it is") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "other";
   SQLite::Database(file.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE)
       .exec("CREATE TABLE database_instance (a)");
@@ -120,7 +120,7 @@ TEST_CASE("A database of another program is refused and left as it is") {
 }
 
 TEST_CASE("A file that can be the state's, or become it, passes the examination, also while it is used") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   CHECK(examine_sqlite(file.string()).has_value());
   CHECK_FALSE(std::filesystem::exists(file));
@@ -131,7 +131,7 @@ TEST_CASE("A file that can be the state's, or become it, passes the examination,
 }
 
 TEST_CASE("The file of a newer program is taken back to older tables, unless its group uses the newer version") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   CHECK(propose(*open(file), put(1, 1)).has_value());
   {
@@ -165,7 +165,7 @@ TEST_CASE("The file of a newer program is taken back to older tables, unless its
 }
 
 TEST_CASE("A damaged page is an error of the query that reads it") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   {
     const auto state = open(file);
@@ -184,7 +184,7 @@ TEST_CASE("A damaged page is an error of the query that reads it") {
 }
 
 TEST_CASE("Two servers cannot use one file") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   auto first = open(file);
   CHECK(open_error(file).code == Errc::in_use);
@@ -193,7 +193,7 @@ TEST_CASE("Two servers cannot use one file") {
 }
 
 TEST_CASE("While another process has the file locked, commands fail for a time and nothing is lost") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto file = directory.path() / "state";
   const auto state = open(file);
   REQUIRE(propose(*state, put(1, 1)).has_value());
@@ -210,7 +210,7 @@ TEST_CASE("While another process has the file locked, commands fail for a time a
 }
 
 TEST_CASE("A directory that cannot be written is an error that says so") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   std::filesystem::permissions(directory.path(), std::filesystem::perms::owner_read |
                                                      std::filesystem::perms::owner_exec |
                                                      std::filesystem::perms::others_exec);
@@ -276,7 +276,7 @@ FullDisk run_on_small_disk(const std::filesystem::path& mount_point) {
 }  // namespace
 
 TEST_CASE("On a full disk commands fail and can be tried again; nothing that was applied is lost") {
-  const TemporaryDirectory directory;
+  const test::TemporaryDirectory directory;
   const auto result = std::async(std::launch::async, [&] { return run_on_small_disk(directory.path()); }).get();
   if (!result.skipped.empty()) support::skip_test(result.skipped);
   REQUIRE(result.when_full.has_value());

@@ -59,12 +59,12 @@ class Detection {
   // Watches until the master has answered and the replicas have been looked at once.
   void watch(const topology::WatchedMaster& master) {
     detector.watch({master});
-    REQUIRE(loop.run_until([&] { return detector.last_seen(master.key).has_value(); }, 20s));
+    REQUIRE(loop.wait_until([&] { return detector.last_seen(master.key).has_value(); }, 20s));
     loop.context().run_for(500ms);
   }
   template <class Condition>
   [[nodiscard]] bool wait(Condition condition, std::chrono::milliseconds time = 20s) {
-    return loop.run_until(std::move(condition), time);
+    return loop.wait_until(std::move(condition), time);
   }
 
   EventLoop loop;

@@ -22,7 +22,7 @@ function(add_mysql_integration_test name)
 endfunction()
 
 add_mysql_integration_test(mysql_session SOURCES session_test.cpp)
-add_mysql_integration_test(mysql_tls SOURCES tls_test.cpp certificates.cpp)
+add_mysql_integration_test(mysql_tls SOURCES tls_test.cpp)
 add_mysql_integration_test(mysql_probe SOURCES probe_test.cpp)
 add_mysql_integration_test(mysql_probe_trouble SOURCES probe_trouble_test.cpp)
 orchestrator_add_test(mysql_maxscale_test LABELS unit SOURCES maxscale_test.cpp DEPENDS topology::mysql sandbox)

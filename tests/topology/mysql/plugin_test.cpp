@@ -20,7 +20,7 @@ TEST_CASE("a missing authentication plugin is named with its directory and Debia
   test::EventLoop loop;
   topology::Result<std::unique_ptr<Session>> session = topology::make_error(topology::Errc::timeout, "");
   const auto options = test::options_for(server, sandbox::root_account());
-  REQUIRE(loop.run_until(
+  REQUIRE(loop.wait_until(
       [&] {
         session = loop.run(Session::connect(loop.executor(), options, test::in(std::chrono::seconds(5))));
         return session || session.error().code != topology::Errc::connection_failed;

@@ -65,7 +65,7 @@ class Probing {
   template <class Condition>
   std::shared_ptr<const topology::Instance> instance_when(Condition condition) {
     std::shared_ptr<const topology::Instance> found;
-    const bool held = loop_.run_until(
+    const bool held = loop_.wait_until(
         [&] {
           const auto outcome = probe();
           found = outcome.instance ? *outcome.instance : nullptr;

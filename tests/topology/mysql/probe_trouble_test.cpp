@@ -57,7 +57,7 @@ TEST_CASE("a missing optional privilege is a warning that names the grant, and s
   CHECK(second.warnings == first.warnings);
 
   topology.master().execute(grant);
-  CHECK(probing.loop().run_until(
+  CHECK(probing.loop().wait_until(
       [&] { return !test::warns(probing.probe(), "replicas from the list of registered replicas", ""); }, 20s));
   CHECK(probing.instance()->replicas == std::vector{key_of(topology[1])});
 }
@@ -110,7 +110,7 @@ TEST_CASE("the death of a server is an event, and its return is found by the nex
   probing.prober().set_lost_handler([&] { ++lost; });
   static_cast<void>(probing.instance());
   topology.master().kill();
-  REQUIRE(probing.loop().run_until([&] { return lost == 1; }, 10s));
+  REQUIRE(probing.loop().wait_until([&] { return lost == 1; }, 10s));
   CHECK_FALSE(probing.prober().is_connected());
   const auto dead = probing.probe();
   REQUIRE_FALSE(dead.instance);
@@ -118,7 +118,7 @@ TEST_CASE("the death of a server is an event, and its return is found by the nex
   topology.master().start();
   CHECK(probing.instance()->key == key_of(topology.master()));
   topology.master().stop();
-  CHECK(probing.loop().run_until([&] { return lost == 2; }, 10s));
+  CHECK(probing.loop().wait_until([&] { return lost == 2; }, 10s));
 }
 
 TEST_CASE("a frozen server times out, and is measured again when it thaws") {
@@ -184,12 +184,12 @@ TEST_CASE("settings that change during a probe leave it alone and hold from the 
                 .query("SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'User lock'")
                 .rows.empty();
   };
-  REQUIRE(probing.loop().run_until(is_held_up, 20s));
+  REQUIRE(probing.loop().wait_until(is_held_up, 20s));
 
   settings.queries.data_center = "SELECT 'new'";
   probing.prober().set_settings(std::make_shared<const test::ProbeSettings>(settings));
   topology.master().execute("DO RELEASE_LOCK('gate')");
-  REQUIRE(probing.loop().run_until([&] { return first.has_value(); }, 20s));
+  REQUIRE(probing.loop().wait_until([&] { return first.has_value(); }, 20s));
   REQUIRE(first->instance);
   CHECK((*first->instance)->attributes.data_center == "old");
   CHECK(probing.instance()->attributes.data_center == "new");

@@ -202,7 +202,7 @@ TEST_CASE("a connection killed while idle is noticed at once") {
   session->set_lost_handler([&] { ++lost; });
   const auto connection = std::to_string(session->connection_id());
   server().execute("KILL " + connection);
-  CHECK(loop.run_until([&] { return lost == 1; }, 10s));
+  CHECK(loop.wait_until([&] { return lost == 1; }, 10s));
   CHECK_FALSE(session->is_alive());
 }
 
@@ -232,7 +232,7 @@ TEST_CASE("a closed session takes leave of the server") {
   }(*session));
   CHECK_FALSE(session->is_alive());
   const auto other = connected(loop);
-  CHECK(loop.run_until(
+  CHECK(loop.wait_until(
       [&] { return server().query("SELECT ID FROM information_schema.PROCESSLIST WHERE ID = " + id).empty(); }, 10s));
 }
 

@@ -155,11 +155,11 @@ TEST_CASE("the loss of an idle encrypted connection is noticed at once, and an i
   REQUIRE(session);
   int lost = 0;
   (*session)->set_lost_handler([&] { ++lost; });
-  CHECK_FALSE(loop.run_until([&] { return lost > 0; }, 200ms));
+  CHECK_FALSE(loop.wait_until([&] { return lost > 0; }, 200ms));
   REQUIRE(loop.run((*session)->ping(in(5s))));
   const auto id = std::to_string((*session)->connection_id());
   tls_server().server().execute("KILL " + id);
-  CHECK(loop.run_until([&] { return lost == 1; }, 10s));
+  CHECK(loop.wait_until([&] { return lost == 1; }, 10s));
 }
 
 TEST_CASE("a frozen server costs an encrypted connection its deadline and blocks nobody") {

@@ -7,10 +7,11 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/read_until.hpp>
+#include <boost/asio/ssl.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 
-namespace kvstore_test {
+namespace test {
 namespace {
 
 namespace asio = boost::asio;
@@ -28,8 +29,17 @@ std::string http_answer(const std::string& body, const std::string& status, cons
   return "HTTP/1.1 " + status + "\r\n" + headers + "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
 }
 
-ScriptedServer::ScriptedServer(Script script)
+ScriptedServer::ScriptedServer(Script script, const Certificate* own, const Certificate* client)
     : script_(std::move(script)), acceptor_(context_, tcp::endpoint(asio::ip::address_v4::loopback(), 0)) {
+  if (own != nullptr) {
+    tls_ = std::make_unique<asio::ssl::context>(asio::ssl::context::tls_server);
+    tls_->use_certificate_chain_file(own->certificate_file());
+    tls_->use_private_key_file(own->key_file(), asio::ssl::context::pem);
+    if (client != nullptr) {
+      tls_->load_verify_file(client->certificate_file());
+      tls_->set_verify_mode(asio::ssl::verify_peer | asio::ssl::verify_fail_if_no_peer_cert);
+    }
+  }
   asio::co_spawn(context_, accept(), asio::detached);
   thread_ = std::jthread([this] { context_.run(); });
 }
@@ -39,7 +49,7 @@ ScriptedServer::~ScriptedServer() {
 }
 
 std::string ScriptedServer::address() const {
-  return "127.0.0.1:" + std::to_string(acceptor_.local_endpoint().port());
+  return "127.0.0.1:" + std::to_string(port());
 }
 
 std::size_t ScriptedServer::connections() const {
@@ -65,11 +75,20 @@ asio::awaitable<void> ScriptedServer::accept() {
       const std::scoped_lock lock(mutex_);
       ++connections_;
     }
-    asio::co_spawn(context_, serve(std::move(socket)), asio::detached);
+    asio::co_spawn(context_, tls_ ? serve_tls(std::move(socket)) : serve(std::move(socket)), asio::detached);
   }
 }
 
-asio::awaitable<void> ScriptedServer::serve(tcp::socket socket) {
+asio::awaitable<void> ScriptedServer::serve_tls(tcp::socket socket) {
+  asio::ssl::stream<tcp::socket> stream(std::move(socket), *tls_);
+  const auto [error] = co_await stream.async_handshake(asio::ssl::stream_base::server, as_result);
+  if (!error) {
+    co_await serve(std::move(stream));
+  }
+}
+
+template <class Stream>
+asio::awaitable<void> ScriptedServer::serve(Stream socket) {
   std::string received;
   for (;;) {
     auto into = asio::dynamic_buffer(received);
@@ -96,7 +115,7 @@ asio::awaitable<void> ScriptedServer::serve(tcp::socket socket) {
     const auto bytes = asio::buffer(reply.bytes);
     auto [write_error, written] = co_await asio::async_write(socket, bytes, as_result);
     if (write_error || reply.then == Reply::Then::close) {
-      socket.close();
+      socket.lowest_layer().close();
       const std::scoped_lock lock(mutex_);
       ++closed_;
       co_return;
@@ -111,4 +130,4 @@ asio::awaitable<void> ScriptedServer::serve(tcp::socket socket) {
   }
 }
 
-}  // namespace kvstore_test
+}  // namespace test

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace orchestrator {
+namespace test {
 
 class TemporaryDirectory {
  public:
@@ -38,4 +38,4 @@ class TemporaryDirectory {
   std::filesystem::path path_;
 };
 
-}  // namespace orchestrator
+}  // namespace test
