@@ -56,8 +56,8 @@ run_tests() {
   local output="$directory/dev-test.log"
   say "testing"
   use_memory_for_servers
-  # Most tests count as two jobs; see tests/schedule.cmake.
-  ctest --test-dir "$directory" --parallel 4 --output-on-failure --no-tests=error "$@" 2>&1 </dev/null |
+  # Two tests that count as two jobs and one that waits; see tests/schedule.cmake.
+  ctest --test-dir "$directory" --parallel 5 --output-on-failure --no-tests=error "$@" 2>&1 </dev/null |
     tee "$output" || status=$?
   say "the slowest tests:"
   list_slowest "$output"

@@ -1,5 +1,5 @@
-# Which tests run side by side, and which start first. ./dev test gives ctest four jobs. A test counts as two, so that it
-# has one core of two for itself, unless it is listed here as waiting.
+# Which tests run side by side, and which start first. ./dev test gives ctest five jobs. A test counts as two, so that at
+# most two of them share the two cores, unless it is listed here as waiting.
 
 # These spend most of their time waiting for servers, and have no deadline that a busy machine could miss.
 set(orchestrator_waiting_tests

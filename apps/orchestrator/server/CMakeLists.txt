@@ -26,6 +26,7 @@ add_library(orchestrator_server STATIC
   operation_port.cpp
   reloader.cpp
   request_drain.cpp
+  process_limits.cpp
   server.cpp
   standby_watch.cpp
   state_access.cpp

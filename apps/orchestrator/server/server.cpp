@@ -28,6 +28,7 @@
 #include "server/node_health.hpp"
 #include "server/node_registry.hpp"
 #include "server/operator_store.hpp"
+#include "server/process_limits.hpp"
 #include "server/program_version.hpp"
 #include "server/reloader.hpp"
 #include "server/standby_watch.hpp"
@@ -467,6 +468,7 @@ int Server::run(std::chrono::seconds start_delay) {
 int serve(const ServeCommand& command, Configuration configuration, const ConfigurationFiles& files) {
   // A client that goes away in the middle of an answer must not end the server.
   std::signal(SIGPIPE, SIG_IGN);
+  prepare_for_many_connections();
   const auto service_manager = take_notify_settings();
   const auto& general = configuration.general;
   start_logging({.verbosity = general.debug ? Verbosity::debug : command.verbosity,

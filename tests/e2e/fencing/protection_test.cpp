@@ -113,6 +113,30 @@ TEST_CASE("drift is repaired, but not on a downtimed server nor against an opera
   CHECK_FALSE(shop.cluster().waits_for_replicas(0));
 }
 
+TEST_CASE("a receiver that gave up is started again, and timers that contradict each other are reported") {
+  SupervisedCluster shop({.flavour = sandbox::Flavour::mysql, .servers = 2},
+                         {{"RepairDriftClusterFilters", R"(["*"])"}});
+  auto& server = shop.server();
+  const auto account = sandbox::replication_account().name;
+  REQUIRE(server.stop() == 0);
+  shop[0].execute("ALTER USER " + account + " ACCOUNT LOCK");
+  shop[1].execute("STOP REPLICA");
+  shop[1].execute(
+      "CHANGE REPLICATION SOURCE TO SOURCE_RETRY_COUNT = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_HEARTBEAT_PERIOD = 0");
+  shop[1].execute("START REPLICA");
+  REQUIRE(support::wait_until([&] { return sandbox::replication_status(shop[1]).text("Replica_IO_Running") == "No"; },
+                              30s));
+  server.start();
+  CHECK(shows(server, "failover-readiness", "receiver-gave-up"));
+  CHECK(shows(server, "failover-readiness", "it gets no heartbeat within replica_net_timeout"));
+
+  shop[0].execute("ALTER USER " + account + " ACCOUNT UNLOCK");
+  const bool is_repaired = support::wait_until([&] { return sandbox::replication_runs(shop[1]); }, 60s);
+  INFO(server.log());
+  CHECK(is_repaired);
+  CHECK(logs(server, "auditType:automatic-repair"));
+}
+
 TEST_CASE("a master with a full disk is fenced and replaced, and one under a backup lock is not") {
   const SmallDisk disk;
   SupervisedCluster shop({}, {{"RecoverStuckMasterClusterFilters", R"(["*"])"}, {"RecoverStuckMasterSeconds", "3"}});

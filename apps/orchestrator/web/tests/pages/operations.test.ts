@@ -40,6 +40,7 @@ beforeAll(async () => {
     PostMasterFailoverProcesses: ['test {command} != recover'],
     WebMessage: 'Change freeze <b>today</b>',
     RemoveTextFromHostnameDisplay: '.0.0.1',
+    DetectDataCenterQuery: "SELECT IF(@@server_id <= 2, 'east', 'west')",
   });
   execute(sandbox, 'CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY)');
   for (const { host, port } of sandbox.servers) await until('it is discovered', () => orchestrator.ask(`discover/${host}/${port}`));
@@ -103,6 +104,26 @@ test('a replica that is dropped on its master takes over, and the steps show whi
   expect(sourcePortOf(first)).toBe(second.port);
 }, 120_000);
 
+test('the keyboard makes a takeover too', async () => {
+  for (const [candidate, master] of [[first, second], [second, first]] as const) {
+    await page.locator(`.card[aria-level="1"][data-name="${nameOf(master)}"]`).waitFor();
+    await isHealthy();
+    await card(candidate).press('m');
+    await card(master).getByText('Take over as master').waitFor();
+    await card(master).press('Enter');
+    await finish('Take over');
+    expect(sourcePortOf(master)).toBe(candidate.port);
+  }
+}, 120_000);
+
+test('a writable replica is repaired with its button', async () => {
+  execute(sandbox, 'SET GLOBAL read_only = 0', third);
+  await unfold(page, 'to make a failover safer');
+  await page.getByRole('listitem').filter({ hasText: 'read_only is off' }).getByRole('button', { name: 'Repair' }).click();
+  await finish('Repair');
+  expect(execute(sandbox, 'SELECT @@read_only', third)).toBe('1');
+}, 60_000);
+
 test('the drawer stops a replica, and the failures page starts it again', async () => {
   await isHealthy();
   await card(fourth).click();
@@ -128,6 +149,10 @@ test('what-if shows the successor of a selected master, and changes nothing', as
   await page.getByText(/^shop would have no master.*RecoverMasterClusterFilters|^shop would fail over/).waitFor();
   await expectAccessible(page, 'what-if');
   await page.setViewportSize({ width: 1440, height: 1000 });
+  await card(second).click();
+  await page.getByLabel('Data center that fails').selectOption('west');
+  await card(fourth).getByText('fails').waitFor();
+  await page.getByText(/^shop would keep its master/).waitFor();
   expect(execute(sandbox, 'SELECT @@read_only', second)).toBe('0');
 }, 60_000);
 
