@@ -83,7 +83,7 @@ class Follower {
     request.patience = std::chrono::seconds(10);
     return loop_.run(leader_transport_->request("here", encode(request), request.patience));
   }
-  void join(std::vector<std::string> seeds) { REQUIRE(loop_.run(node_->join(std::move(seeds), {}))); }
+  void join(const std::vector<std::string>& seeds) { REQUIRE(loop_.run(node_->join(seeds, {}))); }
   template <class Condition>
   [[nodiscard]] bool wait(Condition condition) {
     return loop_.wait_until(condition);

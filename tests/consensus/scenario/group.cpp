@@ -70,7 +70,8 @@ MemberChange remove_member(const std::string& name) {
   return {MemberAction::remove, {NodeId(name), name}};
 }
 
-Group::Group(const std::vector<std::string>& voters, CoreOptions options, const std::vector<std::string>& learners) {
+Group::Group(const std::vector<std::string>& voters, const CoreOptions& options,
+             const std::vector<std::string>& learners) {
   const SnapshotMeta beginning = first_snapshot(voters, learners);
   std::vector<std::string> all = voters;
   all.insert(all.end(), learners.begin(), learners.end());

@@ -51,7 +51,7 @@ struct ScriptedNode {
 class Group {
  public:
   // Voters and learners that begin with the same configuration.
-  explicit Group(const std::vector<std::string>& voters, consensus::CoreOptions options = calm_options(),
+  explicit Group(const std::vector<std::string>& voters, const consensus::CoreOptions& options = calm_options(),
                  const std::vector<std::string>& learners = {});
 
   // A node that is in no configuration.
@@ -80,12 +80,12 @@ class Group {
   void run();
   // Delivers the first message that fits, if there is one.
   template <class Fits>
-  bool deliver_one(Fits fits);
+  bool deliver_one(const Fits& fits);
   // Delivers what is in flight from one to the other now.
   void deliver(const std::string& from, const std::string& to);
   // Loses what fits.
   template <class Fits>
-  void lose(Fits fits);
+  void lose(const Fits& fits);
   // Time passes, with everything that becomes due and is sent meanwhile.
   void advance(consensus::Duration duration);
   // Time passes, and nobody notices.
@@ -146,7 +146,7 @@ class Group {
 };
 
 template <class Fits>
-bool Group::deliver_one(Fits fits) {
+bool Group::deliver_one(const Fits& fits) {
   for (std::size_t position = 0; position < in_flight_.size(); ++position) {
     if (!fits(in_flight_[position]) || !can_arrive(in_flight_[position])) continue;
     deliver(position);
@@ -156,7 +156,7 @@ bool Group::deliver_one(Fits fits) {
 }
 
 template <class Fits>
-void Group::lose(Fits fits) {
+void Group::lose(const Fits& fits) {
   for (std::size_t position = 0; position < in_flight_.size();) {
     if (fits(in_flight_[position])) {
       lose_at(position);

@@ -138,10 +138,11 @@ TEST_CASE("a peer that does not read holds up nobody, and its queue stays within
   REQUIRE(f.reach(*a, *b));
   const auto status_of_deaf = [&] { return f.tcp(*a).peers().at(1); };
   // More than the socket's buffers and the queue take together.
-  REQUIRE(f.loop.wait_until([&] {
+  const auto overflows = [&] {
     for (int i = 0; i < 20; ++i) a->transport->send(append_of(*a, NodeId("deaf"), 100'000));
     return status_of_deaf().lost_messages > 100;
-  }));
+  };
+  REQUIRE(f.loop.wait_until(overflows));
   CHECK(status_of_deaf().state == LinkStatus::State::connected);
   CHECK(status_of_deaf().queued_bytes <= 300'000);
   b->recorder->messages.clear();
@@ -239,7 +240,9 @@ TEST_CASE("requests and answers that are too long, and too many at once, are ref
   f.world.defaults.max_requests = 3;
   auto a = f.world.start({.id = "a"});
   auto b = f.world.start({.id = "b"});
-  const auto ask = [&](std::string request) { return f.loop.run(a->transport->request(b->address, request, 5s)); };
+  const auto ask = [&](const std::string& request) {
+    return f.loop.run(a->transport->request(b->address, request, 5s));
+  };
   CHECK(ask(std::string(900, 'x')).has_value());
   CHECK(ask(std::string(1001, 'x')).error().code == Errc::invalid_argument);
   // With "answer to " in front of it.
