@@ -156,6 +156,7 @@ TEST_CASE("the Go program's SQLite file is imported once, and is not changed", "
   server.start();
   INFO(server.log());
   CHECK(contains(server.log(), "imported 2 instances, 1 aliases, 1 alias overrides, 1 tags, 1 downtimes and 1 "));
+  CHECK(contains(server.log(), "; state in " + server.state_file().string() + ".state"));
   REQUIRE(support::wait_until(
       [&] { return e2e::occurrences(server.answer({"-c", "topology", "-i", master}), ",ok,") == 2; }, 20s));
   CHECK(server.answer({"-c", "clusters-alias"}) == master + ",shop\n");
@@ -192,6 +193,23 @@ TEST_CASE("orchestrator -c works on the state while no server runs", "[client]")
   CHECK(output({"-c", "internal-suggest-promoted-replacement", "-i", master, "-d", replica}) == replica + "\n");
   server.start();
   CHECK(output({"-c", "which-downtimed-instances"}) == replica + "\n");
+}
+
+TEST_CASE("orchestrator -c continuous opens no port, and takes commands and reloads", "[client]") {
+  e2e::RunningServer server;
+  sandbox::ProcessOptions options;
+  options.command = {e2e::program("orchestrator"), "-config", server.configuration_file().string(), "-c", "continuous"};
+  options.log = server.directory() / "log";
+  sandbox::Process process(options);
+  REQUIRE(support::wait_until([&] { return contains(server.log(), " serves on "); }, 20s));
+  CHECK(server.client({"-c", "clusters"}).exit_status == 1);
+  CHECK(run_program(server, {"-c", "disable-global-recoveries"}).exit_status == 0);
+  server.configure({{"InstancePollSeconds", "7"}});
+  const auto reloaded = run_program(server, {"reload"});
+  INFO(reloaded.errors);
+  CHECK(reloaded.exit_status == 0);
+  CHECK(contains(server.log(), "changed: InstancePollSeconds"));
+  CHECK(process.stop(10s) == 0);
 }
 
 TEST_CASE("orchestrator -c needs no credentials on the server's own machine", "[client]") {

@@ -254,7 +254,7 @@ LoadOutcome load_configuration(const ConfigurationFiles& files, const Environmen
 }
 
 LoadOutcome reload_configuration(const Configuration& current, const ConfigurationFiles& files,
-                                 const Environment& environment) {
+                                 const Environment& environment, std::span<const std::string_view> overridden) {
   auto outcome = load_configuration(files, environment);
   if (!outcome.configuration) return outcome;
   keep_own_name(current.raft, outcome.configuration->raft);
@@ -263,7 +263,9 @@ LoadOutcome reload_configuration(const Configuration& current, const Configurati
   for (const Section& section : configuration_sections()) {
     for (const Key& key : section.keys) {
       if (!key.synonym_of.empty() || key.field.equal(current, *outcome.configuration)) continue;
-      if (key.reload == Reload::live) {
+      if (std::ranges::find(overridden, key.name) != overridden.end()) {
+        key.field.copy(*outcome.configuration, current);
+      } else if (key.reload == Reload::live) {
         add_name(changed, key.name);
       } else {
         add_name(waiting, key.name);

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,8 +49,9 @@ LoadOutcome load_configuration(const ConfigurationFiles& files, const Environmen
 // Loads again, from the defaults and not on top of current: a key taken out of a file goes back to its default, so that
 // a reload ends where a restart would. Keys that are read only at start keep their current value and are named in a
 // warning. Changed keys are named, without values, in a remark. After an error the caller keeps what it has.
+// The overridden keys are those that the command line has set: they keep their value without a warning.
 LoadOutcome reload_configuration(const Configuration& current, const ConfigurationFiles& files,
-                                 const Environment& environment);
+                                 const Environment& environment, std::span<const std::string_view> overridden = {});
 
 // All diagnostics and advice_on() as lines, and a last line that says whether the configuration can be used.
 [[nodiscard]] std::string report_of(const LoadOutcome& outcome);

@@ -28,6 +28,7 @@ add_library(orchestrator_server STATIC
   request_drain.cpp
   process_limits.cpp
   server.cpp
+  server_run.cpp
   standby_watch.cpp
   state_access.cpp
   timed_state_machine.cpp

@@ -54,25 +54,24 @@ state::Result<std::string> set_file_aside(const std::filesystem::path& file) {
 }
 
 // The same with tables.
-state::Result<std::string> set_tables_aside(const BackendSettings& settings, const state::MysqlOptions& options) {
+state::Result<std::string> set_tables_aside(const Configuration& configuration, const state::MysqlOptions& options) {
   auto prefix = mark_of_now() + "-";
   std::replace(prefix.begin(), prefix.end(), '-', '_');
   const auto done = state::set_mysql_state_aside(options, prefix);
   if (!done) {
     return done.error();
   }
-  return fmt::format("tables {}... of {}", prefix, backend_name(settings));
+  return fmt::format("tables {}... of {}", prefix, backend_name(configuration));
 }
 
 state::Result<std::string> set_aside(const Configuration& configuration, const StateOwner& owner) {
-  const auto& settings = configuration.backend;
-  switch (settings.kind) {
+  switch (configuration.backend.kind) {
     case BackendKind::sqlite:
       return set_file_aside(sqlite_state_file(configuration));
     case BackendKind::mysql:
-      return set_tables_aside(settings, database_options(configuration, owner));
+      return set_tables_aside(configuration, database_options(configuration, owner));
   }
-  return state::make_error(state::Errc::invalid_argument, backend_name(settings));
+  return state::make_error(state::Errc::invalid_argument, backend_name(configuration));
 }
 
 state::Result<std::unique_ptr<state::State>> state_in(state::Result<std::unique_ptr<state::Database>> database) {
@@ -129,9 +128,10 @@ state::MysqlOptions database_options(const Configuration& configuration, const S
   return options;
 }
 
-std::string backend_name(const BackendSettings& settings) {
+std::string backend_name(const Configuration& configuration) {
+  const auto& settings = configuration.backend;
   if (settings.kind == BackendKind::sqlite) {
-    return settings.sqlite_file;
+    return sqlite_state_file(configuration);
   }
   return fmt::format("mysql://{}@{}/{}", settings.user, to_text({settings.host, settings.port}), settings.database);
 }
@@ -182,13 +182,10 @@ state::Result<std::unique_ptr<state::State>> open_state(const Configuration& con
     return opened;
   }
   if (!can_be_made_anew) {
-    const bool is_file = configuration.backend.kind == BackendKind::sqlite;
-    return state::make_error(
-        state::Errc::invalid_argument,
-        fmt::format("{} has a state, but {} has no log of it; put that directory back, or remove "
-                    "the state to begin without it",
-                    is_file ? sqlite_state_file(configuration) : backend_name(configuration.backend),
-                    log_folder.string()));
+    return state::make_error(state::Errc::invalid_argument,
+                             fmt::format("{} has a state, but {} has no log of it; put that directory back, or remove "
+                                         "the state to begin without it",
+                                         backend_name(configuration), log_folder.string()));
   }
   opened->reset();
   return begin_anew(configuration, log_folder, owner, log_folder.string() + " has no log");

@@ -40,6 +40,6 @@ struct StateOwner {
 [[nodiscard]] state::MysqlOptions database_options(const Configuration& configuration, const StateOwner& owner);
 
 // For people: the file, or "mysql://user@host:port/database".
-[[nodiscard]] std::string backend_name(const BackendSettings& settings);
+[[nodiscard]] std::string backend_name(const Configuration& configuration);
 
 }  // namespace orchestrator

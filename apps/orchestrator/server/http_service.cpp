@@ -64,7 +64,7 @@ std::shared_ptr<const api::ApiServices> HttpService::make_services() {
                    .token = api::new_random_text(),
                    .app_version = program_version(),
                    .command = "http",
-                   .db_backend = backend_name(parts_.configuration.backend),
+                   .db_backend = backend_name(parts_.configuration),
                    .started_at = std::chrono::system_clock::now()};
   services.settings = [this] { return settings_; };
   services.group = [this] { return parts_.health.group_status(); };

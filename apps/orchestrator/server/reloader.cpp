@@ -32,7 +32,7 @@ std::string Reloader::reload(const std::filesystem::path& extra_file) {
 }
 
 std::string Reloader::take_configuration(const ConfigurationFiles& files) {
-  const auto outcome = reload_configuration(configuration_, files, process_environment());
+  const auto outcome = reload_configuration(configuration_, files, process_environment(), overridden_);
   log(outcome.diagnostics);
   if (!outcome.configuration) {
     spdlog::error("the configuration cannot be used; orchestrator keeps its configuration");

@@ -3,7 +3,9 @@
 
 #include <filesystem>
 #include <functional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "configuration/loader.hpp"
@@ -11,14 +13,16 @@
 
 namespace orchestrator {
 
-// Confined to the server's executor. The configuration and the notifier outlive it. Each reload returns the errors, or
+// Confined to the server's executor. The configuration, the overridden keys and the notifier outlive it. Each reload
+// returns the errors, or
 // "" when the configuration has been replaced and on_changed has been called.
 class Reloader {
  public:
-  Reloader(Configuration& configuration, ConfigurationFiles files, ServiceNotifier& notifier,
-           std::function<void()> on_changed)
+  Reloader(Configuration& configuration, ConfigurationFiles files, std::span<const std::string_view> overridden,
+           ServiceNotifier& notifier, std::function<void()> on_changed)
       : configuration_(configuration),
         files_(std::move(files)),
+        overridden_(overridden),
         notifier_(notifier),
         on_changed_(std::move(on_changed)) {}
 
@@ -33,6 +37,7 @@ class Reloader {
 
   Configuration& configuration_;
   ConfigurationFiles files_;
+  std::span<const std::string_view> overridden_;
   ServiceNotifier& notifier_;
   std::function<void()> on_changed_;
   std::string restart_keys_;

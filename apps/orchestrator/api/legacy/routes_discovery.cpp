@@ -1,4 +1,5 @@
 // Routes that make the fleet known and forget it.
+#include <map>
 #include <utility>
 
 #include "api/addressing.hpp"
@@ -136,6 +137,23 @@ asio::awaitable<Response> resolve(const ApiServices& services, RequestContext co
   co_return call.envelope.ok("Instance resolved", key_json(*resolved));
 }
 
+// The host names of instances and of their sources, each with the name that the fleet uses.
+Response resolved_names(const Call& call, const RequestContext& /*context*/) {
+  std::map<std::string, std::string> names;
+  for (const auto& node : call.topology->nodes()) {
+    names.emplace(node.key().hostname, node.key().hostname);
+    if (node.master && node.instance() != nullptr && node.instance()->is_replica()) {
+      names.emplace(node.instance()->master_key().hostname, call.topology->node(*node.master).key().hostname);
+    }
+  }
+  JsonWriter out;
+  out.begin_object();
+  for (const auto& [name, resolved] : names) {
+    out.key(name).begin_object().key("Object").text(resolved).key("Expiration").number(0).end_object();
+  }
+  return call.envelope.ok("Cache retrieved", out.end_object().take());
+}
+
 }  // namespace
 
 void add_discovery_routes(RouteTable& routes) {
@@ -145,6 +163,11 @@ void add_discovery_routes(RouteTable& routes) {
   routes.add_async("forget/:host/:port", Access::authorized, Effect::writes, forget);
   routes.add_async("forget-cluster/:clusterHint", Access::authorized, Effect::writes, forget_cluster);
   routes.add_async("resolve/:host/:port", Access::anyone, Effect::reads, resolve);
+  routes.read("hostname-resolve-cache", resolved_names);
+  routes.change("reset-hostname-resolve-cache", [](const Call& call, const RequestContext&) {
+    call.services.fleet.expire_resolved_names();
+    return call.envelope.ok("Hostname cache cleared");
+  });
 }
 
 }  // namespace orchestrator::api

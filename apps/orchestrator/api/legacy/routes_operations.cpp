@@ -1,6 +1,4 @@
 // The routes of planned operations, made from their table, with the legacy answers.
-#include <map>
-
 #include "api/api_token.hpp"
 #include "api/instance_document.hpp"
 #include "api/legacy/missing_routes.hpp"
@@ -129,23 +127,6 @@ Response running_operations(const Call& call, const RequestContext& context) {
   return call.envelope.ok("", running_json(running));
 }
 
-// The host names of instances and of their sources, each with the name that the fleet uses.
-Response resolved_names(const Call& call, const RequestContext& /*context*/) {
-  std::map<std::string, std::string> names;
-  for (const auto& node : call.topology->nodes()) {
-    names.emplace(node.key().hostname, node.key().hostname);
-    if (node.master && node.instance() != nullptr && node.instance()->is_replica()) {
-      names.emplace(node.instance()->master_key().hostname, call.topology->node(*node.master).key().hostname);
-    }
-  }
-  JsonWriter out;
-  out.begin_object();
-  for (const auto& [name, resolved] : names) {
-    out.key(name).begin_object().key("Object").text(resolved).key("Expiration").number(0).end_object();
-  }
-  return call.envelope.ok("Cache retrieved", out.end_object().take());
-}
-
 // What follows the operation's name.
 std::vector<std::string> paths_of(const OperationRow& row) {
   using operations::Value;
@@ -188,11 +169,6 @@ void add_operation_routes(RouteTable& routes) {
   }
   routes.read("running-operations", running_operations);
   add_schema_change_routes(routes);
-  routes.read("hostname-resolve-cache", resolved_names);
-  routes.change("reset-hostname-resolve-cache", [](const Call& call, const RequestContext&) {
-    call.services.fleet.expire_resolved_names();
-    return call.envelope.ok("Hostname cache cleared");
-  });
 }
 
 }  // namespace orchestrator::api
