@@ -8,8 +8,8 @@
 
 namespace topology::recovery {
 
-// They run on the caller's executor, which must run one handler at a time. Returns when the last one has ended. They
-// must not throw. The caller must not be cancelled meanwhile.
+// They run on the caller's executor, which must run one handler at a time. Returns when the last one has ended, even
+// if the caller is cancelled, and then throws the first exception of a task.
 boost::asio::awaitable<void> run_all(std::vector<boost::asio::awaitable<void>> tasks);
 
 // The same for a member function of each.
