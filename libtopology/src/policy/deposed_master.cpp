@@ -75,6 +75,12 @@ KnownIdentities DeposedMaster::identities() const {
   return known;
 }
 
+bool DeposedMaster::has_same_successor(const Topology& topology) const {
+  const auto index = topology.find(successor);
+  const auto* instance = index ? topology.node(*index).instance() : nullptr;
+  return instance == nullptr || !successor_identity || is_same_server(*successor_identity, identity_of(*instance));
+}
+
 void DeposedMaster::follow(const DeposedMaster& latest) {
   successor = latest.successor;
   followers = latest.followers;

@@ -47,6 +47,8 @@ struct DeposedMaster {
 
   // Of this server and the successor.
   [[nodiscard]] KnownIdentities identities() const;
+  // False when another server, such as a rebuilt one, answers at the successor's address.
+  [[nodiscard]] bool has_same_successor(const Topology& topology) const;
   // Takes what concerns the cluster from a later recovery.
   void follow(const DeposedMaster& latest);
 

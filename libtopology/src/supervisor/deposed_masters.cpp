@@ -48,10 +48,10 @@ class DeposedMasters::Impl : public std::enable_shared_from_this<Impl> {
   void remove(const InstanceKey& key);
   [[nodiscard]] DeposedMasterWatch* find(const InstanceKey& key) const;
   [[nodiscard]] bool is_loaded() const noexcept { return loaded_; }
-  [[nodiscard]] std::unordered_set<InstanceKey> successors() const {
+  [[nodiscard]] std::unordered_set<InstanceKey> successors(const Topology& topology) const {
     std::unordered_set<InstanceKey> keys;
     for (const auto& watch : watches_) {
-      if (!watch->is_over() && watch->master().is_replaced) {
+      if (!watch->is_over() && watch->master().is_replaced && watch->master().has_same_successor(topology)) {
         keys.insert(watch->master().successor);
       }
     }
@@ -214,8 +214,8 @@ std::optional<InstanceKey> DeposedMasters::successor_of(const InstanceKey& insta
   return is_deposed ? std::optional(watch->master().successor) : std::nullopt;
 }
 
-std::unordered_set<InstanceKey> DeposedMasters::successors() const {
-  return impl_->successors();
+std::unordered_set<InstanceKey> DeposedMasters::successors(const Topology& topology) const {
+  return impl_->successors(topology);
 }
 
 bool DeposedMasters::may_contain(const InstanceKey& instance) const {

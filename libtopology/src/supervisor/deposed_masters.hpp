@@ -57,7 +57,7 @@ class DeposedMasters {
   // Who has taken its place; nothing unless it is kept from writing.
   [[nodiscard]] std::optional<InstanceKey> successor_of(const InstanceKey& instance) const;
   // The successors of all that are kept from writing.
-  [[nodiscard]] std::unordered_set<InstanceKey> successors() const;
+  [[nodiscard]] std::unordered_set<InstanceKey> successors(const Topology& topology) const;
   // True also until it is known who was replaced.
   [[nodiscard]] bool may_contain(const InstanceKey& instance) const;
 

@@ -66,7 +66,7 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
   evidence.judgements = parts_.monitor.judgements();
   evidence.stale_coordinates = stale_coordinates_;
   evidence.commit_stalls = inspection_->commit_stalls();
-  evidence.successors = active_->deposed().successors();
+  evidence.successors = active_->deposed().successors(*now.topology);
   evidence.lowered_semi_sync = repairs_->lowered_semi_sync();
   auto policy = policy_.analysis;
   policy.include_no_problem = healthy == Healthy::included;

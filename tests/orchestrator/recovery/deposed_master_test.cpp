@@ -121,6 +121,18 @@ TEST_CASE("An old master should follow whoever is master now, like the replicas 
   }
 }
 
+TEST_CASE("Another server at the successor's address is not the successor") {
+  Fleet fleet;
+  fleet.add("db2");
+  const auto topology = fleet.build();
+  DeposedMaster master{.key = key("db1"), .successor = key("db2")};
+  CHECK(master.has_same_successor(topology));  // an earlier release has journaled no identity
+  master.successor_identity = identity_of(*topology.node(topology.find(key("db2")).value()).instance());
+  CHECK(master.has_same_successor(topology));
+  master.successor_identity = ServerIdentity{.server_uuid = "another", .server_id = 4711};
+  CHECK_FALSE(master.has_same_successor(topology));
+}
+
 TEST_CASE("A lost replica is taken only from a master that was replaced when it was lost, or since") {
   auto losing = replaced("db2", "db3");
   losing.lost_replicas = {key("db9")};

@@ -10,6 +10,7 @@ namespace {
 
 using topology::recovery::ReadOnlyMaster;
 using topology::recovery::RecoveryEnd;
+using namespace std::chrono_literals;
 
 ReadOnlyMaster master_of(sandbox::Topology& servers) {
   ReadOnlyMaster master{.uid = "test", .key = key_of(servers.master()), .replicas = {}, .evidence = "it is read-only"};
@@ -60,6 +61,35 @@ TEST_CASE("A master that has restarted read-only is opened and published") {
   CHECK(open(next, begun).successful());
   CHECK_FALSE(was_journaled(next, Step::promote));
   CHECK(next.publication.published.size() == 1);
+}
+
+TEST_CASE("A master that lacks the history of its replicas is not opened") {
+  sandbox::Topology servers(of_flavour(sandbox::star(4)));
+  servers.master().execute("CREATE DATABASE early");
+  REQUIRE(servers.wait_caught_up(servers.master(), 20s));
+  // The second server stands for one that was restored from a backup.
+  sandbox::reset_replication(servers[1]);
+  auto restored = master_of(servers);
+  restored.key = key_of(servers[1]);
+  restored.replicas = {key_of(servers[2]), key_of(servers[3])};
+  SECTION("they have received more") {
+    servers.master().execute("CREATE DATABASE late");
+    for (const std::size_t at : {2U, 3U}) {
+      REQUIRE(support::wait_until([&] { return !servers[at].query("SHOW DATABASES LIKE 'late'").empty(); }, 20s));
+    }
+    Recovery recovery;
+    const auto report = open(recovery, restored);
+    CHECK(report.end == RecoveryEnd::refused);
+    CHECK_THAT(timeline(report), Catch::Contains("has received from its address"));
+    CHECK(is_read_only(servers[1]));
+  }
+  SECTION("they have only transactions of their own") {
+    for (const std::size_t at : {2U, 3U}) {
+      servers[at].execute("CREATE DATABASE own");
+    }
+    Recovery recovery;
+    CHECK(open(recovery, restored).successful());
+  }
 }
 
 TEST_CASE("A master is left as it is when it may not be opened") {

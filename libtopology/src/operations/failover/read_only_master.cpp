@@ -38,6 +38,29 @@ TransactionSet lost_commits(const ServerState& master, const TransactionSet& els
   return TransactionSet(std::move(own));
 }
 
+// What a replica has received from the master's address and the master lacks, as when it was restored from a backup or
+// provisioned again. What the replica wrote itself, or has from an earlier source, does not count.
+TransactionSet lost_history(const ServerState& master, const ServerState& replica) {
+  const auto has = ended_master(master, {}).transactions;
+  if (replica.channels.size() != 1) {
+    return {};
+  }
+  if (!master.version.is_mariadb()) {
+    const auto retrieved = TransactionSet::parse(Flavour::mysql, replica.channels.front().retrieved_gtid_set);
+    return retrieved ? retrieved->subtracted(has) : TransactionSet();
+  }
+  const auto logged = gtids_of(mariadb_position(has));
+  const auto missing = replica.received.subtracted(has);
+  MariadbGtidPosition lost;
+  for (const auto& gtid : gtids_of(mariadb_position(missing))) {
+    if (gtid.server_id != replica.server_id &&
+        (logged.empty() || std::ranges::count(logged, gtid.domain, &MariadbGtid::domain) > 0)) {
+      lost.add(gtid);
+    }
+  }
+  return TransactionSet(std::move(lost));
+}
+
 class MasterOpening {
  public:
   MasterOpening(const asio::any_io_executor& executor, ReadOnlyMaster master, const RecoveryOptions& options,
@@ -145,6 +168,16 @@ asio::awaitable<bool> MasterOpening::look() {
       refuse(RecoveryEnd::refused, master_.key,
              "has lost transactions that " + (holder == master_.key ? "it had before" : holder.to_string() + " has") +
                  " (" + brief(lost) + ") and would use their GTIDs again; replace it with force-master-failover");
+      co_return false;
+    }
+  }
+  for (const auto& key : master_.replicas) {
+    const auto& replica = context_.engine.server(key);
+    const auto lost = replica.is_read() ? lost_history(server_.state, replica.state) : TransactionSet();
+    if (!is_open_ && !lost.empty()) {
+      refuse(RecoveryEnd::refused, master_.key,
+             "lacks transactions that " + key.to_string() + " has received from its address (" + brief(lost) +
+                 "), as if it had been restored or provisioned again; replace it with force-master-failover");
       co_return false;
     }
   }
