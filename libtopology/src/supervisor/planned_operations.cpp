@@ -74,6 +74,14 @@ asio::awaitable<void> probe_again(Discovery& discovery, InstanceKey key) {
   [[maybe_unused]] const auto seen = co_await discovery.refresh(std::move(key));
 }
 
+// It is probed seldom, and may be back, perhaps rebuilt with another identity.
+asio::awaitable<void> probe_if_unreachable(Discovery& discovery, InstanceKey key) {
+  const auto topology = discovery.topology();
+  if (const auto index = topology->find(key); index && !topology->node(*index).observation->check.last_check_valid) {
+    co_await probe_again(discovery, std::move(key));
+  }
+}
+
 // Of a rebuild the server and its donor; of take-master the former master and the replica that took its place.
 HookValues operation_hook_values(const operations::Request& request, const Topology& topology) {
   if (request.operation == "rebuild") {
@@ -277,6 +285,7 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
   auto options = self->options();
   auto allowed = Result<void>();
   if (job->stage == Job::Stage::waiting) {
+    co_await probe_if_unreachable(self->tools_.parts.discovery, job->request.instance);
     allowed = co_await self->check(job->request, options);
     if (allowed) {
       allowed = co_await self->lock(*job);
