@@ -1,4 +1,6 @@
 // What people bring along from the Go program: its configuration files, addresses, scripts and monitoring.
+#include <filesystem>
+#include <fstream>
 #include <string>
 
 #include "catch.hpp"
@@ -45,6 +47,24 @@ TEST_CASE("configuration management reloads over HTTP") {
   CHECK(refused.status == 500);
   CHECK(contains(refused.body, "InstancePollSeconds: expected an integer"));
   CHECK(contains(server.get("health").body, "Orchestrator blue says: "));
+}
+
+TEST_CASE("a reload takes a further file from below ExtraConfigDirectories, and from nowhere else") {
+  RunningServer server;
+  const auto allowed = server.directory() / "extra";
+  server.configure({{"ExtraConfigDirectories", "[" + quoted(allowed.string() + "/") + "]"}});
+  server.start();
+  const auto reload = [&](const std::filesystem::path& file) {
+    std::filesystem::create_directories(file.parent_path());
+    std::ofstream(file) << R"({"InstancePollSeconds": 7})";
+    return server.get("reload-configuration?config=" + file.string()).status;
+  };
+  CHECK(reload(allowed / "a.json") == 200);
+  CHECK(reload(allowed / "test" / "step" / "a.json") == 200);
+  CHECK(reload(server.directory() / "extra-other" / "a.json") == 500);
+  CHECK(reload(allowed / ".." / "a.json") == 500);
+  std::filesystem::create_directory_symlink(server.directory(), allowed / "link");
+  CHECK(reload(allowed / "link" / "a.json") == 500);
 }
 
 TEST_CASE("a reload changes who may act") {

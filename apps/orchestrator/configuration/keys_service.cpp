@@ -12,8 +12,8 @@ constexpr Key general_keys[] = {
         "What log lines are written as: text, or json with one object a line. The flag -log-format wins over it."}
         .restart(),
     Key{"ExtraConfigDirectories", general<&GeneralSettings::extra_config_directories>,
-        "Directories whose files reload-configuration?config=FILE may read on top of the usual ones, until the next "
-        "reload. Whoever can write there can set hooks."},
+        "Directories below which reload-configuration?config=FILE may read a file on top of the usual ones, until the "
+        "next reload. Whoever can write there can set hooks."},
     Key{"EnableSyslog", general<&GeneralSettings::enable_syslog>, "Log to syslog as well."},
     Key{"AuditLogFile", general<&GeneralSettings::audit_log_file>, "File to which audit lines are appended."},
     Key{"AuditToSyslog", general<&GeneralSettings::audit_to_syslog>, "Write audit lines to syslog."},

@@ -54,7 +54,8 @@ std::string Reloader::reload_as_asked(const std::string& file) {
   std::error_code error;
   const auto path = std::filesystem::canonical(file, error);
   const auto has_it = [&](const std::string& directory) {
-    return std::filesystem::equivalent(directory, path.parent_path(), error);
+    const auto root = std::filesystem::canonical(directory, error);
+    return !error && std::ranges::mismatch(root, path).in1 == root.end();
   };
   if (error || !std::filesystem::is_regular_file(path, error) ||
       std::ranges::none_of(configuration_.general.extra_config_directories, has_it)) {
