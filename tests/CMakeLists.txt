@@ -87,6 +87,7 @@ function(orchestrator_add_version_runs vendor)
       if(arg_LONG)
         orchestrator_add_long_test(${run} ${command})
         set(labels long versions)
+        set(timeout 1200)  # MySQL 8 from conda-forge takes several times as long to start
       else()
         add_test(NAME ${run} COMMAND ${command} COMMAND_EXPAND_LISTS)
       endif()

@@ -3,6 +3,7 @@
 #include "random_gtid_set.hpp"
 #include "sandbox/topology.hpp"
 #include "topology/mysql_gtid_set.hpp"
+#include "topology/server_version.hpp"
 
 using namespace topology_test;
 using topology::MysqlGtidSet;
@@ -15,6 +16,12 @@ sandbox::Topology one_server() {
   layout.flavour = sandbox::Flavour::mysql;
   return sandbox::Topology(layout);
 }
+
+bool is_since(sandbox::Server& server, topology::VersionNumber version) {
+  return topology::parse_server_version(server.query("SELECT @@version").scalar(), "").number >= version;
+}
+
+constexpr topology::VersionNumber first_with_tags{8, 3, 0};
 
 // The server's GTID sets have a newline after each comma.
 std::string without_newlines(std::string text) {
@@ -31,11 +38,12 @@ std::string quoted(const std::string& text) {
 TEST_CASE("MySQL reads, prints, subtracts and compares random sets as we do") {
   auto servers = one_server();
   auto& server = servers.master();
+  const bool has_tags = is_since(server, first_with_tags);
   for (std::uint64_t seed = 0; seed < 400; ++seed) {
     CAPTURE(seed);
     Random random(seed);
-    const auto left = random_sample(random).text;
-    const auto right = random_sample(random).text;
+    const auto left = random_sample(random, has_tags).text;
+    const auto right = random_sample(random, has_tags).text;
     const auto x = MysqlGtidSet::parse(left).value();
     const auto y = MysqlGtidSet::parse(right).value();
     const auto answer = [&](const std::string& call) {
@@ -52,6 +60,9 @@ TEST_CASE("MySQL reads, prints, subtracts and compares random sets as we do") {
 TEST_CASE("MySQL refuses and accepts the same texts as we do") {
   auto servers = one_server();
   auto& server = servers.master();
+  if (!is_since(server, {9, 0, 0})) {
+    return;  // earlier versions also take ":+1" and ":1-", which no server prints
+  }
   const std::string uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
   for (const std::string tail : {":1",
                                  "",
@@ -95,6 +106,9 @@ TEST_CASE("MySQL refuses and accepts the same texts as we do") {
 TEST_CASE("What a MySQL server has executed, with tags, is read and printed the same") {
   auto servers = one_server();
   auto& server = servers.master();
+  if (!is_since(server, first_with_tags)) {
+    return;
+  }
   for (const auto* next : {"AUTOMATIC", "AUTOMATIC:app", "AUTOMATIC", "AUTOMATIC:_batch", "AUTOMATIC:app"}) {
     server.execute("SET GTID_NEXT = " + quoted(next));
     server.execute("CREATE DATABASE made");

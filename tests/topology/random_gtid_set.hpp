@@ -24,7 +24,7 @@ struct Sample {
   std::string text;
 };
 
-inline Sample random_sample(Random& random) {
+inline Sample random_sample(Random& random, bool has_tags = true) {
   static const std::vector<std::string> uuids{"3e11fa47-71ca-11e1-9e33-c80aa9429562",
                                               "3e11fa47-71ca-11e1-9e33-c80aa9429563",
                                               "f000fa47-71ca-11e1-9e33-c80aa9429562"};
@@ -33,7 +33,7 @@ inline Sample random_sample(Random& random) {
   Sample sample;
   for (auto parts = pick(random, 0, 6); parts > 0; --parts) {
     const auto& uuid = uuids[pick(random, 0, uuids.size() - 1)];
-    const auto& tag = tags[pick(random, 0, tags.size() - 1)];
+    const auto& tag = tags[pick(random, 0, has_tags ? tags.size() - 1 : 0)];
     sample.text += (sample.text.empty() ? "" : ",") + std::string(blank()) + uuid + blank();
     sample.text += tag.empty() ? "" : ":" + tag + blank();
     for (auto intervals = pick(random, 0, 4); intervals > 0; --intervals) {

@@ -38,6 +38,7 @@ constexpr std::array terms_of_5_7{
     Renaming{"replica_net_timeout", "slave_net_timeout"},
     Renaming{"replica-net-timeout", "slave-net-timeout"},
     Renaming{"skip-replica-start", "skip-slave-start"},
+    Renaming{"log-replica-updates", "log-slave-updates"},
 };
 
 constexpr std::array columns_of_5_7{Renaming{"Master", "Source"}, Renaming{"Slave", "Replica"}};

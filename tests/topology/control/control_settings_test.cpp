@@ -21,6 +21,11 @@ FailoverSettings settings_of(const sandbox::Server& server,
   return *settings;
 }
 
+// MySQL 5.7 does not tell where the value of a variable comes from.
+Known where_told(bool value) {
+  return test::is_mysql && !test::is_mysql_since({8, 0, 0}) ? Known() : value;
+}
+
 bool is_read_only(sandbox::Server& server) {
   return server.query("SELECT @@GLOBAL.read_only").scalar() == "1";
 }
@@ -31,8 +36,8 @@ TEST_CASE("a server comes back from a restart as its settings said") {
   Topology servers(test::of_flavour(sandbox::star(2)));  // the replica has read_only in its option file
   auto& master = servers[0];
   auto& replica = servers[1];
-  CHECK(settings_of(master).read_only_after_restart == false);
-  CHECK(settings_of(replica).read_only_after_restart == true);
+  CHECK(settings_of(master).read_only_after_restart == where_told(false));
+  CHECK(settings_of(replica).read_only_after_restart == where_told(true));
 
   master.execute("SET GLOBAL read_only = 1");
   replica.execute("SET GLOBAL read_only = 0");
@@ -43,13 +48,13 @@ TEST_CASE("a server comes back from a restart as its settings said") {
   CHECK_FALSE(is_read_only(master));
   CHECK(is_read_only(replica));
 
-  if (test::is_mysql) {
+  if (test::is_mysql_since({8, 0, 0})) {
     master.execute("SET PERSIST read_only = 1");
     master.execute("SET GLOBAL read_only = 0");
-    CHECK(settings_of(master).read_only_after_restart == true);
+    CHECK(settings_of(master).read_only_after_restart == where_told(true));
     master.restart();
     CHECK(is_read_only(master));
-    CHECK(settings_of(master).read_only_after_restart == true);
+    CHECK(settings_of(master).read_only_after_restart == where_told(true));
   }
 }
 
@@ -59,7 +64,7 @@ TEST_CASE("super_read_only in the option file alone is enough") {
   layout.settings = {"super-read-only=ON"};
   Topology servers(layout);
   CHECK(is_read_only(servers[0]));
-  CHECK(settings_of(servers[0]).read_only_after_restart == true);
+  CHECK(settings_of(servers[0]).read_only_after_restart == where_told(true));
 }
 #endif
 
@@ -77,6 +82,6 @@ TEST_CASE("semi-sync and relay log settings are the server's own, and missing pr
   const auto as_probe = settings_of(servers[0], sandbox::topology_account());
   CHECK(as_probe.semi_sync_waits_without_replicas == false);
   CHECK(as_probe.relay_log_recovery == true);
-  CHECK(as_probe.read_only_after_restart == false);
+  CHECK(as_probe.read_only_after_restart == where_told(false));
   CHECK_FALSE(as_probe.missing_grants.empty());
 }

@@ -75,7 +75,8 @@ TEST_CASE("a missing privilege is named, and an account with exactly the named o
     INFO(refused);
     CHECK(refused.error().code == Errc::access_denied);
     CHECK(mentions(refused.error(), servers[1].endpoint()));
-    CHECK(mentions(refused.error(), "needed: GRANT REPLICATION"));
+    CHECK(mentions(refused.error(), test::is_mysql && !test::is_mysql_since({8, 0, 0}) ? "needed: GRANT SUPER"
+                                                                                       : "needed: GRANT REPLICATION"));
     CHECK(mentions(refused.error(), "TO 'changer'@'%'"));
     CHECK(replica->is_alive());
     const auto grants = replica.run(replica->missing_grants(soon()));

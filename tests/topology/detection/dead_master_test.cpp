@@ -112,8 +112,8 @@ TEST_CASE("A master that was dead before the detector began is found out through
 }
 
 TEST_CASE("A receiver that has used all its retries is started again to confirm a death") {
-  if (!is_mysql) {
-    return;  // MariaDB has no retry count for each connection
+  if (!test::is_mysql_since({8, 0, 33})) {
+    return;  // the others do not report that the last retry has failed
   }
   sandbox::Topology servers(of_flavour(sandbox::star(2)));
   servers.master().kill();

@@ -34,3 +34,5 @@ orchestrator_add_test(mysql_ed25519_mariadb_test LABELS integration SOURCES clea
   DEPENDS topology::mysql sandbox TIMEOUT 120)
 orchestrator_add_version_runs(MARIADB LONG
   mysql_session_mariadb_test mysql_tls_mariadb_test mysql_probe_mariadb_test mysql_probe_trouble_mariadb_test)
+# That build has yaSSL, and offers no TLS with the test's certificates.
+set_tests_properties(mysql_tls_mysql_test_with_5.7.20 PROPERTIES DISABLED TRUE)

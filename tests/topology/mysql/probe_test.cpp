@@ -45,7 +45,10 @@ TEST_CASE("a master and its replicas are measured completely") {
   const auto& master = **outcome.instance;
   CHECK(master.key == key_of(topology.master()));
   CHECK(master.version.is_mariadb() != is_mysql);
-  CHECK(master.version.number.major >= 9);
+  CHECK(topology.master()
+            .query("SELECT @@version")
+            .scalar()
+            .starts_with(std::to_string(master.version.number.major) + "."));
   CHECK(master.server_id == topology.master().server_id());
   CHECK(master.server_uuid.size() == 36);
   CHECK(master.report_host == topology.master().host());
@@ -178,7 +181,7 @@ TEST_CASE("semi-synchronous replication is measured on both sides") {
   CHECK(master->semi_sync.master_wait_for_replica_count == 1);
   CHECK_FALSE(master->semi_sync.wait_point.empty());
   CHECK(master->semi_sync.master_timeout.count() > 0);
-  CHECK(master->semi_sync.master_plugin_new_words == is_mysql);
+  CHECK(master->semi_sync.master_plugin_new_words == test::is_mysql_since({8, 0, 26}));
   const auto replica = Probing(topology[1]).instance();
   CHECK(replica->semi_sync.replica_enabled);
   CHECK(replica->semi_sync.replica_status);

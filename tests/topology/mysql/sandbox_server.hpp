@@ -5,6 +5,7 @@
 
 #include "sandbox/topology.hpp"
 #include "topology/mysql/connect_options.hpp"
+#include "topology/server_version.hpp"
 
 namespace test {
 
@@ -20,6 +21,12 @@ inline sandbox::Layout of_flavour(sandbox::Layout layout) {
   static_cast<void>(sandbox::found_or_skip(sandbox::find_database(flavour)));
   layout.flavour = flavour;
   return layout;
+}
+
+// For what MariaDB and older versions of MySQL lack.
+inline bool is_mysql_since(topology::VersionNumber version) {
+  const auto programs = sandbox::found_or_skip(sandbox::find_database(flavour));
+  return is_mysql && topology::parse_server_version(programs.version, "").number >= version;
 }
 
 inline topology::InstanceKey key_of(const sandbox::Server& server) {

@@ -35,8 +35,8 @@ TEST_CASE("fencing ends the clients' sessions and leaves the server read-only") 
   REQUIRE(report);
   load.wait_until_refused();
   CHECK_FALSE(idle.alive());
-  // That of root came first, and on MySQL an account without SYSTEM_USER may not end it.
-  CHECK(report->trouble.empty() == !is_mysql);
+  // That of root came first, and on MySQL 8 an account without SYSTEM_USER may not end it.
+  CHECK(report->trouble.empty() == !test::is_mysql_since({8, 0, 16}));
   CHECK(refuses_writes(report->state));
   const auto rows = test::rows_of(servers[0]);
   CHECK(rows >= load.acknowledged());
@@ -69,6 +69,9 @@ TEST_CASE("a commit that waits for a semi-synchronous replica neither holds fenc
 }
 
 TEST_CASE("an account that cannot end sessions makes the server read-only all the same, and says so") {
+  if (is_mysql && !test::is_mysql_since({8, 0, 0})) {
+    return;  // SUPER allows both
+  }
   sandbox::Topology servers(test::of_flavour(sandbox::star(1)));
   test::prepare_for_load(servers[0]);
   servers[0].execute("CREATE USER small@'%' IDENTIFIED BY 'small password'");

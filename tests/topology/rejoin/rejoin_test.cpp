@@ -189,8 +189,11 @@ TEST_CASE("a master without an account for replication gets its siblings', or th
   CHECK(support::wait_until([&] { return rows_of(cluster.old_master()) == rows_of(cluster.new_master()); }, 20s));
 }
 
-#ifdef TEST_WITH_MYSQL  // which has a certificate by default
+#ifdef TEST_WITH_MYSQL  // which has a certificate by default since 8.0
 TEST_CASE("without a sibling an old master gets the TLS settings that its successor had") {
+  if (!is_mysql_since({8, 0, 19})) {
+    return;
+  }
   Cluster cluster;
   cluster.replace_master();
   topology::recovery::RejoinRequest request{key_of(cluster.old_master()), key_of(cluster.new_master())};
@@ -245,6 +248,9 @@ TEST_CASE("a lost replica follows the new master, unless its relay logs have wha
 
 #ifdef TEST_WITH_MYSQL
 TEST_CASE("an old master replicates with the TLS 1.3 cipher suites of its siblings") {
+  if (!is_mysql_since({8, 0, 19})) {
+    return;
+  }
   Cluster cluster;
   cluster.sibling().execute("STOP REPLICA");
   cluster.sibling().execute("CHANGE REPLICATION SOURCE TO SOURCE_TLS_CIPHERSUITES = 'TLS_AES_256_GCM_SHA384'");

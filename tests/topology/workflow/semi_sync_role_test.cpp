@@ -49,6 +49,9 @@ TEST_CASE("A replica that is a semi-sync source, too, follows without waiting fo
 }
 
 TEST_CASE("A replica follows the new master even if the account may not switch its role as a semi-sync source") {
+  if (is_mysql && !is_mysql_since({8, 0, 0})) {
+    return;  // SUPER is also needed to change the source
+  }
   auto servers = semi_sync_sources();
   revoke_semi_sync_privilege(servers[2]);
   Recovery recovery;
@@ -64,6 +67,9 @@ TEST_CASE("A replica follows the new master even if the account may not switch i
 
 #ifdef TEST_WITH_MYSQL  // where a session loses such a privilege at once
 TEST_CASE("A replica that cannot get its role as a semi-sync source back follows, and the report says so") {
+  if (is_mysql && !is_mysql_since({8, 0, 0})) {
+    return;  // SUPER is also needed to change the source
+  }
   auto servers = semi_sync_sources();
   Recovery recovery;
   // The role of the one that has the last row is suspended while it applies that.
