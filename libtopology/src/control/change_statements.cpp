@@ -93,7 +93,7 @@ Planned kill_applier_statements(ControlBackend& backend, Deadline deadline) {
     co_return rows.error();
   }
   auto sessions = session_ids(*rows);
-  if (!state->version.is_mariadb()) {
+  if (!state->version.is_mariadb() && !state->channels.front().retrieved_gtid_set.empty()) {
     // A client of a writable co-master owns a GTID, too, while it commits.
     std::erase_if(sessions, [&](std::uint64_t id) { return std::ranges::count(state->gtid_owners, id) == 0; });
   }

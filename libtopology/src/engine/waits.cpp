@@ -2,6 +2,7 @@
 #include "engine/waits.hpp"
 
 #include "core/pause.hpp"
+#include "engine/log_scan.hpp"
 
 namespace topology::operations {
 
@@ -28,6 +29,17 @@ std::string why_stuck(const ServerState& state, const Target& target) {
     }
   }
   return reason;
+}
+
+boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, Server& replica, std::string channel) {
+  const auto turn = co_await replica.take_turn();
+  const auto* now = replica.state.channel(channel);
+  if (!turn || now == nullptr) {
+    co_return false;
+  }
+  const bool is_partial = co_await recovery::has_only_partial_transaction(**turn, *now, replica.state.server_id,
+                                                                          operation.options.pseudo_gtid);
+  co_return is_partial;
 }
 
 }  // namespace
@@ -88,16 +100,40 @@ Done wait_until_applied(Operation& operation, Server& server, Target target, Clo
   }
 }
 
+// A receiver stops after any event, also in the middle of a transaction, and then the applier never reaches its
+// coordinates. One that was running fetches the rest.
 Done drain_relay_log(Operation& operation, Server& replica, std::string channel) {
-  Changes stop{mysql::StopThreads{channel, mysql::ReplicationThreads::receiver}};
-  auto done = co_await operation.apply(replica, std::move(stop));
+  const auto deadline = Clock::now() + operation.options.catch_up_timeout;
   const auto* now = replica.state.channel(channel);
-  if (done && now != nullptr) {
-    auto received = now->uses_gtid() ? Target(replica.state.received) : Target(channel, now->read_coordinates);
-    const auto deadline = Clock::now() + operation.options.catch_up_timeout;
-    done = co_await wait_until_applied(operation, replica, std::move(received), deadline);
+  const bool was_receiving = now != nullptr && now->io_thread == ThreadState::running;
+  for (;;) {
+    Changes stop{mysql::StopThreads{channel, mysql::ReplicationThreads::receiver}};
+    auto done = co_await operation.apply(replica, std::move(stop));
+    now = replica.state.channel(channel);
+    if (!done || now == nullptr) {
+      co_return done;
+    }
+    const auto received = now->uses_gtid() ? Target(replica.state.received) : Target(channel, now->read_coordinates);
+    const auto limit = now->uses_gtid() ? deadline : std::min(deadline, Clock::now() + 500ms);
+    done = co_await wait_until_applied(operation, replica, received, limit);
+    if (done || Clock::now() < limit || Clock::now() >= deadline) {
+      co_return done;
+    }
+    const bool is_partial = co_await ends_in_partial_transaction(operation, replica, channel);
+    if (is_partial && !was_receiving) {
+      co_return Result<void>();
+    }
+    if (is_partial) {
+      Changes start{mysql::StartThreads{channel, mysql::ReplicationThreads::receiver}};
+      done = co_await operation.apply(replica, std::move(start));
+      if (done) {
+        done = co_await wait_until_applied(operation, replica, received, deadline);
+      }
+      if (!done) {
+        co_return done;
+      }
+    }
   }
-  co_return done;
 }
 
 // A source names its binary log only after it has accepted a GTID position. Coordinates are shown before that, so they

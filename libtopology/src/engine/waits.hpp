@@ -22,7 +22,7 @@ struct Target {
 
 // Fails at once when the server's replication cannot get there. Does not read its state when it is there already.
 [[nodiscard]] Done wait_until_applied(Operation& operation, Server& server, Target target, Clock::time_point deadline);
-// Stops the receiver, and waits until the relay log is applied.
+// Stops the receiver, and waits until the whole transactions of the relay log are applied.
 [[nodiscard]] Done drain_relay_log(Operation& operation, Server& replica, std::string channel);
 
 // Until the source has accepted the receiver's position, and no thread reports an error. Errc::query_failed otherwise.

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "core/format.hpp"
+#include "engine/log_scan.hpp"
 #include "topology/mysql/server_control.hpp"
 
 namespace topology::recovery {
@@ -17,8 +18,6 @@ namespace {
 
 using mysql::LogEvent;
 using mysql::ServerControl;
-
-constexpr std::uint64_t first_event_position = 4;
 
 // Turns the events of one stream into digests.
 class EventDigests {
@@ -56,34 +55,6 @@ class EventDigests {
   std::string table_;
   std::size_t last_ = 0;
 };
-
-// Calls `visit` for the events of one file until it returns false.
-boost::asio::awaitable<Result<void>> scan(ServerControl& server, mysql::LogRange range, const PseudoGtid& settings,
-                                          const std::function<bool(const LogEvent&)>& visit) {
-  range.from.position = first_event_position;
-  range.events = std::max<std::size_t>(settings.chunk_events, 2);
-  for (;;) {
-    const auto deadline = std::chrono::steady_clock::now() + settings.read_timeout;
-    const auto events = co_await server.read_log_events(range, deadline);
-    if (!events) {
-      co_return events.error();
-    }
-    // The events of a compressed transaction share its position, and can be read only from its start.
-    const bool is_last = events->size() < range.events;
-    auto whole = is_last ? events->size() : events->size() - 1;
-    while (!is_last && whole > 0 &&
-           ((*events)[whole].end == (*events)[whole - 1].end ||
-            (*events)[whole].position == (*events)[whole - 1].position)) {
-      --whole;
-    }
-    const auto end = events->begin() + static_cast<std::ptrdiff_t>(whole);
-    if (!std::all_of(events->begin(), end, std::cref(visit)) || is_last) {
-      co_return Result<void>();
-    }
-    range.from.position = end->position;
-    range.events *= whole == 0 ? 2 : 1;
-  }
-}
 
 // Earlier relay logs are deleted as soon as they are applied, so only the current one is searched.
 boost::asio::awaitable<Result<std::vector<std::string>>> logs_up_to(ServerControl& server, BinlogCoordinates end,
@@ -123,7 +94,7 @@ boost::asio::awaitable<Result<Marker>> find_last_marker(ServerControl& server, L
       return true;
     };
     const mysql::LogRange range{{*file, 0, end.coordinates.type}, end.channel};
-    const auto read = co_await scan(server, range, settings, visit);
+    const auto read = co_await scan_log(server, range, settings, visit);
     if (!read) {
       co_return read.error();
     }
@@ -161,7 +132,7 @@ boost::asio::awaitable<Result<BinlogCoordinates>> match_marker(ServerControl& ta
   // Backwards to the file with the marker, then forwards.
   for (; at >= 0 && at < std::ssize(*files); at += reached.empty() ? -1 : 1) {
     const mysql::LogRange range{{(*files)[static_cast<std::size_t>(at)]}, ""};
-    const auto read = co_await scan(target, range, settings, visit);
+    const auto read = co_await scan_log(target, range, settings, visit);
     if (!read) {
       co_return read.error();
     }

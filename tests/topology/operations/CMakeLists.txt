@@ -8,11 +8,11 @@ foreach(server IN ITEMS mariadb mysql)
   set(name operations_${server}_test)
   orchestrator_add_test(${name} LABELS integration SOURCES takeover_test.cpp moves_test.cpp switches_test.cpp
     DEPENDS topology::recovery sandbox TIMEOUT 480)
-  target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
+  target_include_directories(${name} PRIVATE
+    "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/workflow")
   orchestrator_add_long_test(operations_long_${server}
     "$<TARGET_FILE:$<TARGET_PROPERTY:${name},orchestrator_program>>" "[long]")
 endforeach()
 target_compile_definitions(operations_mysql_test PRIVATE TEST_WITH_MYSQL)
 target_sources(operations_mysql_test PRIVATE without_gtid_test.cpp)
-target_include_directories(operations_mysql_test PRIVATE
-  "${PROJECT_SOURCE_DIR}/tests/topology/control" "${PROJECT_SOURCE_DIR}/tests/topology/workflow")
+target_include_directories(operations_mysql_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/control")

@@ -1,4 +1,5 @@
 // The operations on one server, on real servers.
+#include "half_transaction.hpp"
 #include "operated_cluster.hpp"
 
 using namespace test;
@@ -36,6 +37,32 @@ TEST_CASE("The replication of one server is changed under writes") {
   cluster.check_data();
   cluster.must("reset-replica", 1);
   CHECK(cluster.shape() == "--");
+}
+
+TEST_CASE("A receiver that is stopped in the middle of a transaction fetches the rest before the applier stops") {
+  auto& cluster = arranged("-0", Positioning::file_position);
+  const auto position = [&] { return cluster.probe(1)->channels.at(0); };
+  int saves = 0;
+  // The journal is written before the receiver is stopped, and before it is started again.
+  cluster.ports.save = [&](std::string text) {
+    cluster.journal = std::move(text);
+    if (++saves == 1) {
+      send_half_a_transaction(cluster[0], {&cluster[1]}, [&] { cluster[0].freeze(); });
+      const auto has_some = [&] {
+        return position().read_coordinates.position > position().exec_coordinates.position + 60'000;
+      };
+      REQUIRE(support::wait_until(has_some, generous_timeout));
+    } else {
+      cluster[0].thaw();
+    }
+    return OperatedCluster::succeed();
+  };
+  for (const std::size_t at : {0U, 1U}) {
+    cluster.cleanups[&cluster[at]].emplace_back("DROP TABLE IF EXISTS app.big");
+  }
+  cluster.must("stop-replica-nice", 1);
+  CHECK(position().exec_coordinates == position().read_coordinates);
+  CHECK(cluster[1].query("SELECT COUNT(*) FROM app.big").scalar() == "600");
 }
 
 TEST_CASE("The role and the logs of one server are changed") {

@@ -6,6 +6,7 @@
 
 #include "backlog.hpp"
 #include "eventful_recovery.hpp"
+#include "half_transaction.hpp"
 #include "slow_logins.hpp"
 #include "topology/recovery/read_only_master.hpp"
 
@@ -57,6 +58,14 @@ void change_channel(sandbox::Server& replica, const std::string& option) {
   REQUIRE(support::wait_until([&] { return sandbox::replication_runs(replica); }, 20s));
 }
 
+void kill_master_while_it_sends(sandbox::Topology& servers) {
+  std::vector<sandbox::Server*> replicas;
+  for (std::size_t at = 1; at < servers.servers().size(); ++at) {
+    replicas.push_back(&servers[at]);
+  }
+  send_half_a_transaction(servers.master(), replicas, [&] { servers.master().kill(); });
+}
+
 bool says(const RecoveryReport& report, const std::string& text) {
   return std::ranges::any_of(report.steps,
                              [&](const auto& step) { return step.message.find(text) != std::string::npos; });
@@ -74,28 +83,7 @@ TEST_CASE("A half-received transaction is rolled back, and does not hold up the 
   Cluster cluster(sandbox::star(size));
   auto& servers = cluster.servers;
   auto failure = cluster.recovery.failure(servers);
-  servers.master().execute("CREATE TABLE app.big (id INT PRIMARY KEY, data BLOB)");
-  REQUIRE(servers.wait_caught_up(servers.master(), 20s));
-  // Frozen replicas get only what the sockets' buffers hold.
-  auto client = session_that_ran(servers.master(), "BEGIN");
-  for (int id = 1; id <= 600; ++id) {
-    client.execute("INSERT INTO app.big VALUES (" + std::to_string(id) + ", REPEAT('x', 60000))");
-  }
-  for (std::size_t at = 1; at < size; ++at) {
-    servers[at].freeze();
-  }
-  client.execute("COMMIT");
-  const auto is_stuck = [&] {
-    const auto sending = servers.master().query(
-        "SELECT COUNT(*) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' AND state NOT LIKE "
-        "'%has sent all%'");
-    return sending.scalar() == std::to_string(size - 1);
-  };
-  REQUIRE(support::wait_until(is_stuck, 20s));
-  servers.master().kill();
-  for (std::size_t at = 1; at < size; ++at) {
-    servers[at].thaw();
-  }
+  kill_master_while_it_sends(servers);
   Controlled first(servers[1]);
   REQUIRE(support::wait_until(
       [&] {
@@ -117,6 +105,57 @@ TEST_CASE("A half-received transaction is rolled back, and does not hold up the 
   CHECK(report.errors.empty());
   servers[1].execute("INSERT INTO app.big VALUES (1, 'the row is not locked')");
   CHECK(reaches_rows(servers[2], 1));
+}
+
+TEST_CASE("Without GTIDs a half-received transaction is told from a slow applier, and is rolled back") {
+  auto layout = sandbox::star(3);
+  layout.positioning = sandbox::Positioning::file_position;
+  layout.settings = {"loose-gtid-mode=OFF"};
+  Cluster cluster(layout);
+  auto& servers = cluster.servers;
+  if (is_mysql_since({8, 0, 16})) {
+    servers.master().execute("GRANT SYSTEM_USER ON *.* TO " + sandbox::recovery_account().name);
+    REQUIRE(servers.wait_caught_up(servers.master(), 20s));
+  }
+  auto failure = cluster.recovery.failure(servers);
+  failure.policy.requested = key_of(servers[1]);
+  kill_master_while_it_sends(servers);
+  for (const std::size_t at : {1U, 2U}) {
+    Controlled replica(servers[at]);
+    REQUIRE(support::wait_until(
+        [&] { return replica.state().channels.at(0).io_thread != topology::ThreadState::running; }, 20s));
+  }
+
+  const auto report = cluster.recover(std::move(failure));
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(servers[1]));
+  CHECK(report.errors.empty());
+  CHECK(servers[1].query("SELECT COUNT(*) FROM app.big").scalar() == "0");
+  servers[1].execute("INSERT INTO app.big VALUES (1, 'the row is not locked')");
+  insert_rows(servers[1], 1);
+  CHECK(reaches_rows(servers[2], 1));
+  CHECK(servers[2].query("SELECT COUNT(*) FROM app.big").scalar() == "1");
+}
+
+TEST_CASE("Without GTIDs a whole transaction that waits for a lock is not taken for a half-received one") {
+  auto layout = sandbox::star(2);
+  layout.positioning = sandbox::Positioning::file_position;
+  layout.settings = {"loose-gtid-mode=OFF"};
+  Cluster cluster(layout);
+  auto& servers = cluster.servers;
+  auto blocker = session_that_ran(servers[1], "LOCK TABLES app.t READ");
+  insert_rows(servers.master(), 1);
+  Controlled replica(servers[1]);
+  auto failure = cluster.recovery.failure(servers);
+  const auto logged = failure.lost.instance->self_coordinates;
+  REQUIRE(support::wait_until([&] { return replica.state().channels.at(0).read_coordinates == logged; }, 20s));
+  servers.master().kill();
+  cluster.options.apply_timeout = 2s;
+  const auto report = cluster.recover(std::move(failure));
+  INFO(timeline(report));
+  CHECK_FALSE(report.successful());
+  blocker.execute("UNLOCK TABLES");
+  CHECK(reaches_rows(servers[1], 1));
 }
 
 TEST_CASE("A replica under a backup's lock is passed over") {

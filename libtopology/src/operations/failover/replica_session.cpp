@@ -130,6 +130,11 @@ void ReplicaSession::take_state() {
     contender_.state.semi_sync.master_enabled = before_.semi_sync_source.value_or(false);
     contender_.state.semi_sync.master_wait_for_replica_count = wait_count_before_;
   }
+  for (auto& each : contender_.state.channels) {
+    if (each.name == before_.channel && each.read_coordinates == partial_end_ && !is_started(each.io_thread)) {
+      each.read_coordinates = each.exec_coordinates;
+    }
+  }
   if (const auto* now = channel(); stalled_at_ && now != nullptr && now->exec_coordinates != *stalled_at_) {
     end_stall();
   }

@@ -137,6 +137,7 @@ class ReplicaSession {
   [[nodiscard]] boost::asio::awaitable<bool> await_channel(const Condition& condition, std::chrono::milliseconds limit);
   [[nodiscard]] Done verify_following(const InstanceKey& source);
   [[nodiscard]] Done wait(std::optional<TransactionSet> transactions, OnStall on_stall);
+  boost::asio::awaitable<void> find_partial_transaction();
   [[nodiscard]] mysql::SourceChange change_to(InstanceKey source) const;
   // A replica that is a semi-sync source, too, waits for acknowledgements of what it applies, and has nobody to give
   // them: its applier then stands still, and cannot be stopped, until the wait times out.
@@ -167,6 +168,8 @@ class ReplicaSession {
   TransactionSet purged_;  // MariaDB, whose state does not tell
   std::optional<mysql::Deadline> apply_deadline_;
   std::optional<BinlogCoordinates> stalled_at_;
+  // Without GTIDs: how far a half-received transaction was received. The state shows it as not received.
+  std::optional<BinlogCoordinates> partial_end_;
   bool is_waiting_ = true;
   std::optional<InstanceKey> other_source_;
   bool frozen_ = false;             // the receiver, which ran, is stopped

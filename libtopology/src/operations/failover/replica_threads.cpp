@@ -36,6 +36,7 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
   }
   if (!is_started(channel()->io_thread)) {
     frozen_ = will_receive();
+    co_await find_partial_transaction();
     co_return;
   }
   const auto deadline = std::chrono::steady_clock::now() + stop_timeout();
@@ -46,6 +47,8 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
   } else if (!stopped) {
     auto reason = stopped.error().message();
     co_await fail(std::move(reason));
+  } else {
+    co_await find_partial_transaction();
   }
 }
 
@@ -93,7 +96,7 @@ ReplicaSession::Done ReplicaSession::stop_replication() {
   const auto* now = channel();
   const auto& state = contender_.state;
   const bool is_drained = now != nullptr && !is_started(now->io_thread) && state.executed.contains(state.received) &&
-                          (now->auto_position || now->uses_mariadb_gtid());
+                          (now->auto_position || now->uses_mariadb_gtid() || partial_end_);
   frozen_ = will_receive();
   applier_ = before_.sql_thread == ThreadState::running ? Applier::stopped : Applier::as_before;
   auto stopping = change(mysql::StopThreads{before_.channel},
@@ -111,6 +114,9 @@ ReplicaSession::Done ReplicaSession::stop_replication() {
 // to hand it over.
 boost::asio::awaitable<bool> ReplicaSession::has_partial_transaction() {
   constexpr std::chrono::milliseconds hand_over{2};
+  if (partial_end_) {
+    co_return is_usable() && is_applying();
+  }
   const Condition is_at_end = [](const ReplicationChannel& now) {
     return now.read_coordinates == now.exec_coordinates;
   };
@@ -131,11 +137,16 @@ ReplicaSession::Done ReplicaSession::roll_back_partial_transaction(InstanceKey h
   // On MariaDB a stop that overtakes the kill would begin the wait.
   const Condition is_rolled_back = [this](const ReplicationChannel& each) {
     const auto& state = contender_.state;
-    return state.version.is_mariadb() ? each.sql_thread != ThreadState::running : state.gtid_owners.empty();
+    return state.version.is_mariadb() || partial_end_ ? each.sql_thread != ThreadState::running
+                                                      : state.gtid_owners.empty();
   };
   if (done) {
     const bool has_ended = co_await await_channel(is_rolled_back, options_.statement_timeout);
     co_return has_ended ? done : make_error(Errc::timeout, "its applier was killed and has not ended yet");
+  }
+  if (partial_end_) {  // an applier that is not parallel rolls back when it is stopped
+    const auto stopped = co_await stop_replication();
+    co_return applier_lingers_ ? done : stopped;
   }
   if (now == nullptr || !now->auto_position) {
     co_return done;

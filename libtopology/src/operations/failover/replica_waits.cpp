@@ -7,6 +7,7 @@
 #include <chrono>
 #include <utility>
 
+#include "engine/log_scan.hpp"
 #include "operations/failover/replica_session.hpp"
 
 namespace topology::recovery {
@@ -49,6 +50,23 @@ asio::awaitable<bool> ReplicaSession::await_channel(const Condition& condition, 
   }
 }
 
+asio::awaitable<void> ReplicaSession::find_partial_transaction() {
+  if (!is_usable() || channel() == nullptr || uses_gtids(*channel())) {
+    co_return;
+  }
+  const auto now = *channel();
+  const auto turn = co_await server_.take_turn();
+  if (!turn) {
+    co_return;
+  }
+  const bool is_partial =
+      co_await has_only_partial_transaction(**turn, now, contender_.state.server_id, options_.pseudo_gtid);
+  if (is_partial) {
+    partial_end_ = now.read_coordinates;
+    take_state();
+  }
+}
+
 // Without transactions: by the position in the lost master's binary log.
 ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transactions, OnStall on_stall) {
   const auto fault = [this](Errc code, const std::string& what) {
@@ -71,7 +89,11 @@ ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transact
       done = co_await (*turn)->wait_until_applied(wanted, next_look);
     } else {
       const Condition is_applied = has_applied_all;
-      const bool applied = co_await await_channel(is_applied, pause);
+      bool applied = co_await await_channel(is_applied, pause);
+      if (!applied) {
+        co_await find_partial_transaction();
+        applied = channel() != nullptr && has_applied_all(*channel());
+      }
       done = applied ? Result<void>() : fault(Errc::timeout, "has not applied all that it received");
     }
     if (done || done.error().code != Errc::timeout || !server_.is_connected() ||
