@@ -103,6 +103,22 @@ sandbox::DatabasePrograms programs_of(sandbox::Flavour flavour) {
   return *std::move(found.program);
 }
 
+// A MariaDB server that was killed may have left half an event at the end of a binary log. A replica that reads all
+// logs stops there, and continues with the next file when it connects again.
+void pass_torn_logs(sandbox::Server& replica, sandbox::Server& master) {
+  const auto last_file = master.query("SHOW MASTER STATUS").text("File");
+  const auto has_passed = [&] {
+    const auto status = sandbox::replication_status(replica);
+    if (status.text("Last_IO_Error").find("binlog truncated in the middle of event") != std::string::npos) {
+      replica.execute("STOP SLAVE");
+      replica.execute("START SLAVE");
+    }
+    return status.text("Master_Log_File") >= last_file;
+  };
+  // The checks that follow report a replica that does not get there.
+  static_cast<void>(support::wait_until(has_passed, std::chrono::seconds(20), std::chrono::milliseconds(100)));
+}
+
 }  // namespace
 
 DatabaseCluster::DatabaseCluster(const Network& network, const ClusterPlan& plan)
@@ -235,6 +251,7 @@ void DatabaseCluster::rebuild(std::size_t number, std::size_t master) {
   std::ofstream(server.directory() / "my.cnf", std::ios::app) << "server-id=" << next_server_id_++ << "\n";
   start(number);
   replicate(number, master);
+  if (programs_.flavour == sandbox::Flavour::mariadb) pass_torn_logs(server, servers_.at(master));
 }
 
 }  // namespace e2e
