@@ -204,7 +204,12 @@ asio::awaitable<void> Publishing::Impl::follow_datacenters(Self self) {
 
 void Publishing::Impl::log_new_warnings(const topology::Topology& picture) {
   auto warnings = keys().warnings(picture);
-  std::ranges::transform(topology::rival_masters(picture), std::back_inserter(warnings), rival_warning);
+  for (const auto& rival : topology::rival_masters(picture)) {
+    // The fence reports on a replaced master, whose last reading may be from before the failover.
+    if (!settings_.is_replaced(rival.rival) && !settings_.is_replaced(rival.master)) {
+      warnings.push_back(rival_warning(rival));
+    }
+  }
   for (const auto& kind : stores_.unconfigured()) {
     warnings.push_back(unconfigured_store_text(kind));
   }

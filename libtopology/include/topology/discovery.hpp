@@ -169,6 +169,8 @@ class Discovery {
 
   // Gives a cluster the alias that it claims (Cluster::claimed_alias), unless a user has set that alias by hand.
   void grant_claimed_alias(const Cluster& cluster);
+  // The server has been promoted: the cluster's id and alias go to it, even while the old master looks writable.
+  void note_successor(const ClusterId& cluster, const InstanceKey& successor);
 
   // The picture now; built when something changed since the last call. The pointer is never null.
   [[nodiscard]] std::shared_ptr<const Topology> topology();

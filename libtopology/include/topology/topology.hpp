@@ -112,6 +112,8 @@ struct TopologyInputs {
     bool is_overruled = false;  // by an inherited alias
   };
   std::unordered_map<ClusterId, DetectedAlias> detected_aliases{};
+  // Servers that a recovery has promoted. Each gets the id once it is seen writable, even if the old master is too.
+  std::unordered_map<ClusterId, InstanceKey> successors{};
 
   // Keeps what the next picture must know of this one: ids, masters, aliases, domains. An alias that was set by hand is
   // not remembered as one that was detected: it must not outlive being taken away.

@@ -64,6 +64,16 @@ class IdAssignment {
   }
 
   void run() {
+    for (const auto& [id, successor] : inputs_.successors) {
+      const auto is_its_master = [&key = successor, this](const Cluster& cluster) {
+        return nodes_[cluster.root].key() == key && standing_of(nodes_, cluster.root) == Standing::serving;
+      };
+      const auto cluster = std::ranges::find_if(clusters_, is_its_master);
+      if (cluster != clusters_.end() && cluster->id.empty()) {
+        cluster->id = id;
+        used_.insert(id);
+      }
+    }
     for (const auto& claim : sorted_claims()) {
       auto& cluster = clusters_[claim.cluster];
       if (cluster.id.empty() && used_.insert(claim.id).second) {

@@ -78,6 +78,10 @@ void Discovery::grant_claimed_alias(const Cluster& cluster) {
   fleet_->grant_claimed_alias(cluster);
 }
 
+void Discovery::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
+  fleet_->note_successor(cluster, successor);
+}
+
 std::shared_ptr<const Topology> Discovery::topology() {
   return fleet_->topology();
 }

@@ -62,6 +62,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void expire_resolved_names() { resolver_.expire(); }
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
   void grant_claimed_alias(const Cluster& cluster);
+  void note_successor(const ClusterId& cluster, const InstanceKey& successor);
   std::shared_ptr<const Topology> topology();
   FleetEntryPtr find(const InstanceKey& key) const;
 

@@ -82,6 +82,11 @@ void Fleet::grant_claimed_alias(const Cluster& cluster) {
   picture_is_old_ = true;
 }
 
+void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
+  inputs_.successors[cluster] = successor;
+  picture_is_old_ = true;
+}
+
 std::shared_ptr<const Topology> Fleet::topology() {
   if (picture_is_old_) {
     follow_renamed_masters();

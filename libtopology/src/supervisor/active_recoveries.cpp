@@ -279,6 +279,7 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
     const auto at = std::chrono::system_clock::now();
     replaced_.add(finding.key, {at, *report.successor});
     replaced_.remove(*report.successor);
+    parts_.discovery.note_successor(finding.cluster.id, *report.successor);
   } else if (kind_of(finding) != RecoveredKind::read_only_master) {
     replaced_.remove(finding.key);
   }
