@@ -101,6 +101,13 @@ void ChaosRun::check_plain_kill(DatabaseCluster& cluster) {
     report(where + "its master no longer uses semi-sync");
     return;
   }
+  // Uptime counts whole seconds, so a replica that has just started may have done so after the master's last ping.
+  for (std::size_t number = 0; number < cluster.size(); ++number) {
+    const auto is_settled = [&] {
+      return std::stoi(cluster[number].query("SHOW GLOBAL STATUS LIKE 'Uptime'").text("Value")) >= 3;
+    };
+    static_cast<void>(support::wait_until(is_settled, limits_.until_followed, 200ms));
+  }
   // Enough for several pings, which a certificate rests on.
   static_cast<void>(clients_.front().front().makes_progress(rows_of_a_quiet_second, limits_.until_written));
   auto& leader = installation_.group[installation_.group.leader()];
