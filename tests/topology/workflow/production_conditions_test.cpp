@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <set>
 #include <string>
+#include <thread>
 
 #include "backlog.hpp"
 #include "eventful_recovery.hpp"
@@ -156,6 +158,49 @@ TEST_CASE("Without GTIDs a whole transaction that waits for a lock is not taken 
   CHECK_FALSE(report.successful());
   blocker.execute("UNLOCK TABLES");
   CHECK(reaches_rows(servers[1], 1));
+}
+
+TEST_CASE("A receiver that cannot be stopped is waited for only if no other replica can be promoted") {
+  if (!is_mysql) {
+    return;  // MariaDB's stop ends the applier's wait for a lock
+  }
+  const std::size_t size = GENERATE(2U, 3U);
+  CAPTURE(size);
+  Cluster cluster(sandbox::star(size));
+  auto& servers = cluster.servers;
+  auto& stuck = servers[size - 1];
+  auto blocker = session_that_ran(stuck, "LOCK TABLES app.t READ");
+  auto observer = stuck.connect(sandbox::root_account());
+  const auto sessions = [&](const std::string& condition) {
+    return observer.query("SELECT MAX(ID) FROM information_schema.processlist WHERE " + condition).rows.at(0).at(0);
+  };
+  insert_rows(servers.master(), 1);
+  REQUIRE(support::wait_until([&] { return sessions("STATE LIKE '%metadata lock'").has_value(); }, 20s));
+  REQUIRE((size == 2 || reaches_rows(servers[1], 1)));
+  auto failure = cluster.recovery.failure(servers);
+  servers.master().kill();
+  const auto is_connecting = [&] { return replication_status(stuck).text("Replica_IO_Running") == "Connecting"; };
+  REQUIRE(support::wait_until(is_connecting, 20s));
+  // An operator's stop waits for the applier, and holds up every other one.
+  const std::jthread stopper([&] { session_that_ran(stuck, "STOP REPLICA SQL_THREAD"); });
+  CHECK(support::wait_until([&] { return sessions("INFO LIKE 'STOP % SQL_THREAD'").has_value(); }, 20s));
+  const std::jthread releaser([&](const std::stop_token& stop) {
+    std::set<std::optional<std::string>> attempts{std::nullopt};
+    const auto is_retried = [&] {
+      attempts.insert(sessions("INFO LIKE 'STOP % IO_THREAD%'"));
+      return stop.stop_requested() || (size == 2 && attempts.size() > 2);
+    };
+    static_cast<void>(support::wait_until(is_retried, 120s, 50ms));
+    blocker.execute("UNLOCK TABLES");
+  });
+  cluster.options.statement_timeout = 2s;
+  const auto report = cluster.recover(std::move(failure));
+  INFO(timeline(report));
+  CHECK(report.successor == key_of(servers[1]));
+  CHECK(says(report, "1 of " + std::to_string(size - 1) + " receivers are stopped"));
+  const auto freeze = std::ranges::find(report.steps, Step::freeze, &topology::recovery::StepReport::step);
+  REQUIRE(freeze != report.steps.end());
+  CHECK(freeze->lasted < 30s);
 }
 
 TEST_CASE("A replica under a backup's lock is passed over") {

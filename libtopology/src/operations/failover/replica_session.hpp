@@ -144,7 +144,7 @@ class ReplicaSession {
   [[nodiscard]] Done suspend_semi_sync();
   [[nodiscard]] Done restore_semi_sync();
   [[nodiscard]] Done start_applier();
-  [[nodiscard]] Done stop_receiver();
+  [[nodiscard]] Done stop_receiver(std::chrono::milliseconds timeout);
   [[nodiscard]] mysql::Changes changes_to_undo() const;
   void take_state();
   void set_trouble(const Error& error);

@@ -125,7 +125,9 @@ asio::awaitable<void> ReplicaSessions::freeze() {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::freeze, {}, "stopping the receivers of the replicas");
   co_await for_all(all_, &ReplicaSession::freeze);
-  const auto frozen = std::ranges::count_if(all_, [](const auto& each) { return each->is_frozen(); });
+  const auto frozen = std::ranges::count_if(all_, [](const auto& each) {
+    return each->is_frozen() && each->channel() != nullptr && !is_started(each->channel()->io_thread);
+  });
   context_.done(Step::freeze, begun, {},
                 std::to_string(frozen) + " of " + std::to_string(all_.size()) + " receivers are stopped");
 }

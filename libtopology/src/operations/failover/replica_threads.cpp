@@ -20,9 +20,9 @@ ReplicaSession::Done ReplicaSession::stop_applier() {
   return change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::applier});
 }
 
-ReplicaSession::Done ReplicaSession::stop_receiver() {
+ReplicaSession::Done ReplicaSession::stop_receiver(std::chrono::milliseconds timeout) {
   frozen_ = will_receive();  // also when the answer does not come: the server may have stopped it
-  auto stopping = change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::receiver}, stop_timeout());
+  auto stopping = change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::receiver}, timeout);
   const auto stopped = co_await std::move(stopping);
   if (stopped) {
     take_state();
@@ -39,8 +39,16 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
     co_await find_partial_transaction();
     co_return;
   }
-  const auto deadline = std::chrono::steady_clock::now() + stop_timeout();
-  const auto stopped = co_await stop_receiver();
+  // A stop that hangs is waited for longer only while no other replica could be promoted.
+  const auto limit = std::chrono::steady_clock::now() + stop_timeout();
+  auto deadline = limit;
+  auto stopped = Result<void>();
+  for (bool again = true; again;) {
+    deadline = statement_deadline();
+    stopped = co_await stop_receiver(options_.statement_timeout);
+    const auto now = std::chrono::steady_clock::now();
+    again = !stopped && now >= deadline && now < limit && !context_.has_frozen_candidate;
+  }
   // A statement that has used all of its time was slow; on a lost or silent host it ends earlier.
   if (!stopped && !server_.is_connected() && std::chrono::steady_clock::now() < deadline) {
     set_trouble(stopped.error());
@@ -48,6 +56,8 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
     auto reason = stopped.error().message();
     co_await fail(std::move(reason));
   } else {
+    context_.has_frozen_candidate |=
+        contender_.rule != PromotionRule::must_not && contender_.veto.empty() && contender_.state.log_bin;
     co_await find_partial_transaction();
   }
 }

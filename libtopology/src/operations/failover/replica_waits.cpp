@@ -140,7 +140,7 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
     done = co_await start_applier();
   }
   if (done && receives) {
-    done = co_await stop_receiver();
+    done = co_await stop_receiver(stop_timeout());
   }
   if (!done) {
     end_stall();
