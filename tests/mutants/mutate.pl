@@ -104,11 +104,14 @@ if ($mode eq '--check') {
 die "the table has to be brought up to date first\n" if $wrong;
 
 # How the core's sources are compiled, and how the tests are linked.
+# Each source of a unity build is compiled alone, so that nothing is taken from the library's one object file.
 my %compile;
 for my $command (@{decode_json(slurp("$build/compile_commands.json"))}) {
   my $file = $command->{file};
-  next unless $file =~ m{^\Q$library\E/src/(core/[^/]+|configuration[^/]*)\.cpp$};
-  $compile{$file} = $command;
+  next unless $command->{command} =~ m{/consensus_core\.dir/};
+  for my $source ($file =~ m{/Unity/} ? slurp($file) =~ /^#include "(.*)"$/mg : $file) {
+    $compile{$source} = $command->{command} =~ s{\Q$file\E$}{$source}r;
+  }
 }
 
 sub link_command {
@@ -136,20 +139,22 @@ $SIG{INT} = $SIG{TERM} = sub { exit 1 };  # so that the folder goes
 my $work = tempdir('raft-mutants-XXXXXX', TMPDIR => 1, CLEANUP => 1);
 system("cp -r '$library/src' '$library/include' '$work/'") == 0 or die "cannot copy the library\n";
 
-# Object files of the sources that a mutant changes.
+# Object files of all sources. Only those that this mutant or the one before it changes are compiled again.
+my %is_outdated = map { $_ => 1 } keys %compile;
 sub compile {
   my ($mutant) = @_;
-  my @sources = $mutant->{file} =~ /\.cpp$/ ? ("$library/$mutant->{file}") : sort keys %compile;
+  my %is_changed = map { $_ => 1 } $mutant->{file} =~ /\.cpp$/ ? ("$library/$mutant->{file}") : keys %compile;
+  $compile{$_} or die "$_ is not compiled\n" for keys %is_changed;
   my (@objects, @jobs);
-  for my $source (@sources) {
-    my $entry = $compile{$source} or die "$source is not compiled\n";
-    my $command = $entry->{command};
-    my $object = "$work/" . ($source =~ s{^.*/([^/]+)\.cpp$}{$1}r) . '.o';
+  for my $source (sort keys %compile) {
+    my $command = $compile{$source};
+    my $object = "$work/" . ($source =~ s{^\Q$library\E/}{}r =~ tr{/}{_}r) . '.o';
     $command =~ s{\Q$library\E/}{$work/}g;
     $command =~ s{ -o \S+ }{ -w -o $object };
     push @objects, $object;
-    push @jobs, $command;
+    push @jobs, $command if $is_changed{$source} || $is_outdated{$source};
   }
+  %is_outdated = %is_changed;
   open(my $out, '>', "$work/jobs") or die "$work/jobs: $!\n";
   print $out map { "$_\n" } @jobs;
   close $out;
