@@ -14,8 +14,7 @@
 namespace orchestrator {
 
 // Confined to the server's executor. The configuration, the overridden keys and the notifier outlive it. Each reload
-// returns the errors, or
-// "" when the configuration has been replaced and on_changed has been called.
+// returns the errors, or "" when the configuration has been replaced and on_changed has been called.
 class Reloader {
  public:
   Reloader(Configuration& configuration, ConfigurationFiles files, std::span<const std::string_view> overridden,
