@@ -38,7 +38,7 @@ void reset_replication(Server& replica, const std::string& channel = {});
 // Whether there is at least one channel and both threads of every channel run.
 [[nodiscard]] bool replication_runs(Server& replica);
 
-// Whether the replica has applied what the master has in its binary log now; by GTID.
+// Whether the replica has applied what the master has in its binary log now. Without GTIDs it must be a direct replica.
 [[nodiscard]] bool caught_up(Server& replica, Server& master);
 
 }  // namespace sandbox

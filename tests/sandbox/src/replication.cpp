@@ -64,6 +64,16 @@ std::string mysql_change_source(Server& master, const ReplicationOptions& option
   throw std::logic_error("no such positioning");
 }
 
+bool has_applied_log(Server& replica, Server& master) {
+  const auto end = master.query("SHOW BINARY LOG STATUS");
+  const auto status = replication_status(replica);
+  if (status.empty() || status.text("Source_Port") != std::to_string(master.port())) {
+    throw std::logic_error(replica.name() + " is no replica of " + master.name() + ", which has no GTIDs to compare");
+  }
+  return status.text("Relay_Source_Log_File") == end.text("File") &&
+         status.text("Exec_Source_Log_Pos") == end.text("Position");
+}
+
 }  // namespace
 
 void start_replication(Server& replica, Server& master, const ReplicationOptions& options) {
@@ -129,6 +139,7 @@ bool caught_up(Server& replica, Server& master) {
       return position.empty() || replica.query("SELECT MASTER_GTID_WAIT('" + position + "', 0)").scalar() == "0";
     }
     case Flavour::mysql: {
+      if (master.query("SELECT @@global.gtid_mode").scalar() != "ON") return has_applied_log(replica, master);
       const std::string executed = master.query("SELECT @@global.gtid_executed").scalar();
       return replica.query("SELECT GTID_SUBSET('" + executed + "', @@global.gtid_executed)").scalar() == "1";
     }
