@@ -77,6 +77,11 @@ TEST_CASE("A master that lacks the history of its replicas is not opened") {
     for (const std::size_t at : {2U, 3U}) {
       REQUIRE(support::wait_until([&] { return !servers[at].query("SHOW DATABASES LIKE 'late'").empty(); }, 20s));
     }
+    if (GENERATE(false, true)) {  // MySQL then forgets what it has received from where
+      restored.replicas.pop_back();
+      sandbox::reset_replication(servers[2]);
+      sandbox::start_replication(servers[2], servers[1], {});
+    }
     Recovery recovery;
     const auto report = open(recovery, restored);
     CHECK(report.end == RecoveryEnd::refused);
@@ -86,6 +91,11 @@ TEST_CASE("A master that lacks the history of its replicas is not opened") {
   SECTION("they have only transactions of their own") {
     for (const std::size_t at : {2U, 3U}) {
       servers[at].execute("CREATE DATABASE own");
+    }
+    if (is_mysql) {  // as from the server of which it is a copy
+      auto session = servers[2].connect(sandbox::root_account());
+      session.execute("SET gtid_next = '11111111-1111-1111-1111-111111111111:1'");
+      session.execute("CREATE DATABASE inherited");
     }
     Recovery recovery;
     CHECK(open(recovery, restored).successful());

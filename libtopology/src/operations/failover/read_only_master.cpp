@@ -38,27 +38,64 @@ TransactionSet lost_commits(const ServerState& master, const TransactionSet& els
   return TransactionSet(std::move(own));
 }
 
-// What a replica has received from the master's address and the master lacks, as when it was restored from a backup or
-// provisioned again. What the replica wrote itself, or has from an earlier source, does not count.
-TransactionSet lost_history(const ServerState& master, const ServerState& replica) {
+using States = std::vector<const ServerState*>;
+
+bool is_from(const ReplicationChannel& channel, const ServerState& master, const ServerState& replica) {
+  return replica.channels.size() == 1 || channel.source == master.key || channel.source_server_id == master.server_id;
+}
+
+bool has_uuid(const ServerState& server, const std::string& uuid) {
+  const auto& executed = mysql_set(server.executed);
+  return executed.without_uuids(std::span(&uuid, 1)) != executed;
+}
+
+// Retrieved_Gtid_Set is empty after a restart with relay_log_recovery and after a change of the source. Then the UUIDs
+// tell: what no replica wrote is history if the master, or every replica, has something else of that server.
+TransactionSet lost_mysql_history(const ServerState& master, const ServerState& replica, const States& replicas) {
+  MysqlGtidSet history;
+  if (replica.channels.size() == 1) {
+    std::vector<std::string> errant;
+    for (const auto& source : mysql_set(replica.executed).sources()) {
+      const auto& uuid = source.first.uuid;
+      const auto has_some = [&](const ServerState* server) { return has_uuid(*server, uuid); };
+      if (std::ranges::count(replicas, uuid, &ServerState::server_uuid) > 0 ||
+          !(has_some(&master) || std::ranges::all_of(replicas, has_some))) {
+        errant.push_back(uuid);
+      }
+    }
+    history = mysql_set(replica.executed).without_uuids(errant);
+  }
+  for (const auto& channel : replica.channels) {
+    if (const auto retrieved = MysqlGtidSet::parse(channel.retrieved_gtid_set);
+        retrieved && is_from(channel, master, replica)) {
+      history = history.united(*retrieved);
+    }
+  }
+  return TransactionSet(history.subtracted(mysql_set(master.executed)));
+}
+
+TransactionSet lost_mariadb_history(const ServerState& master, const ServerState& replica) {
   const auto has = ended_master(master, {}).transactions;
-  if (replica.channels.size() != 1) {
-    return {};
-  }
-  if (!master.version.is_mariadb()) {
-    const auto retrieved = TransactionSet::parse(Flavour::mysql, replica.channels.front().retrieved_gtid_set);
-    return retrieved ? retrieved->subtracted(has) : TransactionSet();
-  }
   const auto logged = gtids_of(mariadb_position(has));
   const auto missing = replica.received.subtracted(has);
   MariadbGtidPosition lost;
   for (const auto& gtid : gtids_of(mariadb_position(missing))) {
-    if (gtid.server_id != replica.server_id &&
+    const auto is_other_source = [&](const ReplicationChannel& channel) {
+      return channel.source_server_id == gtid.server_id && !is_from(channel, master, replica);
+    };
+    if (gtid.server_id != replica.server_id && std::ranges::none_of(replica.channels, is_other_source) &&
         (logged.empty() || std::ranges::count(logged, gtid.domain, &MariadbGtid::domain) > 0)) {
       lost.add(gtid);
     }
   }
   return TransactionSet(std::move(lost));
+}
+
+// What a replica has received from the master's address and the master lacks, as when it was restored from a backup or
+// provisioned again. What the replica wrote itself, or has from another source, does not count.
+TransactionSet lost_history(const ServerState& master, const ServerState& replica, const States& replicas) {
+  return master.version.is_mariadb() ? lost_mariadb_history(master, replica)
+                                     : lost_mysql_history(master, replica, replicas);
 }
 
 class MasterOpening {
@@ -95,6 +132,7 @@ class MasterOpening {
   operations::Server& server_;  // the master
   std::optional<InstanceKey> rival_;
   std::map<InstanceKey, TransactionSet> received_;  // by its replicas
+  States replicas_;                                 // that answer and have a source
   bool is_open_ = false;
 };
 
@@ -138,6 +176,9 @@ asio::awaitable<void> MasterOpening::look_at_replica(const InstanceKey& key) {
   if (read) {
     received_[key] = replica.state.received;
   }
+  if (read && !replica.state.channels.empty()) {
+    replicas_.push_back(&replica.state);
+  }
   if (read && !replica.state.read_only && !replicates(replica.state)) {
     rival_ = key;
   }
@@ -171,12 +212,10 @@ asio::awaitable<bool> MasterOpening::look() {
       co_return false;
     }
   }
-  for (const auto& key : master_.replicas) {
-    const auto& replica = context_.engine.server(key);
-    const auto lost = replica.is_read() ? lost_history(server_.state, replica.state) : TransactionSet();
-    if (!is_open_ && !lost.empty()) {
+  for (const auto* replica : replicas_) {
+    if (const auto lost = lost_history(server_.state, *replica, replicas_); !is_open_ && !lost.empty()) {
       refuse(RecoveryEnd::refused, master_.key,
-             "lacks transactions that " + key.to_string() + " has received from its address (" + brief(lost) +
+             "lacks transactions that " + replica->key.to_string() + " has received from its address (" + brief(lost) +
                  "), as if it had been restored or provisioned again; replace it with force-master-failover");
       co_return false;
     }
