@@ -47,6 +47,13 @@ struct Cluster {
   topology::recovery::RecoveryOptions options = recovery_options();
 };
 
+sandbox::Layout star_without_gtids(std::size_t size) {
+  auto layout = sandbox::star(size);
+  layout.positioning = sandbox::Positioning::file_position;
+  layout.settings = {"loose-gtid-mode=OFF"};
+  return layout;
+}
+
 sandbox::SqlConnection session_that_ran(const sandbox::Server& server, const std::string& statement) {
   auto session = server.connect(sandbox::root_account());
   session.execute(statement);
@@ -110,10 +117,7 @@ TEST_CASE("A half-received transaction is rolled back, and does not hold up the 
 }
 
 TEST_CASE("Without GTIDs a half-received transaction is told from a slow applier, and is rolled back") {
-  auto layout = sandbox::star(3);
-  layout.positioning = sandbox::Positioning::file_position;
-  layout.settings = {"loose-gtid-mode=OFF"};
-  Cluster cluster(layout);
+  Cluster cluster(star_without_gtids(3));
   auto& servers = cluster.servers;
   if (is_mysql_since({8, 0, 16})) {
     servers.master().execute("GRANT SYSTEM_USER ON *.* TO " + sandbox::recovery_account().name);
@@ -140,10 +144,7 @@ TEST_CASE("Without GTIDs a half-received transaction is told from a slow applier
 }
 
 TEST_CASE("Without GTIDs a whole transaction that waits for a lock is not taken for a half-received one") {
-  auto layout = sandbox::star(2);
-  layout.positioning = sandbox::Positioning::file_position;
-  layout.settings = {"loose-gtid-mode=OFF"};
-  Cluster cluster(layout);
+  Cluster cluster(star_without_gtids(2));
   auto& servers = cluster.servers;
   auto blocker = session_that_ran(servers[1], "LOCK TABLES app.t READ");
   insert_rows(servers.master(), 1);
@@ -164,11 +165,11 @@ TEST_CASE("A receiver that cannot be stopped is waited for only if no other repl
   if (!is_mysql) {
     return;  // MariaDB's stop ends the applier's wait for a lock
   }
-  const std::size_t size = GENERATE(2U, 3U);
-  CAPTURE(size);
-  Cluster cluster(sandbox::star(size));
+  const bool is_requested = GENERATE(false, true);
+  CAPTURE(is_requested);
+  Cluster cluster;
   auto& servers = cluster.servers;
-  auto& stuck = servers[size - 1];
+  auto& stuck = servers[2];
   auto blocker = session_that_ran(stuck, "LOCK TABLES app.t READ");
   auto observer = stuck.connect(sandbox::root_account());
   const auto sessions = [&](const std::string& condition) {
@@ -176,8 +177,9 @@ TEST_CASE("A receiver that cannot be stopped is waited for only if no other repl
   };
   insert_rows(servers.master(), 1);
   REQUIRE(support::wait_until([&] { return sessions("STATE LIKE '%metadata lock'").has_value(); }, 20s));
-  REQUIRE((size == 2 || reaches_rows(servers[1], 1)));
+  REQUIRE(reaches_rows(servers[1], 1));
   auto failure = cluster.recovery.failure(servers);
+  failure.policy.requested = is_requested ? std::optional(key_of(stuck)) : std::nullopt;
   servers.master().kill();
   const auto is_connecting = [&] { return replication_status(stuck).text("Replica_IO_Running") == "Connecting"; };
   REQUIRE(support::wait_until(is_connecting, 20s));
@@ -188,7 +190,7 @@ TEST_CASE("A receiver that cannot be stopped is waited for only if no other repl
     std::set<std::optional<std::string>> attempts{std::nullopt};
     const auto is_retried = [&] {
       attempts.insert(sessions("INFO LIKE 'STOP % IO_THREAD%'"));
-      return stop.stop_requested() || (size == 2 && attempts.size() > 2);
+      return stop.stop_requested() || attempts.size() > 2;
     };
     static_cast<void>(support::wait_until(is_retried, 120s, 50ms));
     blocker.execute("UNLOCK TABLES");
@@ -196,11 +198,8 @@ TEST_CASE("A receiver that cannot be stopped is waited for only if no other repl
   cluster.options.statement_timeout = 2s;
   const auto report = cluster.recover(std::move(failure));
   INFO(timeline(report));
-  CHECK(report.successor == key_of(servers[1]));
-  CHECK(says(report, "1 of " + std::to_string(size - 1) + " receivers are stopped"));
-  const auto freeze = std::ranges::find(report.steps, Step::freeze, &topology::recovery::StepReport::step);
-  REQUIRE(freeze != report.steps.end());
-  CHECK(freeze->lasted < 30s);
+  CHECK(report.successor == key_of(servers[is_requested ? 2 : 1]));
+  CHECK(says(report, is_requested ? "2 of 2 receivers are stopped" : "1 of 2 receivers are stopped"));
 }
 
 TEST_CASE("A replica under a backup's lock is passed over") {

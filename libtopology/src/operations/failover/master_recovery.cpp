@@ -179,7 +179,7 @@ asio::awaitable<bool> MasterRecovery::freeze() {
     co_return false;
   }
   certified_.before = replicas_.contenders();
-  co_await replicas_.freeze();
+  co_await replicas_.freeze(failure_.policy);
   certified_.after = replicas_.contenders();
   certified_.after_at = std::chrono::system_clock::now();
   for (const auto& replica : replicas_.all()) {

@@ -62,7 +62,6 @@ class RecoveryContext {
 
   RecoveryReport report;
   operations::Operation engine;  // has the sessions, and makes every change
-  bool has_frozen_candidate = false;
 
  private:
   [[nodiscard]] boost::asio::awaitable<void> claim_cluster();

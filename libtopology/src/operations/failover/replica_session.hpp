@@ -75,8 +75,8 @@ class ReplicaSession {
   boost::asio::awaitable<void> refresh();
   // Stops the receiver, so that what the replica has received is final, and reads the state again. One whose SQL thread
   // is stopped or delayed is left alone: on MariaDB its receiver could not be started again without losing the relay
-  // logs.
-  boost::asio::awaitable<void> freeze();
+  // logs. A stop that hangs is tried again while `is_needed` says so.
+  boost::asio::awaitable<void> freeze(std::function<bool()> is_needed);
   // Undoes all of this: source and threads are as they were, unless that would delete what is not applied yet.
   [[nodiscard]] Done thaw();
 

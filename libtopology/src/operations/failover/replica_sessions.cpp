@@ -18,7 +18,7 @@ using std::chrono::steady_clock;
 
 ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vector<Contender> replicas,
                                  const LostMaster& lost, const RecoveryOptions& options, RecoveryContext& context)
-    : context_(context) {
+    : lost_(lost), context_(context) {
   for (auto& replica : replicas) {
     all_.push_back(std::make_unique<ReplicaSession>(executor, std::move(replica), lost, options, context));
   }
@@ -121,10 +121,29 @@ asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted, steady_clo
   }
 }
 
-asio::awaitable<void> ReplicaSessions::freeze() {
+// A receiver that is slow to stop is waited for only while nobody else could be promoted.
+asio::awaitable<void> ReplicaSessions::freeze(ReplicaSession& replica, const ChoicePolicy& policy) {
+  return replica.freeze([this, &policy] {
+    std::vector<Contender> known;
+    for (const auto& each : all_) {
+      auto& contender = known.emplace_back(each->contender());
+      if (each->is_frozen() && each->channel() != nullptr && is_started(each->channel()->io_thread)) {
+        contender.failure = "its receiver is not stopped";
+      }
+    }
+    return !choose_successor(lost_, known, policy).successor;
+  });
+}
+
+asio::awaitable<void> ReplicaSessions::freeze(const ChoicePolicy& policy) {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::freeze, {}, "stopping the receivers of the replicas");
-  co_await for_all(all_, &ReplicaSession::freeze);
+  std::vector<Task> tasks;
+  tasks.reserve(all_.size());
+  for (const auto& replica : all_) {
+    tasks.push_back(freeze(*replica, policy));
+  }
+  co_await run_all(std::move(tasks));
   const auto frozen = std::ranges::count_if(all_, [](const auto& each) {
     return each->is_frozen() && each->channel() != nullptr && !is_started(each->channel()->io_thread);
   });

@@ -29,7 +29,8 @@ class ReplicaSessions {
   Task refresh();
   // Until one of them has received it all, none makes progress any more, or the deadline.
   Task receive(TransactionSet wanted, RecoveryContext::Clock::time_point deadline);
-  Task freeze();
+  Task freeze(const ChoicePolicy& policy);
+  Task freeze(ReplicaSession& replica, const ChoicePolicy& policy);
   // Undoes what was changed, unless another program goes on with it.
   Task thaw();
 
@@ -53,6 +54,7 @@ class ReplicaSessions {
   [[nodiscard]] std::string interference() const;
   Task thaw(ReplicaSession& replica);
 
+  const LostMaster& lost_;
   RecoveryContext& context_;
   std::vector<std::unique_ptr<ReplicaSession>> all_;
 };

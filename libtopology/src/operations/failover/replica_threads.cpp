@@ -30,7 +30,7 @@ ReplicaSession::Done ReplicaSession::stop_receiver(std::chrono::milliseconds tim
   co_return stopped;
 }
 
-boost::asio::awaitable<void> ReplicaSession::freeze() {
+boost::asio::awaitable<void> ReplicaSession::freeze(std::function<bool()> is_needed) {
   if (!is_usable() || !is_applying()) {
     co_return;
   }
@@ -39,7 +39,6 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
     co_await find_partial_transaction();
     co_return;
   }
-  // A stop that hangs is waited for longer only while no other replica could be promoted.
   const auto limit = std::chrono::steady_clock::now() + stop_timeout();
   auto deadline = limit;
   auto stopped = Result<void>();
@@ -47,7 +46,7 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
     deadline = statement_deadline();
     stopped = co_await stop_receiver(options_.statement_timeout);
     const auto now = std::chrono::steady_clock::now();
-    again = !stopped && now >= deadline && now < limit && !context_.has_frozen_candidate;
+    again = !stopped && now >= deadline && now < limit && is_needed();
   }
   // A statement that has used all of its time was slow; on a lost or silent host it ends earlier.
   if (!stopped && !server_.is_connected() && std::chrono::steady_clock::now() < deadline) {
@@ -56,8 +55,6 @@ boost::asio::awaitable<void> ReplicaSession::freeze() {
     auto reason = stopped.error().message();
     co_await fail(std::move(reason));
   } else {
-    context_.has_frozen_candidate |=
-        contender_.rule != PromotionRule::must_not && contender_.veto.empty() && contender_.state.log_bin;
     co_await find_partial_transaction();
   }
 }

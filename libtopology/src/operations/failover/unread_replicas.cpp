@@ -28,7 +28,7 @@ boost::asio::awaitable<void> Succession::read_slow_replica(ReplicaSession& repli
   entry.facts = replica.facts();
   const bool recorded = co_await context_.begin(std::move(entry));
   if (recorded) {
-    co_await replica.freeze();
+    co_await replicas_.freeze(replica, policy_);
   }
 }
 
