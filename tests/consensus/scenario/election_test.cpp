@@ -1,4 +1,5 @@
 // Terms, votes and campaigns: the cases of docs/explanation/raft-cases.md about who may lead.
+#include <algorithm>
 #include <chrono>
 
 #include "catch.hpp"
@@ -243,6 +244,41 @@ TEST_CASE("MS-49: a damaged member neither votes nor leads until it has caught u
   CHECK(group.leader() != "b");
   CHECK_FALSE(group.status("b").recovering);
   CHECK(group.applied("b") == std::vector<std::string>{"x"});
+}
+
+TEST_CASE("MS-31, MS-49: a damaged member counts only after a quorum without it has committed") {
+  Group group({"a", "b", "c"});
+  REQUIRE(group.elect("a"));
+  group.propose("a", "x");
+  group.run();
+  group.crash("c");
+  group.node("c").disk.lose_from(Index(2));
+  group.restart("c", true);
+
+  SECTION("what only it has besides the leader is not committed") {
+    group.isolate("b");
+    group.advance(milliseconds(250));
+    REQUIRE(group.status("a").role == Role::leader);
+    const RequestId request = group.propose("a", "y");
+    group.run();
+    REQUIRE(group.node("c").disk.entries().size() == group.node("a").disk.entries().size());
+    CHECK_FALSE(group.result(request).has_value());
+    CHECK(group.status("c").recovering);
+    group.advance(seconds(2));
+    CHECK(group.status("a").role != Role::leader);
+  }
+  SECTION("it does not ask for votes") {
+    group.crash("a");
+    group.advance(seconds(5));
+    CHECK(std::ranges::none_of(group.sent(), [](const Message& message) {
+      return message.from == NodeId("c") && carries<VoteRequest>(message);
+    }));
+  }
+  SECTION("it recovers by itself in a healthy group") {
+    group.advance(milliseconds(500));
+    CHECK_FALSE(group.status("c").recovering);
+    CHECK(group.status("c").vote == NodeId("a"));
+  }
 }
 
 TEST_CASE("MS-55: half of an even group neither elects nor commits") {
