@@ -9,3 +9,6 @@ add_test(NAME web_sources_test COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/sources.sh" 
 set_tests_properties(web_sources_test PROPERTIES LABELS lint TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_SETUP web_packages)
 add_test(NAME web_browser_test COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/browser.sh" "${CMAKE_BINARY_DIR}/web" "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(web_browser_test PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED web_packages)
+orchestrator_add_long_test(web_browser_all_views "${CMAKE_COMMAND}" -E env ORCHESTRATOR_ALL_VIEWS=1
+  "${CMAKE_CURRENT_SOURCE_DIR}/browser.sh" "${CMAKE_BINARY_DIR}/web" "${CMAKE_BINARY_DIR}/bin")
+set_property(TEST web_browser_all_views APPEND PROPERTY FIXTURES_REQUIRED web_packages)

@@ -1,6 +1,6 @@
 // What clients may have lost with a master.
 import type { Certificate } from '../api_types.ts';
-import { dayAndClock, nameOf } from '../text.ts';
+import { count, dayAndClock, duration, nameOf } from '../text.ts';
 import type { Level } from '../topology/instance_state.ts';
 import { Tag } from './page_parts.tsx';
 import { Table } from './table.tsx';
@@ -49,7 +49,7 @@ export function CertificateView({ certificate }: { certificate: Certificate }) {
       )}
       <p class="quiet">
         {rule.SemiSync
-          ? `The master waited for ${rule.WaitForReplicaCount} acknowledgement(s), ${rule.WaitPoint}, for at most ${rule.TimeoutMilliseconds} ms.`
+          ? `The master waited for ${count(rule.WaitForReplicaCount, 'acknowledgement')} (${rule.WaitPoint}) for at most ${duration(rule.TimeoutMilliseconds)}.`
           : 'The master waited for no acknowledgements.'}
       </p>
       <Replicas certificate={certificate} />

@@ -6,6 +6,7 @@ import { chromium, type Browser, type Locator, type Page } from 'playwright-core
 import { expect } from 'vitest';
 
 const pictures = process.env['ORCHESTRATOR_SCREENSHOTS'];
+const checksAllViews = process.env['ORCHESTRATOR_ALL_VIEWS'] !== undefined;
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 export function launch(): Promise<Browser> {
@@ -26,7 +27,8 @@ export async function carryOut(page: Page, title: string, fields: Record<string,
   await form.getByRole('button').click();
 }
 
-// In both themes and three widths nothing sticks out, and axe finds nothing.
+// In both themes and three widths nothing sticks out, and axe finds nothing. Each run of axe takes a second, so only
+// ORCHESTRATOR_ALL_VIEWS has it check every combination.
 export async function expectAccessible(page: Page, name: string): Promise<void> {
   await page.locator('body', { hasNotText: 'Loading' }).waitFor();
   await page.evaluate(axe);
@@ -38,12 +40,13 @@ export async function expectAccessible(page: Page, name: string): Promise<void> 
       await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
       if (pictures) await page.screenshot({ path: `${pictures}/${view}.png`, fullPage: true });
       expect.soft(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), view).toBeLessThanOrEqual(0);
+      if (!checksAllViews && width !== (colorScheme === 'light' ? 1440 : 390)) continue;
       const found = await page.evaluate(async (onlyColours) => {
         const { axe: checker } = globalThis as unknown as { axe: typeof import('axe-core') };
         const rules = onlyColours ? { runOnly: ['color-contrast', 'link-in-text-block'] } : { rules: { 'target-size': { enabled: true } } };
         const result = await checker.run({ ...rules, resultTypes: ['violations'] });
         return result.violations.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).join(' ')}`);
-      }, colorScheme === 'dark');
+      }, checksAllViews && colorScheme === 'dark');
       expect.soft(found, view).toEqual([]);
     }
   }

@@ -34,7 +34,11 @@ beforeAll(async () => {
   sandbox = await startSandbox('--servers', '4', '--layout', 'star');
   [first, second, third, fourth] = sandbox.servers as [Server, Server, Server, Server];
   const { name, password } = sandbox.accounts.replication;
+  const client = (side: string) => `MYSQL_PWD='${sandbox.accounts.root.password}' mariadb --no-defaults -uroot -h{${side}Host} -P{${side}Port}`;
+  const dump = `SELECT CONCAT('RESET MASTER; SET sql_log_bin = 0; TRUNCATE app.t; INSERT app.t VALUES (', GROUP_CONCAT(id SEPARATOR '), ('),
+    '); SET GLOBAL gtid_slave_pos = ', QUOTE(@@gtid_binlog_pos)) FROM app.t`;
   await orchestrator.start(sandbox, {
+    RebuildProcesses: [`${client('successor')} -N -e "${dump}" | ${client('failed')}`],
     RecoverMasterClusterFilters: [],
     ReplicationCredentialsQuery: `SELECT '${name}', '${password}'`,
     PostMasterFailoverProcesses: ['test {command} != recover'],
@@ -169,6 +173,25 @@ test('a replaced master stays in its cluster, fenced, until it rejoins', async (
   expect(sourcePortOf(second)).toBe(first.port);
   await page.getByText('Former master').waitFor({ state: 'detached' });
 }, 60_000);
+
+test('a former master with a transaction of its own is rebuilt only after that is shown and given up', async () => {
+  await isHealthy();
+  await orchestrator.ask(`force-master-takeover/shop/${second.host}/${second.port}`);
+  await orchestrator.ask(`end-downtime/${first.host}/${first.port}`);
+  execute(sandbox, 'INSERT INTO app.t VALUES (2)', first);
+  const own = execute(sandbox, 'SELECT @@gtid_binlog_pos', first);
+  execute(sandbox, 'INSERT INTO app.t VALUES (3)', second);
+  await page.getByRole('button', { name: 'Rebuild' }).click();
+  await dialog().getByText('would destroy transactions').filter({ hasText: own }).waitFor();
+  await dialog().getByLabel('Accept data loss').check();
+  await dialog().getByLabel('to confirm').fill(nameOf(first));
+  await finish('Rebuild');
+  expect(sourcePortOf(first)).toBe(second.port);
+  expect(execute(sandbox, 'SELECT GROUP_CONCAT(id ORDER BY id) FROM app.t', first)).toBe('1,3');
+  await page.getByText('Former master').waitFor({ state: 'detached' });
+  await isHealthy();
+  await orchestrator.ask(`graceful-master-takeover-auto/shop/${first.host}/${first.port}`);
+}, 120_000);
 
 test('the card of a dead master says why it stays dead, and a failed hook is not green', async () => {
   await isHealthy();
