@@ -2,6 +2,9 @@
 // tried on MySQL 9.7. MariaDB shows it nowhere.
 #include "operations/accounts.hpp"
 
+#include <array>
+#include <utility>
+
 #include "operations/rejoin/comparison.hpp"
 
 namespace topology::operations {
@@ -52,6 +55,30 @@ boost::asio::awaitable<void> add_ciphersuites(Server& replica, mysql::SourceChan
   }
 }
 
+// A file that `owner` also uses as a server may be named after its host, so `server` gets its own in that place.
+boost::asio::awaitable<void> use_own_files(Server& server, Server& owner, ReplicationTls& tls) {
+  static constexpr std::array files{
+      std::pair{"ssl_ca", &ReplicationTls::ca_file}, std::pair{"ssl_capath", &ReplicationTls::ca_path},
+      std::pair{"ssl_cert", &ReplicationTls::certificate}, std::pair{"ssl_key", &ReplicationTls::key}};
+  auto adapted = tls;
+  for (const auto& file : files) {
+    auto& path = adapted.*file.second;
+    if (path.empty()) {
+      continue;
+    }
+    const auto owners = co_await owner.ask(&ServerControl::read_variable, file.first);
+    if (!owners || *owners != path) {
+      continue;
+    }
+    const auto own = co_await server.ask(&ServerControl::read_variable, file.first);
+    if (!own || own->empty()) {
+      co_return;  // its certificate must not get another one's key
+    }
+    path = *own;
+  }
+  tls = std::move(adapted);
+}
+
 }  // namespace
 
 Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& change) {
@@ -91,6 +118,12 @@ Done find_account(Operation& operation, Server& server, Server& source, Server* 
   if (!operation.options.credentials_query.empty()) {
     const auto found = co_await ask_for_account(operation, source, change);
     errors += found ? "" : "; " + text_of(found.error());
+  }
+  if (change.tls && change.tls->allowed) {
+    co_await use_own_files(server, source, *change.tls);
+  }
+  if (change.tls && change.tls->allowed && example != nullptr && example != &source) {
+    co_await use_own_files(server, *example, *change.tls);
   }
   if (!change.credentials && has_table) {
     const auto found = co_await read_stored_account(*example, change);

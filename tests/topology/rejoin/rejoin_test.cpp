@@ -259,6 +259,32 @@ TEST_CASE("an old master replicates with the TLS 1.3 cipher suites of its siblin
   REQUIRE(cluster.rejoin(RejoinMode::carry_out, credentials_query()));
   CHECK(cluster.old_master().query("SELECT TLS_CIPHERSUITES FROM " + table).scalar() == "TLS_AES_256_GCM_SHA384");
 }
+
+TEST_CASE("an old master uses its own certificate where its sibling uses its own") {
+  if (!is_mysql_since({8, 0, 16})) {
+    return;  // the variables are read-only
+  }
+  Cluster cluster;
+  cluster.replace_master();
+  const auto directory_of = [](sandbox::Server& server) { return server.query("SELECT @@datadir").scalar(); };
+  for (auto* server : {&cluster.old_master(), &cluster.sibling()}) {
+    server->execute(
+        "SET GLOBAL ssl_cert = CONCAT(@@datadir, 'server-cert.pem'), GLOBAL ssl_key = CONCAT(@@datadir, "
+        "'server-key.pem')");
+  }
+  const auto siblings = directory_of(cluster.sibling());
+  cluster.sibling().execute("STOP REPLICA");
+  cluster.sibling().execute("CHANGE REPLICATION SOURCE TO SOURCE_SSL = 1, SOURCE_SSL_CA = '" + siblings +
+                            "ca.pem', SOURCE_SSL_CERT = '" + siblings + "server-cert.pem', SOURCE_SSL_KEY = '" +
+                            siblings + "server-key.pem'");
+  const auto report = cluster.rejoin(RejoinMode::carry_out, credentials_query());
+  REQUIRE(report);
+  CHECK(report->end == RejoinEnd::rejoined);
+  const auto tls = Controlled(cluster.old_master()).state().channels.at(0).tls;
+  CHECK(tls.certificate == directory_of(cluster.old_master()) + "server-cert.pem");
+  CHECK(tls.key == directory_of(cluster.old_master()) + "server-key.pem");
+  CHECK(tls.ca_file == siblings + "ca.pem");
+}
 #endif
 
 }  // namespace test
