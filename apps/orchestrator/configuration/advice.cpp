@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "configuration/hook_check.hpp"
+#include "configuration/hook_keys.hpp"
 
 namespace orchestrator {
 namespace {
@@ -16,22 +17,10 @@ void advise(Diagnostics& advice, std::string_view key, std::string message) {
 }
 
 void advise_on_hooks(Diagnostics& advice, const HookSettings& hooks) {
-  const std::pair<std::string_view, const Strings*> lists[] = {
-      {"OnFailureDetectionProcesses", &hooks.on_failure_detection},
-      {"PreGracefulTakeoverProcesses", &hooks.pre_graceful_takeover},
-      {"PreFailoverProcesses", &hooks.pre_failover},
-      {"PreTakeoverWindowProcesses", &hooks.pre_takeover_window},
-      {"PostTakeoverWindowProcesses", &hooks.post_takeover_window},
-      {"PostMasterFailoverProcesses", &hooks.post_master_failover},
-      {"PostIntermediateMasterFailoverProcesses", &hooks.post_intermediate_master_failover},
-      {"PostFailoverProcesses", &hooks.post_failover},
-      {"PostUnsuccessfulFailoverProcesses", &hooks.post_unsuccessful_failover},
-      {"PostGracefulTakeoverProcesses", &hooks.post_graceful_takeover},
-      {"RebuildProcesses", &hooks.rebuild},
-      {"PostTakeMasterProcesses", &hooks.post_take_master}};
-  for (const auto& [key, commands] : lists) {
-    advise(advice, key, why_hooks_cannot_run(hooks.shell, *commands));
-    for (const auto& command : *commands) advise(advice, key, misspelled_placeholder(command));
+  for (const auto& list : hook_keys) {
+    const auto key = to_string(list.moment);
+    advise(advice, key, why_hooks_cannot_run(hooks.shell, hooks.*list.commands));
+    for (const auto& command : hooks.*list.commands) advise(advice, key, misspelled_placeholder(command));
   }
 }
 

@@ -191,6 +191,8 @@ constexpr Key hook_keys[] = {
     hook<&H::post_failover>("PostFailoverProcesses", "Run after any successful recovery."),
     hook<&H::post_unsuccessful_failover>("PostUnsuccessfulFailoverProcesses", "Run after a failed recovery."),
     hook<&H::post_graceful_takeover>("PostGracefulTakeoverProcesses", "Run after a graceful takeover."),
+    hook<&H::post_unsuccessful_takeover>("PostUnsuccessfulGracefulTakeoverProcesses",
+                                         "Run when a graceful takeover has passed its checks and promotes nobody."),
     hook<&H::post_take_master>("PostTakeMasterProcesses", "Run after a replica and its master changed places."),
     hook<&H::rebuild>("RebuildProcesses",
                       "Run by rebuild instead of CLONE: replace the data of {failedHost} with a copy of "
@@ -205,6 +207,7 @@ constexpr Key hook_keys[] = {
     limit<&H::post_failover_timeout>("PostFailoverProcessesTimeoutSeconds"),
     limit<&H::post_unsuccessful_failover_timeout>("PostUnsuccessfulFailoverProcessesTimeoutSeconds"),
     limit<&H::post_graceful_takeover_timeout>("PostGracefulTakeoverProcessesTimeoutSeconds"),
+    limit<&H::post_unsuccessful_takeover_timeout>("PostUnsuccessfulGracefulTakeoverProcessesTimeoutSeconds"),
     limit<&H::post_take_master_timeout>("PostTakeMasterProcessesTimeoutSeconds"),
     hook<&H::rebuild_timeout>("RebuildProcessesTimeoutSeconds",
                               "How long each command of RebuildProcesses may take; 0 is no limit."),

@@ -89,6 +89,8 @@ struct HookSettings {
   std::chrono::seconds post_unsuccessful_failover_timeout{0};
   std::vector<std::string> post_graceful_takeover;
   std::chrono::seconds post_graceful_takeover_timeout{0};
+  std::vector<std::string> post_unsuccessful_takeover;
+  std::chrono::seconds post_unsuccessful_takeover_timeout{0};
   std::vector<std::string> post_take_master;
   std::chrono::seconds post_take_master_timeout{0};
   std::vector<std::string> rebuild;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "configuration/address.hpp"
+#include "configuration/hook_keys.hpp"
 #include "configuration/key.hpp"
 
 namespace orchestrator {
@@ -212,21 +213,12 @@ class Rules {
           "ProcessesShellCommand",
           fmt::format("{} is not known as a POSIX shell; it has to understand -c COMMAND and ${{NAME}}", hooks.shell));
     }
-    using H = HookSettings;
-    constexpr std::pair<std::string_view, std::chrono::seconds H::*> limits[] = {
-        {"OnFailureDetectionProcessesTimeoutSeconds", &H::on_failure_detection_timeout},
-        {"PreGracefulTakeoverProcessesTimeoutSeconds", &H::pre_graceful_takeover_timeout},
-        {"PreFailoverProcessesTimeoutSeconds", &H::pre_failover_timeout},
-        {"PreTakeoverWindowProcessesTimeoutSeconds", &H::pre_takeover_window_timeout},
-        {"PostTakeoverWindowProcessesTimeoutSeconds", &H::post_takeover_window_timeout},
-        {"PostMasterFailoverProcessesTimeoutSeconds", &H::post_master_failover_timeout},
-        {"PostIntermediateMasterFailoverProcessesTimeoutSeconds", &H::post_intermediate_master_failover_timeout},
-        {"PostFailoverProcessesTimeoutSeconds", &H::post_failover_timeout},
-        {"PostUnsuccessfulFailoverProcessesTimeoutSeconds", &H::post_unsuccessful_failover_timeout},
-        {"PostGracefulTakeoverProcessesTimeoutSeconds", &H::post_graceful_takeover_timeout},
-        {"PostTakeMasterProcessesTimeoutSeconds", &H::post_take_master_timeout}};
-    for (const auto& [key, limit] : limits) {
-      if (!given(key)) hooks.*limit = hooks.timeout;
+    for (const auto& list : hook_keys) {
+      // A copy of the data takes longer than any other hook.
+      if (list.moment != topology::HookMoment::rebuild &&
+          !given(fmt::format("{}TimeoutSeconds", to_string(list.moment)))) {
+        hooks.*list.time_limit = hooks.timeout;
+      }
     }
   }
 

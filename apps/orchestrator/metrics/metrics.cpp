@@ -13,6 +13,7 @@
 #include <map>
 #include <utility>
 
+#include "configuration/hook_keys.hpp"
 #include "hooks/hook_list.hpp"
 #include "hooks/hook_report.hpp"
 #include "http/router.hpp"
@@ -45,17 +46,6 @@ constexpr std::array recovery_types{RecoveryKind::master, RecoveryKind::co_maste
 constexpr std::array recovery_ends{RecoveryEnd::recovered,       RecoveryEnd::refused,      RecoveryEnd::outdated,
                                    RecoveryEnd::master_is_alive, RecoveryEnd::no_successor, RecoveryEnd::unfinished,
                                    RecoveryEnd::failed};
-
-constexpr std::array hook_moments{HookMoment::pre_graceful_takeover,
-                                  HookMoment::on_failure_detection,
-                                  HookMoment::pre_failover,
-                                  HookMoment::post_master_failover,
-                                  HookMoment::post_intermediate_master_failover,
-                                  HookMoment::post_failover,
-                                  HookMoment::post_unsuccessful_failover,
-                                  HookMoment::post_graceful_takeover,
-                                  HookMoment::post_take_master,
-                                  HookMoment::rebuild};
 
 std::string_view type_of(RecoveryKind kind) {
   switch (kind) {
@@ -186,9 +176,9 @@ struct Metrics::Families {
     for (const auto* verdict : {"LOSSLESS", "PROVISIONAL", "BOUNDED", "UNKNOWN"}) {
       verdicts.Add({{"verdict", verdict}});
     }
-    for (const auto moment : hook_moments) {
+    for (const auto& list : hook_keys) {
       for (const auto* result : {"success", "failure"}) {
-        hooks.Add({{"list", hook_list({}, moment).name}, {"result", result}});
+        hooks.Add({{"list", std::string(to_string(list.moment))}, {"result", result}});
       }
     }
     for (const auto call : {BackendCall::read, BackendCall::apply}) {

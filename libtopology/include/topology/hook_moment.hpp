@@ -11,7 +11,7 @@
 
 namespace topology {
 
-// In the order in which they come.
+// Those of a recovery are in the order in which they come.
 enum class HookMoment {
   pre_graceful_takeover,
   on_failure_detection,
@@ -24,7 +24,8 @@ enum class HookMoment {
   post_unsuccessful_failover,
   post_graceful_takeover,
   post_take_master,
-  rebuild,  // replaces the data of HookValues::failed with that of the successor
+  rebuild,                     // replaces the data of HookValues::failed with that of the successor
+  post_unsuccessful_takeover,  // its first hooks have run, and nobody was promoted
 };
 
 // The configuration key, by which histories name the commands of a moment.
@@ -40,7 +41,8 @@ enum class HookMoment {
                              "PostUnsuccessfulFailoverProcesses",
                              "PostGracefulTakeoverProcesses",
                              "PostTakeMasterProcesses",
-                             "RebuildProcesses"};
+                             "RebuildProcesses",
+                             "PostUnsuccessfulGracefulTakeoverProcesses"};
   return names.at(static_cast<std::size_t>(moment));
 }
 

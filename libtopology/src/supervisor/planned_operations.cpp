@@ -247,12 +247,15 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   }
   job.stage = job.stored.journal.empty() ? Job::Stage::waiting : Job::Stage::interrupted;
   job.retry_at = steady_clock::time_point::max();
+  auto ran = Result<bool>(false);
   if (takeover && takeover->is_recorded()) {
     job.result.recovery_uid = job.uid;
-    const auto ran = co_await takeover->run_post_hooks();
-    if (!ran) {
-      report.errors.push_back(ran.error().context);
-    }
+    ran = co_await takeover->run_post_hooks();
+  } else if (takeover) {
+    ran = co_await takeover->run_failure_hooks(report, is_resumed);
+  }
+  if (!ran) {
+    report.errors.push_back(ran.error().context);
   }
 }
 

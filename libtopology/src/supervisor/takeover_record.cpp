@@ -69,6 +69,7 @@ void TakeoverRecord::connect(operations::Ports& ports) {
 }
 
 asio::awaitable<Result<bool>> TakeoverRecord::run_hooks(HookMoment moment, const operations::Report& report) {
+  has_asked_hooks_ = true;
   const bool is_reverted = moment == HookMoment::post_takeover_window && !report.is_promoted;
   const auto master = is_reverted ? finding_.key : report.successor.value_or(finding_.key);
   hooks_.set_successor(master, report.is_promoted ? report.coordinates.to_string() : "");
@@ -189,6 +190,14 @@ asio::awaitable<Result<bool>> TakeoverRecord::run_post_hooks() {
   if (!hooks_.was_cut_off()) {
     co_await journal_.post_hooks_ended();
   }
+  co_return ran;
+}
+
+asio::awaitable<Result<bool>> TakeoverRecord::run_failure_hooks(const operations::Report& report, bool is_resumed) {
+  if (report.is_promoted || report.end == operations::End::unfinished || !(has_asked_hooks_ || is_resumed)) {
+    co_return false;
+  }
+  auto ran = co_await run_hooks(HookMoment::post_unsuccessful_takeover, report);
   co_return ran;
 }
 

@@ -22,6 +22,9 @@ class TakeoverRecord {
   [[nodiscard]] boost::asio::awaitable<void> close_window(const operations::Report& report, bool is_resumed);
   // The hooks after a recovery, if one was recorded.
   [[nodiscard]] boost::asio::awaitable<Result<bool>> run_post_hooks();
+  // The hooks that undo those before a takeover, if they may have run and it has ended without a promotion.
+  [[nodiscard]] boost::asio::awaitable<Result<bool>> run_failure_hooks(const operations::Report& report,
+                                                                       bool is_resumed);
 
  private:
   boost::asio::awaitable<Result<bool>> run_hooks(HookMoment moment, const operations::Report& report);
@@ -39,6 +42,7 @@ class TakeoverRecord {
   std::shared_ptr<LiveRecovery> live_;
   RecoveryHooks hooks_;
   std::optional<recovery::RecoveryReport> recorded_;
+  bool has_asked_hooks_ = false;
   enum class Window { unknown, open, closed } window_ = Window::unknown;
 };
 

@@ -77,6 +77,23 @@ TEST_CASE("takeovers there and back lose no row, run their hooks in order, and d
   CHECK(support::wait_until([&] { return e2e::contains(shop.server().log(), "auditType:automatic-recovery"); }, 20s));
 }
 
+TEST_CASE("a takeover that fails after its first hooks runs those that undo them") {
+  const sandbox::TemporaryDirectory directory;
+  const auto notes = directory.path() / "notes";
+  SupervisedCluster shop({}, {{"PreTakeoverWindowProcesses", "[" + e2e::quoted("test -e " + notes.string()) + "]"},
+                              {"PostUnsuccessfulGracefulTakeoverProcesses",
+                               "[" + e2e::quoted("echo {failedPort} >> " + notes.string()) + "]"}});
+  CHECK_THAT(shop.order("graceful-master-takeover-auto", {0, 0}), !StartsWith(answer_ok));
+  CHECK_FALSE(std::filesystem::exists(notes));
+  CHECK_THAT(shop.order("graceful-master-takeover-auto", {0, 1}), !StartsWith(answer_ok));
+  CHECK(shop.is_writable(0));
+  CHECK(e2e::occurrences(sandbox::last_lines(notes, 5), std::to_string(shop[0].port())) == 1);
+  CHECK_THAT(shop.order("graceful-master-takeover-auto", {0, 1}), StartsWith(answer_ok));
+  CHECK(e2e::occurrences(sandbox::last_lines(notes, 5), std::to_string(shop[0].port())) == 1);
+  CHECK_THAT(shop.server().get("audit-recovery").body, Contains(R"("IsSuccessful":true)"));
+  CHECK_THAT(shop.server().get("audit-recovery?activeOnly=true").body, StartsWith("[]"));
+}
+
 TEST_CASE("a demoted master stays stopped and fenced, also after restarts") {
   SupervisedCluster shop({}, {{"AutoRejoinDeposedMaster", "true"}});
   REQUIRE_THAT(shop.order("graceful-master-takeover", {0, 2}), StartsWith(answer_ok));

@@ -73,6 +73,9 @@ asio::awaitable<Response> audit_recovery(const ApiServices& services, RequestCon
   if (query_value(context, "unacknowledged") == "true") {
     query.notice = state::RecoveryNotice::unacknowledged;
   }
+  if (query_value(context, "activeOnly") == "true") {
+    query.stage = state::RecoveryStage::running;
+  }
   const auto& parameters = context.parameters;
   if (parameters.has("uid")) {
     query.uid = parameters["uid"];
