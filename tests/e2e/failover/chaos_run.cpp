@@ -37,6 +37,18 @@ std::optional<std::set<std::uint64_t>> rows_if_reached(const sandbox::Server* se
   }
 }
 
+// The other checks leave out a server that does not run.
+void require_running(Installation& installation) {
+  for (auto& cluster : installation.clusters) {
+    for (std::size_t number = 0; number < cluster.size(); ++number) {
+      if (auto& server = cluster[number]; !server.running()) {
+        throw std::runtime_error(server.endpoint() + " has ended by itself:\n" +
+                                 sandbox::last_lines(server.log_file(), 60));
+      }
+    }
+  }
+}
+
 }  // namespace
 
 ChaosRun::ChaosRun(Installation& installation, std::uint64_t seed)
@@ -267,6 +279,7 @@ bool ChaosRun::round() {
     check_followers();
     nemesis_.heal();
     const bool goes_on = check_whole();
+    require_running(installation_);
     judge();
     note_longest_pause();
     return goes_on;

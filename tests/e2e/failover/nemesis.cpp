@@ -64,19 +64,25 @@ bool needs_hosts(Harm harm) {
   return harm == Harm::cut_off || harm == Harm::unseen || harm == Harm::unreachable;
 }
 
-// The session may be gone, and the replica may be a master by now.
-void try_to(const sandbox::Server& server, const std::string& statement) {
+// The session may be gone, and the replica may be a master by now. False when no answer came.
+bool try_to(const sandbox::Server& server, const std::string& statement) {
+  constexpr unsigned connection_lost = 2013;
   try {
     server.connect(sandbox::root_account()).execute(statement);
   } catch (const sandbox::SqlError& error) {
     std::printf("          %s: %s\n", server.endpoint().c_str(), error.what());
+    return error.number() != connection_lost;
   }
+  return true;
 }
 
 std::function<void()> stop_thread(const sandbox::Server& server, const std::string& thread) {
   const auto which = (server.flavour() == sandbox::Flavour::mysql ? " REPLICA " : " SLAVE ") + thread;
   try_to(server, "STOP" + which);
-  return [&server, which] { try_to(server, "START" + which); };
+  // In the middle of a transaction MySQL's stop takes a minute, and holds up every other statement on the channel.
+  return [&server, which] {
+    static_cast<void>(support::wait_until([&] { return try_to(server, "START" + which); }, 70s, 200ms));
+  };
 }
 
 std::function<void()> lock_for_backup(const sandbox::Server& server) {
