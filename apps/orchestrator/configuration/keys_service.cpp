@@ -13,7 +13,7 @@ constexpr Key general_keys[] = {
         .restart(),
     Key{"ExtraConfigDirectories", general<&GeneralSettings::extra_config_directories>,
         "Directories below which reload-configuration?config=FILE may read a file on top of the usual ones, until the "
-        "next reload. Whoever can write there can set hooks."},
+        "next reload. Anyone who can write there can set hooks."},
     Key{"EnableSyslog", general<&GeneralSettings::enable_syslog>, "Log to syslog as well."},
     Key{"AuditLogFile", general<&GeneralSettings::audit_log_file>, "File to which audit lines are appended."},
     Key{"AuditToSyslog", general<&GeneralSettings::audit_to_syslog>, "Write audit lines to syslog."},

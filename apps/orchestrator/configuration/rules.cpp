@@ -265,7 +265,7 @@ class Rules {
         !raft.bind.starts_with("127.") && !raft.bind.starts_with("[::1]") && !raft.bind.starts_with("localhost:");
     if (given_files == 0 && remote) {
       warning("RaftBind",
-              "is open to other machines without TLS: whoever reaches it can read and change the state; set "
+              "is open to other machines without TLS: anyone who reaches it can read and change the state; set "
               "RaftSSLCertFile, RaftSSLPrivateKeyFile and RaftSSLCAFile, or shield the port");
     }
   }

@@ -141,6 +141,9 @@ TEST_CASE("Without GTIDs a half-received transaction is told from a slow applier
   insert_rows(servers[1], 1);
   CHECK(reaches_rows(servers[2], 1));
   CHECK(servers[2].query("SELECT COUNT(*) FROM app.big").scalar() == "1");
+  CHECK((!is_mysql || std::ranges::any_of(report.steps, [&](const auto& step) {
+    return step.instance == key_of(servers[2]) && step.message.find("non-transactional") != std::string::npos;
+  })));
 }
 
 TEST_CASE("Without GTIDs a whole transaction that waits for a lock is not taken for a half-received one") {

@@ -136,7 +136,9 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<Bi
   // Without it the change may have to wait, which is no reason not to try.
   [[maybe_unused]] const auto suspended = co_await suspend_semi_sync();
   if (partial_end_ && is_applying()) {
-    [[maybe_unused]] const auto rolled_back = co_await roll_back_partial_transaction(InstanceKey());
+    // Otherwise the change below waits for the applier, and fails.
+    const auto rolled_back = co_await roll_back_partial_transaction(InstanceKey());
+    has_rolled_back_ = rolled_back.has_value();
   }
   partial_end_.reset();
   moved_ = true;

@@ -63,6 +63,8 @@ class ReplicaSession {
   [[nodiscard]] bool will_receive() const noexcept { return is_started(before_.io_thread); }
   // follow() has seen it receive from its new source.
   [[nodiscard]] bool is_following() const noexcept { return is_following_; }
+  // follow() has rolled back a half-received transaction, as far as its tables allow.
+  [[nodiscard]] bool has_rolled_back() const noexcept { return has_rolled_back_; }
   // Null when it has none from the lost master.
   [[nodiscard]] const ReplicationChannel* channel() const noexcept;
   // It takes writes, and replicates from nowhere.
@@ -162,6 +164,7 @@ class ReplicaSession {
   JournaledReplica before_;  // the recovery
   bool is_resumed_ = false;
   bool is_following_ = false;
+  bool has_rolled_back_ = false;
   Unread unread_ = Unread::gone;
   std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
   bool applier_lingers_ = false;

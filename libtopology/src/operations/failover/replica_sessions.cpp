@@ -154,6 +154,10 @@ asio::awaitable<void> ReplicaSessions::freeze(const ChoicePolicy& policy) {
 void ReplicaSessions::report_follower(const ReplicaSession& replica, const InstanceKey& source,
                                       steady_clock::time_point begun) {
   context_.report.followers.push_back(replica.key());
+  if (replica.has_rolled_back()) {
+    context_.done(Step::repoint, begun, replica.key(),
+                  "a half-received transaction is rolled back, except for changes to non-transactional tables");
+  }
   context_.done(Step::repoint, begun, replica.key(),
                 !replica.is_following() ? "has " + source.to_string() + " as its source; its receiver stays stopped"
                 : replica.channel()->is_replicating()
