@@ -77,7 +77,7 @@ TEST_CASE("a node whose log is damaged is provisioned by the others, and nothing
       CAPTURE(said);
       if (damage.end == Damage::End::stopped) {
         CHECK(contains(said, "checksum mismatch"));
-        CHECK(contains(said, "this node joins its group anew"));
+        CHECK(contains(said, "this node rejoins its group"));
       }
     }
   }

@@ -117,7 +117,7 @@ TEST_CASE("a node whose snapshot is damaged says so, and is provisioned by the o
     const auto said = group[victim].log().substr(said_before);
     CAPTURE(said);
     CHECK(contains(said, "snapshot"));
-    CHECK(contains(said, "this node joins its group anew"));
+    CHECK(contains(said, "this node rejoins its group"));
   };
   for (const auto& damage : damages) {
     check(damage, 1, 0);

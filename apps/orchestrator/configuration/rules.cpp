@@ -142,7 +142,7 @@ class Rules {
     }
     warning("MySQLOrchestratorHost",
             fmt::format("has no effect yet: the state is in {0}, where earlier releases kept it when BackendDB was not "
-                        "set. Set BackendDB to mysql to begin anew on that server, or to sqlite to stay with {0}",
+                        "set. Set BackendDB to mysql to start empty on that server, or to sqlite to stay with {0}",
                         backend.sqlite_file));
   }
 

@@ -90,7 +90,7 @@ Finding judged(const Named& named, Clock::time_point now) {
     const auto begins_in = time_until(X509_get0_notBefore(certificate.get()), now);
     const auto left = time_until(X509_get0_notAfter(certificate.get()), now);
     if (!begins_in || !left) {
-      return {Grade::bad, finding.subject, named.file + " has a certificate without proper dates", "have it made anew"};
+      return {Grade::bad, finding.subject, named.file + " has a certificate without proper dates", "have it reissued"};
     }
     if (*begins_in > std::chrono::hours::zero()) {
       return {Grade::bad, finding.subject, named.file + " is not valid yet", "set the clock, or use another one"};

@@ -97,7 +97,7 @@ state::Result<std::unique_ptr<state::State>> begin_anew(const Configuration& con
     return aside.error();
   }
   spdlog::warn("{}, so this node {}; the state it had is kept in {}", reason,
-               log_is_lost ? "joins its group anew" : "makes its state anew from log and snapshots", *aside);
+               log_is_lost ? "rejoins its group" : "rebuilds its state from log and snapshots", *aside);
   return state_in(open_database(configuration, owner));
 }
 

@@ -174,7 +174,7 @@ void Server::begin_anew(const std::string& reason) {
   if (begins_anew_ || is_ending_) {
     return;
   }
-  spdlog::warn("{}, so this server begins anew", reason);
+  spdlog::warn("{}, so this server restarts", reason);
   begins_anew_ = hasty_ = true;
   if (controller_) {
     controller_->on_failed();
@@ -200,7 +200,7 @@ void Server::on_group_failed(const group::Error& error) {
     return begin_anew(error.message());
   }
   may_join_anew_ = has_others(configuration_) && error.code == consensus::Errc::corrupt;
-  spdlog::critical("this node can take no further part in its group, and ends so as to be started anew: {}",
+  spdlog::critical("this node can take no further part in its group, and exits so that it can be restarted: {}",
                    error.message());
   exit_status_ = 1;
   health_->has_failed(error.message());

@@ -100,7 +100,7 @@ bool has_others(const Configuration& configuration) {
 bool prepare_to_join_anew(const Configuration& configuration) {
   const auto aside = group::set_log_aside(configuration.raft.data_dir);
   if (aside) {
-    spdlog::warn("log and snapshots, which cannot be used, are kept in {}; this node joins its group anew",
+    spdlog::warn("log and snapshots, which cannot be used, are kept in {}; this node rejoins its group",
                  aside->string());
   } else {
     spdlog::error("log and snapshots, which cannot be used, cannot be set aside: {}", aside.error().message());

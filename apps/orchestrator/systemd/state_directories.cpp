@@ -73,7 +73,7 @@ std::string problem_with_directory(const fs::path& directory, const std::string&
   if (is_writable(directory, W_OK | X_OK)) {
     return {};
   }
-  const auto remedy = is_own(directory, own_file) ? fmt::format("to mend it: chown {} {}", user, word)
+  const auto remedy = is_own(directory, own_file) ? fmt::format("to fix it: chown {} {}", user, word)
                                                   : "name one of its own, such as /var/lib/orchestrator";
   return fmt::format("{} cannot write the directory {}; {}", name_of_this_user(), directory.string(), remedy);
 }
@@ -82,7 +82,7 @@ std::string problem_with_file(const fs::path& file) {
   if (::access(file.c_str(), F_OK) != 0 || is_writable(file, R_OK | W_OK)) {
     return {};
   }
-  return fmt::format("{} cannot read and write {}; to mend it: chown {} {}*", name_of_this_user(), file.string(),
+  return fmt::format("{} cannot read and write {}; to fix it: chown {} {}*", name_of_this_user(), file.string(),
                      name_of_server_user(), topology::shell_word(file.string()));
 }
 

@@ -145,7 +145,7 @@ Result<StoredLog> SqliteLogStore::Implementation::open() {
   if (loaded) loaded = load();
   if (!loaded && loaded.error().code == Errc::corrupt) {
     return make_error(Errc::corrupt, loaded.error().context +
-                                         "; remove the log's folder, so that this node joins anew as another member");
+                                         "; remove the log's folder, so that this node rejoins as another member");
   }
   if (!loaded) return loaded.error();
   broken_.reset();

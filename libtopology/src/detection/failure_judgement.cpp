@@ -241,9 +241,9 @@ constexpr std::array rules{
            return "it is silent, and so are " + std::to_string(f.silent) + " of its " +
                   std::to_string(f.evidence.replicas.size()) + " replicas: this may be the network of this node";
          }},
-    Rule{"time-outs instead of refusals, and no replica has tried to connect anew", FailureVerdict::wait,
+    Rule{"time-outs instead of refusals, and no replica has tried to reconnect", FailureVerdict::wait,
          [](const EvidenceSummary& f) { return !f.is_certain() && f.tried_again == 0; },
-         [](const EvidenceSummary&) { return std::string("it is silent, and no replica has tried to connect anew"); }},
+         [](const EvidenceSummary&) { return std::string("it is silent, and no replica has tried to reconnect"); }},
     Rule{"the cluster's patience has not passed", FailureVerdict::wait,
          [](const EvidenceSummary& f) { return f.age() < f.evidence.patience; },
          [](const EvidenceSummary&) { return std::string("it is lost, and the cluster's patience has not passed"); },

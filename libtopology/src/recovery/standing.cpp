@@ -62,7 +62,8 @@ std::string has_no_transactions(const Contender& contender, const Situation& sit
   if (instance != nullptr && !instance->gtid_mode.empty() && !instance->supports_mysql_gtid()) {
     return "gtid_mode is " + instance->gtid_mode + ", so its transactions cannot be compared with those of the others";
   }
-  return "has none of the transactions of " + situation.lost.key.to_string() + ", like a server that was set up anew";
+  return "has none of the transactions of " + situation.lost.key.to_string() +
+         ", like a server that was newly provisioned";
 }
 
 std::string has_errant_transactions(const Contender& contender, const Situation& situation) {

@@ -76,7 +76,7 @@ TEST_CASE("a file that is no database is refused with advice") {
   const Result<StoredLog> opened = medium.store()->open();
   REQUIRE_FALSE(opened);
   CHECK(opened.error().code == Errc::corrupt);
-  CHECK_THAT(opened.error().context, Catch::Contains("joins anew"));
+  CHECK_THAT(opened.error().context, Catch::Contains("rejoins as"));
 }
 
 TEST_CASE("the write-ahead log stays within its limit under constant load") {

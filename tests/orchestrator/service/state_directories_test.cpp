@@ -82,7 +82,7 @@ TEST_CASE("What the server's user cannot write is named with what mends it") {
   if (::geteuid() == 0) {
     CHECK_THAT(seen_by_nobody(with_file(file)),
                Catch::Contains("SQLite3DataFile: nobody cannot write the directory " + directory.path().string() +
-                               "; to mend it: chown nobody " + directory.path().string()));
+                               "; to fix it: chown nobody " + directory.path().string()));
     auto group = with_file(":memory:");
     group.raft.enabled = true;
     group.raft.data_dir = (directory.path() / "raft").string();
@@ -91,7 +91,7 @@ TEST_CASE("What the server's user cannot write is named with what mends it") {
     ::chmod(directory.path().c_str(), 0777);
     const auto written = directory.write("state.sqlite3", "x");
     CHECK_THAT(seen_by_nobody(with_file(written)),
-               Catch::Contains("nobody cannot read and write " + written.string() + "; to mend it: chown nobody"));
+               Catch::Contains("nobody cannot read and write " + written.string() + "; to fix it: chown nobody"));
     // The system's own directories are not given away.
     CHECK_THAT(seen_by_nobody(with_file("/usr/lib/state.sqlite3")), Catch::Contains("name one of its own"));
   } else {

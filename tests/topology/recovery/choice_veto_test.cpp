@@ -38,7 +38,7 @@ const std::vector<Veto>& vetoes() {
       {"who has replication filters", [](Contender& db) { filter(db, "replicate_do_db=reports"); },
        "has replication filters (replicate_do_db=reports), so it lacks data of db1:3306"},
       {"who was wiped", [](Contender& db) { db.state.received = db.state.executed = {}; },
-       "has none of the transactions of db1:3306, like a server that was set up anew"},
+       "has none of the transactions of db1:3306, like a server that was newly provisioned"},
       {"who replicates without GTIDs beside others with them",
        [](Contender& db) {
          db.state.received = db.state.executed = {};
