@@ -266,7 +266,9 @@ PlannedOperations::Task PlannedOperations::refresh(const Job& job) {
   for (const auto& statement : report.statements) {
     changed.insert(statement.server);
   }
-  if (report.end == operations::End::done && job.row.answer == operations::Answer::instance) {
+  // A new co-master gets no statement, but a replica.
+  if (report.end == operations::End::done &&
+      (job.row.answer == operations::Answer::instance || job.row.answer == operations::Answer::moved)) {
     changed.insert(job.request.instance);
   }
   std::vector<Task> probes;

@@ -146,6 +146,9 @@ TEST_CASE("moves are answered with the new state, wait for each other, and respe
   REQUIRE(client.makes_progress(10, 20s));
   client.stop();
   for (const std::size_t number : {1U, 2U, 3U}) CHECK(shop.has_rows_of(client, number));
+  CHECK_THAT(
+      shop.order("make-co-master", {3}, "?force=true"),
+      Contains(R"("Replicas":[{"Hostname":")" + shop[0].host() + R"(","Port":)" + std::to_string(shop[0].port())));
 }
 
 TEST_CASE("a master that dies during a takeover is replaced by a failover") {
