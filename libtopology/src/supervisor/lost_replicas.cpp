@@ -94,7 +94,7 @@ asio::awaitable<LostReplicas::Outcome> LostReplicas::repoint(InstanceKey replica
     parts_.discovery.discover_later(replica);
     co_return Outcome::settled;
   }
-  const auto error = moved.error().message();
+  const auto error = moved.error().code == Errc::unsupported ? moved.error().context : moved.error().message();
   if (std::exchange(attempt.last_error, error) != error) {
     parts_.log.warning({.instance = name}, "cannot move lost replica {} to {}: {}; retrying", name,
                        lost.new_master.to_string(), error);

@@ -37,7 +37,7 @@ Result<ReplicationChannel> movable_channel(const ServerState& replica, const Ser
     return refusal("does not replicate by GTID");
   }
   if (channel.source.is_detached() || channel.sql_thread != ThreadState::running) {
-    return refusal("is detached, or its SQL thread is stopped");
+    return refusal(channel.source.is_detached() ? "is detached" : "has its SQL thread stopped");
   }
   if (master.read_only) {
     return refusal("has no master to follow: " + master.key.to_string() + " is read-only");
