@@ -43,7 +43,7 @@ void require_running(Installation& installation) {
     for (std::size_t number = 0; number < cluster.size(); ++number) {
       if (auto& server = cluster[number]; !server.running()) {
         throw std::runtime_error(server.endpoint() + " has ended by itself:\n" +
-                                 sandbox::last_lines(server.log_file(), 60));
+                                 sandbox::last_lines(server.log_file(), 100));
       }
     }
   }

@@ -346,6 +346,12 @@ class OperatedCluster {
     for (const auto& [server, text] : report.statements) {
       auto& list = texts[server.port];
       const auto shown = text.starts_with("SET STATEMENT") ? text.substr(text.find(" FOR ")) : text;
+      // A receiver that has stopped in the middle of a transaction is started to fetch the rest.
+      if (const auto stop = shown.find("STOP");
+          stop != std::string::npos && shown.find("IO_THREAD") != std::string::npos && list.size() >= 2 &&
+          list[list.size() - 2] == shown && list.back().ends_with("START" + shown.substr(stop + 4))) {
+        list.pop_back();
+      }
       if (list.empty() || list.back() != shown) {
         list.push_back(shown);
       }

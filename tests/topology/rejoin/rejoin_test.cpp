@@ -253,7 +253,8 @@ TEST_CASE("an old master replicates with the TLS 1.3 cipher suites of its siblin
   }
   Cluster cluster;
   cluster.sibling().execute("STOP REPLICA");
-  cluster.sibling().execute("CHANGE REPLICATION SOURCE TO SOURCE_TLS_CIPHERSUITES = 'TLS_AES_256_GCM_SHA384'");
+  cluster.sibling().execute(
+      "CHANGE REPLICATION SOURCE TO SOURCE_SSL = 1, SOURCE_TLS_CIPHERSUITES = 'TLS_AES_256_GCM_SHA384'");
   cluster.replace_master();
   const std::string table = "performance_schema.replication_connection_configuration";
   REQUIRE(cluster.rejoin(RejoinMode::carry_out, credentials_query()));
