@@ -2,7 +2,8 @@
 // Statement"; MariaDB Knowledge Base, "CHANGE MASTER TO".
 #include "control/change_source.hpp"
 
-#include <array>
+#include <initializer_list>
+#include <optional>
 #include <utility>
 
 namespace topology::mysql {
@@ -42,28 +43,39 @@ class ChangeOptions {
   bool has_secret_ = false;
 };
 
-// Options that both vendors have; empty ones are left out.
-void add_tls(ChangeOptions& options, const ReplicationTls& tls) {
-  options.add("SSL", tls.allowed ? "1" : "0");
-  const std::array<std::pair<std::string_view, const std::string&>, 7> texts{{{"SSL_CA", tls.ca_file},
-                                                                              {"SSL_CAPATH", tls.ca_path},
-                                                                              {"SSL_CERT", tls.certificate},
-                                                                              {"SSL_CIPHER", tls.cipher},
-                                                                              {"SSL_CRL", tls.crl_file},
-                                                                              {"SSL_CRLPATH", tls.crl_path},
-                                                                              {"SSL_KEY", tls.key}}};
+using TlsText = std::pair<std::string_view, std::string ReplicationTls::*>;
+
+// Empty ones are left out, except to remove what a channel has kept since its TLS was switched off.
+void add_tls_texts(ChangeOptions& options, std::initializer_list<TlsText> texts, const ReplicationTls& tls,
+                   const ReplicationChannel* before) {
+  const bool is_switched_on = tls.allowed && before != nullptr && !before->tls.allowed;
   for (const auto& [name, text] : texts) {
-    if (!text.empty()) {
-      options.add(name, quoted(text));
+    if (!(tls.*text).empty() || (is_switched_on && !(before->tls.*text).empty())) {
+      options.add(name, quoted(tls.*text));
     }
   }
+}
+
+// Options that both vendors have.
+void add_tls(ChangeOptions& options, const ReplicationTls& tls, const ReplicationChannel* before) {
+  options.add("SSL", tls.allowed ? "1" : "0");
+  add_tls_texts(options,
+                {{"SSL_CA", &ReplicationTls::ca_file},
+                 {"SSL_CAPATH", &ReplicationTls::ca_path},
+                 {"SSL_CERT", &ReplicationTls::certificate},
+                 {"SSL_CIPHER", &ReplicationTls::cipher},
+                 {"SSL_CRL", &ReplicationTls::crl_file},
+                 {"SSL_CRLPATH", &ReplicationTls::crl_path},
+                 {"SSL_KEY", &ReplicationTls::key}},
+                tls, before);
   if (tls.verify_server_certificate) {
     options.add("SSL_VERIFY_SERVER_CERT", *tls.verify_server_certificate ? "1" : "0");
   }
 }
 
 // A new host resets the heartbeat period to its default (tried on MySQL 8.4.2), unlike the other options.
-void add_source(ChangeOptions& options, const SourceChange& change, std::string_view heartbeat) {
+void add_source(ChangeOptions& options, const SourceChange& change, const ReplicationChannel* before,
+                std::string_view heartbeat) {
   options.add("HOST", quoted(change.source.hostname));
   options.add("PORT", std::to_string(change.source.port));
   if (!heartbeat.empty()) {
@@ -78,7 +90,7 @@ void add_source(ChangeOptions& options, const SourceChange& change, std::string_
     options.add_secret("PASSWORD", quoted(change.credentials->password));
   }
   if (change.tls) {
-    add_tls(options, *change.tls);
+    add_tls(options, *change.tls, before);
   }
 }
 
@@ -95,7 +107,7 @@ ControlStatement mariadb_change(const ServerVersion& version, const SourceChange
                                 const ReplicationChannel* before, std::string_view heartbeat) {
   constexpr VersionNumber first_with_demotion{10, 10, 0};
   ChangeOptions options("MASTER_");
-  add_source(options, change, heartbeat);
+  add_source(options, change, before, heartbeat);
   const bool demoted = change.positioning == Positioning::former_primary;
   if (change.positioning == Positioning::coordinates) {
     options.add("USE_GTID", "no");
@@ -111,35 +123,31 @@ ControlStatement mariadb_change(const ServerVersion& version, const SourceChange
   return std::move(options).statement("CHANGE MASTER" + mariadb_connection(change.channel) + " TO ", "");
 }
 
-// Files that a server of 5.7 does not know are empty there.
-void add_mysql_tls(ChangeOptions& options, const ReplicationTls& tls) {
-  const std::array<std::pair<std::string_view, const std::string&>, 3> texts{
-      {{"TLS_VERSION", tls.tls_version},
-       {"TLS_CIPHERSUITES", tls.ciphersuites},
-       {"PUBLIC_KEY_PATH", tls.source_public_key_path}}};
-  for (const auto& [name, text] : texts) {
-    if (!text.empty()) {
-      options.add(name, quoted(text));
-    }
-  }
-}
-
 ControlStatement mysql_change(const ServerVersion& version, const SourceChange& change,
                               const ReplicationChannel* before, std::string_view heartbeat) {
   constexpr VersionNumber first_with_public_key{8, 0, 4};
   const bool new_words = version.has_replica_words();
   ChangeOptions options(new_words ? "SOURCE_" : "MASTER_");
-  add_source(options, change, heartbeat);
+  add_source(options, change, before, heartbeat);
   if (change.positioning == Positioning::coordinates) {
     options.add("AUTO_POSITION", "0");
   } else if (before == nullptr || !keeps_applier(version, *before, change)) {
     options.add("AUTO_POSITION", "1");  // not accepted, even unchanged, while the applier runs
   }
   if (change.tls) {
-    add_mysql_tls(options, *change.tls);
+    // Those that a server of 5.7 does not know are empty there.
+    add_tls_texts(options,
+                  {{"TLS_VERSION", &ReplicationTls::tls_version},
+                   {"TLS_CIPHERSUITES", &ReplicationTls::ciphersuites},
+                   {"PUBLIC_KEY_PATH", &ReplicationTls::source_public_key_path}},
+                  *change.tls, before);
   }
-  if (version.number >= first_with_public_key && must_ask_for_public_key(change, before)) {
-    options.add_bare(new_words ? "GET_SOURCE_PUBLIC_KEY = 1" : "GET_MASTER_PUBLIC_KEY = 1");
+  const auto asks_for_key = must_ask_for_public_key(change, before) ? std::optional(true)
+                            : change.tls                            ? change.tls->get_source_public_key
+                                                                    : std::nullopt;
+  if (version.number >= first_with_public_key && asks_for_key) {
+    options.add_bare(std::string(new_words ? "GET_SOURCE" : "GET_MASTER") +
+                     "_PUBLIC_KEY = " + (*asks_for_key ? "1" : "0"));
   }
   return std::move(options).statement(new_words ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ",
                                       mysql_channel(change.channel));

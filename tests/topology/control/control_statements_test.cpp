@@ -109,6 +109,18 @@ TEST_CASE("the public key is asked for only where neither TLS nor a key file is 
   CHECK(change_text(mysql_9_7, change_to("db2"), &channel).find("PUBLIC_KEY") == std::string::npos);
 }
 
+TEST_CASE("TLS options are repeated, and those left from a time without TLS are removed") {
+  auto channel = channel_using("");
+  channel.tls.crl_file = "/gone/crl.pem";
+  auto change = change_to("db2");
+  change.tls.emplace().allowed = true;
+  change.tls->get_source_public_key = false;
+  CHECK_THAT(change_text(mysql_9_7, change, &channel),
+             Catch::Contains("SOURCE_SSL = 1, SOURCE_SSL_CRL = ''") && Catch::Contains("GET_SOURCE_PUBLIC_KEY = 0"));
+  channel.tls.allowed = true;
+  CHECK_THAT(change_text(mysql_9_7, change, &channel), !Catch::Contains("SSL_CRL"));
+}
+
 TEST_CASE("a former primary follows from what it wrote") {
   auto change = change_to("db2");
   change.positioning = Positioning::former_primary;
