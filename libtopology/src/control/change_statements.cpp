@@ -271,6 +271,7 @@ Planned statements_for(ControlBackend& backend, const Change& change, Deadline d
             return one(format("SET GLOBAL event_scheduler = {}", set.enabled ? "ON" : "OFF"), Need::variables);
           },
           [](const FlushLogs&) { return one("FLUSH BINARY LOGS", Need::replication_reset); },
+          [](const RequestAcknowledgement&) { return one("FLUSH ENGINE LOGS", Need::replication_reset); },
           [](const PurgeLogs& purge) {
             return one("PURGE BINARY LOGS TO " + mysql::quoted(purge.file), Need::purge_logs);
           },

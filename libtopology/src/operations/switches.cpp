@@ -132,6 +132,44 @@ Done set_delay(Operation& operation, Server& replica, ReplicationChannel channel
   co_return done;
 }
 
+// The channel whose source lacks exactly one semi-sync replica, if the changes make this replica one.
+boost::asio::awaitable<std::optional<ReplicationChannel>> find_locked_source(Operation& operation, Server& replica,
+                                                                             const Changes& changes) {
+  const auto enables = [](const mysql::Change& change) {
+    const auto* const role = std::get_if<mysql::SemiSyncReplica>(&change);
+    return role != nullptr && role->enabled;
+  };
+  const auto channels =
+      std::ranges::any_of(changes, enables) ? replica.state.channels : std::vector<ReplicationChannel>();
+  for (const auto& channel : channels) {
+    if (!channel.uses_gtid() || channel.io_thread != ThreadState::running) {
+      continue;
+    }
+    auto& source = operation.source_of(channel);
+    const auto read = co_await source.read();
+    const auto& role = source.state.semi_sync;
+    if (read && !source.state.read_only && role.master_status &&
+        role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count)) {
+      co_return channel;
+    }
+  }
+  co_return std::nullopt;
+}
+
+// With GTIDs a replica never acknowledges what it received before it became semi-synchronous, so those commits wait
+// until a later one is acknowledged (tried on MariaDB 10.11, MySQL 8.0.33 and 8.4.2). There may be no later one.
+boost::asio::awaitable<void> unlock_source(Operation& operation, Server& replica, ReplicationChannel channel) {
+  auto& source = operation.source_of(channel);
+  auto done = co_await verify_receiving(operation, replica, channel.name);
+  if (done) {
+    done = co_await operation.attempt(source, mysql::RequestAcknowledgement());
+  }
+  if (!done) {
+    operation.report.warnings.push_back(
+        format("commits on {} may wait until its next transaction: {}", source.key(), text_of(done.error())));
+  }
+}
+
 }  // namespace
 
 Done change_replication(Operation& operation, Server& replica) {
@@ -193,7 +231,11 @@ Done change_role(Operation& operation, Server& server) {
       }
     }
   }
+  const auto locked = co_await find_locked_source(operation, server, changes);
   auto done = co_await operation.apply(server, std::move(changes));
+  if (done && locked) {
+    co_await unlock_source(operation, server, *locked);
+  }
   if (done && kind == Kind::read_only) {
     const auto persisted = co_await operation.attempt(server, mysql::PersistRole());
     if (!persisted) {
@@ -210,6 +252,7 @@ Done repair(Operation& operation, Server& server) {
   if (changes.empty()) {
     co_return refusal("{} needs no repair that can be made now; see failover-readiness", server.key());
   }
+  const auto locked = co_await find_locked_source(operation, server, changes);
   auto done = Result<void>();
   for (std::size_t at = 0; done && at < changes.size(); ++at) {
     Changes one{changes[at]};
@@ -222,6 +265,9 @@ Done repair(Operation& operation, Server& server) {
       operation.keep(server);
       done = co_await verify_receiving(operation, server, start->channel);
     }
+  }
+  if (done && locked) {
+    co_await unlock_source(operation, server, *locked);
   }
   co_return done;
 }

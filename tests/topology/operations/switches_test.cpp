@@ -1,4 +1,6 @@
 // The operations on one server, on real servers.
+#include <future>
+
 #include "half_transaction.hpp"
 #include "operated_cluster.hpp"
 
@@ -166,3 +168,16 @@ TEST_CASE("Errant GTIDs are located, injected and reset") {
 }
 
 #endif
+
+TEST_CASE("A new semi-sync replica releases a commit that it had received before") {
+  auto& cluster = arranged("-0");
+  cluster.must("enable-semi-sync-master", 0);
+  const auto before = cluster.probe(1)->channels.at(0).read_coordinates;
+  auto commit = std::async(std::launch::async, [session = cluster[0].connect(sandbox::root_account())]() mutable {
+    session.execute("DROP DATABASE IF EXISTS absent");
+  });
+  CHECK(support::wait_until([&] { return cluster.probe(1)->channels.at(0).read_coordinates > before; }, 20s));
+  CHECK(cluster.must("enable-semi-sync-replica", 1).warnings.empty());
+  CHECK(commit.wait_for(5s) == std::future_status::ready);
+  cluster.must("disable-semi-sync-master", 0);
+}

@@ -170,10 +170,14 @@ struct CloneFrom {
   Credentials credentials;
 };
 
-using Change = std::variant<StartThreads, StopThreads, ApplyUntil, SourceChange, ForgetSource, SetDelay,
-                            SkipTransaction, SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica,
-                            EndSession, EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler,
-                            FlushLogs, PurgeLogs, InjectEmpty, ResetGtids, WriteMarker, CloneFrom>;
+// Logs a transaction without effect. Its semi-sync acknowledgement releases all earlier commits.
+struct RequestAcknowledgement {};
+
+using Change =
+    std::variant<StartThreads, StopThreads, ApplyUntil, SourceChange, ForgetSource, SetDelay, SkipTransaction,
+                 SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica, EndSession,
+                 EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler, FlushLogs, PurgeLogs,
+                 InjectEmpty, ResetGtids, WriteMarker, CloneFrom, RequestAcknowledgement>;
 using Changes = std::vector<Change>;
 
 // The functions below are pure.
