@@ -170,7 +170,7 @@ constexpr Key limit(std::string_view name) {
   return hook<M>(name, "How long each command of that list may take; without this key, HookTimeoutSeconds.");
 }
 using H = HookSettings;
-constexpr Key hook_keys[] = {
+constexpr Key hook_section_keys[] = {
     hook<&H::shell>("ProcessesShellCommand", "POSIX shell that runs the commands, such as sh, bash or dash."),
     hook<&H::timeout>("HookTimeoutSeconds",
                       "How long each command of the lists below may take, unless the list has a key of its own for "
@@ -216,7 +216,7 @@ constexpr Key hook_keys[] = {
 }  // namespace
 
 std::vector<Section> recovery_sections() {
-  return {{"Detection and recovery", recovery_keys}, {"Hooks", hook_keys}};
+  return {{"Detection and recovery", recovery_keys}, {"Hooks", hook_section_keys}};
 }
 
 }  // namespace key_table
