@@ -178,6 +178,9 @@ test('a former master with a transaction of its own is rebuilt only after that i
   await isHealthy();
   await orchestrator.ask(`force-master-takeover/shop/${second.host}/${second.port}`);
   await orchestrator.ask(`end-downtime/${first.host}/${first.port}`);
+  await openCluster();
+  await card(first).filter({ hasText: /former master.*fenced/ }).waitFor(); // the fence ends sessions
+  await page.getByRole('link', { name: 'Clusters' }).click();
   execute(sandbox, 'INSERT INTO app.t VALUES (2)', first);
   const own = execute(sandbox, 'SELECT @@gtid_binlog_pos', first);
   execute(sandbox, 'INSERT INTO app.t VALUES (3)', second);
