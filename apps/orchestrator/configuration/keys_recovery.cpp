@@ -192,7 +192,7 @@ constexpr Key hook_section_keys[] = {
     hook<&H::post_unsuccessful_failover>("PostUnsuccessfulFailoverProcesses", "Run after a failed recovery."),
     hook<&H::post_graceful_takeover>("PostGracefulTakeoverProcesses", "Run after a graceful takeover."),
     hook<&H::post_unsuccessful_takeover>("PostUnsuccessfulGracefulTakeoverProcesses",
-                                         "Run when a graceful takeover has passed its checks and promotes nobody."),
+                                         "Run when a graceful takeover fails after its checks and before a promotion."),
     hook<&H::post_take_master>("PostTakeMasterProcesses", "Run after a replica and its master changed places."),
     hook<&H::rebuild>("RebuildProcesses",
                       "Run by rebuild instead of CLONE: replace the data of {failedHost} with a copy of "

@@ -25,7 +25,7 @@ enum class HookMoment {
   post_graceful_takeover,
   post_take_master,
   rebuild,                     // replaces the data of HookValues::failed with that of the successor
-  post_unsuccessful_takeover,  // its first hooks have run, and nobody was promoted
+  post_unsuccessful_takeover,  // a takeover has failed after its checks and before a promotion
 };
 
 // The configuration key, by which histories name the commands of a moment.

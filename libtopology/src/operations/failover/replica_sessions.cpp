@@ -121,7 +121,7 @@ asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted, steady_clo
   }
 }
 
-// A receiver that is slow to stop is waited for only while nobody else could be promoted.
+// A receiver that is slow to stop is waited for only if no other replica can be promoted.
 asio::awaitable<void> ReplicaSessions::freeze(ReplicaSession& replica, const ChoicePolicy& policy) {
   return replica.freeze([this, &policy] {
     std::vector<Contender> known;
