@@ -220,6 +220,8 @@ void ReplicaWatch::take(const std::vector<ReplicationChannel>& channels, Clock::
     reconnected_.reset();
     if (can_reconnect()) {
       reconnect({});
+    } else {  // MariaDB: until its applier is started
+      reconnect_if_waiting_ = is_started(channel_->io_thread);
     }
   }
 }

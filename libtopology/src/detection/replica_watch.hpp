@@ -47,7 +47,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   // Its IO thread can be restarted, once per suspicion, without harm.
   [[nodiscard]] bool can_reconnect() const noexcept;
   void reconnect(Reconnect how);
-  // The same after the next look, if it then waits for its next try.
+  // The same as soon as that is safe, if at the next look it waits for its next try.
   void reconnect_if_waiting();
   // A recovery has begun: its threads are no longer touched.
   void leave_alone() noexcept;

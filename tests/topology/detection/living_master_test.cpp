@@ -104,6 +104,24 @@ TEST_CASE("A master that restarts within the cluster's patience is alive, and it
   CHECK(detection.dead.empty());
 }
 
+TEST_CASE("A replica whose applier was stopped during its master's restart connects when the applier is started") {
+  auto layout = of_flavour(sandbox::star(3));
+  layout.timers = sandbox::server_default_timers;
+  sandbox::Topology servers(layout);
+  const std::string replica = layout.flavour == sandbox::Flavour::mysql ? "REPLICA" : "SLAVE";
+  Detection detection(sandbox::root_account());
+  auto master = first_of(servers);
+  master.patience = 60s;
+  servers[1].execute("STOP " + replica + " SQL_THREAD");
+  detection.watch(master);
+  servers.master().kill();
+  let_time_pass(detection, 300ms);
+  servers.master().start();
+  REQUIRE(detection.wait([&] { return sandbox::replication_runs(servers[2]); }));
+  servers[1].execute("START " + replica + " SQL_THREAD");
+  CHECK(detection.wait([&] { return sandbox::replication_runs(servers[1]); }, 10s));
+}
+
 TEST_CASE("A dead master is back, nobody has recovered from it, and its replicas connect when they are told to") {
   auto layout = of_flavour(sandbox::star(2));
   layout.timers = sandbox::server_default_timers;  // they would wait for a minute
