@@ -34,6 +34,51 @@ bool has_semi_sync_priority(const Server& server) {
   return server.instance != nullptr && server.instance->semi_sync.priority > 0 && server.state.semi_sync.available;
 }
 
+// The channel whose source lacks exactly one semi-sync replica, if the changes make this replica one.
+boost::asio::awaitable<std::optional<ReplicationChannel>> find_locked_source(Operation& operation, Server& replica,
+                                                                             const Changes& changes) {
+  const auto enables = [](const mysql::Change& change) {
+    const auto* const role = std::get_if<mysql::SemiSyncReplica>(&change);
+    return role != nullptr && role->enabled;
+  };
+  const auto channels =
+      std::ranges::any_of(changes, enables) ? replica.state.channels : std::vector<ReplicationChannel>();
+  for (const auto& channel : channels) {
+    const auto starts = [&](const mysql::Change& change) {
+      const auto* const start = std::get_if<StartThreads>(&change);
+      return start != nullptr && start->channel == channel.name;
+    };
+    if (!channel.uses_gtid() || channel.source.is_detached() || std::ranges::none_of(changes, starts)) {
+      continue;
+    }
+    auto& source = operation.source_of(channel);
+    const auto read = co_await source.read();
+    const auto& role = source.state.semi_sync;
+    if (read && !source.state.read_only && role.master_status &&
+        role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count)) {
+      co_return channel;
+    }
+  }
+  co_return std::nullopt;
+}
+
+// With GTIDs a replica never acknowledges what it received before it became semi-synchronous, so those commits wait
+// until a later one is acknowledged (tried on MariaDB 10.11, MySQL 8.0.33 and 8.4.2). There may be no later one.
+boost::asio::awaitable<void> unlock_source(Operation& operation, Server& replica, ReplicationChannel channel) {
+  auto& source = operation.source_of(channel);
+  auto done = co_await verify_receiving(operation, replica, channel.name);
+  if (done) {
+    done = co_await source.read();
+  }
+  if (done && !source.state.read_only) {  // the statement is logged, which on a replica would be an errant GTID
+    done = co_await operation.attempt(source, mysql::RequestAcknowledgement());
+  }
+  if (!done) {
+    operation.report.warnings.push_back(
+        format("commits on {} may wait until its next transaction: {}", source.key(), text_of(done.error())));
+  }
+}
+
 Done start_threads(Operation& operation, Server& replica, ReplicationChannel channel) {
   Changes start{StartThreads{channel.name}};
   if (has_semi_sync_priority(replica) && !is_started(channel.io_thread)) {
@@ -43,9 +88,13 @@ Done start_threads(Operation& operation, Server& replica, ReplicationChannel cha
       start.insert(start.begin(), mysql::SemiSyncSource());  // it would stall the applier
     }
   }
+  const auto locked = co_await find_locked_source(operation, replica, start);
   auto done = co_await operation.commit(replica, std::move(start));
   if (done && !channel.source.is_detached()) {
     done = co_await verify_receiving(operation, replica, channel.name);
+  }
+  if (done && locked) {
+    co_await unlock_source(operation, replica, *locked);
   }
   co_return done;
 }
@@ -130,44 +179,6 @@ Done set_delay(Operation& operation, Server& replica, ReplicationChannel channel
     done = co_await operation.apply(replica, std::move(changes));
   }
   co_return done;
-}
-
-// The channel whose source lacks exactly one semi-sync replica, if the changes make this replica one.
-boost::asio::awaitable<std::optional<ReplicationChannel>> find_locked_source(Operation& operation, Server& replica,
-                                                                             const Changes& changes) {
-  const auto enables = [](const mysql::Change& change) {
-    const auto* const role = std::get_if<mysql::SemiSyncReplica>(&change);
-    return role != nullptr && role->enabled;
-  };
-  const auto channels =
-      std::ranges::any_of(changes, enables) ? replica.state.channels : std::vector<ReplicationChannel>();
-  for (const auto& channel : channels) {
-    if (!channel.uses_gtid() || channel.io_thread != ThreadState::running) {
-      continue;
-    }
-    auto& source = operation.source_of(channel);
-    const auto read = co_await source.read();
-    const auto& role = source.state.semi_sync;
-    if (read && !source.state.read_only && role.master_status &&
-        role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count)) {
-      co_return channel;
-    }
-  }
-  co_return std::nullopt;
-}
-
-// With GTIDs a replica never acknowledges what it received before it became semi-synchronous, so those commits wait
-// until a later one is acknowledged (tried on MariaDB 10.11, MySQL 8.0.33 and 8.4.2). There may be no later one.
-boost::asio::awaitable<void> unlock_source(Operation& operation, Server& replica, ReplicationChannel channel) {
-  auto& source = operation.source_of(channel);
-  auto done = co_await verify_receiving(operation, replica, channel.name);
-  if (done) {
-    done = co_await operation.attempt(source, mysql::RequestAcknowledgement());
-  }
-  if (!done) {
-    operation.report.warnings.push_back(
-        format("commits on {} may wait until its next transaction: {}", source.key(), text_of(done.error())));
-  }
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <sys/mount.h>
 
 #include <fstream>
+#include <future>
 
 #include "catch.hpp"
 #include "operations/supervised_cluster.hpp"
@@ -111,6 +112,29 @@ TEST_CASE("drift is repaired, but not on a downtimed server nor against an opera
   CHECK(shop.is_writable(3));
   CHECK_FALSE(sandbox::replication_runs(shop[3]));
   CHECK_FALSE(shop.cluster().waits_for_replicas(0));
+}
+
+TEST_CASE("a master that waits for a semi-sync replica gets one, and its waiting commit ends") {
+  SupervisedCluster shop({.servers = 2, .semi_sync = sandbox::SemiSync::on},
+                         {{"RecoverLockedSemiSyncMaster", "true"}, {"ReasonableLockedSemiSyncMasterSeconds", "1"}});
+  auto& server = shop.server();
+  REQUIRE(server.stop() == 0);
+  shop[0].execute("SET GLOBAL rpl_semi_sync_master_timeout = 3600000");
+  for (const auto* statement : {"STOP SLAVE", "SET GLOBAL rpl_semi_sync_slave_enabled = 0", "START SLAVE"}) {
+    shop[1].execute(statement);
+  }
+  REQUIRE(support::wait_until([&] { return sandbox::replication_runs(shop[1]); }, 30s));
+  auto commit = std::async(std::launch::async, [session = shop[0].connect(sandbox::root_account())]() mutable {
+    session.execute("CREATE DATABASE waited");
+  });
+  CHECK(support::wait_until([&] { return !shop[1].query("SHOW DATABASES LIKE 'waited'").empty(); }, 30s));
+  CHECK(commit.wait_for(0s) == std::future_status::timeout);
+  server.start();
+  const bool has_ended = commit.wait_for(30s) == std::future_status::ready;
+  INFO(server.log());
+  CHECK(has_ended);
+  CHECK(shop.cluster().waits_for_replicas(0));
+  shop[0].execute("SET GLOBAL rpl_semi_sync_master_enabled = 0");
 }
 
 TEST_CASE("a receiver that gave up is started again, and timers that contradict each other are reported") {
