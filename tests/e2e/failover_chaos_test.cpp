@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "catch.hpp"
@@ -59,10 +60,18 @@ TEST_CASE("whatever is disturbed, clients soon write again to one master, and ev
   e2e::ChaosRun run(installation, seed);
   const auto end = Clock::now() + length;
   bool goes_on = true;
-  while (goes_on && Clock::now() < end) goes_on = run.round();
+  std::size_t explained = 0;
+  const auto explain_new_faults = [&] {
+    if (std::exchange(explained, run.faults().size()) == run.faults().size()) return;
+    std::printf("%s", what_the_nodes_say(installation.group).c_str());
+  };
+  while (goes_on && Clock::now() < end) {
+    goes_on = run.round();
+    explain_new_faults();
+  }
   run.finish();
+  explain_new_faults();
   std::printf("seed %llu: %s\n", seed, run.summary().c_str());
-  if (!run.faults().empty()) std::printf("%s", what_the_nodes_say(installation.group).c_str());
   CAPTURE(seed, run.summary());
   CHECK(run.faults() == std::vector<std::string>());
 }
