@@ -1,6 +1,8 @@
 // The conversion of settings, key by key.
 #include "settings/fleet_settings.hpp"
 
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <functional>
 #include <optional>
@@ -92,6 +94,10 @@ topology::DiscoveryPolicy discovery_policy(const Configuration& configuration) {
   policy.max_concurrent_probes = static_cast<std::size_t>(std::max(1, discovery.max_concurrency));
   if (discovery.dead_max_concurrency > 0) {
     policy.max_concurrent_dead_probes = static_cast<std::size_t>(discovery.dead_max_concurrency);
+  }
+  // Watching masters and their replicas takes more descriptors than probing, and recoveries need some too.
+  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+    policy.max_kept_connections = files.rlim_cur / 4;
   }
   policy.forget_unseen_after = discovery.unseen_forget;
   policy.resolve_method = resolve_method(configuration.hostnames.method);

@@ -7,6 +7,7 @@
 #include <concepts>
 #include <cstddef>
 #include <functional>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -57,6 +58,8 @@ struct DiscoveryPolicy {
   std::function<std::string(const std::string& cluster_name)> alias_of_name = [](const std::string&) {
     return std::string();
   };
+  // About so many instances keep their connection between probes. The others connect for each probe.
+  std::size_t max_kept_connections = std::numeric_limits<std::size_t>::max();
 };
 
 // One probe, as the legacy discovery metrics show it.
@@ -172,7 +175,8 @@ class Discovery {
   // The server has been promoted: the cluster's id and alias go to it, even while the old master looks writable.
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
 
-  // The picture now; built when something changed since the last call. The pointer is never null.
+  // The picture now; built when something changed since the last call. The pointer is never null. In a large fleet, a
+  // probe that nobody asked for and that finds every role unchanged may show up to half a poll interval later.
   [[nodiscard]] std::shared_ptr<const Topology> topology();
   [[nodiscard]] std::shared_ptr<const Observation> observation(const InstanceKey& key) const;
 

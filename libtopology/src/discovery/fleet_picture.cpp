@@ -20,6 +20,8 @@ namespace {
 constexpr std::chrono::minutes sweep_interval{1};
 // An instance that was only heard of, never reached, is dropped when nobody has named it for so many poll intervals.
 constexpr int unheard_polls = 60;
+// A picture costs as much as the fleet is large. For routine probes, the next one waits so many times as long.
+constexpr int routine_picture_pause = 30;
 
 std::string random_hex_id() {
   static thread_local std::random_device device;
@@ -34,9 +36,10 @@ std::string random_hex_id() {
 }  // namespace
 
 std::vector<std::shared_ptr<const Observation>> Fleet::shown_observations() const {
+  const bool are_all_measured = std::ranges::all_of(entries_, [](const auto& each) { return each.second->measured(); });
   std::set<InstanceKey> masters;
   for (const auto& [key, entry] : entries_) {
-    if (entry->measured()) {
+    if (!are_all_measured && entry->measured()) {
       const auto found = neighbours_of(*entry->observation->instance);
       masters.insert(found.masters.begin(), found.masters.end());
     }
@@ -88,7 +91,8 @@ void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successo
 }
 
 std::shared_ptr<const Topology> Fleet::topology() {
-  if (picture_is_old_) {
+  const auto began = steady_clock::now();
+  if (picture_is_old_ || (has_routine_probes_ && began >= next_routine_picture_)) {
     follow_renamed_masters();
     inputs_.observations = shown_observations();
     inputs_.alias_of_name = policy_.alias_of_name;
@@ -98,6 +102,9 @@ std::shared_ptr<const Topology> Fleet::topology() {
     inputs_.remember(*topology_);
     inputs_.remember_detected_aliases(*topology_);
     picture_is_old_ = false;
+    has_routine_probes_ = false;
+    const auto pause = routine_picture_pause * (steady_clock::now() - began);
+    next_routine_picture_ = began + std::min<steady_clock::duration>(pause, policy_.poll_interval / 2);
   }
   return topology_;
 }

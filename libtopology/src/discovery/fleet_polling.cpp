@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "discovery/fleet.hpp"
+#include "discovery/master_changes.hpp"
 #include "discovery/poll_schedule.hpp"
 #include "discovery/timer_end.hpp"
 #include "topology/instance_name.hpp"
@@ -27,6 +28,12 @@ constexpr std::chrono::milliseconds naming_patience{1500};
 bool may_be_another_server(const FleetEntry& entry, const Observation& before) {
   return !entry.announced || !before.check.last_check_valid ||
          before.instance->server_uuid != entry.observation->instance->server_uuid;
+}
+
+// It has found nothing that changes the shape of a cluster.
+bool is_routine(const Observation& now, const Observation& before) {
+  return now.instance && !concerns_masters(now, &before) && now.instance->replicas == before.instance->replicas &&
+         now.instance->server_uuid == before.instance->server_uuid;
 }
 
 }  // namespace
@@ -83,8 +90,9 @@ asio::awaitable<void> Fleet::poll(std::shared_ptr<Fleet> self, FleetEntryPtr ent
   while (!entry->stopped) {
     co_await self->turn_of(entry);
     if (!entry->stopped) {
-      entry->wanted_again = false;
+      const bool was_wanted = std::exchange(entry->wanted_again, false);
       co_await self->probe(entry);
+      self->picture_is_old_ = self->picture_is_old_ || was_wanted;
     }
   }
   entry->prober->close();
@@ -124,7 +132,8 @@ asio::awaitable<void> Fleet::probe(FleetEntryPtr entry) {
       outcome = {.instance = checked.error(), .latency = outcome.latency};
     }
   }
-  if (steady_clock::now() < entry->reconnect_until) {
+  const bool has_room = std::hash<InstanceKey>()(entry->key) % (entries_.size() + 1) <= policy_.max_kept_connections;
+  if (steady_clock::now() < entry->reconnect_until || !has_room) {
     entry->prober->close();
   }
   if (!entry->stopped) {
@@ -176,7 +185,7 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
   }
   now->not_receiving_since = not_receiving_since(*now);
   entry->observation = now;
-  picture_is_old_ = true;
+  (is_routine(*now, *before) ? has_routine_probes_ : picture_is_old_) = true;
   if (instance) {
     if (before->instance && before->instance->server_uuid != instance->server_uuid) {
       check_names(names_.seen_before(steady_clock::now(), entry->key));

@@ -19,6 +19,7 @@ asio::awaitable<ObservationResult> Fleet::fresh_look(FleetEntryPtr entry) {
     probe_soon(*entry);
   }
   co_await timer_end(entry->probe_ended);
+  picture_is_old_ = true;
   if (entry->naming) {
     co_await timer_end(entry->named);
   }
