@@ -16,9 +16,9 @@
 namespace topology::mysql {
 namespace {
 
-// Each connection runs its calls on a stack of this size. Only touched pages cost memory. Name look-ups and TLS
-// handshakes happen on it.
-constexpr std::size_t operation_stack_bytes = std::size_t{96} * 1024;
+// Each connection runs its calls on a stack of this size, name look-ups and TLS handshakes included. Only touched pages
+// cost memory, provided that malloc() maps it: a smaller one often fits into a part of the heap that was used before.
+constexpr std::size_t operation_stack_bytes = std::size_t{256} * 1024;
 // A suspended connect has at most this many addresses and reads left to fail through.
 constexpr int max_unwinding_steps = 64;
 
@@ -221,6 +221,7 @@ class MariadbConnection final : public ClientConnection {
   WaitFor finish_connect(WaitFor wait) noexcept {
     if (const int open_socket = socket(); !wait && open_socket >= 0) {
       ::fcntl(open_socket, F_SETFL, ::fcntl(open_socket, F_GETFL) | O_NONBLOCK);
+      mysql_options(&handle_, MYSQL_OPT_CONNECT_ATTR_RESET, nullptr);  // they have been sent, and take 8 KiB
     }
     return wait;
   }

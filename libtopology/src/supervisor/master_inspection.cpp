@@ -1,6 +1,7 @@
 // A master that is committing is not asked for its sessions at all.
 #include "supervisor/master_inspection.hpp"
 
+#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 
@@ -24,7 +25,7 @@ struct MasterInspection::Master {
     timer.expires_after(is_retired ? steady_clock::duration() : time);
     return wait_on(timer);
   }
-  Task read_events(mysql::ServerControl& control);
+  Task read_events(mysql::ServerControl& control, steady_clock::duration interval);
 
   InstanceKey key;
   ServerIdentity identity;
@@ -36,7 +37,8 @@ struct MasterInspection::Master {
   bool is_retired = false;
 };
 
-MasterInspection::Task MasterInspection::Master::read_events(mysql::ServerControl& control) {
+MasterInspection::Task MasterInspection::Master::read_events(mysql::ServerControl& control,
+                                                             steady_clock::duration interval) {
   const auto deadline = steady_clock::now() + 2s;
   const auto scheduler = co_await control.read_variable("event_scheduler", deadline);
   auto found = scheduler ? Result<std::vector<mysql::ScheduledEvent>>() : scheduler.error();
@@ -47,7 +49,7 @@ MasterInspection::Task MasterInspection::Master::read_events(mysql::ServerContro
     events = std::move(*found);
   }
   lacks_privilege = !found && found.error().code == Errc::access_denied;
-  next_events = steady_clock::now() + (found ? 2s : lacks_privilege ? 300s : 30s);
+  next_events = steady_clock::now() + (found ? interval : lacks_privilege ? 300s : 30s);
 }
 
 // New masters are taken up a few at a time, so that a new leader's connections delay no failover.
@@ -115,10 +117,11 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
       on_stall_();
     }
     const bool is_suspicious = master.commits.is_suspicious();
+    const auto usual = std::max(1000ms, tools_.policy.detection.ping_interval);
     if (!is_suspicious && !master.lacks_privilege && steady_clock::now() >= master.next_events) {
-      co_await master.read_events(control);
+      co_await master.read_events(control, 2 * usual);
     }
-    const auto interval = is_suspicious ? 500ms : 1000ms;
+    const auto interval = is_suspicious ? 500ms : usual;
     co_await master.pause(interval);
   }
 }
