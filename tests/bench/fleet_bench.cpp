@@ -1,5 +1,5 @@
 // Prints what a fleet costs when it is idle, and how fast the server still acts.
-// Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES]...
+// Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES[:POLL_SECONDS]]...
 #include <sys/resource.h>
 
 #include <atomic>
@@ -102,24 +102,23 @@ double failover_milliseconds(const e2e::RunningServer& server, sandbox::Topology
   return is_replaced ? time : -1;
 }
 
-void measure_replayed(std::size_t instances) {
+void measure_replayed(std::size_t instances, std::size_t slowdown) {
   const sandbox::Account account{"replay", ""};
   const auto clusters = instances / cluster_size;
   const ReplayedFleet fleet(clusters, account.name);
   sandbox::Topology real(sandbox::star(cluster_size));
   real.master().execute("CREATE USER " + account.name);
   real.master().execute("GRANT ALL ON *.* TO " + account.name);
-  // One event loop cannot poll more than about 2,500 instances each second.
-  const auto slowdown = instances > 2000 ? instances / 1000 : 1;
   auto settings = fleet_settings(account);
   settings["InstancePollSeconds"] = std::to_string(slowdown);
   settings["MasterPingIntervalMilliseconds"] = std::to_string(250 * slowdown);
+  auto seeds = "[\"" + real.master().endpoint();
+  for (std::size_t cluster = 0; cluster < clusters; ++cluster) {
+    seeds += "\", \"" + fleet.master(cluster);
+  }
+  settings["DiscoverySeeds"] = seeds + "\"]";
   e2e::RunningServer server(settings);
   server.start();
-  for (std::size_t cluster = 0; cluster < clusters; ++cluster) {
-    static_cast<void>(server.get("async-discover/" + fleet.master_path(cluster)));
-  }
-  static_cast<void>(server.get("discover/" + path_of(real.master())));
   await_instances(server, (clusters + 1) * cluster_size);
   let_pass(std::chrono::seconds(10 + clusters / 50));
   print_idle_cost(std::to_string(clusters * cluster_size) + " instances, replayed traffic, polled every " +
@@ -150,16 +149,18 @@ int main(int argc, char* argv[]) {
       arguments.erase(arguments.begin(), arguments.begin() + 2);
     }
     if (arguments.empty()) {
-      arguments = {"real:12", "real:120", "replayed:1000", "replayed:2000", "replayed:3000", "replayed:10000"};
+      arguments = {"real:12",         "real:120",         "replayed:1000",    "replayed:2000",
+                   "replayed:3000:3", "replayed:1000:10", "replayed:10000:10"};
     }
     for (const auto& argument : arguments) {
       const auto count = std::stoul(argument.substr(argument.find(':') + 1));
       if (argument.starts_with("real:")) {
         measure_real(count, programs);
-      } else if (4 * count > files.rlim_cur) {
-        std::printf("%zu instances: not measured; the replay needs ulimit -n %zu\n", count, 4 * count);
+      } else if (2 * count > files.rlim_cur) {
+        std::printf("%zu instances: not measured; that needs ulimit -n %zu\n", count, 2 * count);
       } else {
-        measure_replayed(count);
+        const auto colon = argument.rfind(':');
+        measure_replayed(count, colon == argument.find(':') ? 1 : std::stoul(argument.substr(colon + 1)));
       }
     }
   } catch (const std::exception& error) {
