@@ -5,6 +5,7 @@ foreach(part IN ITEMS configuration logging state group http api web api/v3 hook
   endif()
 endforeach()
 
-# No probe, log entry or large answer spends its time in these.
-orchestrator_optimise_lightly(orchestrator_configuration orchestrator_doctor orchestrator_group orchestrator_hooks
-  orchestrator_leader orchestrator_recovery orchestrator_server orchestrator_settings orchestrator_web)
+# No probe spends its time in these.
+orchestrator_optimise_lightly(orchestrator_api orchestrator_configuration orchestrator_doctor orchestrator_group
+  orchestrator_hooks orchestrator_http orchestrator_leader orchestrator_metrics orchestrator_recovery orchestrator_server
+  orchestrator_settings orchestrator_state orchestrator_web)
