@@ -132,7 +132,8 @@ asio::awaitable<void> Fleet::probe(FleetEntryPtr entry) {
       outcome = {.instance = checked.error(), .latency = outcome.latency};
     }
   }
-  const bool has_room = std::hash<InstanceKey>()(entry->key) % (entries_.size() + 1) <= policy_.max_kept_connections;
+  const bool has_room =
+      std::hash<InstanceKey>()(entry->key) % std::max<std::size_t>(1, entries_.size()) < policy_.max_kept_connections;
   if (steady_clock::now() < entry->reconnect_until || !has_room) {
     entry->prober->close();
   }

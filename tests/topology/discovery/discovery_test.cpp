@@ -62,6 +62,23 @@ TEST_CASE("a server that dies is seen dead long before its next turn, and alive 
   CHECK(loop.discovery.observation(replica)->instance);
 }
 
+TEST_CASE("instances beyond the limit of kept connections connect for each probe, and stay valid") {
+  sandbox::Topology servers(of_mariadb(sandbox::star(2)));
+  auto policy = quick();
+  policy.max_kept_connections = GENERATE(0U, 2U);
+  Loop loop(policy);
+  REQUIRE(loop.discover(key_of(servers.master())));
+  REQUIRE(loop.wait([&] { return loop.valid() == 2; }));
+  const auto connections = [&] {
+    return std::stoi(servers[1].query("SHOW GLOBAL STATUS LIKE 'Connections'").text("Value"));
+  };
+  const auto before = connections();
+  const auto probes = loop.discovery.samples(60s).size();
+  REQUIRE(loop.wait([&] { return loop.discovery.samples(60s).size() >= probes + 12; }));
+  CHECK((connections() - before >= 3) == (policy.max_kept_connections == 0));
+  CHECK(loop.valid() == 2);
+}
+
 TEST_CASE("dead instances are probed less and less often") {
   sandbox::Topology servers(of_mariadb(sandbox::star(2)));
   auto policy = quick();
