@@ -175,8 +175,8 @@ class Discovery {
   // The server has been promoted: the cluster's id and alias go to it, even while the old master looks writable.
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
 
-  // The picture now; built when something changed since the last call. The pointer is never null. In a large fleet, a
-  // probe that nobody asked for and that finds every role unchanged may show up to half a poll interval later.
+  // The picture now; built when something changed since the last call. The pointer is never null. Above 200 instances,
+  // a probe that nobody asked for and that finds every role unchanged may show up to half a poll interval later.
   [[nodiscard]] std::shared_ptr<const Topology> topology();
   [[nodiscard]] std::shared_ptr<const Observation> observation(const InstanceKey& key) const;
 

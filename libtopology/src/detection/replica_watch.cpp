@@ -220,8 +220,9 @@ void ReplicaWatch::take(const std::vector<ReplicationChannel>& channels, Clock::
     reconnected_.reset();
     if (can_reconnect()) {
       reconnect({});
-    } else {  // MariaDB: until its applier is started
-      reconnect_if_waiting_ = is_started(channel_->io_thread);
+    } else {  // MariaDB: until its applier is started, unless this node has ceased to lead
+      reconnect_if_waiting_ =
+          is_started(channel_->io_thread) && context_->policy.replica_reconnect == ReplicaReconnect::when_in_doubt;
     }
   }
 }

@@ -23,6 +23,8 @@ constexpr std::chrono::seconds sample_retention{120};
 constexpr std::chrono::minutes filtered_pause{10};
 // How long users who discover an instance wait for its final name.
 constexpr std::chrono::milliseconds naming_patience{1500};
+// Up to so many instances, a picture is cheap enough to show every probe at once.
+constexpr std::size_t small_fleet = 200;
 
 // Whether the server that an entry has just reached may be known by another entry.
 bool may_be_another_server(const FleetEntry& entry, const Observation& before) {
@@ -186,7 +188,8 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
   }
   now->not_receiving_since = not_receiving_since(*now);
   entry->observation = now;
-  (is_routine(*now, *before) ? has_routine_probes_ : picture_is_old_) = true;
+  const bool can_wait = entries_.size() > small_fleet && is_routine(*now, *before);
+  (can_wait ? has_routine_probes_ : picture_is_old_) = true;
   if (instance) {
     if (before->instance && before->instance->server_uuid != instance->server_uuid) {
       check_names(names_.seen_before(steady_clock::now(), entry->key));
