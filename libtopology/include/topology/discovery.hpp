@@ -58,7 +58,7 @@ struct DiscoveryPolicy {
   std::function<std::string(const std::string& cluster_name)> alias_of_name = [](const std::string&) {
     return std::string();
   };
-  // About so many instances keep their connection between probes. The others connect for each probe.
+  // Approximate number of instances that stay connected between probes. The others connect for each probe.
   std::size_t max_kept_connections = std::numeric_limits<std::size_t>::max();
 };
 
@@ -175,8 +175,8 @@ class Discovery {
   // The server has been promoted: the cluster's id and alias go to it, even while the old master looks writable.
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
 
-  // The picture now; built when something changed since the last call. The pointer is never null. Above 200 instances,
-  // a probe that nobody asked for and that finds every role unchanged may show up to half a poll interval later.
+  // The current topology snapshot; never null. It is rebuilt after a change. Above 200 instances, the result of a
+  // scheduled probe that finds all roles unchanged can be delayed by up to half a poll interval.
   [[nodiscard]] std::shared_ptr<const Topology> topology();
   [[nodiscard]] std::shared_ptr<const Observation> observation(const InstanceKey& key) const;
 

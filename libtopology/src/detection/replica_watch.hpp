@@ -47,7 +47,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   // Its IO thread can be restarted, once per suspicion, without harm.
   [[nodiscard]] bool can_reconnect() const noexcept;
   void reconnect(Reconnect how);
-  // The same as soon as that is safe, if at the next look it waits for its next try.
+  // Restarts a receiver that is waiting to retry at the next check, as soon as that is safe.
   void reconnect_if_waiting();
   // A recovery has begun: its threads are no longer touched.
   void leave_alone() noexcept;

@@ -139,7 +139,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
 
   std::shared_ptr<const Topology> topology_ = std::make_shared<const Topology>();
   bool picture_is_old_ = false;
-  bool has_routine_probes_ = false;  // that the picture lacks
+  bool has_routine_probes_ = false;  // not yet in the topology snapshot
   std::chrono::steady_clock::time_point next_routine_picture_{};
   // What the next picture is made from, without observations; and the parts that go when instances do.
   TopologyInputs inputs_;

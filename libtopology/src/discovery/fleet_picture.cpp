@@ -20,7 +20,7 @@ namespace {
 constexpr std::chrono::minutes sweep_interval{1};
 // An instance that was only heard of, never reached, is dropped when nobody has named it for so many poll intervals.
 constexpr int unheard_polls = 60;
-// A picture costs as much as the fleet is large. For routine probes, the next one waits so many times as long.
+// Minimum interval between snapshots for routine probes, as a multiple of the time that the last build took.
 constexpr int routine_picture_pause = 30;
 
 std::string random_hex_id() {

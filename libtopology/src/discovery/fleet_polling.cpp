@@ -23,7 +23,7 @@ constexpr std::chrono::seconds sample_retention{120};
 constexpr std::chrono::minutes filtered_pause{10};
 // How long users who discover an instance wait for its final name.
 constexpr std::chrono::milliseconds naming_patience{1500};
-// Up to so many instances, a picture is cheap enough to show every probe at once.
+// Up to this number of instances, every probe invalidates the topology snapshot.
 constexpr std::size_t small_fleet = 200;
 
 // Whether the server that an entry has just reached may be known by another entry.
@@ -32,7 +32,7 @@ bool may_be_another_server(const FleetEntry& entry, const Observation& before) {
          before.instance->server_uuid != entry.observation->instance->server_uuid;
 }
 
-// It has found nothing that changes the shape of a cluster.
+// The probe found no change of role, source, replicas or server.
 bool is_routine(const Observation& now, const Observation& before) {
   return now.instance && !concerns_masters(now, &before) && now.instance->replicas == before.instance->replicas &&
          now.instance->server_uuid == before.instance->server_uuid;
