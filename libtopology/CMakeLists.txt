@@ -110,6 +110,7 @@ orchestrator_add_component(topology discovery
     src/discovery/name_resolver.cpp
     src/discovery/places.cpp
     src/discovery/poll_schedule.cpp
+    src/discovery/snapshot_schedule.cpp
   HEADERS
     topology/discovery.hpp
   DEPENDS topology::core topology::mysql orchestrator::boost)

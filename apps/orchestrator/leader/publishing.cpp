@@ -179,12 +179,16 @@ void Publishing::Impl::stop() {
 asio::awaitable<void> Publishing::Impl::keep_up(Self self) {
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
   while (!self->stopped_) {
+    const auto begun = steady_clock::now();
     const auto picture = self->update_keys();
     self->log_new_warnings(*picture);
     self->replica_health_.update(*picture, self->settings_.is_downtimed, std::chrono::system_clock::now());
     self->stores_.update();
     KeyRegistry::save_soon(self->registry_);
-    self->timer_.expires_after(upkeep_interval);
+    // A fiftieth of the event loop, as far as the poll interval allows.
+    const auto wanted =
+        std::min<steady_clock::duration>(50 * (steady_clock::now() - begun), self->settings_.poll_interval / 2);
+    self->timer_.expires_after(std::max<steady_clock::duration>(upkeep_interval, wanted));
     [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
   }
 }

@@ -92,6 +92,7 @@ class Recorder::Impl {
   void add_instances(const topology::Topology& picture, Batch& batch) const;
   void confirm(Batch batch);
   void wake();
+  std::chrono::milliseconds usual_pause() const;
   void tell(const state::Result<void>& result);
 
   asio::any_io_executor executor_;
@@ -272,6 +273,11 @@ void Recorder::Impl::tell(const state::Result<void>& result) {
   }
 }
 
+// Each batch walks the whole fleet, so a large one is recorded less often: 10,000 instances once a second.
+std::chrono::milliseconds Recorder::Impl::usual_pause() const {
+  return std::max(gathering_time, gathering_time * static_cast<int>(rows_.size()) / 1000);
+}
+
 void Recorder::Impl::wake() {
   timer_.cancel();
 }
@@ -296,7 +302,7 @@ asio::awaitable<void> Recorder::Impl::run(std::shared_ptr<Impl> self) {
     }
     if (!self->stopped_) {
       const auto result = co_await self->flush();
-      pause = result ? gathering_time : std::min(pause * 2, longest_pause);
+      pause = result ? self->usual_pause() : std::min(pause * 2, longest_pause);
     }
   }
 }

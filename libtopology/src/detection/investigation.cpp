@@ -4,9 +4,9 @@
 #include <boost/asio/detached.hpp>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "detection/contact.hpp"
 #include "detection/master_watch.hpp"
-#include "discovery/timer_end.hpp"
 
 namespace topology {
 
@@ -39,7 +39,7 @@ milliseconds contact_interval(const Suspicion& suspicion, Contact outcome) noexc
 
 asio::awaitable<void> pause(asio::any_io_executor executor, milliseconds time) {
   asio::steady_timer timer(executor, time);
-  co_await timer_end(timer);
+  co_await wait_on(timer);
 }
 
 }  // namespace

@@ -6,8 +6,8 @@
 #include <boost/asio/detached.hpp>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "detection/contact.hpp"
-#include "discovery/timer_end.hpp"
 #include "mysql/decode.hpp"
 
 namespace topology {
@@ -116,7 +116,7 @@ asio::awaitable<void> MasterWatch::run(std::shared_ptr<MasterWatch> self) {
       self->send_ping();
     } else {
       self->turn_.expires_at(can_ping ? self->next_ping_ : Clock::time_point::max());
-      co_await timer_end(self->turn_);
+      co_await wait_on(self->turn_);
     }
   }
   self->session_.reset();

@@ -7,8 +7,8 @@
 #include <boost/asio/detached.hpp>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "detection/contact.hpp"
-#include "discovery/timer_end.hpp"
 #include "mysql/decode.hpp"
 #include "mysql/dialect.hpp"
 
@@ -135,7 +135,7 @@ asio::awaitable<void> ReplicaWatch::run(std::shared_ptr<ReplicaWatch> self) {
     if (!self->retired_ && !self->wanted_again_) {
       const bool is_receiving = self->channel_ && self->channel_->io_thread == ThreadState::running;
       self->turn_.expires_after(is_receiving ? self->interval_ : std::min(self->interval_, idle_interval));
-      co_await timer_end(self->turn_);
+      co_await wait_on(self->turn_);
     }
   }
   self->session_.reset();

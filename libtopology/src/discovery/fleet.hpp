@@ -18,6 +18,7 @@
 #include "discovery/instance_names.hpp"
 #include "discovery/name_resolver.hpp"
 #include "discovery/places.hpp"
+#include "discovery/snapshot_schedule.hpp"
 #include "topology/discovery.hpp"
 
 namespace topology {
@@ -64,6 +65,8 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void grant_claimed_alias(const Cluster& cluster);
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
   std::shared_ptr<const Topology> topology();
+  // Includes the results that the schedule would still delay.
+  std::shared_ptr<const Topology> current_topology();
   FleetEntryPtr find(const InstanceKey& key) const;
 
   std::vector<ProbeSample> samples(std::chrono::seconds last) const;
@@ -71,6 +74,13 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   std::size_t waiting() const noexcept { return places_.waiting() + dead_places_.waiting(); }
 
  private:
+  // Two minutes of them are kept, so those of an instance share their texts while its result stays the same.
+  struct StoredSample {
+    SystemTime at;
+    std::chrono::nanoseconds latency;
+    std::shared_ptr<const ProbeSample> texts;
+  };
+
   static boost::asio::awaitable<void> poll(std::shared_ptr<Fleet> self, FleetEntryPtr entry);
   static boost::asio::awaitable<void> sweep(std::shared_ptr<Fleet> self);
   boost::asio::awaitable<void> turn_of(FleetEntryPtr entry);
@@ -113,7 +123,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void retire(const FleetEntryPtr& entry);
   void follow(const Instance& instance);
   void hear_of(const InstanceKey& key);
-  void record_sample(const FleetEntry& entry, const mysql::ProbeOutcome& outcome, SystemTime started);
+  void record_sample(FleetEntry& entry, const mysql::ProbeOutcome& outcome, SystemTime started);
   void sweep_once();
   std::vector<std::shared_ptr<const Observation>> shown_observations() const;
   void follow_renamed_masters();
@@ -134,13 +144,12 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   std::set<InstanceKey> names_being_checked_;
   std::unordered_map<std::string, std::set<InstanceKey>> by_uuid_;                          // entries that once had it
   std::unordered_map<InstanceKey, std::chrono::steady_clock::time_point> forgotten_until_;  // by plain name
-  std::deque<ProbeSample> samples_;
+  std::deque<StoredSample> samples_;
   std::minstd_rand random_{std::random_device{}()};
 
   std::shared_ptr<const Topology> topology_ = std::make_shared<const Topology>();
   bool picture_is_old_ = false;
-  bool has_routine_probes_ = false;  // not yet in the topology snapshot
-  std::chrono::steady_clock::time_point next_routine_picture_{};
+  SnapshotSchedule schedule_;
   // What the next picture is made from, without observations; and the parts that go when instances do.
   TopologyInputs inputs_;
   std::unordered_map<InstanceKey, ClusterId>& cluster_ids_ = inputs_.cluster_ids;

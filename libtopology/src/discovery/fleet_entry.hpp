@@ -37,6 +37,7 @@ struct FleetEntry {
   std::unique_ptr<mysql::InstanceProber> prober;
   std::shared_ptr<const Observation> observation;             // never null
   Error error;                                                // of the latest probe, when it failed
+  std::shared_ptr<const ProbeSample> sample;                  // key and error of the latest probe
   boost::asio::steady_timer turn;                             // canceled to probe at once
   boost::asio::steady_timer probe_ended;                      // canceled when a probe has been absorbed
   boost::asio::steady_timer named;                            // see naming

@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "discovery/fleet.hpp"
 #include "discovery/forgetting.hpp"
-#include "discovery/timer_end.hpp"
 
 namespace topology {
 
@@ -20,8 +20,6 @@ namespace {
 constexpr std::chrono::minutes sweep_interval{1};
 // An instance that was only heard of, never reached, is dropped when nobody has named it for so many poll intervals.
 constexpr int unheard_polls = 60;
-// Minimum interval between snapshots for routine probes, as a multiple of the time that the last build took.
-constexpr int routine_picture_pause = 30;
 
 std::string random_hex_id() {
   static thread_local std::random_device device;
@@ -92,7 +90,7 @@ void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successo
 
 std::shared_ptr<const Topology> Fleet::topology() {
   const auto began = steady_clock::now();
-  if (picture_is_old_ || (has_routine_probes_ && began >= next_routine_picture_)) {
+  if (picture_is_old_ || began >= schedule_.due()) {
     follow_renamed_masters();
     inputs_.observations = shown_observations();
     inputs_.alias_of_name = policy_.alias_of_name;
@@ -102,11 +100,14 @@ std::shared_ptr<const Topology> Fleet::topology() {
     inputs_.remember(*topology_);
     inputs_.remember_detected_aliases(*topology_);
     picture_is_old_ = false;
-    has_routine_probes_ = false;
-    const auto pause = routine_picture_pause * (steady_clock::now() - began);
-    next_routine_picture_ = began + std::min<steady_clock::duration>(pause, policy_.poll_interval / 2);
+    schedule_.built(began, steady_clock::now(), entries_.size(), policy_.poll_interval);
   }
   return topology_;
+}
+
+std::shared_ptr<const Topology> Fleet::current_topology() {
+  picture_is_old_ = picture_is_old_ || schedule_.due() != steady_clock::time_point::max();
+  return topology();
 }
 
 void Fleet::start() {
@@ -160,7 +161,7 @@ void Fleet::reconfigure(DiscoveryPolicy policy, std::shared_ptr<const mysql::Pro
 asio::awaitable<void> Fleet::sweep(std::shared_ptr<Fleet> self) {
   while (!self->stopped_) {
     self->sweep_timer_.expires_after(sweep_interval);
-    co_await timer_end(self->sweep_timer_);
+    co_await wait_on(self->sweep_timer_);
     if (!self->stopped_) {
       self->sweep_once();
     }

@@ -2,12 +2,13 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <iterator>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "discovery/fleet.hpp"
 #include "discovery/master_changes.hpp"
 #include "discovery/poll_schedule.hpp"
-#include "discovery/timer_end.hpp"
 #include "topology/instance_name.hpp"
 
 namespace topology {
@@ -23,8 +24,6 @@ constexpr std::chrono::seconds sample_retention{120};
 constexpr std::chrono::minutes filtered_pause{10};
 // How long users who discover an instance wait for its final name.
 constexpr std::chrono::milliseconds naming_patience{1500};
-// Up to this number of instances, every probe invalidates the topology snapshot.
-constexpr std::size_t small_fleet = 200;
 
 // Whether the server that an entry has just reached may be known by another entry.
 bool may_be_another_server(const FleetEntry& entry, const Observation& before) {
@@ -94,7 +93,9 @@ asio::awaitable<void> Fleet::poll(std::shared_ptr<Fleet> self, FleetEntryPtr ent
     if (!entry->stopped) {
       const bool was_wanted = std::exchange(entry->wanted_again, false);
       co_await self->probe(entry);
-      self->picture_is_old_ = self->picture_is_old_ || was_wanted;
+      if (was_wanted) {
+        self->schedule_.probed(SnapshotSchedule::Probe::change);
+      }
     }
   }
   entry->prober->close();
@@ -113,7 +114,7 @@ asio::awaitable<void> Fleet::turn_of(FleetEntryPtr entry) {
   } else {
     entry->turn.expires_at(steady_clock::time_point::max());
   }
-  co_await timer_end(entry->turn);
+  co_await wait_on(entry->turn);
 }
 
 asio::awaitable<void> Fleet::probe(FleetEntryPtr entry) {
@@ -188,8 +189,7 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
   }
   now->not_receiving_since = not_receiving_since(*now);
   entry->observation = now;
-  const bool can_wait = entries_.size() > small_fleet && is_routine(*now, *before);
-  (can_wait ? has_routine_probes_ : picture_is_old_) = true;
+  schedule_.probed(is_routine(*now, *before) ? SnapshotSchedule::Probe::routine : SnapshotSchedule::Probe::change);
   if (instance) {
     if (before->instance && before->instance->server_uuid != instance->server_uuid) {
       check_names(names_.seen_before(steady_clock::now(), entry->key));
@@ -240,9 +240,12 @@ void Fleet::hear_of(const InstanceKey& key) {
   know(key)->known_since = steady_clock::now();
 }
 
-void Fleet::record_sample(const FleetEntry& entry, const mysql::ProbeOutcome& outcome, SystemTime started) {
-  samples_.push_back(
-      {started, entry.key, outcome.latency, outcome.instance ? std::string() : outcome.instance.error().message()});
+void Fleet::record_sample(FleetEntry& entry, const mysql::ProbeOutcome& outcome, SystemTime started) {
+  auto error = outcome.instance ? std::string() : outcome.instance.error().message();
+  if (!entry.sample || entry.sample->error != error || entry.sample->key != entry.key) {
+    entry.sample = std::make_shared<const ProbeSample>(ProbeSample{.key = entry.key, .error = std::move(error)});
+  }
+  samples_.push_back({started, outcome.latency, entry.sample});
   const auto oldest = started - sample_retention;
   while (samples_.front().at < oldest) {
     samples_.pop_front();
@@ -252,7 +255,11 @@ void Fleet::record_sample(const FleetEntry& entry, const mysql::ProbeOutcome& ou
 std::vector<ProbeSample> Fleet::samples(std::chrono::seconds last) const {
   const auto oldest = system_clock::now() - last;
   const auto first = std::find_if(samples_.begin(), samples_.end(), [&](const auto& s) { return s.at >= oldest; });
-  return {first, samples_.end()};
+  std::vector<ProbeSample> samples;
+  std::transform(first, samples_.end(), std::back_inserter(samples), [](const StoredSample& sample) {
+    return ProbeSample{sample.at, sample.texts->key, sample.latency, sample.texts->error};
+  });
+  return samples;
 }
 
 }  // namespace topology

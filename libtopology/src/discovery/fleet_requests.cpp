@@ -4,8 +4,8 @@
 #include <boost/asio/detached.hpp>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "discovery/fleet.hpp"
-#include "discovery/timer_end.hpp"
 #include "topology/instance_name.hpp"
 
 namespace topology {
@@ -18,16 +18,20 @@ asio::awaitable<ObservationResult> Fleet::fresh_look(FleetEntryPtr entry) {
   if (!entry->probing) {
     probe_soon(*entry);
   }
-  co_await timer_end(entry->probe_ended);
-  picture_is_old_ = true;
+  co_await wait_on(entry->probe_ended);
+  // Callers expect the result in the next snapshot.
+  schedule_.probed(SnapshotSchedule::Probe::change);
+  if (const auto delay = schedule_.due() - steady_clock::now(); delay.count() > 0) {
+    co_await pause_for(delay);
+  }
   if (entry->naming) {
-    co_await timer_end(entry->named);
+    co_await wait_on(entry->named);
   }
   const auto key = resolved(entry->key);
   auto current = find(key);
   if (current && current != entry && current->observation->check.last_checked == SystemTime{}) {
     // The server is known by its own name now, which has yet to be probed.
-    co_await timer_end(current->probe_ended);
+    co_await wait_on(current->probe_ended);
     current = find(key);
   }
   if (!current && entry->error.code) {
@@ -145,7 +149,7 @@ bool Fleet::forget(const InstanceKey& key) {
 }
 
 std::size_t Fleet::forget_cluster(const ClusterId& id) {
-  const auto picture = topology();
+  const auto picture = current_topology();
   const auto clusters = picture->clusters();
   const auto cluster = std::find_if(clusters.begin(), clusters.end(), [&](const auto& c) { return c.id == id; });
   std::size_t count = 0;

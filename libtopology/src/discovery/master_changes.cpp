@@ -77,7 +77,7 @@ void MasterNotifier::look() {
   looks_soon_ = false;
   const auto fleet = fleet_.lock();
   if (!fleet) return;
-  for (const MasterChange& change : changes_.update(*fleet->topology())) on_changed_(change);
+  for (const MasterChange& change : changes_.update(*fleet->current_topology())) on_changed_(change);
 }
 
 }  // namespace topology

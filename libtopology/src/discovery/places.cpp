@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "discovery/timer_end.hpp"
+#include "core/pause.hpp"
 
 namespace topology {
 
@@ -19,7 +19,7 @@ asio::awaitable<void> Places::take() {
   // The timer never expires; admit() takes it from the queue, counts the place and cancels it.
   auto turn = std::make_shared<asio::steady_timer>(executor_, asio::steady_timer::time_point::max());
   waiting_.push_back(turn);
-  co_await timer_end(*turn);
+  co_await wait_on(*turn);
 }
 
 void Places::give_back() {

@@ -18,7 +18,10 @@ namespace {
 
 // Each connection runs its calls on a stack of this size, name look-ups and TLS handshakes included. Only touched pages
 // cost memory, provided that malloc() maps it: a smaller one often fits into a part of the heap that was used before.
-constexpr std::size_t operation_stack_bytes = std::size_t{256} * 1024;
+// With malloc()'s header it ends just below a page boundary, so that no page is touched for a few bytes.
+constexpr std::size_t operation_stack_bytes = std::size_t{256} * 1024 - 64;
+// The login touches more of the stack than queries do. A connection that is held gets a new one before this query.
+constexpr unsigned query_with_new_stack = 6;
 // A suspended connect has at most this many addresses and reads left to fail through.
 constexpr int max_unwinding_steps = 64;
 
@@ -116,7 +119,10 @@ class MariadbConnection final : public ClientConnection {
 
   WaitFor start_query(std::string_view statements) override {
     forget_tls_errors(attempt_.tls);
-
+    if (++queries_ == query_with_new_stack) {
+      // Frees the old stack unless a call is suspended: mysql_optionsv() in Connector/C's mariadb_lib.c.
+      mysql_options(&handle_, MYSQL_OPT_NONBLOCK, &operation_stack_bytes);
+    }
     return begin(Operation::query, mysql_real_query_start(&status_, &handle_, statements.data(), statements.size()));
   }
 
@@ -272,6 +278,7 @@ class MariadbConnection final : public ClientConnection {
   MYSQL* connected_ = nullptr;
   MYSQL_RES* result_ = nullptr;
   int status_ = 0;
+  std::uint64_t queries_ = 0;
   Operation operation_ = Operation::none;
   ConnectOptions options_;
   ConnectAttempt attempt_;

@@ -69,6 +69,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
 
     settings_.clear();  // it may be another account
     checked_.clear();
+    last_topology_.reset();
   }
 
   [[nodiscard]] bool lacks_grants(const InstanceKey& server) const {
@@ -122,6 +123,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   std::vector<InstanceKey> unchecked_;  // those that were new at the last look
   steady_clock::time_point next_check_ = steady_clock::time_point::max();
   ReadinessLog log_;
+  std::weak_ptr<const Topology> last_topology_;
   bool stopped_ = false;
 };
 
@@ -154,14 +156,16 @@ Picture ReadinessService::Impl::recovered_clusters() const {
 
 // Which settings a check needs now, if there is to be one. Servers that are new are checked once no more of them come.
 std::optional<Settings> ReadinessService::Impl::look() {
-  const auto picture = recovered_clusters();
-  if (!is_looked_at(*picture.topology)) {
+  const auto topology = parts_.discovery.topology();
+  const bool is_due = steady_clock::now() >= next_check_;
+  const bool is_unchanged = std::exchange(last_topology_, topology).lock() == topology && unchecked_.empty();
+  if ((is_unchanged && !is_due) || !is_looked_at(*topology)) {
     return std::nullopt;
   }
-  if (steady_clock::now() >= next_check_) {
+  if (is_due) {
     return Settings::fresh;
   }
-  auto unchecked = picture.servers();
+  auto unchecked = recovered_clusters().servers();
   std::erase_if(unchecked, [&](const InstanceKey& server) { return checked_.contains(server); });
   const bool is_settled = !unchecked.empty() && unchecked == unchecked_;
   unchecked_ = std::move(unchecked);

@@ -1,16 +1,15 @@
 // Looks at the fleet once a second, and at once when the monitor says that something has changed.
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <iterator>
 #include <map>
 #include <optional>
 #include <set>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/obstacles.hpp"
 #include "policy/read_only_masters.hpp"
@@ -110,8 +109,9 @@ void Supervisor::Impl::start() {
   asio::co_spawn(executor_, run(shared_from_this()), asio::detached);
 }
 
+// However often it is woken, the analysis takes at most a third of the event loop. Otherwise the first discovery of a
+// large fleet, or the loss of a data center, delays probes until they time out, which wakes it again.
 asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   const auto held = self->parts_.hold();
   while (!self->stopped_) {
     // First, so that the recoveries that are resumed or begun find the interrupted operations at work.
@@ -120,10 +120,15 @@ asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
       co_await self->active_->learn_history();
     }
     co_await self->active_->end_backoffs();
+    const auto begun = steady_clock::now();
     self->look();
+    const auto earliest_next = begun + 3 * (steady_clock::now() - begun);
     self->timer_.expires_after(self->active_->has_just_recovered() ? analysis_interval_after_recovery
                                                                    : analysis_interval);
-    [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+    co_await wait_on(self->timer_);
+    if (const auto early = earliest_next - steady_clock::now(); early.count() > 0 && !self->stopped_) {
+      co_await pause_for(early);
+    }
   }
 }
 
@@ -133,8 +138,9 @@ void Supervisor::Impl::master_returned(const InstanceKey& master) {
   reconnect_replicas(master);
 }
 
+// Uses the snapshot that the watches were made from, since all masters may return at once.
 void Supervisor::Impl::reconnect_replicas(const InstanceKey& master) {
-  const auto topology = parts_.discovery.topology();
+  const auto topology = watched_ ? watched_ : parts_.discovery.topology();
   const auto index = topology->find(master);
   const auto cluster = index ? topology->cluster_of(topology->node(*index)).id : ClusterId();
   if (index && !active_->is_busy(cluster) && !operations_->holds(cluster) && !active_->replaced().contains(master)) {
@@ -196,11 +202,12 @@ void Supervisor::Impl::look_at_findings(const Topology& topology) {
   std::erase_if(announced_, [&](const auto& known) { return is_over(known.first, known.second); });
   std::erase_if(waiting_, [&](const InstanceKey& key) { return is_over(key, std::nullopt); });
   std::erase_if(lasting_, [&](const auto& known) { return is_over(known.first.first, known.first.second); });
+  const bool is_all_probed = is_looked_at(topology);
   for (auto& finding : found) {
     if (active_->is_new_master(finding.key)) {
       regard_as_master(finding);
     }
-    if (is_looked_at(topology, finding.cluster.id, parts_.monitor.judgements())) {
+    if (is_all_probed || is_looked_at(topology, finding.cluster.id, parts_.monitor.judgements())) {
       consider(finding);
     }
   }
