@@ -41,10 +41,10 @@ void let_pass(std::chrono::seconds time) {
   static_cast<void>(support::wait_until([] { return false; }, time, 100ms));
 }
 
-void print_idle_cost(const std::string& label, const e2e::RunningServer& server) {
+void print_idle_cost(const std::string& label, const e2e::RunningServer& server, std::chrono::seconds time = 20s) {
   const auto start = Clock::now();
   const auto before = cpu_milliseconds(server.pid());
-  let_pass(20s);
+  let_pass(time);
   std::printf("%s: %.1f %% of a core, %.0f MB", label.c_str(),
               100 * (cpu_milliseconds(server.pid()) - before) / milliseconds_since(start),
               resident_megabytes(server.pid()));
@@ -120,10 +120,11 @@ void measure_replayed(std::size_t instances, std::size_t slowdown) {
   e2e::RunningServer server(settings);
   server.start();
   await_instances(server, (clusters + 1) * cluster_size);
-  let_pass(std::chrono::seconds(10 + clusters / 50));
+  // Memory grows until the server holds two minutes of probe samples. Probes come in waves, one for each interval.
+  let_pass(100s);
   print_idle_cost(std::to_string(clusters * cluster_size) + " instances, replayed traffic, polled every " +
                       std::to_string(slowdown) + " s",
-                  server);
+                  server, std::max<std::chrono::seconds>(20s, std::chrono::seconds(2 * slowdown)));
   const auto start = Clock::now();
   const auto answer = server.get("what-if?kill-dc=101").body;
   std::printf("\n  what-if for %zu clusters, of which %zu keep a master: %.0f ms\n", clusters,
@@ -149,8 +150,8 @@ int main(int argc, char* argv[]) {
       arguments.erase(arguments.begin(), arguments.begin() + 2);
     }
     if (arguments.empty()) {
-      arguments = {"real:12",         "real:120",         "replayed:1000",    "replayed:2000",
-                   "replayed:3000:3", "replayed:1000:10", "replayed:10000:10"};
+      arguments = {"real:12",          "real:120",         "replayed:1000",    "replayed:2000",
+                   "replayed:1000:30", "replayed:3000:30", "replayed:10000:30"};
     }
     for (const auto& argument : arguments) {
       const auto count = std::stoul(argument.substr(argument.find(':') + 1));
