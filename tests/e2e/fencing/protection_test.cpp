@@ -137,6 +137,27 @@ TEST_CASE("a master that waits for a semi-sync replica gets one, and its waiting
   shop[0].execute("SET GLOBAL rpl_semi_sync_master_enabled = 0");
 }
 
+TEST_CASE("start-replica ends a commit that waits for that semi-sync replica") {
+  SupervisedCluster shop({.servers = 2, .semi_sync = sandbox::SemiSync::on},
+                         {{"DetectSemiSyncEnforcedQuery", R"("SELECT 1")"}});
+  shop[0].execute("SET GLOBAL rpl_semi_sync_master_timeout = 3600000");
+  for (const auto* statement : {"STOP SLAVE", "SET GLOBAL rpl_semi_sync_slave_enabled = 0", "START SLAVE"}) {
+    shop[1].execute(statement);
+  }
+  REQUIRE(support::wait_until([&] { return sandbox::replication_runs(shop[1]); }, 30s));
+  auto commit = std::async(std::launch::async, [session = shop[0].connect(sandbox::root_account())]() mutable {
+    session.execute("CREATE DATABASE waited");
+  });
+  CHECK(support::wait_until([&] { return !shop[1].query("SHOW DATABASES LIKE 'waited'").empty(); }, 30s));
+  shop[1].execute("STOP SLAVE");
+  CHECK(commit.wait_for(0s) == std::future_status::timeout);
+
+  CHECK_THAT(shop.order("start-replica", {1}), StartsWith(R"({"Code":"OK")"));
+  CHECK(commit.wait_for(30s) == std::future_status::ready);
+  CHECK(shop.cluster().waits_for_replicas(0));
+  shop[0].execute("SET GLOBAL rpl_semi_sync_master_enabled = 0");
+}
+
 TEST_CASE("a receiver that gave up is started again, and timers that contradict each other are reported") {
   SupervisedCluster shop({.flavour = sandbox::Flavour::mysql, .servers = 2},
                          {{"RepairDriftClusterFilters", R"(["*"])"}});

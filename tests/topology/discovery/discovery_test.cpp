@@ -79,6 +79,29 @@ TEST_CASE("instances beyond the limit of kept connections connect for each probe
   CHECK(loop.valid() == 2);
 }
 
+TEST_CASE("the snapshot of a large fleet has requested probes at once, and scheduled ones later") {
+  sandbox::Topology servers(of_mariadb(sandbox::star(2)));
+  const auto master = key_of(servers.master());
+  Loop loop;
+  for (int number = 1; number <= 250; ++number) {
+    loop.discovery.add_seed({"127.0.1." + std::to_string(number), 1});
+  }
+  REQUIRE(loop.discover(master));
+  REQUIRE(loop.wait([&] { return loop.valid() == 2; }));
+  const auto shown = [&] {
+    const auto snapshot = loop.discovery.topology();
+    return snapshot->node(*snapshot->find(master)).observation;
+  };
+  for (int request = 0; request < 20; ++request) {
+    const auto seen = loop.discover(master);
+    REQUIRE(seen);
+    CHECK(shown()->check.last_checked >= (*seen)->check.last_checked);
+  }
+  const auto position = shown()->instance->self_coordinates;
+  servers.master().execute("CREATE DATABASE routine");
+  CHECK(loop.wait([&] { return position < shown()->instance->self_coordinates; }));
+}
+
 TEST_CASE("dead instances are probed less and less often") {
   sandbox::Topology servers(of_mariadb(sandbox::star(2)));
   auto policy = quick();
