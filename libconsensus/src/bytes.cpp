@@ -43,6 +43,22 @@ void ByteWriter::text(std::string_view bytes) {
   raw(bytes);
 }
 
+void ByteWriter::position(const LogPosition& position) {
+  number(position.index.value());
+  number(position.term.value());
+  u64(position.chain);
+}
+
+void ByteWriter::member(const Member& member) {
+  text(member.id.name());
+  text(member.address);
+}
+
+void ByteWriter::members(const std::vector<Member>& members) {
+  number(members.size());
+  for (const Member& each : members) member(each);
+}
+
 std::uint8_t ByteReader::u8() noexcept {
   const std::string_view bytes = raw(1);
   return bytes.empty() ? std::uint8_t{0} : static_cast<std::uint8_t>(bytes[0]);
@@ -86,6 +102,12 @@ std::string_view ByteReader::raw(std::uint64_t size) noexcept {
 
 std::string_view ByteReader::text() noexcept {
   return raw(number());
+}
+
+std::vector<Member> ByteReader::members() {
+  std::vector<Member> members(count(2));
+  for (Member& each : members) each = member();
+  return members;
 }
 
 std::uint64_t ByteReader::count(std::uint64_t least) noexcept {

@@ -6,6 +6,10 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
+
+#include "consensus/configuration.hpp"
+#include "consensus/entry.hpp"
 
 namespace consensus {
 
@@ -21,6 +25,10 @@ class ByteWriter {
   void reserve(std::size_t size) { bytes_.reserve(size); }
   // Length and bytes.
   void text(std::string_view bytes);
+  void flag(bool value) { u8(value ? 1 : 0); }
+  void position(const LogPosition& position);
+  void member(const Member& member);
+  void members(const std::vector<Member>& members);
 
   [[nodiscard]] std::size_t size() const noexcept { return bytes_.size(); }
   [[nodiscard]] std::string take() { return std::move(bytes_); }
@@ -44,6 +52,10 @@ class ByteReader {
   // Views into the bytes that are read.
   std::string_view raw(std::uint64_t size) noexcept;
   std::string_view text() noexcept;
+  NodeId id() { return NodeId(std::string(text())); }
+  LogPosition position() noexcept { return {Index(number()), Term(number()), u64()}; }
+  Member member() { return {id(), std::string(text())}; }
+  std::vector<Member> members();
   // A count of things that take at least `least` bytes each; more than can be there is a failure.
   std::uint64_t count(std::uint64_t least) noexcept;
 

@@ -25,20 +25,8 @@ std::string names(const std::vector<Member>& members) {
   return '(' + text + ')';
 }
 
-void write_members(ByteWriter& writer, const std::vector<Member>& members) {
-  writer.number(members.size());
-  for (const Member& member : members) {
-    writer.text(member.id.name());
-    writer.text(member.address);
-  }
-}
-
 std::vector<Member> read_members(ByteReader& reader) {
-  std::vector<Member> members(reader.count(2));
-  for (Member& member : members) {
-    member.id = NodeId(std::string(reader.text()));
-    member.address = reader.text();
-  }
+  std::vector<Member> members = reader.members();
   const auto out_of_order = [](const Member& left, const Member& right) { return left.id >= right.id; };
   if (std::adjacent_find(members.begin(), members.end(), out_of_order) != members.end()) reader.fail();
   if (!members.empty() && members.front().id.empty()) reader.fail();
@@ -96,11 +84,11 @@ std::string Configuration::to_string() const {
 Payload encode(const Configuration& configuration) {
   ByteWriter writer;
   writer.u8(stored_version);
-  write_members(writer, configuration.voters);
-  write_members(writer, configuration.outgoing);
-  write_members(writer, configuration.learners);
-  write_members(writer, configuration.learners_next);
-  writer.u8(configuration.auto_leave ? 1 : 0);
+  writer.members(configuration.voters);
+  writer.members(configuration.outgoing);
+  writer.members(configuration.learners);
+  writer.members(configuration.learners_next);
+  writer.flag(configuration.auto_leave);
   return Payload(writer.take());
 }
 

@@ -14,9 +14,7 @@ constexpr std::uint8_t manifest_version = 1;
 std::string encode(const SnapshotManifest& manifest) {
   ByteWriter out;
   out.u8(manifest_version);
-  out.number(manifest.meta.position.index.value());
-  out.number(manifest.meta.position.term.value());
-  out.u64(manifest.meta.position.chain);
+  out.position(manifest.meta.position);
   out.number(manifest.meta.configuration_index.value());
   out.text(encode(manifest.meta.configuration).view());
   out.text(manifest.id);
@@ -32,9 +30,7 @@ Result<SnapshotManifest> decode_manifest(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.u8() != manifest_version) return make_error(Errc::malformed, "snapshot manifest of an unknown version");
   SnapshotManifest manifest;
-  manifest.meta.position.index = Index(in.number());
-  manifest.meta.position.term = Term(in.number());
-  manifest.meta.position.chain = in.u64();
+  manifest.meta.position = in.position();
   manifest.meta.configuration_index = Index(in.number());
   Result<Configuration> configuration = decode_configuration(in.text());
   if (!configuration) return configuration.error();

@@ -17,13 +17,9 @@ struct BodyWriter {
   ByteWriter& writer;
 
   void kind(Kind value) const { writer.u8(static_cast<std::uint8_t>(value)); }
-  void member(const Member& value) const {
-    writer.text(value.id.name());
-    writer.text(value.address);
-  }
   void operator()(const JoinRequest& request) const {
     kind(Kind::join);
-    member(request.member);
+    writer.member(request.member);
   }
   void operator()(const PromoteRequest& request) const {
     kind(Kind::promote);
@@ -41,25 +37,16 @@ struct BodyWriter {
   void operator()(const MembershipQuestion&) const { kind(Kind::membership); }
   void operator()(const MoveRequest& request) const {
     kind(Kind::move);
-    member(request.member);
+    writer.member(request.member);
   }
 };
-
-NodeId read_id(ByteReader& reader) {
-  return NodeId(std::string(reader.text()));
-}
-
-Member read_member(ByteReader& reader) {
-  NodeId id = read_id(reader);
-  return {std::move(id), std::string(reader.text())};
-}
 
 }  // namespace
 
 std::string encode(const NodeRequest& request) {
   ByteWriter writer;
   writer.u8(version);
-  writer.u8(request.passed_on ? 1 : 0);
+  writer.flag(request.passed_on);
   writer.number(static_cast<std::uint64_t>(request.patience.count()));
   std::visit(BodyWriter{writer}, request.body);
   return writer.take();
@@ -73,26 +60,22 @@ Result<NodeRequest> decode_request(std::string_view bytes) {
   request.patience = Duration(static_cast<Duration::rep>(reader.number() & 0x7fffffffffffffffU));
   switch (static_cast<Kind>(reader.u8())) {
     case Kind::join:
-      request.body = JoinRequest{read_member(reader)};
+      request.body = JoinRequest{reader.member()};
       break;
     case Kind::promote:
-      request.body = PromoteRequest{read_id(reader)};
+      request.body = PromoteRequest{reader.id()};
       break;
     case Kind::remove:
       request.body = RemoveRequest{std::string(reader.text())};
       break;
-    case Kind::command: {
-      ForwardedCommand command;
-      command.key = reader.text();
-      command.command = reader.text();
-      request.body = std::move(command);
+    case Kind::command:
+      request.body = ForwardedCommand{.key = std::string(reader.text()), .command = std::string(reader.text())};
       break;
-    }
     case Kind::membership:
       request.body = MembershipQuestion{};
       break;
     case Kind::move:
-      request.body = MoveRequest{read_member(reader)};
+      request.body = MoveRequest{reader.member()};
       break;
     default:  // a number from the wire
       reader.fail();
@@ -103,18 +86,13 @@ Result<NodeRequest> decode_request(std::string_view bytes) {
 
 std::string encode_members(const std::vector<Member>& members) {
   ByteWriter writer;
-  writer.number(members.size());
-  for (const Member& member : members) {
-    writer.text(member.id.name());
-    writer.text(member.address);
-  }
+  writer.members(members);
   return writer.take();
 }
 
 Result<std::vector<Member>> decode_members(std::string_view bytes) {
   ByteReader reader(bytes);
-  std::vector<Member> members(reader.count(2));
-  for (Member& member : members) member = read_member(reader);
+  std::vector<Member> members = reader.members();
   if (!reader.finished()) return make_error(Errc::malformed, "list of members");
   return members;
 }

@@ -38,18 +38,6 @@ std::string sequence_prefix(std::uint64_t sequence) {
   return out.take();
 }
 
-void put(ByteWriter& out, const LogPosition& position) {
-  out.number(position.index.value());
-  out.number(position.term.value());
-  out.u64(position.chain);
-}
-
-LogPosition position(ByteReader& in) {
-  const Index index(in.number());
-  const Term term(in.number());
-  return {index, term, in.u64()};
-}
-
 Error corrupt(std::string what) {
   return make_error(Errc::corrupt, std::move(what));
 }
@@ -66,7 +54,7 @@ std::string encode(std::uint64_t sequence, const LogRecord& record, const Entry*
   out.number(record.hard_state.term.value());
   if (record.hard_state.vote) out.text(record.hard_state.vote->name());
   out.number(record.commit.value());
-  put(out, record.before);
+  out.position(record.before);
   out.number(count);
   for (std::size_t i = 0; i < count; ++i) {
     const Entry& entry = first[i];
@@ -91,9 +79,9 @@ Result<LogRecord> decode_record(std::uint64_t sequence, const std::shared_ptr<co
   const std::uint8_t flags = in.u8();
   record.damaged = (flags & is_damaged) != 0;
   record.hard_state.term = Term(in.number());
-  if ((flags & has_vote) != 0) record.hard_state.vote = NodeId(std::string(in.text()));
+  if ((flags & has_vote) != 0) record.hard_state.vote = in.id();
   record.commit = Index(in.number());
-  record.before = position(in);
+  record.before = in.position();
   const std::uint64_t count = in.count(least_entry_bytes);
   record.entries.reserve(static_cast<std::size_t>(count));
   LogPosition at = record.before;
@@ -115,7 +103,7 @@ Result<LogRecord> decode_record(std::uint64_t sequence, const std::shared_ptr<co
 
 std::string encode(const LogAnchor& anchor) {
   ByteWriter out;
-  put(out, anchor.base);
+  out.position(anchor.base);
   out.number(anchor.configuration.index.value());
   out.text(encode(anchor.configuration.configuration).view());
   out.number(anchor.first_record);
@@ -127,7 +115,7 @@ Result<LogAnchor> decode_anchor(std::string_view bytes) {
   if (!body) return corrupt("beginning of the log");
   ByteReader in(*body);
   LogAnchor anchor;
-  anchor.base = position(in);
+  anchor.base = in.position();
   anchor.configuration.index = Index(in.number());
   Result<Configuration> configuration = decode_configuration(in.text());
   anchor.first_record = in.number();

@@ -51,9 +51,9 @@ Result<Hello> decode_hello(std::string_view content) {
   hello.max_version = in.u8();
   const std::uint8_t purpose = in.u8();
   hello.group = in.text();
-  hello.from = NodeId(std::string(in.text()));
+  hello.from = in.id();
   hello.address = in.text();
-  hello.to = NodeId(std::string(in.text()));
+  hello.to = in.id();
   if (!in.ok()) return make_error(Errc::malformed, "a hello");
   if (purpose < static_cast<std::uint8_t>(Purpose::messages) ||
       purpose > static_cast<std::uint8_t>(Purpose::requests)) {
@@ -67,7 +67,7 @@ Result<Welcome> decode_welcome(std::string_view content) {
   ByteReader in(content);
   Welcome welcome;
   welcome.version = in.u8();
-  welcome.from = NodeId(std::string(in.text()));
+  welcome.from = in.id();
   if (!in.ok()) return make_error(Errc::malformed, "the answer to a hello");
   return welcome;
 }

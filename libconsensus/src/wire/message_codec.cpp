@@ -54,7 +54,7 @@ class BodyWriter {
   void operator()(const VoteReply& body) {
     const auto& [kind, granted] = body;
     out_.u8(static_cast<std::uint8_t>(kind));
-    flag(granted);
+    out_.flag(granted);
   }
   // The payloads come last, so that they can be kept together and apart from the rest.
   void operator()(const AppendRequest& body) {
@@ -69,12 +69,12 @@ class BodyWriter {
   }
   void operator()(const AppendReply& body) {
     const auto& [accepted, match, rejected, hint_index, hint_term, recovering, space, life] = body;
-    flag(accepted);
+    out_.flag(accepted);
     out_.number(match.value());
     out_.number(rejected.value());
     out_.number(hint_index.value());
     out_.number(hint_term.value());
-    flag(recovering);
+    out_.flag(recovering);
     out_.u8(static_cast<std::uint8_t>(space));
     out_.u64(life);
   }
@@ -82,20 +82,18 @@ class BodyWriter {
     const auto& [commit, round, lease] = body;
     out_.number(commit.value());
     out_.number(round);
-    flag(lease);
+    out_.flag(lease);
   }
   void operator()(const HeartbeatReply& body) {
     const auto& [round, recovering, space, life] = body;
     out_.number(round);
-    flag(recovering);
+    out_.flag(recovering);
     out_.u8(static_cast<std::uint8_t>(space));
     out_.u64(life);
   }
   void operator()(const InstallSnapshot& body) {
     const auto& [position, configuration, configuration_index] = body.meta;
-    out_.number(position.index.value());
-    out_.number(position.term.value());
-    out_.u64(position.chain);
+    out_.position(position);
     out_.text(consensus::encode(configuration).view());
     out_.number(configuration_index.value());
   }
@@ -104,12 +102,11 @@ class BodyWriter {
   void operator()(const ReadAnswer& body) {
     const auto& [batch, index] = body;
     out_.number(batch);
-    flag(index.has_value());
+    out_.flag(index.has_value());
     if (index) out_.number(index->value());
   }
 
  private:
-  void flag(bool value) { out_.u8(value ? 1 : 0); }
   void entry_head(const Entry& entry) {
     const auto& [term, index, kind, payload, checksum, chain] = entry;
     out_.number(term.value());
@@ -200,24 +197,9 @@ MessageBody read_append(ByteReader& in, const std::shared_ptr<const void>& owner
   return body;
 }
 
-MessageBody read_append_reply(ByteReader& in) {
-  AppendReply body;
-  body.accepted = in.flag();
-  body.match = read_index(in);
-  body.rejected = read_index(in);
-  body.hint_index = read_index(in);
-  body.hint_term = read_term(in);
-  body.recovering = in.flag();
-  body.space = read_space(in);
-  body.life = in.u64();
-  return body;
-}
-
 MessageBody read_install_snapshot(ByteReader& in) {
   InstallSnapshot body;
-  body.meta.position.index = read_index(in);
-  body.meta.position.term = read_term(in);
-  body.meta.position.chain = in.u64();
+  body.meta.position = in.position();
   auto configuration = decode_configuration(in.text());
   if (configuration) {
     body.meta.configuration = std::move(*configuration);
@@ -234,53 +216,28 @@ MessageBody read_answer(ByteReader& in) {
   return body;
 }
 
-// Statements of their own where the order of reading matters.
-MessageBody read_vote_request(ByteReader& in) {
-  VoteRequest body;
-  body.kind = read_campaign(in);
-  body.last_index = read_index(in);
-  body.last_term = read_term(in);
-  return body;
-}
-
-MessageBody read_vote_reply(ByteReader& in) {
-  VoteReply body;
-  body.kind = read_campaign(in);
-  body.granted = in.flag();
-  return body;
-}
-
-MessageBody read_heartbeat(ByteReader& in) {
-  Heartbeat body;
-  body.commit = read_index(in);
-  body.round = in.number();
-  body.lease = in.flag();
-  return body;
-}
-
-MessageBody read_heartbeat_reply(ByteReader& in) {
-  HeartbeatReply body;
-  body.round = in.number();
-  body.recovering = in.flag();
-  body.space = read_space(in);
-  body.life = in.u64();
-  return body;
-}
-
+// The elements of a braced list are evaluated in order, which is that of the wire.
 MessageBody read_body(Tag tag, ByteReader& in, const std::shared_ptr<const void>& owner) {
   switch (tag) {
     case Tag::vote_request:
-      return read_vote_request(in);
+      return VoteRequest{.kind = read_campaign(in), .last_index = read_index(in), .last_term = read_term(in)};
     case Tag::vote_reply:
-      return read_vote_reply(in);
+      return VoteReply{.kind = read_campaign(in), .granted = in.flag()};
     case Tag::append_request:
       return read_append(in, owner);
     case Tag::append_reply:
-      return read_append_reply(in);
+      return AppendReply{.accepted = in.flag(),
+                         .match = read_index(in),
+                         .rejected = read_index(in),
+                         .hint_index = read_index(in),
+                         .hint_term = read_term(in),
+                         .recovering = in.flag(),
+                         .space = read_space(in),
+                         .life = in.u64()};
     case Tag::heartbeat:
-      return read_heartbeat(in);
+      return Heartbeat{.commit = read_index(in), .round = in.number(), .lease = in.flag()};
     case Tag::heartbeat_reply:
-      return read_heartbeat_reply(in);
+      return HeartbeatReply{.round = in.number(), .recovering = in.flag(), .space = read_space(in), .life = in.u64()};
     case Tag::install_snapshot:
       return read_install_snapshot(in);
     case Tag::timeout_now:
@@ -316,8 +273,8 @@ Result<Message> decode_message(std::string_view content, const std::shared_ptr<c
   }
   const auto tag = one_of(in, Tag::vote_request, Tag::read_answer);
   Message message;
-  message.from = NodeId(std::string(in.text()));
-  message.to = NodeId(std::string(in.text()));
+  message.from = in.id();
+  message.to = in.id();
   message.term = read_term(in);
   if (in.ok()) message.body = read_body(tag, in, owner);
   if (!in.finished()) return make_error(Errc::malformed, "a message");
