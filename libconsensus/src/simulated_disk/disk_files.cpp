@@ -39,15 +39,19 @@ bool DiskFiles::begin_change() {
   return !is_cut_;
 }
 
-DiskStatus DiskFiles::change_names(NameChange change) {
-  if (!begin_change()) return DiskStatus::failed;
+void DiskFiles::apply(const NameChange& change, Names& names) {
   for (const auto& [name, file] : change) {
     if (file) {
-      names_[name] = file;
+      names[name] = file;
     } else {
-      names_.erase(name);
+      names.erase(name);
     }
   }
+}
+
+DiskStatus DiskFiles::change_names(NameChange change) {
+  if (!begin_change()) return DiskStatus::failed;
+  apply(change, names_);
   pending_names_.push_back(std::move(change));
   return DiskStatus::done;
 }
@@ -182,15 +186,7 @@ void DiskFiles::crash(Crash how) {
   if (how == Crash::process_killed) return;
   ++boots_;
   const std::uint64_t kept = how == Crash::power_lost ? random_.below(pending_names_.size() + 1) : 0;
-  for (std::size_t i = 0; i < kept; ++i) {
-    for (const auto& [name, file] : pending_names_[i]) {
-      if (file) {
-        durable_names_[name] = file;
-      } else {
-        durable_names_.erase(name);
-      }
-    }
-  }
+  for (std::size_t i = 0; i < kept; ++i) apply(pending_names_[i], durable_names_);
   pending_names_.clear();
   names_ = durable_names_;
   for (const auto& [name, file] : names_) {

@@ -87,6 +87,7 @@ class DiskFiles {
   [[nodiscard]] bool begin_change();
   [[nodiscard]] bool is_alive(const OpenFile& open) const { return open.life == life_ && !is_cut_; }
   [[nodiscard]] DiskStatus change_names(NameChange change);
+  static void apply(const NameChange& change, Names& names);
   void put(DiskFile& file, std::uint64_t offset, std::string_view bytes);
   void drop_pending(DiskFile& file);
   void lose_power(DiskFile& file);

@@ -24,9 +24,16 @@ struct GatheringFile::Methods {
     self.~GatheringFile();
     return flushed == SQLITE_OK ? closed : flushed;
   }
-  static int read(sqlite3_file* raw, void* into, int bytes, sqlite3_int64 offset) {
+  // Passes a call on to the base's file.
+  template <auto method, class... Arguments>
+  static int forward(sqlite3_file* raw, Arguments... arguments) {
+    return (of_base(raw).*method)(file(raw).base(), arguments...);
+  }
+
+  template <auto method, class... Arguments>
+  static int flush_and_forward(sqlite3_file* raw, Arguments... arguments) {
     const int code = file(raw).flush();
-    return code == SQLITE_OK ? of_base(raw).xRead(file(raw).base(), into, bytes, offset) : code;
+    return code == SQLITE_OK ? forward<method>(raw, arguments...) : code;
   }
   static int write(sqlite3_file* raw, const void* from, int bytes, sqlite3_int64 offset) {
     GatheringFile& self = file(raw);
@@ -40,44 +47,28 @@ struct GatheringFile::Methods {
     self.pending_.append(piece);
     return SQLITE_OK;
   }
-  static int truncate(sqlite3_file* raw, sqlite3_int64 size) {
-    const int code = file(raw).flush();
-    return code == SQLITE_OK ? of_base(raw).xTruncate(file(raw).base(), size) : code;
-  }
-  static int sync(sqlite3_file* raw, int flags) {
-    const int code = file(raw).flush();
-    return code == SQLITE_OK ? of_base(raw).xSync(file(raw).base(), flags) : code;
-  }
-  static int file_size(sqlite3_file* raw, sqlite3_int64* size) {
-    const int code = file(raw).flush();
-    return code == SQLITE_OK ? of_base(raw).xFileSize(file(raw).base(), size) : code;
-  }
-  static int control(sqlite3_file* raw, int operation, void* argument) {
-    return of_base(raw).xFileControl(file(raw).base(), operation, argument);
-  }
-  static int sector_size(sqlite3_file* raw) { return of_base(raw).xSectorSize(file(raw).base()); }
-  static int characteristics(sqlite3_file* raw) { return of_base(raw).xDeviceCharacteristics(file(raw).base()); }
 
   // Locks are those of the database's file.
-  static constexpr sqlite3_io_methods methods{.iVersion = 1,
-                                              .xClose = close,
-                                              .xRead = read,
-                                              .xWrite = write,
-                                              .xTruncate = truncate,
-                                              .xSync = sync,
-                                              .xFileSize = file_size,
-                                              .xLock = nullptr,
-                                              .xUnlock = nullptr,
-                                              .xCheckReservedLock = nullptr,
-                                              .xFileControl = control,
-                                              .xSectorSize = sector_size,
-                                              .xDeviceCharacteristics = characteristics,
-                                              .xShmMap = nullptr,
-                                              .xShmLock = nullptr,
-                                              .xShmBarrier = nullptr,
-                                              .xShmUnmap = nullptr,
-                                              .xFetch = nullptr,
-                                              .xUnfetch = nullptr};
+  static constexpr sqlite3_io_methods methods{
+      .iVersion = 1,
+      .xClose = close,
+      .xRead = flush_and_forward<&sqlite3_io_methods::xRead>,
+      .xWrite = write,
+      .xTruncate = flush_and_forward<&sqlite3_io_methods::xTruncate>,
+      .xSync = flush_and_forward<&sqlite3_io_methods::xSync>,
+      .xFileSize = flush_and_forward<&sqlite3_io_methods::xFileSize>,
+      .xLock = nullptr,
+      .xUnlock = nullptr,
+      .xCheckReservedLock = nullptr,
+      .xFileControl = forward<&sqlite3_io_methods::xFileControl>,
+      .xSectorSize = forward<&sqlite3_io_methods::xSectorSize>,
+      .xDeviceCharacteristics = forward<&sqlite3_io_methods::xDeviceCharacteristics>,
+      .xShmMap = nullptr,
+      .xShmLock = nullptr,
+      .xShmBarrier = nullptr,
+      .xShmUnmap = nullptr,
+      .xFetch = nullptr,
+      .xUnfetch = nullptr};
 };
 
 std::size_t GatheringFile::bytes_before_base() {

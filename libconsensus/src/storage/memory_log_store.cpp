@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "storage/log_index.hpp"
 #include "storage/write_check.hpp"
 
 namespace consensus {
@@ -16,13 +17,8 @@ Result<void> MemoryLog::apply(const Write& write) {
   };
   const Result<WritePlan> plan = plan_write(write, {.base = base_, .last = last()}, position_of);
   if (!plan) return plan.error();
-  std::vector<ConfigurationAt> brought;
-  for (const Entry& entry : write.append) {
-    if (entry.kind != EntryKind::configuration) continue;
-    Result<Configuration> configuration = decode_configuration(entry.payload.view());
-    if (!configuration) return configuration.error();
-    brought.push_back({entry.index, std::move(*configuration)});
-  }
+  const Result<std::vector<ConfigurationAt>> brought = configurations_of(write.append);
+  if (!brought) return brought.error();
 
   if (write.hard_state) hard_state_ = *write.hard_state;
   if (write.install) {
@@ -33,7 +29,7 @@ Result<void> MemoryLog::apply(const Write& write) {
   }
   if (plan->truncate) erase_from(*plan->truncate);
   entries_.insert(entries_.end(), write.append.begin(), write.append.end());
-  configurations_.insert(configurations_.end(), brought.begin(), brought.end());
+  configurations_.insert(configurations_.end(), brought->begin(), brought->end());
   if (plan->compact) move_base(*plan->compact);
   commit_ = std::min(std::max({commit_, write.commit, base_.index}), last().index);
   if (write.recovered) damaged_ = false;

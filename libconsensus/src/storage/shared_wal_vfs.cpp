@@ -86,8 +86,10 @@ struct SharedWalVfs::Methods {
     return code;
   }
 
-  static int read(sqlite3_file* raw, void* into, int bytes, sqlite3_int64 offset) {
-    return file(raw).real_methods().xRead(file(raw).real(), into, bytes, offset);
+  // Passes a call on to the base's file.
+  template <auto method, class... Arguments>
+  static int forward(sqlite3_file* raw, Arguments... arguments) {
+    return (file(raw).real_methods().*method)(file(raw).real(), arguments...);
   }
   static int write(sqlite3_file* raw, const void* from, int bytes, sqlite3_int64 offset) {
     File& self = file(raw);
@@ -96,15 +98,9 @@ struct SharedWalVfs::Methods {
     self.unsynced += bytes;
     return self.unsynced < bytes_between_syncs ? code : sync(raw, SQLITE_SYNC_NORMAL);
   }
-  static int truncate(sqlite3_file* raw, sqlite3_int64 size) {
-    return file(raw).real_methods().xTruncate(file(raw).real(), size);
-  }
   static int sync(sqlite3_file* raw, int flags) {
     file(raw).unsynced = 0;
     return file(raw).real_methods().xSync(file(raw).real(), flags);
-  }
-  static int file_size(sqlite3_file* raw, sqlite3_int64* size) {
-    return file(raw).real_methods().xFileSize(file(raw).real(), size);
   }
 
   // Among the connections the locks of the index are enough.
@@ -113,14 +109,6 @@ struct SharedWalVfs::Methods {
   static int check_reserved_lock(sqlite3_file*, int* is_reserved) {
     *is_reserved = 0;
     return SQLITE_OK;
-  }
-
-  static int control(sqlite3_file* raw, int operation, void* argument) {
-    return file(raw).real_methods().xFileControl(file(raw).real(), operation, argument);
-  }
-  static int sector_size(sqlite3_file* raw) { return file(raw).real_methods().xSectorSize(file(raw).real()); }
-  static int characteristics(sqlite3_file* raw) {
-    return file(raw).real_methods().xDeviceCharacteristics(file(raw).real());
   }
 
   static int map_index(sqlite3_file* raw, int region, int bytes, int must_extend, void volatile** address) {
@@ -164,47 +152,32 @@ struct SharedWalVfs::Methods {
     return SQLITE_OK;
   }
 
-  static constexpr sqlite3_io_methods methods{.iVersion = 2,
-                                              .xClose = close,
-                                              .xRead = read,
-                                              .xWrite = write,
-                                              .xTruncate = truncate,
-                                              .xSync = sync,
-                                              .xFileSize = file_size,
-                                              .xLock = lock,
-                                              .xUnlock = lower_lock,
-                                              .xCheckReservedLock = check_reserved_lock,
-                                              .xFileControl = control,
-                                              .xSectorSize = sector_size,
-                                              .xDeviceCharacteristics = characteristics,
-                                              .xShmMap = map_index,
-                                              .xShmLock = lock_index,
-                                              .xShmBarrier = barrier,
-                                              .xShmUnmap = unmap_index,
-                                              .xFetch = nullptr,
-                                              .xUnfetch = nullptr};
+  static constexpr sqlite3_io_methods methods{
+      .iVersion = 2,
+      .xClose = close,
+      .xRead = forward<&sqlite3_io_methods::xRead>,
+      .xWrite = write,
+      .xTruncate = forward<&sqlite3_io_methods::xTruncate>,
+      .xSync = sync,
+      .xFileSize = forward<&sqlite3_io_methods::xFileSize>,
+      .xLock = lock,
+      .xUnlock = lower_lock,
+      .xCheckReservedLock = check_reserved_lock,
+      .xFileControl = forward<&sqlite3_io_methods::xFileControl>,
+      .xSectorSize = forward<&sqlite3_io_methods::xSectorSize>,
+      .xDeviceCharacteristics = forward<&sqlite3_io_methods::xDeviceCharacteristics>,
+      .xShmMap = map_index,
+      .xShmLock = lock_index,
+      .xShmBarrier = barrier,
+      .xShmUnmap = unmap_index,
+      .xFetch = nullptr,
+      .xUnfetch = nullptr};
 
   // The rest is the base's affair.
-  static int remove(sqlite3_vfs* vfs, const char* name, int must_sync) {
-    return owner(vfs).base_.xDelete(&owner(vfs).base_, name, must_sync);
-  }
-  static int access(sqlite3_vfs* vfs, const char* name, int flags, int* result) {
-    return owner(vfs).base_.xAccess(&owner(vfs).base_, name, flags, result);
-  }
-  static int full_pathname(sqlite3_vfs* vfs, const char* name, int bytes, char* full) {
-    return owner(vfs).base_.xFullPathname(&owner(vfs).base_, name, bytes, full);
-  }
-  static int randomness(sqlite3_vfs* vfs, int bytes, char* out) {
-    return owner(vfs).base_.xRandomness(&owner(vfs).base_, bytes, out);
-  }
-  static int pass_time(sqlite3_vfs* vfs, int microseconds) {
-    return owner(vfs).base_.xSleep(&owner(vfs).base_, microseconds);
-  }
-  static int current_time(sqlite3_vfs* vfs, double* julian_day) {
-    return owner(vfs).base_.xCurrentTime(&owner(vfs).base_, julian_day);
-  }
-  static int last_error(sqlite3_vfs* vfs, int bytes, char* text) {
-    return owner(vfs).base_.xGetLastError(&owner(vfs).base_, bytes, text);
+  template <auto method, class... Arguments>
+  static int forward_vfs(sqlite3_vfs* vfs, Arguments... arguments) {
+    sqlite3_vfs& base = owner(vfs).base_;
+    return (base.*method)(&base, arguments...);
   }
 };
 
@@ -215,13 +188,13 @@ SharedWalVfs::SharedWalVfs(sqlite3_vfs& base) : base_(base), name_(next_name()) 
   vfs_.zName = name_.c_str();
   vfs_.pAppData = this;
   vfs_.xOpen = Methods::open;
-  vfs_.xDelete = Methods::remove;
-  vfs_.xAccess = Methods::access;
-  vfs_.xFullPathname = Methods::full_pathname;
-  vfs_.xRandomness = Methods::randomness;
-  vfs_.xSleep = Methods::pass_time;
-  vfs_.xCurrentTime = Methods::current_time;
-  vfs_.xGetLastError = Methods::last_error;
+  vfs_.xDelete = Methods::forward_vfs<&sqlite3_vfs::xDelete>;
+  vfs_.xAccess = Methods::forward_vfs<&sqlite3_vfs::xAccess>;
+  vfs_.xFullPathname = Methods::forward_vfs<&sqlite3_vfs::xFullPathname>;
+  vfs_.xRandomness = Methods::forward_vfs<&sqlite3_vfs::xRandomness>;
+  vfs_.xSleep = Methods::forward_vfs<&sqlite3_vfs::xSleep>;
+  vfs_.xCurrentTime = Methods::forward_vfs<&sqlite3_vfs::xCurrentTime>;
+  vfs_.xGetLastError = Methods::forward_vfs<&sqlite3_vfs::xGetLastError>;
   sqlite3_vfs_register(&vfs_, 0);
 }
 

@@ -1,8 +1,6 @@
 // Snapshots' bytes, by zstd.
 #include "storage/snapshot_stream.hpp"
 
-#include <zstd.h>
-
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -28,28 +26,18 @@ std::string make_id(const SnapshotManifest& manifest) {
 
 }  // namespace
 
-struct SnapshotPacker::Zstd {
-  explicit Zstd(int level) : stream(ZSTD_createCCtx()), buffer(ZSTD_CStreamOutSize(), '\0') {
-    ZSTD_CCtx_setParameter(stream, ZSTD_c_compressionLevel, level);
-  }
-  ~Zstd() { ZSTD_freeCCtx(stream); }
-  Zstd(const Zstd&) = delete;
-  Zstd& operator=(const Zstd&) = delete;
-
-  ZSTD_CCtx* stream;
-  std::string buffer;
-};
-
 SnapshotPacker::SnapshotPacker(const SnapshotMeta& meta, const SnapshotFormat& format, Sink sink)
     : sink_(std::move(sink)) {
   manifest_.meta = meta;
   manifest_.chunk_size = std::max(format.chunk_size, 1U);
-  if (format.compression_level != 0) zstd_ = std::make_unique<Zstd>(format.compression_level);
+  if (format.compression_level != 0) {
+    zstd_.reset(ZSTD_createCCtx());
+    ZSTD_CCtx_setParameter(zstd_.get(), ZSTD_c_compressionLevel, format.compression_level);
+    buffer_.resize(ZSTD_CStreamOutSize());
+  }
   chunk_.reserve(manifest_.chunk_size);
   chunk_.push_back(zstd_ ? zstd_mark : stored_mark);
 }
-
-SnapshotPacker::~SnapshotPacker() = default;
 
 Result<void> SnapshotPacker::add(std::string_view piece) {
   return zstd_ ? encode(piece, Flush::no) : put(piece);
@@ -59,12 +47,12 @@ Result<void> SnapshotPacker::encode(std::string_view piece, Flush flush) {
   ZSTD_inBuffer input{piece.data(), piece.size(), 0};
   const ZSTD_EndDirective directive = flush == Flush::end ? ZSTD_e_end : ZSTD_e_continue;
   while (true) {
-    ZSTD_outBuffer output{zstd_->buffer.data(), zstd_->buffer.size(), 0};
-    const std::size_t left = ZSTD_compressStream2(zstd_->stream, &output, &input, directive);
+    ZSTD_outBuffer output{buffer_.data(), buffer_.size(), 0};
+    const std::size_t left = ZSTD_compressStream2(zstd_.get(), &output, &input, directive);
     if (ZSTD_isError(left) != 0) {
       return make_error(Errc::storage_failed, std::string("compressing: ") + ZSTD_getErrorName(left));
     }
-    Result<void> kept = put(std::string_view(zstd_->buffer.data(), output.pos));
+    Result<void> kept = put(std::string_view(buffer_.data(), output.pos));
     if (!kept) return kept;
     if (flush == Flush::end ? left == 0 : input.pos == input.size) return {};
   }
@@ -104,22 +92,11 @@ Result<SnapshotManifest> SnapshotPacker::finish() {
   return std::move(manifest_);
 }
 
-struct SnapshotUnpacker::Zstd {
-  Zstd() : stream(ZSTD_createDCtx()) {}
-  ~Zstd() { ZSTD_freeDCtx(stream); }
-  Zstd(const Zstd&) = delete;
-  Zstd& operator=(const Zstd&) = delete;
-
-  ZSTD_DCtx* stream;
-};
-
 SnapshotUnpacker::SnapshotUnpacker(const SnapshotManifest& manifest, Source source, Whole whole)
     : manifest_(manifest),
       source_(std::move(source)),
       whole_(whole),
       available_(static_cast<std::uint32_t>(manifest.chunk_checksums.size())) {}
-
-SnapshotUnpacker::~SnapshotUnpacker() = default;
 
 Error SnapshotUnpacker::corrupt(std::string_view what) const {
   return make_error(Errc::corrupt, "snapshot " + manifest_.id + ": " + std::string(what));
@@ -167,7 +144,7 @@ Result<void> SnapshotUnpacker::load_chunk() {
   }
   if (input_[0] != zstd_mark) return make_error(Errc::malformed, "snapshot " + manifest_.id + ": unknown encoding");
   encoding_ = Encoding::zstd;
-  zstd_ = std::make_unique<Zstd>();
+  zstd_.reset(ZSTD_createDCtx());
   return {};
 }
 
@@ -176,7 +153,7 @@ Result<std::string> SnapshotUnpacker::inflate() {
   std::string piece(piece_bytes, '\0');
   ZSTD_inBuffer input{input_.data(), input_.size(), used_};
   ZSTD_outBuffer output{piece.data(), piece.size(), 0};
-  const std::size_t left = ZSTD_decompressStream(zstd_->stream, &output, &input);
+  const std::size_t left = ZSTD_decompressStream(zstd_.get(), &output, &input);
   if (ZSTD_isError(left) != 0) return corrupt(ZSTD_getErrorName(left));
   used_ = input.pos;
   frame_ended_ = left == 0;

@@ -3,6 +3,8 @@
 // The stored bytes are one byte for the encoding (0: as they are, 1: one zstd frame) and the encoded state.
 #pragma once
 
+#include <zstd.h>
+
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -20,9 +22,6 @@ class SnapshotPacker {
   // `sink` is given the chunks in order; its errors end the packing.
   using Sink = std::function<Result<void>(std::string_view chunk)>;
   SnapshotPacker(const SnapshotMeta& meta, const SnapshotFormat& format, Sink sink);
-  ~SnapshotPacker();
-  SnapshotPacker(const SnapshotPacker&) = delete;
-  SnapshotPacker& operator=(const SnapshotPacker&) = delete;
 
   [[nodiscard]] Result<void> add(std::string_view piece);
   // The id is made of the position and the digest, so that equal snapshots have equal ids.
@@ -34,10 +33,10 @@ class SnapshotPacker {
   [[nodiscard]] Result<void> put(std::string_view stored);
   [[nodiscard]] Result<void> end_chunk();
 
-  struct Zstd;
   SnapshotManifest manifest_;
   Sink sink_;
-  std::unique_ptr<Zstd> zstd_;  // none: stored as it is
+  std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> zstd_{nullptr, ZSTD_freeCCtx};  // none: stored as it is
+  std::string buffer_;                                                                 // for its output
   std::string chunk_;
   Sha256 digest_;
 };
@@ -48,9 +47,6 @@ class SnapshotUnpacker {
   using Source = std::function<Result<std::string>(std::uint32_t number)>;
   enum class Whole { is_verified, is_verified_elsewhere };
   SnapshotUnpacker(const SnapshotManifest& manifest, Source source, Whole whole = Whole::is_verified);
-  ~SnapshotUnpacker();
-  SnapshotUnpacker(const SnapshotUnpacker&) = delete;
-  SnapshotUnpacker& operator=(const SnapshotUnpacker&) = delete;
 
   // As SnapshotReader::read; a piece is at most 128 KiB or a chunk. Also empty when it would need a chunk that is
   // not there yet.
@@ -65,10 +61,9 @@ class SnapshotUnpacker {
   [[nodiscard]] Result<std::string> inflate();
   [[nodiscard]] Error corrupt(std::string_view what) const;
 
-  struct Zstd;
   const SnapshotManifest& manifest_;
   Source source_;
-  std::unique_ptr<Zstd> zstd_;
+  std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> zstd_{nullptr, ZSTD_freeDCtx};
   Whole whole_;
   Encoding encoding_ = Encoding::unknown;
   std::uint32_t available_;
