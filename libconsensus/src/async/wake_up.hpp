@@ -21,26 +21,21 @@ class WakeUp {
     is_set_ = true;
     timer_.cancel();
   }
-  boost::asio::awaitable<void> wait() {
-    if (!is_set_) {
-      timer_.expires_at(boost::asio::steady_timer::time_point::max());
-      constexpr auto as_result = boost::asio::as_tuple(boost::asio::use_awaitable);
-      const auto waited = co_await timer_.async_wait(as_result);
-      static_cast<void>(waited);
-    }
-    is_set_ = false;
-  }
+  boost::asio::awaitable<void> wait() { return wait_until(std::chrono::steady_clock::time_point::max()); }
   boost::asio::awaitable<void> wait_for(Duration duration) {
+    return wait_until(std::chrono::steady_clock::now() + duration);
+  }
+
+ private:
+  boost::asio::awaitable<void> wait_until(std::chrono::steady_clock::time_point time) {
     if (!is_set_) {
-      timer_.expires_after(duration);
+      timer_.expires_at(time);
       constexpr auto as_result = boost::asio::as_tuple(boost::asio::use_awaitable);
-      const auto waited = co_await timer_.async_wait(as_result);
-      static_cast<void>(waited);
+      [[maybe_unused]] const auto waited = co_await timer_.async_wait(as_result);
     }
     is_set_ = false;
   }
 
- private:
   boost::asio::steady_timer timer_;
   bool is_set_ = false;
 };

@@ -37,9 +37,7 @@ awaitable<Result<void>> Conversation::go_there() {
 }
 
 awaitable<Result<void>> Conversation::come_back() {
-  auto passing = pass(other_->self, self_->self);
-  auto passed = co_await std::move(passing);
-  co_return passed;
+  return pass(other_->self, self_->self);
 }
 
 awaitable<Result<void>> Conversation::pause(Duration duration) {

@@ -55,13 +55,8 @@ boost::asio::awaitable<Node::Running::Census> Node::Running::count(std::vector<s
       ++census.forming;
       continue;
     }
-    NodeRequest request;
-    request.patience = question_patience;
-    request.body = MembershipQuestion{};
-    std::string to = address;
-    std::string bytes = encode(request);
-    const Result<std::string> answer =
-        co_await ports_.transport.request(std::move(to), std::move(bytes), question_patience);
+    const NodeRequest request{.body = MembershipQuestion{}, .patience = question_patience};
+    const Result<std::string> answer = co_await ask_node(address, request);
     if (!answer) {
       census.missing.push_back(address + ": " + answer.error().message());
       continue;

@@ -34,8 +34,7 @@ boost::asio::awaitable<Result<void>> Node::Running::join(std::vector<std::string
     if (now() >= options.deadline)
       co_return make_error(Errc::timeout, options_.name + " could not join; last: " + last.message());
     std::vector<std::string> addresses = known_addresses();
-    NodeRequest request;
-    request.body = JoinRequest{itself()};
+    NodeRequest request{.body = JoinRequest{itself()}};
     Result<std::string> answer = co_await ask_group(addresses, std::move(request), options.deadline);
     if (answer) {
       Result<std::vector<Member>> members = decode_members(*answer);
@@ -45,8 +44,7 @@ boost::asio::awaitable<Result<void>> Node::Running::join(std::vector<std::string
       if (blank_ && active()) ports_.transport.set_peers(*members);
       for (const Member& member : *members) addresses.push_back(member.address);
       if (options.as == JoinAs::voter) {
-        NodeRequest promotion;
-        promotion.body = PromoteRequest{id_};
+        NodeRequest promotion{.body = PromoteRequest{id_}};
         answer = co_await ask_group(std::move(addresses), std::move(promotion), options.deadline);
       }
     }
@@ -64,6 +62,10 @@ boost::asio::awaitable<Result<void>> Node::Running::join(std::vector<std::string
   co_return make_error(Errc::stopped, options_.name);
 }
 
+boost::asio::awaitable<Result<std::string>> Node::Running::ask_node(std::string address, const NodeRequest& request) {
+  return ports_.transport.request(std::move(address), encode(request), request.patience);
+}
+
 // The first answer of any of them; else the last error of those that are there.
 boost::asio::awaitable<Result<std::string>> Node::Running::ask_group(std::vector<std::string> addresses,
                                                                      NodeRequest request, TimePoint deadline) {
@@ -72,10 +74,7 @@ boost::asio::awaitable<Result<std::string>> Node::Running::ask_group(std::vector
     if (!active()) co_return make_error(Errc::stopped, options_.name);
     if (address == options_.address) continue;
     request.patience = std::min(patience_until(deadline), request_patience);
-    std::string to = address;
-    std::string bytes = encode(request);
-    const Duration patience = request.patience;
-    Result<std::string> one = co_await ports_.transport.request(std::move(to), std::move(bytes), patience);
+    Result<std::string> one = co_await ask_node(address, request);
     if (one || is_final(one.error())) co_return one;
     // Whoever says no says more than one who is not there.
     const bool is_there = one.error().code != Errc::connection_failed;
@@ -128,8 +127,7 @@ void Node::Running::tell_address() {
 boost::asio::awaitable<void> Node::Running::tell_address_to(std::string address) {
   const TimePoint deadline = now() + request_patience;
   for (bool again = active(); again; again = again && active() && has_moved() && now() < deadline) {
-    NodeRequest request;
-    request.body = MoveRequest{itself()};
+    NodeRequest request{.body = MoveRequest{itself()}};
     Result<std::string> told = std::string();
     if (address == options_.address) {
       told = co_await ask_leader(std::move(request), deadline);
@@ -153,8 +151,7 @@ bool Node::Running::has_moved() const {
 
 boost::asio::awaitable<Result<void>> Node::Running::remove(std::string name, TimePoint deadline) {
   if (auto refused = refusal()) co_return std::move(*refused);
-  NodeRequest request;
-  request.body = RemoveRequest{std::move(name)};
+  NodeRequest request{.body = RemoveRequest{std::move(name)}};
   const Result<std::string> answered = co_await ask_leader(std::move(request), deadline);
   if (!answered) co_return answered.error();
   co_return Result<void>();
@@ -187,10 +184,7 @@ boost::asio::awaitable<Result<std::string>> Node::Running::pass_on(NodeRequest r
     co_return make_error(Errc::not_leader, options_.name + (leader ? "; the leader is " + leader->address : ""));
   }
   request.passed_on = true;
-  std::string address = leader->address;
-  std::string bytes = encode(request);
-  const Duration patience = request.patience;
-  Result<std::string> answered = co_await ports_.transport.request(std::move(address), std::move(bytes), patience);
+  Result<std::string> answered = co_await ask_node(leader->address, request);
   co_return answered;
 }
 
@@ -206,10 +200,7 @@ boost::asio::awaitable<Result<std::string>> Node::Running::answer(NodeRequest re
   } else if (auto* removal = std::get_if<RemoveRequest>(&request.body)) {
     answered = co_await expel(std::move(removal->name), deadline);
   } else if (auto* command = std::get_if<ForwardedCommand>(&request.body)) {
-    ProposeOptions options;
-    options.deadline = deadline;
-    options.idempotency_key = std::move(command->key);
-    options.forward = false;
+    ProposeOptions options{.deadline = deadline, .idempotency_key = std::move(command->key), .forward = false};
     Result<Applied> applied = co_await propose(std::move(command->command), std::move(options));
     if (applied) {
       answered = encode_applied(applied->index, applied->answer);

@@ -73,20 +73,14 @@ boost::asio::awaitable<Result<Applied>> Node::Running::propose(std::string comma
       if (!led) co_return led.error();
       if (auto refused = refusal()) co_return std::move(*refused);
     }
-    std::string bytes = command;
-    ProposeOptions how = options;
-    Result<Applied> given = co_await propose_once(std::move(bytes), std::move(how));
+    const bool here = core_->role() == Role::leader || !options.forward;
+    auto proposing = here ? propose_here(command, options) : forward(command, options);
+    Result<Applied> given = co_await std::move(proposing);
     const bool again = !given && options.forward && leader_is_passing(given.error());
     if (!again || now() >= options.deadline) co_return given;
     const TimePoint next = std::min(options.deadline, now() + forward_pause);
     co_await pause_until(next);
   }
-}
-
-// Where the leader seems to be now.
-boost::asio::awaitable<Result<Applied>> Node::Running::propose_once(std::string command, ProposeOptions options) {
-  const bool here = core_->role() == Role::leader || !options.forward;
-  return here ? propose_here(std::move(command), std::move(options)) : forward(std::move(command), std::move(options));
 }
 
 boost::asio::awaitable<Result<Applied>> Node::Running::propose_here(std::string command, ProposeOptions options) {
@@ -105,8 +99,7 @@ boost::asio::awaitable<void> Node::Running::pause_until(TimePoint when) {
   const OneShot<Result<Applied>> done(ports_.runtime.executor());
   wait_for(next_request(), Waiting{done, when});
   arm_timer();
-  const Result<Applied> over = co_await done.wait();
-  static_cast<void>(over);
+  [[maybe_unused]] const Result<Applied> over = co_await done.wait();
 }
 
 // Comes back when a leader is known, or with Errc::timeout.
@@ -126,14 +119,10 @@ boost::asio::awaitable<Result<void>> Node::Running::wait_for_leader(TimePoint de
 boost::asio::awaitable<Result<Applied>> Node::Running::forward(std::string command, ProposeOptions options) {
   const std::optional<Member> leader = leader_member();
   if (!leader || leader->id == id_) co_return make_error(Errc::not_leader, "no leader is known to " + options_.name);
-  NodeRequest request;
-  request.patience = patience_until(options.deadline);
-  request.passed_on = true;
-  request.body = ForwardedCommand{std::move(options.idempotency_key), std::move(command)};
-  std::string address = leader->address;
-  std::string bytes = encode(request);
-  const Duration patience = request.patience;
-  Result<std::string> answer = co_await ports_.transport.request(std::move(address), std::move(bytes), patience);
+  const NodeRequest request{.body = ForwardedCommand{std::move(options.idempotency_key), std::move(command)},
+                            .passed_on = true,
+                            .patience = patience_until(options.deadline)};
+  Result<std::string> answer = co_await ask_node(leader->address, request);
   if (!answer) co_return answer.error();
   Result<AppliedAnswer> decoded = decode_applied(*answer);
   if (!decoded) co_return decoded.error();

@@ -23,11 +23,6 @@ void RememberedKeys::remember(std::string key, Index index, std::string answer) 
   order_.pop_front();
 }
 
-void RememberedKeys::clear() {
-  found_.clear();
-  order_.clear();
-}
-
 std::string RememberedKeys::to_bytes() const {
   ByteWriter writer;
   writer.number(order_.size());

@@ -28,7 +28,6 @@ class RememberedKeys {
   [[nodiscard]] std::optional<Found> find(const std::string& key) const;
   // Forgets the oldest one when there are too many. A key that is there stays as it is.
   void remember(std::string key, Index index, std::string answer);
-  void clear();
 
   // Without the answers. Errors: Errc::malformed.
   [[nodiscard]] std::string to_bytes() const;

@@ -106,7 +106,6 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   boost::asio::awaitable<void> pause_until(TimePoint when);
   boost::asio::awaitable<Result<Applied>> forward(std::string command, ProposeOptions options);
   boost::asio::awaitable<Result<Applied>> propose_here(std::string command, ProposeOptions options);
-  boost::asio::awaitable<Result<Applied>> propose_once(std::string command, ProposeOptions options);
   [[nodiscard]] std::optional<Error> refusal() const;
   [[nodiscard]] bool waits_for_operator() const noexcept;
   [[nodiscard]] std::optional<Member> leader_member() const;
@@ -123,6 +122,7 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   // membership.cpp
   boost::asio::awaitable<Result<std::string>> ask_group(std::vector<std::string> addresses, NodeRequest request,
                                                         TimePoint deadline);
+  boost::asio::awaitable<Result<std::string>> ask_node(std::string address, const NodeRequest& request);
   boost::asio::awaitable<Result<std::string>> answer(NodeRequest request);
   boost::asio::awaitable<Result<std::string>> pass_on(NodeRequest request);
   boost::asio::awaitable<Result<std::string>> admit(Member member, TimePoint deadline);

@@ -93,7 +93,6 @@ void NodeClients::attempt(std::size_t client) {
   if (host == nullptr) return try_again(client, pause_after_failure);
   Process& process = *host->process();
   one.attempt = ++attempts_;
-  ++one.attempts;
   one.asked = &process;
   const std::uint64_t attempt = one.attempt;
   const Duration patience = one.only != 0 ? 2 * world_.plan.client_timeout : world_.plan.client_timeout;

@@ -37,11 +37,9 @@ class NodeClients {
     Request request;
     TimePoint give_up;
     std::uint64_t attempt = 0;
-    std::uint64_t attempts = 0;
     const Process* asked = nullptr;
     bool uncertain = false;  // an earlier attempt may have had its effect
-    bool is_probe = false;
-    MemberNumber only = 0;  // a probe: of this host
+    MemberNumber only = 0;   // a probe: of this host
   };
 
   void issue(std::size_t client);

@@ -113,8 +113,7 @@ awaitable<void> AsioRuntime::sleep_until(TimePoint when) {
   timer.expires_at(
       steady_clock::time_point(std::chrono::duration_cast<steady_clock::duration>(when.time_since_epoch())));
   constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
-  const auto waited = co_await timer.async_wait(as_result);
-  static_cast<void>(waited);
+  [[maybe_unused]] const auto waited = co_await timer.async_wait(as_result);
 }
 
 awaitable<void> AsioRuntime::run(Lane lane, std::function<void()> work) {

@@ -49,7 +49,6 @@ class SimulatedMember {
   [[nodiscard]] const Disk& disk() const noexcept { return disk_; }
   [[nodiscard]] StateMachine& machine() noexcept { return *machine_; }
   [[nodiscard]] Index applied() const noexcept { return applied_.index; }
-  [[nodiscard]] const LogPosition& applied_position() const noexcept { return applied_; }
   // Nothing is being written, and nothing that was refused waits to be written again.
   [[nodiscard]] bool has_all_stored() const noexcept { return !disk_.is_writing() && !write_refused_; }
   // A change of the configuration waits to be taken.

@@ -27,13 +27,7 @@ constexpr Duration last_words_time = std::chrono::seconds(1);
 }  // namespace
 
 Channel::Channel(async::Tasks& tasks, Socket socket, std::size_t max_content)
-    : tasks_(tasks),
-      socket_(std::move(socket)),
-      registration_(tasks, *this),
-      reader_(max_content),
-      deadline_(tasks.executor()) {}
-
-Channel::~Channel() = default;
+    : socket_(std::move(socket)), registration_(tasks, *this), reader_(max_content), deadline_(tasks.executor()) {}
 
 awaitable<Result<void>> Channel::secure(std::shared_ptr<asio::ssl::context> context, TlsRole role) {
   if (reason_) co_return *reason_;
@@ -106,9 +100,7 @@ awaitable<Result<void>> Channel::write(std::vector<wire::EncodedFrame> frames) {
 awaitable<Result<void>> Channel::write(wire::EncodedFrame frame) {
   std::vector<wire::EncodedFrame> frames;
   frames.push_back(std::move(frame));
-  auto writing = write(std::move(frames));
-  auto written = co_await std::move(writing);
-  co_return written;
+  return write(std::move(frames));
 }
 
 awaitable<void> Channel::write_last(wire::EncodedFrame frame) {

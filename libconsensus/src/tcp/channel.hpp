@@ -30,7 +30,6 @@ class Channel : public async::Closable, public std::enable_shared_from_this<Chan
   Channel(async::Tasks& tasks, Socket socket, std::size_t max_content);
   Channel(const Channel&) = delete;
   Channel& operator=(const Channel&) = delete;
-  ~Channel() override;
 
   boost::asio::awaitable<Result<void>> secure(std::shared_ptr<boost::asio::ssl::context> context, TlsRole role);
   // No delay, keepalive, and an error once nothing was acknowledged for so long.
@@ -64,7 +63,6 @@ class Channel : public async::Closable, public std::enable_shared_from_this<Chan
   using TlsStream = boost::asio::ssl::stream<Socket&>;
   [[nodiscard]] Error failure(const boost::system::error_code& error);
 
-  async::Tasks& tasks_;
   Socket socket_;
   std::shared_ptr<boost::asio::ssl::context> context_;  // outlives the stream
   std::optional<TlsStream> tls_;

@@ -33,11 +33,23 @@ struct Hub {
   }
 };
 
+// Counts one while it lives.
+class Counted {
+ public:
+  explicit Counted(std::size_t& count) : count_(count) { ++count_; }
+  Counted(const Counted&) = delete;
+  Counted& operator=(const Counted&) = delete;
+  ~Counted() { --count_; }
+
+ private:
+  std::size_t& count_;
+};
+
 // Whom to connect to and what for.
 struct Destination {
   wire::Purpose purpose = wire::Purpose::messages;
   std::string address;
-  NodeId member;  // empty: whoever is there
+  NodeId member{};  // empty: whoever is there
 };
 
 // A connection after all handshakes, or why there is none. Within options.connect_timeout, or `timeout` if it is less.

@@ -137,10 +137,8 @@ awaitable<void> PeerLink::run(std::shared_ptr<PeerLink> self) {
 }
 
 awaitable<Result<void>> PeerLink::connect() {
-  Destination destination;
-  destination.address = address();
-  destination.member = peer_.id;
-  const std::string tried = destination.address;
+  const std::string tried = address();
+  Destination destination{.address = tried, .member = peer_.id};
   auto opening = open_channel(hub_, std::move(destination), hub_->options.connect_timeout);
   auto opened = co_await std::move(opening);
   if (!opened && tried == called_from_) called_from_.clear();
@@ -174,8 +172,7 @@ awaitable<void> PeerLink::write_until_over(std::shared_ptr<Channel> channel) {
   if (!channel->reason() && end_ != End::closed) {
     channel->expires_after(reason_timeout, "closed here");
     auto parting = channel->write(wire::make_frame(wire::FrameKind::goodbye, ""));
-    const auto parted = co_await std::move(parting);
-    static_cast<void>(parted);
+    [[maybe_unused]] const auto parted = co_await std::move(parting);
   }
   channel->close(make_error(Errc::stopped, "closed here"));
 }

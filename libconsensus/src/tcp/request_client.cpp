@@ -31,13 +31,6 @@ awaitable<Result<std::string>> RequestClient::request(std::string address, std::
   if (requests_ >= hub_->options.max_requests) {
     co_return make_error(Errc::overloaded, std::to_string(requests_) + " requests wait for their answers");
   }
-  struct Counted {
-    explicit Counted(std::size_t& of) : count(of) { ++count; }
-    Counted(const Counted&) = delete;
-    Counted& operator=(const Counted&) = delete;
-    ~Counted() { --count; }
-    std::size_t& count;
-  };
   const Counted counted(requests_);
   const TimePoint deadline = hub_->runtime.now() + timeout;
   const wire::EncodedFrame frame = request_frame(std::move(request));
@@ -50,9 +43,7 @@ awaitable<Result<std::string>> RequestClient::request(std::string address, std::
   }
   if (!is_sent) {
     const Duration left = deadline - hub_->runtime.now();
-    Destination destination;
-    destination.purpose = wire::Purpose::requests;
-    destination.address = address;
+    Destination destination{.purpose = wire::Purpose::requests, .address = address};
     auto opening = open_channel(hub_, std::move(destination), left);
     auto opened = co_await std::move(opening);
     if (!opened) co_return opened.error();

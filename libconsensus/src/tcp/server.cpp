@@ -38,18 +38,6 @@ awaitable<Result<tcp::endpoint>> first_endpoint(Address address, Duration timeou
   co_return make_error(Errc::timeout, "host name '" + host + "' is not found: " + resolved.error.message());
 }
 
-// Counts one while it lives.
-class Counted {
- public:
-  explicit Counted(std::size_t& count) : count_(count) { ++count_; }
-  Counted(const Counted&) = delete;
-  Counted& operator=(const Counted&) = delete;
-  ~Counted() { --count_; }
-
- private:
-  std::size_t& count_;
-};
-
 // The other side went or was cut off already; there is nothing to tell it.
 bool is_departure(const Error& error) {
   return error.code == Errc::connection_failed || error.code == Errc::stopped || error.code == Errc::timeout;
@@ -171,23 +159,17 @@ awaitable<Result<wire::Hello>> Server::meet(ChannelPtr channel) {
 }
 
 awaitable<Result<void>> Server::serve_purpose(ChannelPtr channel, wire::Hello hello) {
-  using Serving = awaitable<Result<void>>;
   const bool for_requests = hello.purpose == wire::Purpose::requests;
   channel->allow(for_requests ? hub_->options.max_request_bytes : hub_->options.max_message_bytes);
-  auto begin = [&]() -> Serving {
-    switch (hello.purpose) {
-      case wire::Purpose::messages:
-        return receive_messages(channel, hello);
-      case wire::Purpose::snapshot:
-        return receive_snapshot_alone(channel, hello);
-      case wire::Purpose::requests:
-        return answer_requests(channel, hello);
-    }
-    return answer_requests(channel, hello);
-  };
-  Serving serving = begin();
-  auto served = co_await std::move(serving);
-  co_return served;
+  switch (hello.purpose) {
+    case wire::Purpose::messages:
+      return receive_messages(std::move(channel), std::move(hello));
+    case wire::Purpose::snapshot:
+      return receive_snapshot_alone(std::move(channel), std::move(hello));
+    case wire::Purpose::requests:
+      break;
+  }
+  return answer_requests(std::move(channel), std::move(hello));
 }
 
 awaitable<void> Server::turn_away(ChannelPtr channel, std::string from, Error error) {

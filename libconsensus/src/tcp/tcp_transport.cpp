@@ -135,10 +135,7 @@ awaitable<Result<void>> TcpTransport::send_snapshot(std::shared_ptr<SnapshotRead
   const async::Tasks::Guest guest(parts->hub->tasks);
   const tcp::PeerLink* const link = parts->link_to(message.to);
   if (link == nullptr) co_return make_error(Errc::not_member, "'" + message.to.name() + "' is no peer");
-  tcp::Destination destination;
-  destination.purpose = wire::Purpose::snapshot;
-  destination.address = link->address();
-  destination.member = message.to;
+  tcp::Destination destination{.purpose = wire::Purpose::snapshot, .address = link->address(), .member = message.to};
   auto opening = tcp::open_channel(parts->hub, std::move(destination), parts->hub->options.connect_timeout);
   auto opened = co_await std::move(opening);
   if (!opened) co_return opened.error();
@@ -166,9 +163,7 @@ awaitable<void> TcpTransport::stop() {
 awaitable<Result<void>> try_tcp_peer(Runtime& runtime, TcpTransportOptions options, NodeId self, std::string address) {
   const auto hub = std::make_shared<tcp::Hub>(runtime, std::move(options));
   hub->self = std::move(self);
-  tcp::Destination destination;
-  destination.purpose = wire::Purpose::requests;
-  destination.address = std::move(address);
+  tcp::Destination destination{.purpose = wire::Purpose::requests, .address = std::move(address)};
   auto opening = tcp::open_channel(hub, std::move(destination), hub->options.connect_timeout);
   auto opened = co_await std::move(opening);
   hub->tasks.close_all(make_error(Errc::stopped, "it was only tried"));
