@@ -35,8 +35,7 @@ void Tasks::close_all(const Error& reason) {
 asio::awaitable<void> Tasks::wait_until_idle() {
   while (running_ > 0) {
     if (!idle_) idle_.emplace(executor_);
-    auto idle = idle_->wait();
-    co_await std::move(idle);
+    co_await idle_->wait();
   }
   idle_.reset();
 }

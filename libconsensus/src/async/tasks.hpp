@@ -120,8 +120,7 @@ boost::asio::awaitable<Result<T>> Tasks::call(boost::asio::awaitable<Result<T>> 
   };
   boost::asio::co_spawn(executor_, std::move(work), boost::asio::bind_cancellation_slot(call->cancel.slot(), on_end));
   while (!call->result) {
-    auto ended = call->done.wait();
-    co_await std::move(ended);
+    co_await call->done.wait();
   }
   co_return std::move(*call->result);
 }

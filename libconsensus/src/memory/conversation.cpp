@@ -11,8 +11,7 @@ awaitable<Result<void>> Conversation::open(wire::Purpose purpose, std::string ad
   address_ = std::move(address);
   other_ = network_->node_at(address_);
   const NodeId there = other_ ? other_->self : NodeId(address_);
-  auto going = pass(self_->self, there);
-  auto gone = co_await std::move(going);
+  auto gone = co_await pass(self_->self, there);
   if (!gone) co_return gone;
   if (!other_ || !other_->is_up()) co_return make_error(Errc::connection_failed, address_ + ": nobody is there");
   wire::Hello hello;
@@ -22,16 +21,14 @@ awaitable<Result<void>> Conversation::open(wire::Purpose purpose, std::string ad
   hello.address = self_->options.address;
   hello.to = std::move(member);
   const auto welcome = wire::answer(hello, other_->options.group, other_->self);
-  auto coming = come_back();
-  auto come = co_await std::move(coming);
+  auto come = co_await come_back();
   if (!come) co_return come;
   if (!welcome) co_return welcome.error();
   co_return Result<void>();
 }
 
 awaitable<Result<void>> Conversation::go_there() {
-  auto passing = pass(self_->self, other_->self);
-  auto passed = co_await std::move(passing);
+  auto passed = co_await pass(self_->self, other_->self);
   if (passed && !other_->is_up()) co_return broken();
   co_return passed;
 }
@@ -43,15 +40,13 @@ awaitable<Result<void>> Conversation::come_back() {
 awaitable<Result<void>> Conversation::pause(Duration duration) {
   const auto awaited = std::make_shared<Awaited<void>>();
   const Alarm alarm(network_, duration, [&awaited] { awaited->set({}); });
-  auto waiting = wait_for<void>(*self_, awaited);
-  auto waited = co_await std::move(waiting);
+  auto waited = co_await wait_for<void>(*self_, awaited);
   co_return waited;
 }
 
 awaitable<Result<void>> Conversation::pass(NodeId from, NodeId to) {
   const Passage passage = network_->step(from, to);
-  auto pausing = pause(passage.delay);
-  auto paused = co_await std::move(pausing);
+  auto paused = co_await pause(passage.delay);
   if (!paused) co_return paused;
   if (!passage.arrives) co_return broken();
   co_return Result<void>();

@@ -47,8 +47,7 @@ boost::asio::awaitable<Result<T>> wait_for(Endpoint& waiting, std::shared_ptr<Aw
   typename Awaited<T>::Waiter waiter(*awaited, waiting.tasks.executor());
   const async::Tasks::Registration registration(waiting.tasks, *awaited);
   while (!awaited->result) {
-    auto sleeping = waiter.wait();
-    co_await std::move(sleeping);
+    co_await waiter.wait();
   }
   co_return std::move(*awaited->result);
 }
@@ -89,8 +88,7 @@ template <class T>
 boost::asio::awaitable<Result<T>> Conversation::let_do(boost::asio::awaitable<Result<T>> work) {
   const auto awaited = std::make_shared<Awaited<T>>();
   other_->tasks.spawn(other_, do_there<T>(other_, awaited, std::move(work)));
-  auto waiting = wait_for<T>(*self_, awaited);
-  auto result = co_await std::move(waiting);
+  auto result = co_await wait_for<T>(*self_, awaited);
   if (self_->is_up() && !other_->is_up()) co_return broken();
   co_return result;
 }
@@ -99,8 +97,7 @@ template <class T>
 boost::asio::awaitable<void> Conversation::do_there(std::shared_ptr<Endpoint> there,
                                                     std::shared_ptr<Awaited<T>> awaited,
                                                     boost::asio::awaitable<Result<T>> work) {
-  auto calling = there->tasks.call(std::move(work));
-  auto result = co_await std::move(calling);
+  auto result = co_await there->tasks.call(std::move(work));
   awaited->set(std::move(result));
 }
 

@@ -29,8 +29,7 @@ Result<T> through_codec(Result<T> result) {
 awaitable<Result<std::uint32_t>> begin_receiving(std::shared_ptr<Endpoint> there, NodeId from,
                                                  SnapshotManifest manifest, std::uint64_t number) {
   if (!there->is_up()) co_return make_error(Errc::stopped, there->self.name());
-  auto offering = there->handler->on_snapshot(from, std::move(manifest));
-  auto receiver = co_await std::move(offering);
+  auto receiver = co_await there->handler->on_snapshot(from, std::move(manifest));
   if (!receiver) co_return receiver.error();
   if (!there->is_up()) co_return make_error(Errc::stopped, there->self.name());
   const std::uint32_t next = (*receiver)->next_chunk();
@@ -43,16 +42,14 @@ awaitable<Result<void>> put_chunk(std::shared_ptr<Endpoint> there, std::uint32_t
   if (!receiver) co_return make_error(Errc::connection_failed, "the snapshot was broken off");
   Result<void> stored;
   std::function<void()> work = [&] { stored = receiver->put_chunk(number, chunk); };
-  auto storing = there->runtime.run(Lane::snapshot, std::move(work));
-  co_await std::move(storing);
+  co_await there->runtime.run(Lane::snapshot, std::move(work));
   co_return stored;
 }
 
 awaitable<Result<void>> end_receiving(std::shared_ptr<Endpoint> there, Message message) {
   std::shared_ptr<SnapshotReceiver> received = std::exchange(there->receiver, nullptr);
   if (!received || !there->is_up()) co_return make_error(Errc::connection_failed, "the snapshot was broken off");
-  auto completing = there->handler->on_snapshot_complete(std::move(received), std::move(message));
-  auto completed = co_await std::move(completing);
+  auto completed = co_await there->handler->on_snapshot_complete(std::move(received), std::move(message));
   co_return completed;
 }
 
@@ -75,27 +72,22 @@ class SnapshotSender {
   }
 
   awaitable<Result<void>> run(std::string address, Message message) {
-    auto opening = conversation_.open(wire::Purpose::snapshot, std::move(address), message.to);
-    auto opened = co_await std::move(opening);
+    auto opened = co_await conversation_.open(wire::Purpose::snapshot, std::move(address), message.to);
     if (!opened) co_return opened;
-    auto offering = offer();
-    auto offered = co_await std::move(offering);
+    auto offered = co_await offer();
     if (!offered) co_return offered;
     const auto chunks = static_cast<std::uint32_t>(reader_->manifest().chunk_checksums.size());
     for (std::uint32_t number = next_; number < chunks; ++number) {
-      auto sending = send_chunk(number);
-      auto sent = co_await std::move(sending);
+      auto sent = co_await send_chunk(number);
       if (!sent) co_return sent;
     }
-    auto completing = complete(std::move(message));
-    auto completed = co_await std::move(completing);
+    auto completed = co_await complete(std::move(message));
     co_return completed;
   }
 
  private:
   awaitable<Result<void>> offer() {
-    auto going = conversation_.go_there();
-    auto gone = co_await std::move(going);
+    auto gone = co_await conversation_.go_there();
     if (!gone) co_return gone;
     auto manifest = decode_manifest(encode(reader_->manifest()));
     if (!manifest) co_return manifest.error();
@@ -103,24 +95,20 @@ class SnapshotSender {
     number_ = ++there.newest_snapshot;
     there.receiver.reset();
     auto receiving = begin_receiving(there.shared_from_this(), self_->self, std::move(*manifest), number_);
-    auto work = conversation_.let_do(std::move(receiving));
-    auto next = co_await std::move(work);
+    auto next = co_await conversation_.let_do(std::move(receiving));
     if (!next) co_return through_codec(std::move(next)).error();
     next_ = *next;
-    auto coming = conversation_.come_back();
-    auto come = co_await std::move(coming);
+    auto come = co_await conversation_.come_back();
     co_return come;
   }
 
   awaitable<Result<void>> send_chunk(std::uint32_t number) {
     std::optional<Result<std::string>> chunk;
     std::function<void()> read = [&chunk, number, this] { chunk = reader_->read_chunk(number); };
-    auto reading = self_->runtime.run(Lane::snapshot, std::move(read));
-    co_await std::move(reading);
+    co_await self_->runtime.run(Lane::snapshot, std::move(read));
     if (!*chunk) co_return chunk->error();
     const std::size_t size = (*chunk)->size();
-    auto going = conversation_.go_there();
-    auto gone = co_await std::move(going);
+    auto gone = co_await conversation_.go_there();
     if (!gone) co_return gone;
     const auto there = conversation_.other().shared_from_this();
     if (!is_newest()) co_return make_error(Errc::connection_failed, "replaced by a newer snapshot");
@@ -136,8 +124,7 @@ class SnapshotSender {
   }
 
   awaitable<Result<void>> complete(Message message) {
-    auto going = conversation_.go_there();
-    auto gone = co_await std::move(going);
+    auto gone = co_await conversation_.go_there();
     if (!gone) co_return gone;
     const std::string bytes = wire::encode(message, wire::FrameKind::complete).joined();
     auto arrived = wire::decode_message(std::string_view(bytes).substr(wire::frame_head_size), nullptr);
@@ -146,8 +133,7 @@ class SnapshotSender {
     const auto there = conversation_.other().shared_from_this();
     auto work = conversation_.let_do(end_receiving(there, std::move(*arrived)));
     auto installed = co_await std::move(work);
-    auto coming = conversation_.come_back();
-    auto come = co_await std::move(coming);
+    auto come = co_await conversation_.come_back();
     if (!come) co_return come;
     co_return through_codec(std::move(installed));
   }
@@ -174,14 +160,12 @@ awaitable<Result<std::string>> converse(Conversation& conversation, NodeId self,
   if (!opened) co_return opened.error();
   if (exchange.result) co_return make_error(Errc::timeout, "nobody waits for the answer any more");
   exchange.is_sent = true;
-  auto going = conversation.go_there();
-  auto gone = co_await std::move(going);
+  auto gone = co_await conversation.go_there();
   if (!gone) co_return make_error(Errc::outcome_unknown, gone.error().context);
   TransportHandler* const handler = conversation.other().handler;
   auto work = conversation.let_do(handler->on_request(std::move(self), std::move(request)));
   auto answer = co_await std::move(work);
-  auto coming = conversation.come_back();
-  auto come = co_await std::move(coming);
+  auto come = co_await conversation.come_back();
   const bool other_is_up = conversation.other().is_up();
   if (!come || !other_is_up) co_return make_error(Errc::outcome_unknown, "the connection broke before the answer");
   co_return through_codec(std::move(answer));
@@ -190,8 +174,7 @@ awaitable<Result<std::string>> converse(Conversation& conversation, NodeId self,
 awaitable<void> exchange_request(std::shared_ptr<Network> network, std::shared_ptr<Endpoint> self,
                                  std::shared_ptr<Exchange> exchange, std::string address, std::string request) {
   Conversation conversation(std::move(network), self);
-  auto conversing = converse(conversation, self->self, *exchange, std::move(address), std::move(request));
-  auto answer = co_await std::move(conversing);
+  auto answer = co_await converse(conversation, self->self, *exchange, std::move(address), std::move(request));
   exchange->set(std::move(answer));
 }
 
@@ -246,8 +229,7 @@ awaitable<Result<void>> MemoryTransport::send_snapshot(std::shared_ptr<SnapshotR
   const auto address = self->address_of(message.to);
   if (!address) co_return make_error(Errc::not_member, "'" + message.to.name() + "' is no peer");
   SnapshotSender sender(network_, self, std::move(reader), bytes_per_second);
-  auto sending = sender.run(*address, std::move(message));
-  auto sent = co_await std::move(sending);
+  auto sent = co_await sender.run(*address, std::move(message));
   co_return sent;
 }
 
@@ -262,8 +244,7 @@ awaitable<Result<std::string>> MemoryTransport::request(std::string address, std
     exchange->set(make_error(code, address + ": no answer in time"));
   });
   const std::shared_ptr<Awaited<std::string>> awaited = exchange;
-  auto waiting = memory::wait_for<std::string>(*self, awaited);
-  auto answer = co_await std::move(waiting);
+  auto answer = co_await memory::wait_for<std::string>(*self, awaited);
   if (!answer && exchange->is_sent && !self->is_up()) {
     co_return make_error(Errc::outcome_unknown, address + ": stopped before the answer");
   }
@@ -273,8 +254,7 @@ awaitable<Result<std::string>> MemoryTransport::request(std::string address, std
 awaitable<void> MemoryTransport::stop() {
   const auto self = endpoint_;
   take_down(*network_, *self);
-  auto waiting = self->tasks.wait_until_idle();
-  co_await std::move(waiting);
+  co_await self->tasks.wait_until_idle();
 }
 
 }  // namespace consensus

@@ -131,8 +131,7 @@ void Network::cancel_alarm(const Ticket& ticket) {
 }
 
 awaitable<void> Network::wake_at(std::shared_ptr<Network> self, TimePoint due) {
-  auto sleeping = self->runtime_.sleep_until(due);
-  co_await std::move(sleeping);
+  co_await self->runtime_.sleep_until(due);
   self->run_due();
 }
 

@@ -63,8 +63,7 @@ awaitable<void> ProcessRuntime::sleep_until(TimePoint when) {
   const auto state = co_await asio::this_coro::cancellation_state;
   if (state.cancelled() != asio::cancellation_type::none) co_return;
   if (ended_) {
-    auto giving_way = asio::post(executor_, asio::use_awaitable);
-    co_await std::move(giving_way);
+    co_await asio::post(executor_, asio::use_awaitable);
     co_return;
   }
   asio::steady_timer timer(context_, asio::steady_timer::time_point::max());

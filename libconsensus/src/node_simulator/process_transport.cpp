@@ -13,8 +13,7 @@ ProcessTransport::ProcessTransport(Runtime& runtime, MemoryNetwork& network, Mem
 
 awaitable<Result<void>> ProcessTransport::start(TransportHandler& handler, NodeId self) {
   if (!inner_) co_return make_error(Errc::stopped, "the process has died");
-  auto starting = inner_->start(handler, std::move(self));
-  auto started = co_await std::move(starting);
+  auto started = co_await inner_->start(handler, std::move(self));
   co_return started;
 }
 
@@ -31,22 +30,19 @@ void ProcessTransport::send(Message message) {
 awaitable<Result<void>> ProcessTransport::send_snapshot(std::shared_ptr<SnapshotReader> reader, Message message,
                                                         std::uint64_t bytes_per_second) {
   if (!inner_) co_return make_error(Errc::stopped, "the process has died");
-  auto sending = inner_->send_snapshot(std::move(reader), std::move(message), bytes_per_second);
-  auto sent = co_await std::move(sending);
+  auto sent = co_await inner_->send_snapshot(std::move(reader), std::move(message), bytes_per_second);
   co_return sent;
 }
 
 awaitable<Result<std::string>> ProcessTransport::request(std::string address, std::string request, Duration timeout) {
   if (!inner_) co_return make_error(Errc::stopped, "the process has died");
-  auto requesting = inner_->request(std::move(address), std::move(request), timeout);
-  auto answer = co_await std::move(requesting);
+  auto answer = co_await inner_->request(std::move(address), std::move(request), timeout);
   co_return answer;
 }
 
 awaitable<void> ProcessTransport::stop() {
   if (!inner_) co_return;
-  auto stopping = inner_->stop();
-  co_await std::move(stopping);
+  co_await inner_->stop();
 }
 
 }  // namespace consensus::simulator

@@ -118,8 +118,7 @@ awaitable<void> AsioRuntime::sleep_until(TimePoint when) {
 
 awaitable<void> AsioRuntime::run(Lane lane, std::function<void()> work) {
   LaneThread& thread = lane_thread(lane);
-  auto ran = thread.run(executor_, std::move(work));
-  co_await std::move(ran);
+  co_await thread.run(executor_, std::move(work));
 }
 
 AsioRuntime::LaneThread& AsioRuntime::lane_thread(Lane lane) {

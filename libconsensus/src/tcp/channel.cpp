@@ -72,8 +72,7 @@ awaitable<Result<wire::Frame>> Channel::read() {
     auto frame = next();
     if (!frame) co_return frame.error();
     if (*frame) co_return std::move(**frame);
-    auto filling = fill();
-    auto filled = co_await std::move(filling);
+    auto filled = co_await fill();
     if (!filled) co_return filled.error();
   }
 }
@@ -105,8 +104,7 @@ awaitable<Result<void>> Channel::write(wire::EncodedFrame frame) {
 
 awaitable<void> Channel::write_last(wire::EncodedFrame frame) {
   expires_after(last_words_time, "closed after its last frame");
-  auto writing = write(std::move(frame));
-  const auto written = co_await std::move(writing);
+  const auto written = co_await write(std::move(frame));
   if (!written) co_return;
   error_code ignored;
   socket_.shutdown(Socket::shutdown_send, ignored);

@@ -38,8 +38,7 @@ awaitable<Result<void>> secure(Hub& hub, Channel& channel, const NodeId& member)
   if (!hub.options.tls) co_return Result<void>();
   auto context = make_tls_context(*hub.options.tls);
   if (!context) co_return context.error();
-  auto securing = channel.secure(std::move(*context), TlsRole::client);
-  auto secured = co_await std::move(securing);
+  auto secured = co_await channel.secure(std::move(*context), TlsRole::client);
   if (!secured || member.empty()) co_return secured;
   co_return verify_member(channel.tls(), *hub.options.tls, member);
 }
@@ -71,8 +70,7 @@ awaitable<Result<void>> greet(Hub& hub, Channel& channel, const Destination& des
   auto written = co_await std::move(writing);
   // A refusal may have come before everything was sent.
   if (!written && channel.reason()) co_return written;
-  auto reading = channel.read();
-  auto frame = co_await std::move(reading);
+  auto frame = co_await channel.read();
   if (!frame) co_return frame.error();
   auto welcome = read_welcome(*frame, destination.member);
   if (!welcome) co_return welcome.error();
@@ -99,11 +97,9 @@ awaitable<Result<std::shared_ptr<Channel>>> open_channel(std::shared_ptr<Hub> hu
   const auto channel = hub->make_channel(std::move(**socket), wire::max_hello_size);
   channel->expires_after(std::max(Duration::zero(), limit - (hub->runtime.now() - start)), "not connected in time");
   channel->tune(hub->options.vanished_after);
-  auto securing = secure(*hub, *channel, destination.member);
-  auto secured = co_await std::move(securing);
+  auto secured = co_await secure(*hub, *channel, destination.member);
   if (!secured) co_return with_address(destination.address, secured.error());
-  auto greeting = greet(*hub, *channel, destination, hub->options.address);
-  auto greeted = co_await std::move(greeting);
+  auto greeted = co_await greet(*hub, *channel, destination, hub->options.address);
   if (!greeted) co_return with_address(destination.address, greeted.error());
   channel->expires_never();
   const bool for_requests = destination.purpose == wire::Purpose::requests;

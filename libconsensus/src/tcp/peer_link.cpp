@@ -112,13 +112,11 @@ awaitable<void> PeerLink::run(std::shared_ptr<PeerLink> self) {
     state_ = LinkStatus::State::connecting;
     is_moved_ = false;
     shall_retry_ = false;
-    auto connecting = connect();
-    const auto connected = co_await std::move(connecting);
+    const auto connected = co_await connect();
     if (connected) {
       const TimePoint since = hub_->runtime.now();
       hub_->tasks.spawn(self, read_until_over(self, channel_));
-      auto writing = write_until_over(channel_);
-      co_await std::move(writing);
+      co_await write_until_over(channel_);
       if (hub_->runtime.now() - since >= good_life) failures_ = 0;
       problem_ = channel_->reason();
       channel_.reset();
@@ -130,8 +128,7 @@ awaitable<void> PeerLink::run(std::shared_ptr<PeerLink> self) {
     if (is_moved_) continue;
     report(*problem_);
     hub_->tell(peer_.id.name(), *problem_);
-    auto waiting = wait_before_retry();
-    co_await std::move(waiting);
+    co_await wait_before_retry();
   }
   queue_.clear();
 }
@@ -139,8 +136,7 @@ awaitable<void> PeerLink::run(std::shared_ptr<PeerLink> self) {
 awaitable<Result<void>> PeerLink::connect() {
   const std::string tried = address();
   Destination destination{.address = tried, .member = peer_.id};
-  auto opening = open_channel(hub_, std::move(destination), hub_->options.connect_timeout);
-  auto opened = co_await std::move(opening);
+  auto opened = co_await open_channel(hub_, std::move(destination), hub_->options.connect_timeout);
   if (!opened && tried == called_from_) called_from_.clear();
   if (!opened) co_return opened.error();
   channel_ = std::move(*opened);
@@ -154,19 +150,16 @@ awaitable<Result<void>> PeerLink::connect() {
 awaitable<void> PeerLink::write_until_over(std::shared_ptr<Channel> channel) {
   while (!channel->reason() && end_ == End::none && !is_moved_) {
     if (queue_.empty()) {
-      auto waiting = wake_.wait();
-      co_await std::move(waiting);
+      co_await wake_.wait();
       continue;
     }
     std::vector<wire::EncodedFrame> batch = queue_.take(max_batch_bytes);
     sent_ += batch.size();
-    auto writing = channel->write(std::move(batch));
-    const auto written = co_await std::move(writing);
+    const auto written = co_await channel->write(std::move(batch));
     if (written) continue;
     channel->expires_after(reason_timeout, written.error().context);
     while (!channel->reason()) {
-      auto waiting = wake_.wait();
-      co_await std::move(waiting);
+      co_await wake_.wait();
     }
   }
   if (!channel->reason() && end_ != End::closed) {
@@ -179,8 +172,7 @@ awaitable<void> PeerLink::write_until_over(std::shared_ptr<Channel> channel) {
 
 // Nothing is expected: it is there to notice at once that the connection is cut.
 awaitable<void> PeerLink::read_until_over(std::shared_ptr<PeerLink> self, std::shared_ptr<Channel> channel) {
-  auto reading = channel->read();
-  const auto frame = co_await std::move(reading);
+  const auto frame = co_await channel->read();
   channel->close(meaning_of(frame));
   self->wake_.wake();
 }

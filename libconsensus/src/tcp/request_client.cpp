@@ -37,38 +37,33 @@ awaitable<Result<std::string>> RequestClient::request(std::string address, std::
   ChannelPtr channel = take_idle(address);
   bool is_sent = false;
   if (channel) {
-    auto sending = send(channel, frame, timeout);
-    const auto sent = co_await std::move(sending);
+    const auto sent = co_await send(channel, frame, timeout);
     is_sent = sent.has_value();
   }
   if (!is_sent) {
     const Duration left = deadline - hub_->runtime.now();
     Destination destination{.purpose = wire::Purpose::requests, .address = address};
-    auto opening = open_channel(hub_, std::move(destination), left);
-    auto opened = co_await std::move(opening);
+    auto opened = co_await open_channel(hub_, std::move(destination), left);
     if (!opened) co_return opened.error();
     channel = std::move(*opened);
     auto sending = send(channel, frame, deadline - hub_->runtime.now());
     auto sent = co_await std::move(sending);
     if (!sent) co_return sent.error();
   }
-  auto receiving = receive(channel);
-  auto answer = co_await std::move(receiving);
+  auto answer = co_await receive(channel);
   if (!channel->reason()) keep(address, std::move(channel));
   co_return answer;
 }
 
 awaitable<Result<void>> RequestClient::send(ChannelPtr channel, wire::EncodedFrame frame, Duration timeout) {
   channel->expires_after(std::max(Duration::zero(), timeout), "no answer in time");
-  auto writing = channel->write(std::move(frame));
-  auto written = co_await std::move(writing);
+  auto written = co_await channel->write(std::move(frame));
   co_return written;
 }
 
 // Whatever happens now, the request may have been carried out.
 awaitable<Result<std::string>> RequestClient::receive(ChannelPtr channel) {
-  auto reading = channel->read();
-  auto frame = co_await std::move(reading);
+  auto frame = co_await channel->read();
   if (!frame) {
     channel->close(frame.error());
     // TLS 1.3 servers refuse a certificate only after the handshake, and do nothing for its owner.

@@ -96,8 +96,7 @@ awaitable<void> Server::accept(std::shared_ptr<Server> self) {
     auto [error, socket] = co_await acceptor_.async_accept(as_result);
     if (hub_->tasks.is_closed()) co_return;
     if (error) {
-      auto pausing = pause_.wait_for(accept_pause);
-      co_await std::move(pausing);
+      co_await pause_.wait_for(accept_pause);
       continue;
     }
     if (connections_ >= hub_->options.max_connections) {
@@ -113,12 +112,10 @@ awaitable<void> Server::accept(std::shared_ptr<Server> self) {
 
 awaitable<void> Server::serve(std::shared_ptr<Server> self, ChannelPtr channel, std::string from) {
   const Counted connection(self->connections_);
-  auto meeting = meet(channel);
-  auto hello = co_await std::move(meeting);
+  auto hello = co_await meet(channel);
   Result<void> result;
   if (hello) {
-    auto serving = serve_purpose(channel, std::move(*hello));
-    result = co_await std::move(serving);
+    result = co_await serve_purpose(channel, std::move(*hello));
   } else {
     result = hello.error();
   }
@@ -135,12 +132,10 @@ awaitable<Result<wire::Hello>> Server::meet(ChannelPtr channel) {
   if (hub_->options.tls) {
     auto context = make_tls_context(*hub_->options.tls);
     if (!context) co_return context.error();
-    auto securing = channel->secure(std::move(*context), TlsRole::server);
-    auto secured = co_await std::move(securing);
+    auto secured = co_await channel->secure(std::move(*context), TlsRole::server);
     if (!secured) co_return secured.error();
   }
-  auto reading = channel->read();
-  auto frame = co_await std::move(reading);
+  auto frame = co_await channel->read();
   if (!frame) co_return frame.error();
   if (frame->kind != wire::FrameKind::hello) co_return make_error(Errc::malformed, "a connection without a hello");
   auto hello = wire::decode_hello(frame->content);
@@ -195,8 +190,7 @@ awaitable<Result<void>> Server::receive_messages(ChannelPtr channel, wire::Hello
     } else if (channel->reason()) {
       result = *channel->reason();
     } else if (!*frame) {
-      auto filling = channel->fill();
-      result = co_await std::move(filling);
+      result = co_await channel->fill();
     } else if ((*frame)->kind == wire::FrameKind::goodbye) {
       is_open = false;
     } else {
@@ -230,16 +224,13 @@ void Server::leave(const ChannelPtr& channel, const NodeId& from, const Result<v
 awaitable<Result<void>> Server::answer_requests(ChannelPtr channel, wire::Hello hello) {
   for (;;) {
     channel->expires_after(max_idle_time, "idle");
-    auto reading = channel->read();
-    auto frame = co_await std::move(reading);
+    auto frame = co_await channel->read();
     if (!frame) co_return frame.error();
     if (frame->kind != wire::FrameKind::request) co_return make_error(Errc::malformed, "a frame that is no request");
     channel->expires_never();
-    auto answering = answer_request(std::move(*frame), hello.from);
-    auto answer = co_await std::move(answering);
+    auto answer = co_await answer_request(std::move(*frame), hello.from);
     channel->expires_after(answer_write_time, "the answer is not taken");
-    auto writing = channel->write(std::move(answer));
-    auto written = co_await std::move(writing);
+    auto written = co_await channel->write(std::move(answer));
     if (!written) co_return written;
   }
 }
@@ -270,12 +261,10 @@ awaitable<Result<void>> Server::receive_snapshot_alone(ChannelPtr channel, wire:
   if (former) {
     former->channel->close(make_error(Errc::stopped, "replaced by a newer snapshot"));
     while (!former->is_over) {
-      auto waiting = former->ended.wait();
-      co_await std::move(waiting);
+      co_await former->ended.wait();
     }
   }
-  auto receiving = receive_snapshot(hub_, channel, hello.from);
-  auto received = co_await std::move(receiving);
+  auto received = co_await receive_snapshot(hub_, channel, hello.from);
   mine->is_over = true;
   mine->ended.wake();
   if (reception_ == mine) reception_.reset();

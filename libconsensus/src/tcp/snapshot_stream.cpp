@@ -61,17 +61,14 @@ class Sender {
     allow(hub_->options.snapshot_stall);
     auto offering = channel_->write(wire::make_frame(FrameKind::offer, manifest));
     auto offered = co_await std::move(offering);
-    auto starting = wait_for_progress();
-    auto started = co_await std::move(starting);
+    auto started = co_await wait_for_progress();
     if (!started) co_return started.error();
-    auto sending = send_chunks();
-    auto sent = co_await std::move(sending);
+    auto sent = co_await send_chunks();
     if (!sent) co_return sent.error();
     allow(hub_->options.install_timeout);
     auto completing = channel_->write(wire::encode(message, FrameKind::complete));
     auto completed = co_await std::move(completing);
-    auto reading = channel_->read();
-    auto frame = co_await std::move(reading);
+    auto frame = co_await channel_->read();
     if (!frame) co_return frame.error();
     if (frame->kind != FrameKind::installed) co_return unexpected(*frame);
     co_return Result<void>();
@@ -82,8 +79,7 @@ class Sender {
 
   // The other side's answer tells more than our failure to write to it.
   awaitable<Result<void>> wait_for_progress() {
-    auto reading = channel_->read();
-    const auto frame = co_await std::move(reading);
+    const auto frame = co_await channel_->read();
     const auto next = read_progress(frame, chunks_);
     if (!next) co_return next.error();
     stored_ = *next;
@@ -95,14 +91,12 @@ class Sender {
     std::uint32_t number = stored_;
     while (stored_ < chunks_) {
       if (number == chunks_ || number - stored_ >= (others_ == async::Others::idle ? max_chunks_ahead : 1)) {
-        auto waiting = wait_for_progress();
-        auto waited = co_await std::move(waiting);
+        auto waited = co_await wait_for_progress();
         if (!waited) co_return waited.error();
         if (stored_ > number) co_return make_error(Errc::malformed, "progress beyond what was sent");
         continue;
       }
-      auto sending = send_chunk(number);
-      auto sent = co_await std::move(sending);
+      auto sent = co_await send_chunk(number);
       if (!sent) co_return sent.error();
       ++number;
     }
@@ -114,8 +108,7 @@ class Sender {
     co_await std::move(pausing);
     std::optional<Result<std::string>> chunk;
     std::function<void()> work = [&chunk, number, this] { chunk = reader_->read_chunk(number); };
-    auto reading = hub_->runtime.run(Lane::snapshot, std::move(work));
-    co_await std::move(reading);
+    co_await hub_->runtime.run(Lane::snapshot, std::move(work));
     if (!*chunk) co_return chunk->error();
     const std::size_t size = (*chunk)->size();
     wire::FrameWriter frame(FrameKind::chunk);
@@ -124,8 +117,7 @@ class Sender {
     auto writing = channel_->write(frame.finish());
     auto written = co_await std::move(writing);
     if (!written) {
-      auto explaining = wait_for_progress();
-      auto explained = co_await std::move(explaining);
+      auto explained = co_await wait_for_progress();
       co_return explained ? written.error() : explained.error();
     }
     due_ = bucket_.spend(size, hub_->runtime.now());
@@ -173,24 +165,20 @@ class Receiver {
       : hub_(std::move(hub)), channel_(std::move(channel)), from_(std::move(from)) {}
 
   awaitable<Result<void>> run() {
-    auto beginning = begin();
-    auto begun = co_await std::move(beginning);
+    auto begun = co_await begin();
     if (!begun) co_return begun;
     for (;;) {
       allow();
       auto writing = channel_->write(progress_frame(receiver_->next_chunk()));
       auto written = co_await std::move(writing);
       if (!written) co_return written;
-      auto reading = channel_->read();
-      auto frame = co_await std::move(reading);
+      auto frame = co_await channel_->read();
       if (!frame) co_return frame.error();
       if (frame->kind == FrameKind::complete) {
-        auto completing = complete(std::move(*frame));
-        auto completed = co_await std::move(completing);
+        auto completed = co_await complete(std::move(*frame));
         co_return completed;
       }
-      auto storing = store(std::move(*frame));
-      auto stored = co_await std::move(storing);
+      auto stored = co_await store(std::move(*frame));
       if (!stored) co_return stored;
     }
   }
@@ -200,8 +188,7 @@ class Receiver {
 
   awaitable<Result<void>> begin() {
     allow();
-    auto reading = channel_->read();
-    auto frame = co_await std::move(reading);
+    auto frame = co_await channel_->read();
     if (!frame) co_return frame.error();
     if (frame->kind != FrameKind::offer) co_return unexpected(*frame);
     auto manifest = decode_manifest(frame->content);
@@ -225,8 +212,7 @@ class Receiver {
     const std::string_view bytes = in.rest();
     Result<void> stored;
     std::function<void()> work = [&] { stored = receiver_->put_chunk(number, bytes); };
-    auto storing = hub_->runtime.run(Lane::snapshot, std::move(work));
-    co_await std::move(storing);
+    co_await hub_->runtime.run(Lane::snapshot, std::move(work));
     co_return stored;
   }
 
@@ -258,15 +244,13 @@ awaitable<Result<void>> send_snapshot(std::shared_ptr<Hub> hub, std::shared_ptr<
                                       std::shared_ptr<SnapshotReader> reader, Message message,
                                       std::uint64_t bytes_per_second) {
   Sender sender(std::move(hub), std::move(channel), std::move(reader), bytes_per_second);
-  auto running = sender.run(std::move(message));
-  auto sent = co_await std::move(running);
+  auto sent = co_await sender.run(std::move(message));
   co_return sent;
 }
 
 awaitable<Result<void>> receive_snapshot(std::shared_ptr<Hub> hub, std::shared_ptr<Channel> channel, NodeId from) {
   Receiver receiver(std::move(hub), std::move(channel), std::move(from));
-  auto running = receiver.run();
-  auto received = co_await std::move(running);
+  auto received = co_await receiver.run();
   co_return received;
 }
 

@@ -88,8 +88,7 @@ awaitable<Result<void>> TcpTransport::start(TransportHandler& handler, NodeId se
   };
   parts->server = std::make_shared<tcp::Server>(parts->hub, on_caller);
   hub.handler = &handler;
-  auto listening = parts->server->listen();
-  auto listens = co_await std::move(listening);
+  auto listens = co_await parts->server->listen();
   if (!listens) {
     hub.handler = nullptr;
     co_return listens;
@@ -136,39 +135,33 @@ awaitable<Result<void>> TcpTransport::send_snapshot(std::shared_ptr<SnapshotRead
   const tcp::PeerLink* const link = parts->link_to(message.to);
   if (link == nullptr) co_return make_error(Errc::not_member, "'" + message.to.name() + "' is no peer");
   tcp::Destination destination{.purpose = wire::Purpose::snapshot, .address = link->address(), .member = message.to};
-  auto opening = tcp::open_channel(parts->hub, std::move(destination), parts->hub->options.connect_timeout);
-  auto opened = co_await std::move(opening);
+  auto opened = co_await tcp::open_channel(parts->hub, std::move(destination), parts->hub->options.connect_timeout);
   if (!opened) co_return opened.error();
-  auto sending =
-      tcp::send_snapshot(parts->hub, std::move(*opened), std::move(reader), std::move(message), bytes_per_second);
-  auto sent = co_await std::move(sending);
+  auto sent = co_await tcp::send_snapshot(parts->hub, std::move(*opened), std::move(reader), std::move(message),
+                                          bytes_per_second);
   co_return sent;
 }
 
 awaitable<Result<std::string>> TcpTransport::request(std::string address, std::string request, Duration timeout) {
   const auto parts = parts_;
   const async::Tasks::Guest guest(parts->hub->tasks);
-  auto requesting = parts->requests->request(std::move(address), std::move(request), timeout);
-  auto answer = co_await std::move(requesting);
+  auto answer = co_await parts->requests->request(std::move(address), std::move(request), timeout);
   co_return answer;
 }
 
 awaitable<void> TcpTransport::stop() {
   const auto parts = parts_;
   parts->close();
-  auto waiting = parts->hub->tasks.wait_until_idle();
-  co_await std::move(waiting);
+  co_await parts->hub->tasks.wait_until_idle();
 }
 
 awaitable<Result<void>> try_tcp_peer(Runtime& runtime, TcpTransportOptions options, NodeId self, std::string address) {
   const auto hub = std::make_shared<tcp::Hub>(runtime, std::move(options));
   hub->self = std::move(self);
   tcp::Destination destination{.purpose = wire::Purpose::requests, .address = std::move(address)};
-  auto opening = tcp::open_channel(hub, std::move(destination), hub->options.connect_timeout);
-  auto opened = co_await std::move(opening);
+  auto opened = co_await tcp::open_channel(hub, std::move(destination), hub->options.connect_timeout);
   hub->tasks.close_all(make_error(Errc::stopped, "it was only tried"));
-  auto waiting = hub->tasks.wait_until_idle();
-  co_await std::move(waiting);
+  co_await hub->tasks.wait_until_idle();
   if (!opened) co_return opened.error();
   co_return Result<void>();
 }
