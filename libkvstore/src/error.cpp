@@ -43,10 +43,6 @@ class Category final : public std::error_category {
   }
 };
 
-bool has_code(const Error& error, Errc code) noexcept {
-  return error.code == make_error_code(code);
-}
-
 }  // namespace
 
 const std::error_category& error_category() noexcept {
@@ -86,13 +82,13 @@ bool is_retryable(const Error& error) noexcept {
 }
 
 bool is_outcome_unknown(const Error& error) noexcept {
-  return has_code(error, Errc::outcome_unknown);
+  return error.code == Errc::outcome_unknown;
 }
 bool is_not_found(const Error& error) noexcept {
-  return has_code(error, Errc::not_found);
+  return error.code == Errc::not_found;
 }
 bool is_conflict(const Error& error) noexcept {
-  return has_code(error, Errc::conflict);
+  return error.code == Errc::conflict;
 }
 
 void throw_exception_from_error(const Error& error, const boost::source_location&) {

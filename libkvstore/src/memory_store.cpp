@@ -78,15 +78,11 @@ awaitable<Result<std::vector<Entry>>> MemoryStoreOperations::list(std::string fo
 }
 
 awaitable<Result<void>> MemoryStoreOperations::put(Put write, Deadline deadline) {
-  Transaction transaction;
-  transaction.emplace_back(std::move(write));
-  return transact(std::move(transaction), deadline);
+  return transact(Transaction{std::move(write)}, deadline);
 }
 
 awaitable<Result<void>> MemoryStoreOperations::remove(Delete removal, Deadline deadline) {
-  Transaction transaction;
-  transaction.emplace_back(std::move(removal));
-  return transact(std::move(transaction), deadline);
+  return transact(Transaction{std::move(removal)}, deadline);
 }
 
 awaitable<Result<void>> MemoryStoreOperations::transact(Transaction transaction, Deadline deadline) {

@@ -17,19 +17,6 @@ ConsulOptions without_datacenter(ConsulOptions options) {
   return options;
 }
 
-awaitable<Result<std::vector<std::string>>> list_datacenters(consul::Agent& agent, Deadline deadline) {
-  constexpr std::string_view what = "list of datacenters";
-  consul::Call call{.path = "/v1/catalog/datacenters"};
-  auto response = co_await agent.ask(std::move(call), what, deadline);
-  if (!response) co_return response.error();
-  if (response->status != 200) {
-    co_return agent.error(Errc::protocol_error, what, "HTTP " + std::to_string(response->status));
-  }
-  auto names = consul::decode_datacenters(response->body);
-  if (!names) co_return agent.with_name(names.error(), what);
-  co_return names;
-}
-
 }  // namespace
 
 Result<std::shared_ptr<KvStore>> make_consul_store(ConsulOptions options) {
@@ -39,10 +26,8 @@ Result<std::shared_ptr<KvStore>> make_consul_store(ConsulOptions options) {
 }
 
 awaitable<Result<std::vector<std::string>>> consul::datacenters(ConsulOptions options, Deadline deadline) {
-  auto agent = consul::Agent::make(without_datacenter(std::move(options)));
-  if (!agent) co_return agent.error();
-  consul::Agent& asked = **agent;
-  auto names = co_await list_datacenters(asked, deadline);
+  ConsulDatacenters all(std::move(options));
+  auto names = co_await all.names(deadline);
   co_return names;
 }
 
@@ -56,8 +41,15 @@ awaitable<Result<std::vector<std::string>>> ConsulDatacenters::names(Deadline de
     if (!agent) co_return agent.error();
     agent_ = std::move(*agent);
   }
-  consul::Agent& asked = *agent_;
-  auto listed = co_await list_datacenters(asked, deadline);
+  constexpr std::string_view what = "list of datacenters";
+  consul::Call call{.path = "/v1/catalog/datacenters"};
+  auto response = co_await agent_->ask(std::move(call), what, deadline);
+  if (!response) co_return response.error();
+  if (response->status != 200) {
+    co_return agent_->error(Errc::protocol_error, what, "HTTP " + std::to_string(response->status));
+  }
+  auto listed = consul::decode_datacenters(response->body);
+  if (!listed) co_return agent_->with_name(listed.error(), what);
   co_return listed;
 }
 

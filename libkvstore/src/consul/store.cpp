@@ -12,7 +12,6 @@ namespace {
 
 using boost::asio::awaitable;
 
-constexpr std::size_t max_transaction_operations = 64;
 constexpr std::string_view kv_path = "/v1/kv/";
 constexpr std::string_view transaction_path = "/v1/txn";
 
@@ -50,18 +49,9 @@ std::optional<Revision> revision_in(const net::HttpResponse& response) {
   return Revision{std::max<std::uint64_t>(index, 1)};
 }
 
-std::string describe(const Transaction& transaction) {
-  const std::string more = transaction.size() > 1 ? " and " + std::to_string(transaction.size() - 1) + " more" : "";
-  return "transaction of " + key_of(transaction.front()) + more;
-}
-
 }  // namespace
 
 Store::Store(std::unique_ptr<Agent> agent) : agent_(std::move(agent)) {}
-
-std::size_t Store::max_operations() const noexcept {
-  return max_transaction_operations;
-}
 
 awaitable<Result<Entry>> Store::get(std::string key, Deadline deadline) {
   const std::string what = "get " + key;
@@ -116,9 +106,24 @@ awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline d
   co_return entries;
 }
 
-awaitable<Result<void>> Store::write(Call call, std::string_view what, Deadline deadline) {
+// By path where the key allows it. Consul answers with true or false.
+awaitable<Result<void>> Store::commit_one(Operation operation, std::string_view what, Deadline deadline) {
+  if (!fits_into_path(key_of(operation))) {
+    Transaction alone{std::move(operation)};
+    auto committed = co_await commit(std::move(alone), what, deadline);
+    co_return committed;
+  }
+  const std::string path = path_of(key_of(operation));
+  Call call{.method = "DELETE", .path = path, .effect = Effect::write};
+  if (auto* write = std::get_if<Put>(&operation)) {
+    call.method = "PUT";
+    call.query = condition(write->expected);
+    if (write->flags != 0) call.query.emplace_back("flags", std::to_string(write->flags));
+    call.body = std::move(write->value);
+  } else {
+    call.query = condition(std::get<Delete>(operation).expected);
+  }
   const bool is_conditional = !call.query.empty();
-  call.effect = Effect::write;
   auto response = co_await agent_->ask(std::move(call), what, deadline);
   if (!response) co_return response.error();
   const std::string answer = one_line(response->body);
@@ -127,45 +132,6 @@ awaitable<Result<void>> Store::write(Call call, std::string_view what, Deadline 
     co_return agent_->error(Errc::conflict, what, "");
   }
   co_return agent_->error(Errc::outcome_unknown, what, "unexpected answer '" + answer + "'");
-}
-
-awaitable<Result<void>> Store::put(Put write_operation, Deadline deadline) {
-  if (auto valid = check_operation(write_operation); !valid) co_return agent_->with_name(valid.error(), "put");
-  const std::string what = "put " + write_operation.key;
-  if (!fits_into_path(write_operation.key)) {
-    Transaction alone{std::move(write_operation)};
-    auto committed = co_await commit(std::move(alone), what, deadline);
-    co_return committed;
-  }
-  const std::string path = path_of(write_operation.key);
-  Call call{.method = "PUT", .path = path, .query = condition(write_operation.expected)};
-  if (write_operation.flags != 0) call.query.emplace_back("flags", std::to_string(write_operation.flags));
-  call.body = std::move(write_operation.value);
-  auto written = co_await write(std::move(call), what, deadline);
-  co_return written;
-}
-
-awaitable<Result<void>> Store::remove(Delete removal, Deadline deadline) {
-  if (auto valid = check_operation(removal); !valid) co_return agent_->with_name(valid.error(), "delete");
-  const std::string what = "delete " + removal.key;
-  if (!fits_into_path(removal.key)) {
-    Transaction alone{std::move(removal)};
-    auto committed = co_await commit(std::move(alone), what, deadline);
-    co_return committed;
-  }
-  const std::string path = path_of(removal.key);
-  Call call{.method = "DELETE", .path = path, .query = condition(removal.expected)};
-  auto written = co_await write(std::move(call), what, deadline);
-  co_return written;
-}
-
-awaitable<Result<void>> Store::transact(Transaction transaction, Deadline deadline) {
-  if (auto valid = check_transaction(transaction, max_operations()); !valid) {
-    co_return agent_->with_name(valid.error(), "transaction");
-  }
-  const std::string what = describe(transaction);
-  auto committed = co_await commit(std::move(transaction), what, deadline);
-  co_return committed;
 }
 
 awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view what, Deadline deadline) {

@@ -21,13 +21,6 @@ namespace {
 
 using boost::asio::awaitable;
 
-constexpr std::size_t max_transaction_operations = 128;
-
-std::string describe(const Transaction& transaction) {
-  const std::string more = transaction.size() > 1 ? " and " + std::to_string(transaction.size() - 1) + " more" : "";
-  return "transaction of " + key_of(transaction.front()) + more;
-}
-
 // Takes out the removals whose keys are gone, which is what they wanted, and makes sure that these stay away. False if
 // there are none.
 bool settle_removals(Transaction& transaction, const std::vector<Entry>& still_there) {
@@ -50,10 +43,6 @@ Revision revision_of(const TransactionAnswer& summary) {
 }
 
 }  // namespace
-
-std::size_t Store::max_operations() const noexcept {
-  return max_transaction_operations;
-}
 
 awaitable<Result<TransactionAnswer>> Store::read(std::string body, std::string_view what, Deadline deadline) {
   Call call{.path = "kv/txn", .body = std::move(body)};
@@ -82,31 +71,6 @@ awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline d
   auto answer = co_await read(std::move(body), what, deadline);
   if (!answer) co_return answer.error();
   co_return std::move(answer->entries);
-}
-
-awaitable<Result<void>> Store::put(Put write, Deadline deadline) {
-  if (auto valid = check_operation(write); !valid) co_return gateway_->with_name(valid.error(), "put");
-  const std::string what = "put " + write.key;
-  Transaction alone{std::move(write)};
-  auto committed = co_await commit(std::move(alone), what, deadline);
-  co_return committed;
-}
-
-awaitable<Result<void>> Store::remove(Delete removal, Deadline deadline) {
-  if (auto valid = check_operation(removal); !valid) co_return gateway_->with_name(valid.error(), "delete");
-  const std::string what = "delete " + removal.key;
-  Transaction alone{std::move(removal)};
-  auto committed = co_await commit(std::move(alone), what, deadline);
-  co_return committed;
-}
-
-awaitable<Result<void>> Store::transact(Transaction transaction, Deadline deadline) {
-  if (auto valid = check_transaction(transaction, max_operations()); !valid) {
-    co_return gateway_->with_name(valid.error(), "transaction");
-  }
-  const std::string what = describe(transaction);
-  auto committed = co_await commit(std::move(transaction), what, deadline);
-  co_return committed;
 }
 
 // Again after a refusal only, which wrote nothing, and at most once for each conditional removal.

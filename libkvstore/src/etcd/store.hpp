@@ -5,30 +5,29 @@
 #include <string_view>
 
 #include "etcd/gateway.hpp"
-#include "kvstore/kv_store.hpp"
+#include "remote_store.hpp"
 
 namespace kvstore::etcd {
 
-class Store final : public KvStore {
+class Store final : public RemoteStore {
  public:
   explicit Store(std::unique_ptr<Gateway> gateway) : gateway_(std::move(gateway)) {}
 
   [[nodiscard]] std::string_view name() const noexcept override { return gateway_->name(); }
-  [[nodiscard]] std::size_t max_operations() const noexcept override;
+  [[nodiscard]] std::size_t max_operations() const noexcept override { return 128; }
   [[nodiscard]] boost::asio::awaitable<Result<Entry>> get(std::string key, Deadline deadline) override;
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<Entry>>> list(std::string folder, Deadline deadline) override;
-  [[nodiscard]] boost::asio::awaitable<Result<void>> put(Put write, Deadline deadline) override;
-  [[nodiscard]] boost::asio::awaitable<Result<void>> remove(Delete removal, Deadline deadline) override;
-  [[nodiscard]] boost::asio::awaitable<Result<void>> transact(Transaction transaction, Deadline deadline) override;
   [[nodiscard]] boost::asio::awaitable<Result<Revision>> watch(std::string folder, Revision seen,
                                                                Deadline deadline) override;
-  [[nodiscard]] bool is_told_of_changes() const noexcept override { return true; }
   [[nodiscard]] boost::asio::awaitable<Result<void>> check_writable(std::string key, Deadline deadline) override;
 
  private:
   boost::asio::awaitable<Result<TransactionAnswer>> read(std::string body, std::string_view what, Deadline deadline);
-  // Sends a transaction that is valid.
-  boost::asio::awaitable<Result<void>> commit(Transaction transaction, std::string_view what, Deadline deadline);
+  [[nodiscard]] Error with_name(const Error& error, std::string_view what) const override {
+    return gateway_->with_name(error, what);
+  }
+  boost::asio::awaitable<Result<void>> commit(Transaction transaction, std::string_view what,
+                                              Deadline deadline) override;
 
   const std::unique_ptr<Gateway> gateway_;
 };

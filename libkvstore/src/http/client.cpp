@@ -22,12 +22,6 @@ using net::ExchangeError;
 using net::HttpConnection;
 using net::HttpResponse;
 
-// Hands a result from a connection's strand to the caller's executor.
-awaitable<Result<HttpResponse>> run_on(asio::any_io_executor strand, awaitable<Result<HttpResponse>> work) {
-  auto result = co_await asio::co_spawn(strand, std::move(work), asio::use_awaitable);
-  co_return result;
-}
-
 // A cancelled exchange ends like one whose connection broke: the caller shall see the cancellation instead.
 awaitable<void> throw_if_cancelled() {
   const auto state = co_await asio::this_coro::cancellation_state;
@@ -147,7 +141,7 @@ awaitable<Result<HttpResponse>> Client::exchange(net::HttpRequest request, Effec
   auto idle = kept_->take(executor);
   if (idle) {
     const Exchange wanted{request, effect, options_.max_answer_bytes, deadline};
-    auto work = run_on(idle->executor(), exchange_on(*idle, wanted));
+    auto work = asio::co_spawn(idle->executor(), exchange_on(*idle, wanted), asio::use_awaitable);
     auto response = co_await std::move(work);
     co_await throw_if_cancelled();
     if (response && idle->is_reusable()) kept_->keep(std::move(idle));
@@ -164,7 +158,7 @@ awaitable<Result<HttpResponse>> Client::exchange_on_new(const net::HttpRequest& 
   const asio::any_io_executor strand = asio::make_strand(executor);
   auto connection = std::make_unique<HttpConnection>(strand, options_.server);
   const Exchange wanted{request, effect, options_.max_answer_bytes, deadline};
-  auto work = run_on(strand, connect_and_exchange(*connection, wanted));
+  auto work = asio::co_spawn(strand, connect_and_exchange(*connection, wanted), asio::use_awaitable);
   auto response = co_await std::move(work);
   co_await throw_if_cancelled();
   if (response && connection->is_reusable()) kept_->keep(std::move(connection));

@@ -13,7 +13,6 @@ namespace {
 
 using boost::asio::awaitable;
 
-constexpr std::size_t max_transaction_operations = 256;
 constexpr std::size_t max_watched_folders = 64;
 constexpr int max_attempts = 10;
 
@@ -59,11 +58,6 @@ bool is_outdated(int code) {
   return code == ZBADVERSION || code == ZNODEEXISTS || code == ZNONODE || code == ZNOTEMPTY;
 }
 
-std::string describe(const Transaction& transaction) {
-  const std::string more = transaction.size() > 1 ? " and " + std::to_string(transaction.size() - 1) + " more" : "";
-  return "transaction of " + key_of(transaction.front()) + more;
-}
-
 std::size_t size_of(const std::vector<Step>& steps) {
   std::size_t bytes = 0;
   for (const Step& step : steps) bytes += step.path.size() + (step.value ? step.value->size() : 0);
@@ -79,11 +73,7 @@ Store::~Store() {
   if (session_) session_->close();
 }
 
-std::size_t Store::max_operations() const noexcept {
-  return max_transaction_operations;
-}
-
-Error Store::error(const Error& inner, std::string_view what) const {
+Error Store::with_name(const Error& inner, std::string_view what) const {
   const std::string context = name_ + ": " + std::string(what);
   return {inner.code, inner.context.empty() ? context : context + ": " + inner.context};
 }
@@ -163,25 +153,25 @@ awaitable<Result<Nodes>> Store::read_tree(std::string path, Deadline deadline) {
 }
 
 awaitable<Result<Entry>> Store::get(std::string key, Deadline deadline) {
-  if (auto valid = check_key(key); !valid) co_return error(valid.error(), "get");
+  if (auto valid = check_key(key); !valid) co_return with_name(valid.error(), "get");
   const std::string what = "get " + key;
   std::vector<std::string> paths{path_of(root_, key)};
   auto nodes = co_await read(std::move(paths), Depth::nodes, deadline);
-  if (!nodes) co_return error(nodes.error(), what);
-  if (const auto denial = read_denial(*nodes, path_of(root_, key))) co_return error(*denial, what);
-  if (nodes->empty() || !nodes->begin()->second.value) co_return error(make_error(Errc::not_found, ""), what);
+  if (!nodes) co_return with_name(nodes.error(), what);
+  if (const auto denial = read_denial(*nodes, path_of(root_, key))) co_return with_name(*denial, what);
+  if (nodes->empty() || !nodes->begin()->second.value) co_return with_name(make_error(Errc::not_found, ""), what);
   Node& node = nodes->begin()->second;
   co_return Entry{std::move(key), std::move(*node.value), version_of(node)};
 }
 
 awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline deadline) {
   const std::string_view bare = without_trailing_slashes(folder);
-  if (auto valid = check_key(bare); !valid && !folder.empty()) co_return error(valid.error(), "list");
+  if (auto valid = check_key(bare); !valid && !folder.empty()) co_return with_name(valid.error(), "list");
   const std::string what = "list " + std::string(bare);
   std::string tree = path_of(root_, bare);
   auto nodes = co_await read_tree(std::move(tree), deadline);
-  if (!nodes) co_return error(nodes.error(), what);
-  if (const auto denial = read_denial(*nodes, path_of(root_, bare))) co_return error(*denial, what);
+  if (!nodes) co_return with_name(nodes.error(), what);
+  if (const auto denial = read_denial(*nodes, path_of(root_, bare))) co_return with_name(*denial, what);
   const std::size_t key_begins_at = root_.size() + 1;
   std::vector<Entry> entries;
   for (auto& [path, node] : *nodes) {
@@ -191,53 +181,29 @@ awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline d
   co_return entries;
 }
 
-awaitable<Result<void>> Store::put(Put write, Deadline deadline) {
-  if (auto valid = check_operation(write); !valid) co_return error(valid.error(), "put");
-  const std::string what = "put " + write.key;
-  Transaction alone{std::move(write)};
-  auto committed = co_await commit(std::move(alone), what, deadline);
-  co_return committed;
-}
-
-awaitable<Result<void>> Store::remove(Delete removal, Deadline deadline) {
-  if (auto valid = check_operation(removal); !valid) co_return error(valid.error(), "delete");
-  const std::string what = "delete " + removal.key;
-  Transaction alone{std::move(removal)};
-  auto committed = co_await commit(std::move(alone), what, deadline);
-  co_return committed;
-}
-
-awaitable<Result<void>> Store::transact(Transaction transaction, Deadline deadline) {
-  if (auto valid = check_transaction(transaction, max_operations()); !valid) {
-    co_return error(valid.error(), "transaction");
-  }
-  const std::string what = describe(transaction);
-  auto committed = co_await commit(std::move(transaction), what, deadline);
-  co_return committed;
-}
-
 awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view what, Deadline deadline) {
   for (int attempt = 0; attempt < max_attempts; ++attempt) {
     std::vector<std::string> paths = paths_to_read(root_, transaction);
     const auto nodes = co_await read(std::move(paths), Depth::nodes, deadline);
-    if (!nodes) co_return error(nodes.error(), what);
+    if (!nodes) co_return with_name(nodes.error(), what);
     for (const Operation& operation : transaction) {
-      if (const auto denial = read_denial(*nodes, path_of(root_, key_of(operation)))) co_return error(*denial, what);
+      if (const auto denial = read_denial(*nodes, path_of(root_, key_of(operation))))
+        co_return with_name(*denial, what);
     }
     auto steps = plan(root_, transaction, *nodes);
-    if (!steps) co_return error(make_error(Errc::conflict, ""), what);
+    if (!steps) co_return with_name(make_error(Errc::conflict, ""), what);
     if (steps->empty()) co_return Result<void>();
     if (const std::size_t size = size_of(*steps); size > options_.max_transaction_bytes) {
       const std::string limit = std::to_string(options_.max_transaction_bytes);
-      co_return error(make_error(Errc::too_large, std::to_string(size) + " bytes; the limit is " + limit), what);
+      co_return with_name(make_error(Errc::too_large, std::to_string(size) + " bytes; the limit is " + limit), what);
     }
     const auto result = co_await carry_out(std::move(*steps), deadline);
-    if (!result) co_return error(result.error(), what);
+    if (!result) co_return with_name(result.error(), what);
     if (*result == ZOK) co_return Result<void>();
     // Somebody has written in between: the next look tells whether that matters.
-    if (!is_outdated(*result)) co_return error(describe(*result), what);
+    if (!is_outdated(*result)) co_return with_name(describe(*result), what);
   }
-  co_return error(make_error(Errc::conflict, "others write there all the time"), what);
+  co_return with_name(make_error(Errc::conflict, "others write there all the time"), what);
 }
 
 awaitable<Result<int>> Store::carry_out(std::vector<Step> steps, Deadline deadline) {
@@ -259,7 +225,7 @@ awaitable<Result<Revision>> Store::watch(std::string folder, Revision seen, Dead
   const std::shared_ptr<Session> session = this->session();
   while (true) {
     const auto synchronized = co_await synchronized_cache(path, deadline);
-    if (!synchronized) co_return error(synchronized.error(), what);
+    if (!synchronized) co_return with_name(synchronized.error(), what);
     const std::shared_ptr<TreeCache>& cache = *synchronized;
     std::function<bool()> has_news = [cache, seen] {
       const auto status = cache->status();
