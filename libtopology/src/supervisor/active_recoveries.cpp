@@ -2,13 +2,12 @@
 #include "supervisor/active_recoveries.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <optional>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "policy/recovered_kind.hpp"
 #include "supervisor/aftermath.hpp"
 #include "supervisor/resumption.hpp"
@@ -205,7 +204,6 @@ void ActiveRecoveries::begin(Finding finding) {
 }
 
 asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding finding, RecoveryOrder order) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   if (!busy_.insert(finding.cluster.id).second) {
     co_return make_error(Errc::canceled, "a recovery of cluster " + finding.cluster.alias + " is under way");
   }
@@ -213,7 +211,7 @@ asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding findin
   RecoveryRun ordered{.order = std::move(order)};
   spawn(run(shared_from_this(), waiter, std::move(finding), std::move(ordered)));
   while (!waiter->report) {
-    [[maybe_unused]] const auto [code] = co_await waiter->ended.async_wait(token);
+    co_await wait_on(waiter->ended);
   }
   co_return *waiter->report;
 }

@@ -1,13 +1,12 @@
 // The certificate is text to the state, so that it is read, revised and written whole.
 #include "supervisor/certificate_settlement.hpp"
 
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "topology/recovery/certificate_json.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/supervisor/ports.hpp"
@@ -92,7 +91,6 @@ void CertificateSettlement::add(Revision revision) {
 }
 
 asio::awaitable<void> CertificateSettlement::write_all(std::shared_ptr<CertificateSettlement> self) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   constexpr std::chrono::milliseconds retry_interval{250};
   while (!self->is_over_ && !self->pending_.empty()) {
     auto revisions = self->pending_;
@@ -102,7 +100,7 @@ asio::awaitable<void> CertificateSettlement::write_all(std::shared_ptr<Certifica
       self->pending_.erase(self->pending_.begin(), self->pending_.begin() + count);
     } else if (!self->is_over_) {
       self->timer_.expires_after(retry_interval);
-      [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+      co_await wait_on(self->timer_);
     }
   }
   self->is_writing_ = false;

@@ -2,13 +2,12 @@
 #include "supervisor/deposed_master_watch.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 #include <vector>
 
+#include "core/pause.hpp"
 #include "supervisor/refusal_check.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "topology/recovery/fence.hpp"
@@ -87,9 +86,8 @@ recovery::RejoinOptions DeposedMasterWatch::options() const {
 }
 
 asio::awaitable<void> DeposedMasterWatch::pause(milliseconds time) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   timer_.expires_after(time);
-  [[maybe_unused]] const auto [code] = co_await timer_.async_wait(token);
+  co_await wait_on(timer_);
 }
 
 asio::awaitable<void> DeposedMasterWatch::run(std::shared_ptr<DeposedMasterWatch> self) {

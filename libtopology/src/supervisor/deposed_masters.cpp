@@ -2,15 +2,14 @@
 #include "supervisor/deposed_masters.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <utility>
 #include <vector>
 
+#include "core/pause.hpp"
 #include "supervisor/deposed_master_watch.hpp"
 #include "supervisor/rejoin_options.hpp"
 
@@ -72,12 +71,11 @@ class DeposedMasters::Impl : public std::enable_shared_from_this<Impl> {
 };
 
 asio::awaitable<void> DeposedMasters::Impl::run(std::shared_ptr<Impl> self) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   while (!self->context_->stopped) {
     co_await self->look_at_switch();
     self->start_watches();
     self->timer_.expires_after(supervision_interval);
-    [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+    co_await wait_on(self->timer_);
   }
 }
 

@@ -2,11 +2,9 @@
 #include "supervisor/server_settings.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <cstdlib>
 #include <exception>
@@ -14,6 +12,7 @@
 #include <memory>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/mysql/session.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -68,7 +67,6 @@ asio::awaitable<void> work(std::shared_ptr<Round> round) {
 
 asio::awaitable<SettingsByServer> read_settings(asio::any_io_executor executor, const SupervisorPolicy& policy,
                                                 std::vector<InstanceKey> servers) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   const auto round = std::make_shared<Round>(executor, policy, std::move(servers));
   round->workers = std::min(servers_at_once, round->servers.size());
   const auto left = [round](const std::exception_ptr& /*thrown*/) {
@@ -80,7 +78,7 @@ asio::awaitable<SettingsByServer> read_settings(asio::any_io_executor executor, 
     asio::co_spawn(executor, work(round), left);
   }
   while (round->workers > 0) {
-    [[maybe_unused]] const auto [code] = co_await round->ended.async_wait(token);
+    co_await wait_on(round->ended);
   }
   co_return std::move(round->found);
 }

@@ -2,13 +2,12 @@
 #include "topology/recovery/master_recovery.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <iterator>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "operations/failover/living_master.hpp"
 #include "operations/failover/recovery_context.hpp"
@@ -334,7 +333,6 @@ void MasterRecovery::draw_certificate() {
 
 // The successor's session does one thing at a time.
 asio::awaitable<void> MasterRecovery::settle_successor() {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   co_await forget_source();
   if (options_.promotion != Promotion::writable) {
     co_return;
@@ -345,7 +343,7 @@ asio::awaitable<void> MasterRecovery::settle_successor() {
     context_.failed(Step::promote, begun, succession_.successor().key(),
                     "may be read-only after a restart: " + persisted.error().message());
   }
-  [[maybe_unused]] const auto [code] = co_await repointed_.async_wait(token);
+  co_await wait_on(repointed_);
   co_await succession_.match_semi_sync_to_followers();
 }
 

@@ -1,11 +1,9 @@
 // The part of a succession that makes the chosen replica the master, also after another program began to.
 #include <algorithm>
 #include <array>
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "operations/failover/succession.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
@@ -212,13 +210,10 @@ asio::awaitable<Result<BinlogCoordinates>> Succession::find_position(ReplicaSess
 // ---- After another program -----------------------------------------------------------------------------------------
 
 asio::awaitable<void> Succession::wait_for(ReplicaSession& server) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  const auto executor = co_await asio::this_coro::executor;
   const auto running = context_.show_running(Step::promote, server.key(), "waiting for it to answer");
   const auto deadline = steady_clock::now() + absence_limit;
   while (!server.is_usable() && steady_clock::now() < deadline) {
-    asio::steady_timer pause(executor, retry_pause);
-    [[maybe_unused]] const auto [code] = co_await pause.async_wait(token);
+    co_await pause_for(retry_pause);
     co_await server.open();
   }
 }

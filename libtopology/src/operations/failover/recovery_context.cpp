@@ -2,13 +2,10 @@
 #include "operations/failover/recovery_context.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 #include <vector>
 
+#include "core/pause.hpp"
 #include "engine/run_all.hpp"
 
 namespace topology::recovery {
@@ -127,7 +124,6 @@ bool RecoveryContext::is_answering(const InstanceKey& replica) const noexcept {
 
 // A claim that nobody ends would keep every other recovery of the cluster from starting.
 asio::awaitable<bool> RecoveryContext::end_claim() {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   constexpr int attempts = 8;
   std::chrono::milliseconds pause{50};
   for (int attempt = 1;; ++attempt) {
@@ -142,9 +138,7 @@ asio::awaitable<bool> RecoveryContext::end_claim() {
       leave_unfinished("the end of the recovery could not be recorded");
       co_return false;
     }
-    const auto executor = co_await asio::this_coro::executor;
-    asio::steady_timer timer(executor, pause);
-    [[maybe_unused]] const auto [code] = co_await timer.async_wait(token);
+    co_await pause_for(pause);
     pause *= 2;
   }
 }

@@ -2,13 +2,10 @@
 #include "operations/failover/replica_sessions.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <iterator>
 
+#include "core/pause.hpp"
 #include "engine/run_all.hpp"
 
 namespace topology::recovery {
@@ -98,19 +95,15 @@ asio::awaitable<void> ReplicaSessions::refresh() {
 }
 
 asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted, steady_clock::time_point deadline) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   constexpr std::chrono::milliseconds look_interval{20};  // no server tells when something is received
   constexpr std::chrono::seconds stall_limit{2};
   const auto has_all = [&](const auto& replica) {
     return replica->is_usable() && replica->contender().state.received.contains(wanted);
   };
-  const auto executor = co_await asio::this_coro::executor;
-  asio::steady_timer pause(executor);
   BinlogCoordinates farthest;
   auto progressed_at = steady_clock::now();
   while (std::ranges::none_of(all_, has_all) && steady_clock::now() < std::min(deadline, progressed_at + stall_limit)) {
-    pause.expires_after(look_interval);
-    [[maybe_unused]] const auto [code] = co_await pause.async_wait(token);
+    co_await pause_for(look_interval);
     co_await refresh();
     for (const auto& replica : all_) {
       if (const auto* channel = replica->channel(); channel != nullptr && farthest < channel->read_coordinates) {

@@ -1,12 +1,10 @@
 // What a replica must have applied before it is promoted or moved. The waits look up at least once a second: the
 // applier may have stopped on an error, or the result may not be wanted any more.
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "engine/log_scan.hpp"
 #include "operations/failover/replica_session.hpp"
 
@@ -34,10 +32,8 @@ bool has_applied_all(const ReplicationChannel& channel) {
 
 // No server tells when a channel changes.
 asio::awaitable<bool> ReplicaSession::await_channel(const Condition& condition, std::chrono::milliseconds limit) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   constexpr std::chrono::milliseconds longest_interval{50};
   const auto deadline = steady_clock::now() + limit;
-  asio::steady_timer timer(executor_);
   for (std::chrono::milliseconds pause{2};; pause = std::min(2 * pause, longest_interval)) {
     const bool is_last = steady_clock::now() >= deadline;
     co_await refresh();
@@ -45,8 +41,7 @@ asio::awaitable<bool> ReplicaSession::await_channel(const Condition& condition, 
     if (now == nullptr || condition(*now) || is_last) {
       co_return now != nullptr&& condition(*now);
     }
-    timer.expires_after(pause);
-    [[maybe_unused]] const auto [code] = co_await timer.async_wait(token);
+    co_await pause_for(pause);
   }
 }
 

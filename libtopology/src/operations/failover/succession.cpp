@@ -2,11 +2,10 @@
 #include "operations/failover/succession.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
+#include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "recovery/following.hpp"
 #include "topology/instance.hpp"
@@ -37,7 +36,6 @@ asio::awaitable<void> Succession::look_again() {
 
 // Relay logs may take long, and the master may be back meanwhile.
 asio::awaitable<void> Succession::keep_looking() {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
   const auto executor = co_await asio::this_coro::executor;
   asio::steady_timer applied(executor);
   applied_ = &applied;
@@ -45,7 +43,7 @@ asio::awaitable<void> Succession::keep_looking() {
     co_await look_again();
     if (is_dead_ && applying_ > 0) {
       applied.expires_after(look_interval);
-      [[maybe_unused]] const auto [code] = co_await applied.async_wait(token);
+      co_await wait_on(applied);
     }
   } while (is_dead_ && applying_ > 0);
   applied_ = nullptr;

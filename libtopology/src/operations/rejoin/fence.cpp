@@ -1,15 +1,14 @@
 // The statement that closes a server, and what helps it when commits hold it up.
 #include "topology/recovery/fence.hpp"
 
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "core/pause.hpp"
 #include "engine/run_all.hpp"
 
 namespace topology::recovery {
@@ -50,10 +49,9 @@ class Closing {
 
   // Returns at the time, or when the statement has ended.
   asio::awaitable<void> wait_until(steady_clock::time_point time) {
-    constexpr auto token = asio::as_tuple(asio::use_awaitable);
     if (!closed_) {
       changed_.expires_at(time);
-      [[maybe_unused]] const auto [code] = co_await changed_.async_wait(token);
+      co_await wait_on(changed_);
     }
   }
 
