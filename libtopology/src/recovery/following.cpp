@@ -49,17 +49,17 @@ const TransactionSet& position_at_move(const Contender& replica, const LostMaste
                                                                                         : state.executed;
 }
 
-bool lacks_gtids(const Contender& server) {
-  const auto* instance = server.instance.get();
-  return instance != nullptr && !instance->gtid_mode.empty() && !instance->supports_mysql_gtid();
-}
-
 // MySQL stops with error 1666 at a row event that it would have to log as a statement; MariaDB logs it as it came.
 bool rejects_row_events(const Contender& replica, const Contender& source) {
   return !replica.state.version.is_mariadb() && format_rank(replica) == 1 && !can_log_format(replica, source);
 }
 
 }  // namespace
+
+bool lacks_gtids(const Contender& server) {
+  const auto* instance = server.instance.get();
+  return instance != nullptr && !instance->gtid_mode.empty() && !instance->supports_mysql_gtid();
+}
 
 bool can_read_version(const ServerVersion& replica, const ServerVersion& source) {
   return vendor(replica) == vendor(source) &&
@@ -124,7 +124,7 @@ std::string name_of(const ServerVersion& version) {
 }
 
 std::string name_of_log_updates(const ServerVersion& version) {
-  return version.has_replica_words() && !version.is_mariadb() ? "log_replica_updates" : "log_slave_updates";
+  return version.has_replica_words() ? "log_replica_updates" : "log_slave_updates";
 }
 
 bool has_filters(const ServerState& state) {

@@ -9,6 +9,9 @@
 
 namespace topology::recovery {
 
+// It is a MySQL without gtid_mode=ON.
+[[nodiscard]] bool lacks_gtids(const Contender& server);
+
 // A replica reads the binary log of its own or an earlier major version, of its own vendor.
 [[nodiscard]] bool can_read_version(const ServerVersion& replica, const ServerVersion& source);
 // A replica that writes what it replicates to its own binary log cannot do so in a smaller format than the source's:

@@ -11,16 +11,6 @@
 namespace topology::recovery {
 namespace {
 
-// The last transaction of one server in one domain; 0 when there is none.
-std::uint64_t sequence_of(const MariadbGtidPosition& state, std::uint32_t domain, std::uint32_t server_id) {
-  for (const auto& gtid : gtids_of(state)) {
-    if (gtid.domain == domain && gtid.server_id == server_id) {
-      return gtid.sequence;
-    }
-  }
-  return 0;
-}
-
 struct Domain {
   MariadbGtid newest;       // that anybody has
   bool is_masters = false;  // the lost master had transactions of it
@@ -123,17 +113,6 @@ class MariadbHistory final : public MasterHistory {
     for (const auto& [number, count] : owners) {
       domains_[number].is_masters = count == most;
     }
-  }
-
-  // The last transaction of other servers before this one: what lies between them was written by its server.
-  static std::uint64_t last_before(const MariadbGtid& gtid, const MariadbGtidPosition& state) {
-    std::uint64_t last = 0;
-    for (const auto& other : gtids_of(state)) {
-      if (other.domain == gtid.domain && other.sequence < gtid.sequence) {
-        last = std::max(last, other.sequence);
-      }
-    }
-    return last;
   }
 
   [[nodiscard]] bool is_pardoned(const MariadbGtid& gtid, const Contender& server) const {

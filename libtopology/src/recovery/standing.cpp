@@ -58,9 +58,9 @@ std::string has_no_transactions(const Contender& contender, const Situation& sit
   if (!situation.has_gtids || !situation.history.part_of(state.received, contender).empty()) {
     return "";
   }
-  const auto* instance = contender.instance.get();
-  if (instance != nullptr && !instance->gtid_mode.empty() && !instance->supports_mysql_gtid()) {
-    return "gtid_mode is " + instance->gtid_mode + ", so its transactions cannot be compared with those of the others";
+  if (lacks_gtids(contender)) {
+    return "gtid_mode is " + contender.instance->gtid_mode +
+           ", so its transactions cannot be compared with those of the others";
   }
   return "has none of the transactions of " + situation.lost.key.to_string() +
          ", like a server that was newly provisioned";

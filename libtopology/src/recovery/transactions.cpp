@@ -1,6 +1,7 @@
 // See the header.
 #include "transactions.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <limits>
 
@@ -33,6 +34,25 @@ std::vector<MariadbGtid> gtids_of(const MariadbGtidPosition& position) {
     read(gtid.sequence);
   }
   return result;
+}
+
+std::uint64_t sequence_of(const MariadbGtidPosition& state, std::uint32_t domain, std::uint32_t server_id) {
+  for (const auto& gtid : gtids_of(state)) {
+    if (gtid.domain == domain && gtid.server_id == server_id) {
+      return gtid.sequence;
+    }
+  }
+  return 0;
+}
+
+std::uint64_t last_before(const MariadbGtid& gtid, const MariadbGtidPosition& state) {
+  std::uint64_t last = 0;
+  for (const auto& other : gtids_of(state)) {
+    if (other.domain == gtid.domain && other.sequence < gtid.sequence) {
+      last = std::max(last, other.sequence);
+    }
+  }
+  return last;
 }
 
 const MysqlGtidSet& mysql_set(const TransactionSet& set) {

@@ -12,6 +12,11 @@ namespace topology::recovery {
 
 // The GTIDs of a position, by domain, then server id.
 [[nodiscard]] std::vector<MariadbGtid> gtids_of(const MariadbGtidPosition& position);
+// The last transaction of one server in one domain; 0 when there is none.
+[[nodiscard]] std::uint64_t sequence_of(const MariadbGtidPosition& state, std::uint32_t domain,
+                                        std::uint32_t server_id);
+// The last transaction of other servers before this one: what lies between them was written by its server.
+[[nodiscard]] std::uint64_t last_before(const MariadbGtid& gtid, const MariadbGtidPosition& state);
 
 // The set in one vendor's form; the empty one when it is of the other vendor.
 [[nodiscard]] const MysqlGtidSet& mysql_set(const TransactionSet& set);

@@ -2,7 +2,6 @@
 #include "topology/recovery/intermediate_master_recovery.hpp"
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/this_coro.hpp>
 #include <map>
 #include <memory>
@@ -12,6 +11,7 @@
 #include "engine/run_all.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "operations/failover/replica_sessions.hpp"
+#include "recovery/following.hpp"
 #include "topology/recovery/journal.hpp"
 
 namespace topology::recovery {
@@ -24,12 +24,6 @@ namespace {
 using Task = asio::awaitable<void>;
 
 constexpr auto keep_waiting = ReplicaSession::OnStall::keep_waiting;
-
-bool needs_coordinates(const Contender& replica, const Contender& source) {
-  return std::ranges::any_of(std::array{&replica, &source}, [](const Contender* server) {
-    return !server->instance->gtid_mode.empty() && !server->instance->supports_mysql_gtid();
-  });
-}
 
 class IntermediateMasterRecovery {
  public:
@@ -220,7 +214,7 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
                   ? Result<void>()
                   : Result<void>(make_error(Errc::timeout, move.source.to_string() + " has not applied enough"));
   std::optional<BinlogCoordinates> coordinates;
-  if (done && needs_coordinates(replica.contender(), servers_.find(move.source)->contender())) {
+  if (done && (lacks_gtids(replica.contender()) || lacks_gtids(servers_.find(move.source)->contender()))) {
     coordinates.emplace();  // a replica that an interrupted recovery has moved keeps its own
     if (!replica.names_source(move.source)) {
       const auto found = co_await find_coordinates(move);

@@ -53,7 +53,6 @@ class MasterRecovery {
   asio::awaitable<bool> freeze();
   asio::awaitable<bool> find_successor();
   Task hand_over();
-  Task publish();
   Task repoint(ReplicaSession& replica);
   Task repoint_all();
   Task lose(ReplicaSession& replica, steady_clock::time_point begun, std::string reason);
@@ -65,7 +64,6 @@ class MasterRecovery {
 
   MasterFailure failure_;
   RecoveryOptions options_;
-  Ports ports_;
   InterruptedRecovery interrupted_;
   RecoveryContext context_;
   RecoveryReport& report_;
@@ -80,7 +78,6 @@ MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFail
                                Ports ports)
     : failure_(with_journaled_request(std::move(failure))),
       options_(std::move(options)),
-      ports_(ports),
       interrupted_(read_journal(failure_.journal)),
       context_(executor, ports, options_),
       report_(context_.report),
@@ -209,18 +206,6 @@ asio::awaitable<bool> MasterRecovery::find_successor() {
 }
 
 // ---- After it ------------------------------------------------------------------------------------------------------
-
-asio::awaitable<void> MasterRecovery::publish() {
-  const auto begun = steady_clock::now();
-  const auto successor = succession_.successor().key();
-  const auto running = context_.show_running(Step::publish, successor, "writing it to the key-value stores");
-  const auto published = co_await ports_.publication.publish(successor, report_.epoch);
-  if (published) {
-    context_.done(Step::publish, begun, successor, "is published");
-  } else {
-    context_.failed(Step::publish, begun, successor, published.error().message());
-  }
-}
 
 asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
   const auto begun = steady_clock::now();
@@ -352,7 +337,7 @@ asio::awaitable<void> MasterRecovery::hand_over() {
   repointed_.expires_after(acker_limit);
   std::vector<Task> tasks;
   if (is_writable) {
-    tasks.push_back(publish());
+    tasks.push_back(context_.publish(succession_.successor().key()));
   }
   tasks.push_back(settle_successor());
   tasks.push_back(repoint_all());

@@ -1,6 +1,5 @@
 // The part of a succession that makes the chosen replica the master, also after another program began to.
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "core/pause.hpp"
@@ -173,9 +172,7 @@ std::string Succession::obstacle_to(const ReplicaSession& replica) const {
 }
 
 bool Succession::follows_by_position(const ReplicaSession& replica) const {
-  return std::ranges::any_of(std::array{&replica.contender(), &promoted_}, [](const Contender* server) {
-    return !server->instance->gtid_mode.empty() && !server->instance->supports_mysql_gtid();
-  });
+  return lacks_gtids(replica.contender()) || lacks_gtids(promoted_);
 }
 
 // After an interruption the successor may have taken writes before start_ was read.

@@ -102,10 +102,7 @@ class MasterOpening {
  public:
   MasterOpening(const asio::any_io_executor& executor, ReadOnlyMaster master, const RecoveryOptions& options,
                 Ports ports)
-      : master_(std::move(master)),
-        ports_(ports),
-        context_(executor, ports, options),
-        server_(context_.engine.server(master_.key)) {
+      : master_(std::move(master)), context_(executor, ports, options), server_(context_.engine.server(master_.key)) {
     context_.report.uid = master_.uid;
     context_.report.failed = master_.key;
     if (master_.identity) {
@@ -123,11 +120,9 @@ class MasterOpening {
   asio::awaitable<bool> open();
   Task look_at_master();
   Task look_at_replica(const InstanceKey& key);
-  Task publish();
   void refuse(RecoveryEnd end, const InstanceKey& instance, std::string reason);
 
   ReadOnlyMaster master_;
-  Ports ports_;
   RecoveryContext context_;
   operations::Server& server_;  // the master
   std::optional<InstanceKey> rival_;
@@ -254,17 +249,6 @@ asio::awaitable<bool> MasterOpening::open() {
   co_return true;
 }
 
-asio::awaitable<void> MasterOpening::publish() {
-  const auto begun = steady_clock::now();
-  const auto running = context_.show_running(Step::publish, master_.key, "writing it to the key-value stores");
-  const auto published = co_await ports_.publication.publish(master_.key, context_.report.epoch);
-  if (published) {
-    context_.done(Step::publish, begun, master_.key, "is published");
-  } else {
-    context_.failed(Step::publish, begun, master_.key, published.error().message());
-  }
-}
-
 asio::awaitable<RecoveryReport> MasterOpening::run() {
   const auto nothing = []() -> Task { co_return; };
   const bool claimed = co_await context_.claim(RecoveryContext::Start::anew, nothing);
@@ -279,7 +263,7 @@ asio::awaitable<RecoveryReport> MasterOpening::run() {
     goes_on = co_await open();
   }
   if (goes_on) {
-    co_await publish();
+    co_await context_.publish(master_.key);
   }
   co_await context_.finish();
   co_return std::move(context_.report);

@@ -122,6 +122,17 @@ bool RecoveryContext::is_answering(const InstanceKey& replica) const noexcept {
   return std::ranges::find(answering_, replica) != answering_.end();
 }
 
+asio::awaitable<void> RecoveryContext::publish(InstanceKey master) {
+  const auto begun = Clock::now();
+  const auto running = show_running(Step::publish, master, "writing it to the key-value stores");
+  const auto published = co_await ports_.publication.publish(master, report.epoch);
+  if (published) {
+    done(Step::publish, begun, master, "is published");
+  } else {
+    failed(Step::publish, begun, master, published.error().message());
+  }
+}
+
 // A claim that nobody ends would keep every other recovery of the cluster from starting.
 asio::awaitable<bool> RecoveryContext::end_claim() {
   constexpr int attempts = 8;

@@ -51,6 +51,8 @@ class RecoveryContext {
   [[nodiscard]] boost::asio::awaitable<bool> is_still_dead();
   // Whether the replica answered the detector during the latest of these checks.
   [[nodiscard]] bool is_answering(const InstanceKey& replica) const noexcept;
+  // A failure is only reported.
+  [[nodiscard]] boost::asio::awaitable<void> publish(InstanceKey master);
   // Ends the claim, then tells the hooks; nothing of both when another program goes on.
   [[nodiscard]] boost::asio::awaitable<void> finish();
 

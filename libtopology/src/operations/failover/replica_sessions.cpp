@@ -5,6 +5,7 @@
 #include <chrono>
 #include <iterator>
 
+#include "core/format.hpp"
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 
@@ -57,31 +58,27 @@ std::vector<std::pair<std::string, std::string>> ReplicaSessions::facts() const 
   return facts;
 }
 
-// "db3:3306 replicates from db2:3306 now"
-std::string ReplicaSessions::interference() const {
+bool ReplicaSessions::refuse_interference() {
   for (const auto& replica : all_) {
     const auto& source = replica->other_source();
     if (replica->is_usable() && source) {
-      return replica->key().to_string() + " replicates from " +
-             (source->hostname.empty() ? "nobody" : source->to_string()) + " now";
+      context_.failed(Step::save_evidence, steady_clock::now(), {},
+                      format("somebody else is at work here: {} replicates from {} now", replica->key(),
+                             source->hostname.empty() ? "nobody" : source->to_string()));
+      context_.report.end = RecoveryEnd::outdated;
+      return true;
     }
   }
-  return {};
-}
-
-bool ReplicaSessions::refuse_interference() {
-  const auto moved = interference();
-  if (moved.empty()) {
-    return false;
-  }
-  context_.failed(Step::save_evidence, steady_clock::now(), {}, "somebody else is at work here: " + moved);
-  context_.report.end = RecoveryEnd::outdated;
-  return true;
+  return false;
 }
 
 asio::awaitable<void> ReplicaSessions::open() {
   const auto running = context_.show_running(Step::save_evidence, {}, "connecting to the servers");
-  co_await for_all(all_, &ReplicaSession::open);
+  std::vector<Task> tasks;
+  for (const auto& replica : all_) {
+    tasks.push_back(replica->open());
+  }
+  co_await run_all(std::move(tasks));
 }
 
 asio::awaitable<void> ReplicaSessions::refresh() {

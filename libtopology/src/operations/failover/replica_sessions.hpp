@@ -51,7 +51,6 @@ class ReplicaSessions {
   [[nodiscard]] bool refuse_interference();
 
  private:
-  [[nodiscard]] std::string interference() const;
   Task thaw(ReplicaSession& replica);
 
   const LostMaster& lost_;
