@@ -20,10 +20,6 @@ std::string identifier(std::string_view name) {
   return text + "`";
 }
 
-bool has_new_words(const ServerVersion& version) noexcept {
-  return !version.is_mariadb() && version.has_replica_words();
-}
-
 bool is_one_line(std::string_view text) noexcept {
   return text.find_first_of(std::string_view("\0\r\n", 3)) == std::string_view::npos;
 }
@@ -148,7 +144,7 @@ ControlStatements lock_statements(const ServerVersion& version, std::chrono::mil
 }
 
 std::string until_text(const ServerVersion& version, const ApplyUntil& until) {
-  const auto* const prefix = has_new_words(version) ? "SOURCE" : "MASTER";
+  const auto* const prefix = version.has_replica_words() ? "SOURCE" : "MASTER";
   const auto condition = format(" SQL_THREAD UNTIL {}_LOG_FILE = {}, {}_LOG_POS = {}", prefix,
                                 mysql::quoted(until.coordinates.file), prefix, until.coordinates.position);
   return version.is_mariadb() ? "START SLAVE" + mariadb_connection(until.channel) + condition
@@ -159,8 +155,9 @@ std::string delay_text(const ServerVersion& version, const SetDelay& set) {
   if (version.is_mariadb()) {
     return format("CHANGE MASTER{} TO MASTER_DELAY = {}", mariadb_connection(set.channel), set.delay.count());
   }
-  return format("CHANGE {}_DELAY = {}{}", has_new_words(version) ? "REPLICATION SOURCE TO SOURCE" : "MASTER TO MASTER",
-                set.delay.count(), mysql_channel(set.channel));
+  return format("CHANGE {}_DELAY = {}{}",
+                version.has_replica_words() ? "REPLICATION SOURCE TO SOURCE" : "MASTER TO MASTER", set.delay.count(),
+                mysql_channel(set.channel));
 }
 
 ControlStatements skip_statements(const ServerVersion& version, const std::string& channel) {
@@ -170,7 +167,7 @@ ControlStatements skip_statements(const ServerVersion& version, const std::strin
         {.text = "SET SESSION default_master_connection = " + mysql::quoted(channel), .purpose = Purpose::prepare});
   }
   statements.push_back(
-      {.text = format("SET GLOBAL sql_{}_skip_counter = 1", has_new_words(version) ? "replica" : "slave"),
+      {.text = format("SET GLOBAL sql_{}_skip_counter = 1", version.has_replica_words() ? "replica" : "slave"),
        .need = Need::variables});
   statements.push_back(start_statements(version, channel, ReplicationThreads::applier).front());
   return statements;

@@ -40,10 +40,6 @@ ControlStatement thread_statement(std::string_view verb, const ServerVersion& ve
   return {.text = std::move(text), .need = Need::replication_threads};
 }
 
-void append(ControlStatements& statements, ControlStatements more) {
-  std::ranges::move(more, std::back_inserter(statements));
-}
-
 std::string set_global(std::string_view variable, std::string_view value) {
   return "SET GLOBAL " + std::string(variable) + " = " + std::string(value);
 }
@@ -58,7 +54,7 @@ std::string_view existing(const VariableNames& variables, std::initializer_list<
 
 // MySQL took the new words in between 8.0.22 and 8.0.26, and dropped the old ones in 8.4.
 std::string_view replica_word(const ServerVersion& version) noexcept {
-  return !version.is_mariadb() && version.has_replica_words() ? " REPLICA" : " SLAVE";
+  return version.has_replica_words() ? " REPLICA" : " SLAVE";
 }
 
 std::string seconds_text(std::chrono::milliseconds time) {
@@ -135,13 +131,13 @@ ControlStatements change_source_statements(const ServerVersion& version, const S
   statements.push_back(change_source_statement(version, change, before, heartbeat));
   switch (change.threads) {
     case ThreadsAfterChange::both:
-      append(statements, start_statements(version, change.channel, ReplicationThreads::both));
+      statements.push_back(thread_statement("START", version, change.channel, ReplicationThreads::both));
       break;
     case ThreadsAfterChange::receiver:
-      append(statements, start_statements(version, change.channel, ReplicationThreads::receiver));
+      statements.push_back(thread_statement("START", version, change.channel, ReplicationThreads::receiver));
       break;
     case ThreadsAfterChange::applier:
-      append(statements, start_statements(version, change.channel, ReplicationThreads::applier));
+      statements.push_back(thread_statement("START", version, change.channel, ReplicationThreads::applier));
       break;
     case ThreadsAfterChange::none:
       break;
@@ -283,9 +279,9 @@ std::string wait_statement(const ServerVersion& version, const TransactionSet& t
 
 std::string position_wait_statement(const ServerVersion& version, std::string_view channel,
                                     const BinlogCoordinates& coordinates, std::chrono::milliseconds limit) {
-  const bool new_words = !version.is_mariadb() && version.has_replica_words();
-  return std::string("SELECT ") + (new_words ? "SOURCE_POS_WAIT(" : "MASTER_POS_WAIT(") + quoted(coordinates.file) +
-         ", " + std::to_string(coordinates.position) + ", " + seconds_text(limit) + ", " + quoted(channel) + ")";
+  return std::string("SELECT ") + (version.has_replica_words() ? "SOURCE_POS_WAIT(" : "MASTER_POS_WAIT(") +
+         quoted(coordinates.file) + ", " + std::to_string(coordinates.position) + ", " + seconds_text(limit) + ", " +
+         quoted(channel) + ")";
 }
 
 std::string state_variable_names_statement() {

@@ -17,95 +17,46 @@ constexpr std::array needs{Need::replication_status, Need::replication_threads, 
                            Need::read_only,          Need::semi_sync_source,    Need::semi_sync_replica,
                            Need::see_sessions,       Need::end_sessions};
 
-std::string_view mariadb_privilege(Need need) noexcept {
-  switch (need) {
-    case Need::nothing:
-    case Need::clone:
-      return "";
-    case Need::replication_status:
-      return "SLAVE MONITOR";
-    case Need::replication_threads:
-    case Need::semi_sync_replica:
-      return "REPLICATION SLAVE ADMIN";
-    case Need::replication_reset:
-      return "RELOAD";
-    case Need::read_only:
-      return "READ_ONLY ADMIN";
-    case Need::semi_sync_source:
-      return "REPLICATION MASTER ADMIN";
-    case Need::see_sessions:
-      return "PROCESS";
-    case Need::end_sessions:
-      return "CONNECTION ADMIN";
-    case Need::variables:
-      return super;
-    case Need::purge_logs:
-      return "BINLOG ADMIN";
-    case Need::read_logs:
-      return "BINLOG MONITOR";
-    case Need::events:
-      return "EVENT, SET USER";
-  }
-  return "";
-}
+struct Privileges {
+  std::string_view mariadb;
+  std::string_view mysql;
+  std::string_view coarse;  // MySQL 5.7 and MariaDB 10.4
+};
 
-std::string_view mysql_privilege(Need need, const ServerVersion& version) noexcept {
+Privileges privileges_of(Need need, const ServerVersion& version) noexcept {
   switch (need) {
     case Need::nothing:
-      return "";
+      break;
     case Need::replication_status:
-      return "REPLICATION CLIENT";
+      return {"SLAVE MONITOR", "REPLICATION CLIENT", "REPLICATION CLIENT"};
     case Need::replication_threads:
-      return "REPLICATION_SLAVE_ADMIN";
+      return {"REPLICATION SLAVE ADMIN", "REPLICATION_SLAVE_ADMIN", super};
     case Need::replication_reset:
-      return "RELOAD";
+      return {"RELOAD", "RELOAD", "RELOAD"};
     case Need::read_only:
-    case Need::semi_sync_source:
-    case Need::semi_sync_replica:
-    case Need::variables:
-      return "SYSTEM_VARIABLES_ADMIN";
-    case Need::purge_logs:
-      return "BINLOG_ADMIN";
+      return {"READ_ONLY ADMIN", "SYSTEM_VARIABLES_ADMIN", super};
     case Need::clone:
-      return "CLONE_ADMIN, BACKUP_ADMIN";
-    case Need::read_logs:
-      return "REPLICATION SLAVE";
-    case Need::events:
-      return version.number < VersionNumber{8, 2, 0} ? "EVENT, SET_USER_ID" : "EVENT, SET_ANY_DEFINER";
-    case Need::see_sessions:
-      return "PROCESS";
-    case Need::end_sessions:
-      return "CONNECTION_ADMIN";
-  }
-  return "";
-}
-
-// MySQL 5.7 and MariaDB 10.4.
-std::string_view coarse_privilege(Need need) noexcept {
-  switch (need) {
-    case Need::nothing:
-    case Need::clone:
-      return "";
-    case Need::replication_status:
-      return "REPLICATION CLIENT";
-    case Need::replication_reset:
-      return "RELOAD";
-    case Need::see_sessions:
-      return "PROCESS";
-    case Need::replication_threads:
-    case Need::read_only:
+      return {"", "CLONE_ADMIN, BACKUP_ADMIN", ""};
     case Need::semi_sync_source:
+      return {"REPLICATION MASTER ADMIN", "SYSTEM_VARIABLES_ADMIN", super};
     case Need::semi_sync_replica:
+      return {"REPLICATION SLAVE ADMIN", "SYSTEM_VARIABLES_ADMIN", super};
+    case Need::see_sessions:
+      return {"PROCESS", "PROCESS", "PROCESS"};
     case Need::end_sessions:
+      return {"CONNECTION ADMIN", "CONNECTION_ADMIN", super};
     case Need::variables:
+      return {super, "SYSTEM_VARIABLES_ADMIN", super};
     case Need::purge_logs:
-      return super;
+      return {"BINLOG ADMIN", "BINLOG_ADMIN", super};
     case Need::read_logs:
-      return "REPLICATION SLAVE";
+      return {"BINLOG MONITOR", "REPLICATION SLAVE", "REPLICATION SLAVE"};
     case Need::events:
-      return "EVENT, SUPER";
+      return {"EVENT, SET USER",
+              version.number < VersionNumber{8, 2, 0} ? "EVENT, SET_USER_ID" : "EVENT, SET_ANY_DEFINER",
+              "EVENT, SUPER"};
   }
-  return "";
+  return {};
 }
 
 // The old privilege stands for most of the newer ones; on MariaDB for fewer and fewer.
@@ -144,9 +95,11 @@ std::string_view privilege_for(Need need, const ServerVersion& version) noexcept
   if (version.is_mariadb()) {
     const bool has_monitor = version.number >= VersionNumber{10, 5, 9};
     const auto since_10_5 = need == Need::replication_status && !has_monitor ? Need::replication_threads : need;
-    return version.number < VersionNumber{10, 5, 0} ? coarse_privilege(need) : mariadb_privilege(since_10_5);
+    return version.number < VersionNumber{10, 5, 0} ? privileges_of(need, version).coarse
+                                                    : privileges_of(since_10_5, version).mariadb;
   }
-  return version.number < VersionNumber{8, 0, 0} ? coarse_privilege(need) : mysql_privilege(need, version);
+  return version.number < VersionNumber{8, 0, 0} ? privileges_of(need, version).coarse
+                                                 : privileges_of(need, version).mysql;
 }
 
 std::string grant_text(std::string_view privilege, std::string_view account, std::string_view object) {

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "core/format.hpp"
+#include "recovery/following.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -36,8 +37,7 @@ std::optional<Point> binary_log(const JudgedServer& server) {
                  "add log_bin to its option file and restart it");
   }
   if (!instance.log_replica_updates) {
-    const bool new_words = !instance.version.is_mariadb() && instance.version.has_replica_words();
-    const auto* const name = new_words ? "log_replica_updates" : "log_slave_updates";
+    const auto name = recovery::name_of_log_updates(instance.version);
     return point(*server.if_unfit, Kind::binary_log,
                  format("{} is off, so as the successor it could not pass on what other replicas lack", name),
                  format("add {}=ON to its option file and restart it", name));
@@ -151,7 +151,7 @@ std::optional<Point> replication_timers(const JudgedServer& server) {
   if (timeout.count() == 0 || std::ranges::none_of(server.settings->heartbeat_periods, is_too_rare)) {
     return std::nullopt;
   }
-  const bool new_words = !server.instance.version.is_mariadb() && server.instance.version.has_replica_words();
+  const bool new_words = server.instance.version.has_replica_words();
   return point(
       Severity::weakens, Kind::replication_timers,
       format("it gets no heartbeat within {}_net_timeout ({} s), so it disconnects whenever its source is idle",

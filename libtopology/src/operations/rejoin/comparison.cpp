@@ -86,7 +86,7 @@ std::string describe_extra(const ServerState& old_master, const ServerState& new
 }
 
 std::string statement_with_account(const ServerVersion& version, const InstanceKey& source) {
-  const bool new_words = !version.is_mariadb() && version.has_replica_words();
+  const bool new_words = version.has_replica_words();
   const std::string prefix = new_words ? "SOURCE_" : "MASTER_";
   return std::string(new_words ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ") + prefix + "HOST = '" +
          source.hostname + "', " + prefix + "PORT = " + std::to_string(source.port) + ", " + prefix + "USER = '…', " +
