@@ -44,20 +44,15 @@ ActiveRecoveries::ActiveRecoveries(asio::any_io_executor executor, const Supervi
       parts_(std::move(parts)),
       on_ended_(std::move(on_ended)),
 
-      deposed_masters_(executor_, policy,
-                       {parts_.store, parts_.discovery, [this](const ClusterId& cluster) { return is_busy(cluster); },
-                        parts_.log, parts_.is_operated}) {
+      deposed_masters_(std::make_shared<DeposedMasters>(FencingContext{
+          executor_, parts_.store, parts_.discovery, [this](const ClusterId& cluster) { return is_busy(cluster); },
+          parts_.log, parts_.is_operated})) {
   reconfigure();
 }
 
 void ActiveRecoveries::reconfigure() {
-  const auto& settings = policy_;
-  pace_.limit(settings.max_automatic_recoveries, settings.max_automatic_recoveries_period);
-  deposed_masters_.reconfigure(policy_);
-}
-
-void ActiveRecoveries::stop() {
-  deposed_masters_.stop();
+  pace_.limit(policy_.max_automatic_recoveries, policy_.max_automatic_recoveries_period);
+  deposed_masters_->reconfigure(policy_);
 }
 
 void ActiveRecoveries::spawn(Task task) {
@@ -71,7 +66,7 @@ void ActiveRecoveries::spawn(Task task) {
 // ---- The past ------------------------------------------------------------------------------------------------------
 
 asio::awaitable<void> ActiveRecoveries::learn_history() {
-  const bool knows_deposed = co_await deposed_masters_.load();
+  const bool knows_deposed = co_await deposed_masters_->load();
   if (!knows_deposed) {
     co_return;
   }
@@ -139,11 +134,11 @@ void ActiveRecoveries::look_at_roles(const Topology& topology) {
 // ---- The present ---------------------------------------------------------------------------------------------------
 
 bool ActiveRecoveries::may_be_deposed(const InstanceKey& instance) const {
-  return replaced_.contains(instance) || deposed_masters_.may_contain(instance);
+  return replaced_.contains(instance) || deposed_masters_->may_contain(instance);
 }
 
 std::string ActiveRecoveries::reason_not_to_replace(const InstanceKey& master) const {
-  const auto successor = deposed_masters_.successor_of(master);
+  const auto successor = deposed_masters_->successor_of(master);
   const auto topology = parts_.discovery.topology();
   const auto old_index = topology->find(master);
   const auto new_index = successor ? topology->find(*successor) : std::nullopt;
@@ -238,7 +233,7 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
     self->replaced_.add(finding.key, {.at = SystemTime::max()});
   }
   bool is_noted = false;
-  recovery.on_deposed = [self](const std::vector<DeposedMaster>& servers) { self->deposed_masters_.add(servers); };
+  recovery.on_deposed = [self](const std::vector<DeposedMaster>& servers) { self->deposed_masters_->add(servers); };
   recovery.on_claim_ended = [self, finding, is_automatic, &is_noted](const RecoveryReport& report) {
     is_noted = true;
     self->ended(finding, report, is_automatic);
@@ -293,7 +288,7 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
     back_off(finding, report);
   }
   if (report.successful() && kind_of(finding) == RecoveredKind::intermediate_master) {
-    deposed_masters_.remove(*report.successor);
+    deposed_masters_->remove(*report.successor);
   }
   clean_up_after(executor_, parts_, policy_, finding, report);
   busy_.erase(finding.cluster.id);

@@ -23,6 +23,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   // `on_ended` is called when a cluster is free again. Must not block.
   ActiveRecoveries(boost::asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
                    std::function<void()> on_ended);
+  ~ActiveRecoveries() { stop(); }
 
   // Reads what the state knows of earlier recoveries, and goes on with those that were not finished. Until then nothing
   // may begin: a picture of the past must not make a second master.
@@ -57,15 +58,15 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
 
   [[nodiscard]] RecoveryTools tools() { return {policy_, parts_, live_steps_}; }
   [[nodiscard]] const LiveSteps& live_steps() const noexcept { return live_steps_; }
-  [[nodiscard]] DeposedMasters& deposed() noexcept { return deposed_masters_; }
+  [[nodiscard]] DeposedMasters& deposed() noexcept { return *deposed_masters_; }
   // A takeover has opened the successor: the picture is older than that.
   void note_takeover(const InstanceKey& master, const InstanceKey& successor);
 
   void reconfigure();
   // Old masters are kept from taking writes from here on.
-  void start() { deposed_masters_.start(); }
+  void start() { deposed_masters_->start(); }
   // A recovery goes on until it asks whether this node may still act.
-  void stop();
+  void stop() { deposed_masters_->stop(); }
 
  private:
   struct Waiter;
@@ -86,7 +87,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   std::function<void()> on_ended_;
 
   LiveSteps live_steps_;
-  DeposedMasters deposed_masters_;
+  std::shared_ptr<DeposedMasters> deposed_masters_;
   RecoveryPace pace_;
   std::set<std::string> busy_;  // clusters, by id
   // Clusters that back off, by id: the uid of the attempt that failed, or "" when another recovery blocked it.

@@ -18,7 +18,7 @@
 
 namespace topology::supervisor {
 
-// What all watches share. The state outlives them; discovery is not touched any more once they are stopped.
+// What all watches share. The state outlives them; discovery and the functions are not used once they are stopped.
 struct FencingContext {
   boost::asio::any_io_executor executor;
   OperationStore& store;

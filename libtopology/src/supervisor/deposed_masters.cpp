@@ -4,14 +4,11 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <utility>
 #include <vector>
 
 #include "core/pause.hpp"
-#include "supervisor/deposed_master_watch.hpp"
-#include "supervisor/rejoin_options.hpp"
 
 namespace topology::supervisor {
 
@@ -29,48 +26,11 @@ std::chrono::milliseconds attempt_interval(std::size_t rank) {
 
 }  // namespace
 
-class DeposedMasters::Impl : public std::enable_shared_from_this<Impl> {
- public:
-  Impl(const asio::any_io_executor& executor, const SupervisorPolicy& policy, Parts parts)
-      : context_(std::make_shared<FencingContext>(FencingContext{executor, parts.store, parts.discovery,
-                                                                 std::move(parts.is_recovering), parts.log,
-                                                                 std::move(parts.is_operated)})),
-        timer_(executor) {
-    reconfigure(policy);
-  }
+void DeposedMasters::start() {
+  asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached);
+}
 
-  void start() { asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached); }
-  void stop();
-  void reconfigure(const SupervisorPolicy& policy);
-  asio::awaitable<bool> load();
-  void add(const DeposedMaster& server);
-  void remove(const InstanceKey& key);
-  [[nodiscard]] DeposedMasterWatch* find(const InstanceKey& key) const;
-  [[nodiscard]] bool is_loaded() const noexcept { return loaded_; }
-  [[nodiscard]] std::unordered_set<InstanceKey> successors(const Topology& topology) const {
-    std::unordered_set<InstanceKey> keys;
-    for (const auto& watch : watches_) {
-      if (!watch->is_over() && watch->master().is_replaced && watch->master().has_same_successor(topology)) {
-        keys.insert(watch->master().successor);
-      }
-    }
-    return keys;
-  }
-
- private:
-  using Watch = std::shared_ptr<DeposedMasterWatch>;
-
-  static asio::awaitable<void> run(std::shared_ptr<Impl> self);
-  asio::awaitable<void> look_at_switch();
-  void start_watches();
-
-  std::shared_ptr<FencingContext> context_;
-  asio::steady_timer timer_;
-  std::vector<Watch> watches_;  // the server that was replaced last comes first
-  bool loaded_ = false;
-};
-
-asio::awaitable<void> DeposedMasters::Impl::run(std::shared_ptr<Impl> self) {
+asio::awaitable<void> DeposedMasters::run(std::shared_ptr<DeposedMasters> self) {
   while (!self->context_->stopped) {
     co_await self->look_at_switch();
     self->start_watches();
@@ -79,7 +39,7 @@ asio::awaitable<void> DeposedMasters::Impl::run(std::shared_ptr<Impl> self) {
   }
 }
 
-asio::awaitable<bool> DeposedMasters::Impl::load() {
+asio::awaitable<bool> DeposedMasters::load() {
   if (loaded_) {
     co_return true;
   }
@@ -91,7 +51,7 @@ asio::awaitable<bool> DeposedMasters::Impl::load() {
   }
   loaded_ = true;
   for (const auto& master : *masters) {
-    if (!master.is_settled && find(master.key) == nullptr) {
+    if (!master.is_settled && watch_of(master.key) == nullptr) {
       watches_.push_back(std::make_shared<DeposedMasterWatch>(context_, master, CertificateSettlement::Watched::later));
     }
   }
@@ -100,7 +60,7 @@ asio::awaitable<bool> DeposedMasters::Impl::load() {
 }
 
 // When it cannot be read it stays as it was.
-asio::awaitable<void> DeposedMasters::Impl::look_at_switch() {
+asio::awaitable<void> DeposedMasters::look_at_switch() {
   const auto question = [](StoreView& view) { return view.recoveries_disabled(); };
   const auto disabled = co_await context_->store.ask(question);
   if (!disabled || *disabled == context_->paused) {
@@ -111,7 +71,7 @@ asio::awaitable<void> DeposedMasters::Impl::look_at_switch() {
                      *disabled ? "disabled" : "enabled again", *disabled ? "not made" : "made");
 }
 
-void DeposedMasters::Impl::start_watches() {
+void DeposedMasters::start_watches() {
   std::erase_if(watches_, [](const Watch& watch) { return watch->is_finished(); });
   std::size_t rank = 0;
   for (const auto& watch : watches_) {
@@ -123,7 +83,7 @@ void DeposedMasters::Impl::start_watches() {
   }
 }
 
-void DeposedMasters::Impl::add(const DeposedMaster& server) {
+void DeposedMasters::add_one(const DeposedMaster& server) {
   if (server.is_replaced) {
     remove(server.successor);
     for (const auto& watch : watches_) {
@@ -143,24 +103,24 @@ void DeposedMasters::Impl::add(const DeposedMaster& server) {
   }
 }
 
-void DeposedMasters::Impl::remove(const InstanceKey& key) {
-  if (auto* const watch = find(key)) {
+void DeposedMasters::remove(const InstanceKey& instance) {
+  if (auto* const watch = watch_of(instance)) {
     watch->retire();
   }
 }
 
-DeposedMasterWatch* DeposedMasters::Impl::find(const InstanceKey& key) const {
+DeposedMasterWatch* DeposedMasters::watch_of(const InstanceKey& key) const {
   const auto found = std::ranges::find_if(
       watches_, [&](const Watch& watch) { return !watch->is_over() && watch->master().key == key; });
   return found == watches_.end() ? nullptr : found->get();
 }
 
-void DeposedMasters::Impl::reconfigure(const SupervisorPolicy& policy) {
+void DeposedMasters::reconfigure(const SupervisorPolicy& policy) {
   context_->options = recovery::RejoinOptions(policy.operations);
   context_->rejoins = policy.auto_rejoin_deposed_master;
 }
 
-void DeposedMasters::Impl::stop() {
+void DeposedMasters::stop() {
   context_->stopped = true;
   timer_.cancel();
   for (const auto& watch : watches_) {
@@ -168,57 +128,36 @@ void DeposedMasters::Impl::stop() {
   }
 }
 
-DeposedMasters::DeposedMasters(const asio::any_io_executor& executor, const SupervisorPolicy& policy, Parts parts)
-    : impl_(std::make_shared<Impl>(executor, policy, std::move(parts))) {}
-
-DeposedMasters::~DeposedMasters() {
-  impl_->stop();
-}
-
-void DeposedMasters::start() {
-  impl_->start();
-}
-
-void DeposedMasters::stop() {
-  impl_->stop();
-}
-
-void DeposedMasters::reconfigure(const SupervisorPolicy& policy) {
-  impl_->reconfigure(policy);
-}
-
-asio::awaitable<bool> DeposedMasters::load() {
-  return impl_->load();
-}
-
 void DeposedMasters::add(const std::vector<DeposedMaster>& servers) {
   for (const auto& server : servers) {
-    impl_->add(server);
+    add_one(server);
   }
 }
 
-void DeposedMasters::remove(const InstanceKey& instance) {
-  impl_->remove(instance);
-}
-
 const DeposedMaster* DeposedMasters::find(const InstanceKey& instance) const {
-  const auto* const watch = impl_->find(instance);
+  const auto* const watch = watch_of(instance);
   return watch == nullptr ? nullptr : &watch->master();
 }
 
 std::optional<InstanceKey> DeposedMasters::successor_of(const InstanceKey& instance) const {
-  const auto* const watch = impl_->find(instance);
+  const auto* const watch = watch_of(instance);
   const bool is_deposed = watch != nullptr && watch->master().is_replaced && !watch->has_lost_address();
   return is_deposed ? std::optional(watch->master().successor) : std::nullopt;
 }
 
 std::unordered_set<InstanceKey> DeposedMasters::successors(const Topology& topology) const {
-  return impl_->successors(topology);
+  std::unordered_set<InstanceKey> keys;
+  for (const auto& watch : watches_) {
+    if (!watch->is_over() && watch->master().is_replaced && watch->master().has_same_successor(topology)) {
+      keys.insert(watch->master().successor);
+    }
+  }
+  return keys;
 }
 
 bool DeposedMasters::may_contain(const InstanceKey& instance) const {
-  const auto* const watch = impl_->find(instance);
-  return !impl_->is_loaded() || (watch != nullptr && !watch->has_lost_address());
+  const auto* const watch = watch_of(instance);
+  return !loaded_ || (watch != nullptr && !watch->has_lost_address());
 }
 
 }  // namespace topology::supervisor

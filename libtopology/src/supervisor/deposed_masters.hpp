@@ -1,19 +1,15 @@
 // Keeps every server whose place as master another one has taken from taking writes.
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <unordered_set>
 #include <vector>
 
 #include "policy/deposed_master.hpp"
-#include "supervisor/log.hpp"
-#include "topology/discovery.hpp"
+#include "supervisor/deposed_master_watch.hpp"
 #include "topology/supervisor/policy.hpp"
-#include "topology/supervisor/store.hpp"
 
 namespace topology::supervisor {
 
@@ -28,20 +24,11 @@ namespace topology::supervisor {
 // attempts to connect are spaced further apart.
 //
 // Confined to one executor, which must run one handler at a time.
-class DeposedMasters {
+class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
  public:
-  struct Parts {
-    OperationStore& store;                                // outlives all that was begun here
-    Discovery& discovery;                                 // outlives stop()
-    std::function<bool(const ClusterId&)> is_recovering;  // not called after stop()
-    Log log;
-    std::function<bool(const InstanceKey&)> is_operated = [](const InstanceKey&) { return false; };  // likewise
-  };
-
-  DeposedMasters(const boost::asio::any_io_executor& executor, const SupervisorPolicy& policy, Parts parts);
-  ~DeposedMasters();
-  DeposedMasters(const DeposedMasters&) = delete;
-  DeposedMasters& operator=(const DeposedMasters&) = delete;
+  // reconfigure() sets the context's options. After start() it keeps itself alive until stop().
+  explicit DeposedMasters(FencingContext context)
+      : context_(std::make_shared<FencingContext>(std::move(context))), timer_(context_->executor) {}
 
   // Learns from the state whom to look after, once. False when that cannot be read.
   [[nodiscard]] boost::asio::awaitable<bool> load();
@@ -62,8 +49,18 @@ class DeposedMasters {
   [[nodiscard]] bool may_contain(const InstanceKey& instance) const;
 
  private:
-  class Impl;
-  std::shared_ptr<Impl> impl_;
+  using Watch = std::shared_ptr<DeposedMasterWatch>;
+
+  static boost::asio::awaitable<void> run(std::shared_ptr<DeposedMasters> self);
+  boost::asio::awaitable<void> look_at_switch();
+  void start_watches();
+  void add_one(const DeposedMaster& server);
+  [[nodiscard]] DeposedMasterWatch* watch_of(const InstanceKey& key) const;
+
+  std::shared_ptr<FencingContext> context_;
+  boost::asio::steady_timer timer_;
+  std::vector<Watch> watches_;  // the server that was replaced last comes first
+  bool loaded_ = false;
 };
 
 }  // namespace topology::supervisor
