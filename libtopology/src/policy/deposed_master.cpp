@@ -41,9 +41,7 @@ auto losing_recovery(const std::vector<Recovery>& recoveries, const InstanceKey&
 // Calls read(recoveries, steps_of), and fails if anything could not be read.
 template <class T, class Read>
 Result<T> from_latest_recoveries(StoreView& view, const Read& read) {
-  RecoveryQuery latest;
-  latest.page.size = most_recoveries;
-  const auto recoveries = view.recoveries(latest);
+  const auto recoveries = view.recoveries({.page = {0, most_recoveries}});
   if (!recoveries) {
     return recoveries.error();
   }

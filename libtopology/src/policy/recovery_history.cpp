@@ -80,7 +80,6 @@ Result<RecoveryHistory> read_history(StoreView& view) {
     if (recovery.started_at < since && !recovery.is_running()) {
       continue;
     }
-    history.started.push_back(recovery.started_at);
     if (recovery.successful && recovery.type == "MasterRecovery") {
       if (!masters_since.contains(recovery.key)) {
         history.replaced.try_emplace(recovery.key, Replacement{recovery.ended_at, recovery.successor});
@@ -113,17 +112,12 @@ std::vector<JournalEntry> journal_of(const std::vector<RecoveryStep>& steps) {
 }
 
 asio::awaitable<Result<RecoveryHistory>> load_recovery_history(OperationStore& store) {
-  auto history = co_await store.ask(read_history);
-  co_return history;
+  return store.ask(read_history);
 }
 
 asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::string cluster_id,
                                                     std::chrono::seconds recovery_block) {
-  const auto question = [cluster_id](StoreView& view) {
-    RecoveryQuery query;
-    query.cluster_id = cluster_id;
-    return view.recoveries(query);
-  };
+  const auto question = [cluster_id](StoreView& view) { return view.recoveries({.cluster_id = cluster_id}); };
   const auto recoveries = co_await store.ask(question);
   std::vector<Blocker> blockers;
   if (!recoveries) {

@@ -33,7 +33,6 @@ struct RecoveryHistory {
   std::vector<UnfinishedRecovery> unfinished{};
   // Masters whose place another server has taken; without those that have become master again.
   std::map<InstanceKey, Replacement> replaced{};
-  std::vector<SystemTime> started{};  // automatic ones and others, the newest first
 };
 
 // Of the last day.

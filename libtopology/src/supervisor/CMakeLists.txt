@@ -6,7 +6,6 @@ target_sources(topology_supervisor PRIVATE
   deposed_master_watch.cpp
   deposed_masters.cpp
   file_store.cpp
-  grants_check.cpp
   live_steps.cpp
   lost_replicas.cpp
   marker_injection.cpp

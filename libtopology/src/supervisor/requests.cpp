@@ -1,7 +1,7 @@
 // Answers operators' requests.
 #include "policy/recovered_kind.hpp"
-#include "supervisor/grants_check.hpp"
 #include "supervisor/recovery_model.hpp"
+#include "supervisor/server_settings.hpp"
 #include "supervisor/supervisor_impl.hpp"
 
 namespace topology::supervisor {
@@ -98,10 +98,16 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Imp
 
   std::vector<InstanceKey> servers;
   std::ranges::transform(plan.report.choice.verdicts, std::back_inserter(servers), &recovery::InstanceVerdict::key);
-  const auto missing = co_await find_missing_grants(self->executor_, self->policy_, std::move(servers));
+  const auto settings = co_await read_settings(self->executor_, self->policy_, std::move(servers));
   auto past = co_await past_blockers(self->parts_.store, plan.finding.cluster.id, self->policy_.recovery_block);
   std::ranges::move(past, std::back_inserter(plan.obstacles));
-  std::ranges::move(blockers_of(missing), std::back_inserter(plan.obstacles));
+  for (const auto& [server, found] : settings) {
+    if (found && !found->missing_grants.empty()) {
+      plan.obstacles.push_back({Blocker::Kind::missing_grants,
+                                format("the orchestrator's account lacks privileges on {}", server),
+                                join(found->missing_grants, "; ")});
+    }
+  }
   if (auto waits = self->active_->reason_to_wait(plan.finding); !waits.empty()) {
     plan.obstacles.push_back({Blocker::Kind::too_many_recoveries, std::move(waits), ""});
   }
