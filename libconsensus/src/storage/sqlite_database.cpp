@@ -44,10 +44,6 @@ Result<void> SqliteDatabase::open(const std::string& file, const std::string& vf
   return {};
 }
 
-void SqliteDatabase::close() {
-  sqlite3_close(std::exchange(connection_, nullptr));
-}
-
 Error SqliteDatabase::error(int code) const {
   std::string context = file_ + ": " + sqlite3_errstr(code & 0xff);
   if (connection_ != nullptr && sqlite3_extended_errcode(connection_) == code) {

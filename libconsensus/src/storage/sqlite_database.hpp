@@ -46,7 +46,6 @@ class SqliteDatabase {
 
   // `vfs` empty: SQLite's default. Not to be used from two threads at once.
   [[nodiscard]] Result<void> open(const std::string& file, const std::string& vfs);
-  void close();
   [[nodiscard]] sqlite3* connection() const noexcept { return connection_; }
 
   [[nodiscard]] Result<void> execute(const char* sql);
