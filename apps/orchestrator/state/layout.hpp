@@ -87,28 +87,32 @@ template <class Row>
 template <class Row>
 [[nodiscard]] Result<Row> decode_row(std::string_view bytes, int version);
 
+// The class that a pointer to a member belongs to; for decltype.
+template <class Row, class Member>
+Row class_of(Member Row::*);
+
 // The field for the member that is reached by following the member pointers from a Row. A member that has no storage of
 // its own is a record, nested in its binary form.
-template <class Row, auto... Path>
+template <auto First, auto... Rest, class Row = decltype(class_of(First))>
 constexpr Field<Row> field(std::uint32_t id, std::string_view name) {
-  using Member = std::remove_cvref_t<decltype(follow<Path...>(std::declval<Row&>()))>;
+  using Member = std::remove_cvref_t<decltype(follow<First, Rest...>(std::declval<Row&>()))>;
   if constexpr (requires { Storage<Member>::type; }) {
     return {{id, name, Storage<Member>::type, 1, Role::plain, nullptr},
-            [](const Row& row, int) { return Storage<Member>::to(follow<Path...>(row)); },
+            [](const Row& row, int) { return Storage<Member>::to(follow<First, Rest...>(row)); },
             [](Row& row, const Value& value, int) -> std::string {
               auto member = Storage<Member>::from(value);
               if (!member) return "has a value that it cannot have";
-              follow<Path...>(row) = std::move(*member);
+              follow<First, Rest...>(row) = std::move(*member);
               return {};
             }};
   } else {
     return {{id, name, ValueType::record, 1, Role::required,
              []() -> const LayoutText& { return layout_of<Member>().text(); }},
-            [](const Row& row, int version) { return Value(encode_row(follow<Path...>(row), version)); },
+            [](const Row& row, int version) { return Value(encode_row(follow<First, Rest...>(row), version)); },
             [](Row& row, const Value& value, int version) -> std::string {
               auto member = decode_row<Member>(std::get<std::string>(value), version);
               if (!member) return member.error().context;
-              follow<Path...>(row) = std::move(*member);
+              follow<First, Rest...>(row) = std::move(*member);
               return {};
             }};
   }

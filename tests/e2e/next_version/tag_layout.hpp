@@ -13,21 +13,18 @@ inline std::string note_part(const std::string& text) {
   return at == std::string::npos ? std::string() : text.substr(at + 1);
 }
 
-template <>
-struct Describe<Tag> {
-  using R = Tag;
-  static Field<R> part(std::uint32_t id, std::string_view name, Value (*get)(const R&, int)) {
-    const auto append = [](R& tag, const Value& value, int) {
-      const auto& text = std::get<std::string>(value);
-      tag.value = tag.value.empty() ? text : tag.value + ";" + text;
-      return std::string();
-    };
-    return {{id, name, ValueType::text, 1, Role::plain, nullptr}, get, append};
-  }
-  static Layout<R> layout() {
-    const auto value = part(4, "value", [](const R& tag, int) { return Value(value_part(tag.value)); });
-    const auto note = part(5, "note", [](const R& tag, int) { return Value(note_part(tag.value)); });
-    return {
-        12, "tag", 2, {host<R>(1).key(), port<R>(2).key(), field<R, &R::name>(3, "name").key(), value, note.since(4)}};
-  }
-};
+inline Field<Tag> part(std::uint32_t id, std::string_view name, Value (*get)(const Tag&, int)) {
+  const auto append = [](Tag& tag, const Value& value, int) {
+    const auto& text = std::get<std::string>(value);
+    tag.value = tag.value.empty() ? text : tag.value + ";" + text;
+    return std::string();
+  };
+  return {{id, name, ValueType::text, 1, Role::plain, nullptr}, get, append};
+}
+
+template <std::same_as<Tag> R>
+Layout<R> describe() {
+  const auto value = part(4, "value", [](const R& tag, int) { return Value(value_part(tag.value)); });
+  const auto note = part(5, "note", [](const R& tag, int) { return Value(note_part(tag.value)); });
+  return {12, "tag", 2, {host<R>(1).key(), port<R>(2).key(), field<&R::name>(3, "name").key(), value, note.since(4)}};
+}
