@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "state/annotations_query.hpp"
+#include "state/state.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {
@@ -106,7 +106,7 @@ GroupOperatorStore::Outcome<std::vector<state::Answer>> GroupOperatorStore::appl
 }
 
 boost::asio::awaitable<state::Result<void>> GroupOperatorStore::refresh() {
-  const auto question = [](state::State& state) { return state::read_annotations(state); };
+  const auto question = [](state::State& state) { return state.annotations(); };
   auto found = co_await state_.ask(question);
   if (!found) {
     co_return found.error();
@@ -117,60 +117,42 @@ boost::asio::awaitable<state::Result<void>> GroupOperatorStore::refresh() {
 }
 
 GroupOperatorStore::Outcome<std::vector<state::Audit>> GroupOperatorStore::audit(state::AuditQuery query) {
-  const auto question = [query](state::State& state) { return state.audit(query); };
-  auto lines = co_await state_.ask(question);
-  co_return lines;
+  return state_.ask([query](state::State& state) { return state.audit(query); });
 }
 
 GroupOperatorStore::Outcome<bool> GroupOperatorStore::recoveries_disabled() {
-  const auto question = [](state::State& state) { return state.recoveries_disabled(); };
-  auto disabled = co_await state_.ask(question);
-  co_return disabled;
+  return state_.ask([](state::State& state) { return state.recoveries_disabled(); });
 }
 
 GroupOperatorStore::Outcome<std::optional<state::AccessToken>> GroupOperatorStore::access_token(
     std::string public_token) {
-  const auto question = [public_token](state::State& state) { return state.access_token(public_token); };
-  auto token = co_await state_.ask(question);
-  co_return token;
+  return state_.ask([public_token](state::State& state) { return state.access_token(public_token); });
 }
 
 GroupOperatorStore::Outcome<std::vector<state::Detection>> GroupOperatorStore::detections(state::DetectionQuery query) {
-  const auto question = [query](state::State& state) { return state.detections(query); };
-  auto found = co_await state_.ask(question);
-  co_return found;
+  return state_.ask([query](state::State& state) { return state.detections(query); });
 }
 
 GroupOperatorStore::Outcome<std::vector<state::Recovery>> GroupOperatorStore::recoveries(state::RecoveryQuery query) {
-  const auto question = [query](state::State& state) { return state.recoveries(query); };
-  auto found = co_await state_.ask(question);
-  co_return found;
+  return state_.ask([query](state::State& state) { return state.recoveries(query); });
 }
 
 GroupOperatorStore::Outcome<std::vector<state::RecoveryStep>> GroupOperatorStore::recovery_steps(
     std::string recovery_uid) {
-  const auto question = [recovery_uid](state::State& state) { return state.steps(recovery_uid); };
-  auto found = co_await state_.ask(question);
-  co_return found;
+  return state_.ask([recovery_uid](state::State& state) { return state.steps(recovery_uid); });
 }
 
 GroupOperatorStore::Outcome<std::vector<state::BlockedRecovery>> GroupOperatorStore::blocked_recoveries() {
-  const auto question = [](state::State& state) { return state.all<state::BlockedRecovery>(); };
-  auto found = co_await state_.ask(question);
-  co_return found;
+  return state_.ask([](state::State& state) { return state.all<state::BlockedRecovery>(); });
 }
 
 GroupOperatorStore::Outcome<std::vector<state::TopologyEvent>> GroupOperatorStore::topology_events(
     std::string cluster_id) {
-  const auto question = [cluster_id](state::State& state) { return state.topology_events(cluster_id); };
-  auto found = co_await state_.ask(question);
-  co_return found;
+  return state_.ask([cluster_id](state::State& state) { return state.topology_events(cluster_id); });
 }
 
 GroupOperatorStore::Outcome<std::optional<std::string>> GroupOperatorStore::stored_value(std::string key) {
-  const auto question = [key](state::State& state) { return state.value_of(key); };
-  auto found = co_await state_.ask(question);
-  co_return found;
+  return state_.ask([key](state::State& state) { return state.value_of(key); });
 }
 
 GroupOperatorStore::Outcome<std::vector<state::KeyValue>> GroupOperatorStore::stored_values(std::string prefix) {

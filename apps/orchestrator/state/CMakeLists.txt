@@ -1,7 +1,6 @@
 # What the server remembers: commands, records, their binary form, and the databases that keep them.
 add_library(orchestrator_state STATIC
   annotations.cpp
-  annotations_query.cpp
   applier.cpp
   applier_recovery.cpp
   bytes.cpp
@@ -38,4 +37,4 @@ orchestrator_configure_target(orchestrator_state)
 target_include_directories(orchestrator_state PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_state
   PUBLIC consensus::core topology::mysql orchestrator::boost
-  PRIVATE orchestrator_configuration SQLiteCpp SQLite::SQLite3 fmt::fmt)
+  PRIVATE orchestrator_configuration orchestrator_shared SQLiteCpp SQLite::SQLite3 fmt::fmt)

@@ -133,6 +133,22 @@ Result<std::optional<AccessToken>> State::access_token(const std::string& public
   return guarded([&] { return store_.find<AccessToken>(values(public_token)); });
 }
 
+Result<Annotations> State::annotations() {
+  return guarded([this] {
+    Annotations to;
+    for (const auto& row : store_.all<Downtime>()) to.downtimes[row.key] = row;
+    for (const auto& row : store_.all<Candidate>()) to.candidates[row.key] = row;
+    for (const auto& row : store_.all<Maintenance>()) {
+      if (row.active) to.maintenances[row.key] = row;
+    }
+    for (const auto& row : store_.all<Tag>()) to.tags[row.key][row.name] = row.value;
+    for (const auto& row : store_.all<HostnameUnresolve>()) to.unresolved_hostnames[row.hostname] = row;
+    for (const auto& row : store_.all<PoolInstance>()) to.pools[row.pool][row.key] = row.registered_at;
+    for (const auto& row : store_.all<ClusterAlias>()) to.cluster_aliases[row.cluster_id] = row.alias;
+    return to;
+  });
+}
+
 Result<bool> State::recoveries_disabled() {
   return guarded([&] {
     const auto number = store_.find<Number>(values(numbers::recoveries_disabled));

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "state/annotations.hpp"
 #include "state/answer.hpp"
 #include "state/database.hpp"
 #include "state/error.hpp"
@@ -61,6 +62,7 @@ class State {
   }
   [[nodiscard]] Result<std::optional<std::string>> value_of(const std::string& key);
   [[nodiscard]] Result<std::optional<AccessToken>> access_token(const std::string& public_token);
+  [[nodiscard]] Result<Annotations> annotations();
   [[nodiscard]] Result<bool> recoveries_disabled();
 
   // The newest first.

@@ -7,9 +7,13 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <condition_variable>
 #include <cstddef>
+#include <deque>
 #include <functional>
 #include <memory>
+#include <mutex>
+#include <thread>
 #include <type_traits>
 #include <utility>
 
@@ -47,8 +51,6 @@ class StateService {
   }
 
  private:
-  class Worker;
-
   // Lets a function be called on any thread and resume the handler on its executor, which is kept from running out of
   // work.
   template <class Found, class Handler>
@@ -64,7 +66,15 @@ class StateService {
   // Runs the query, or refuses it with an error.
   void submit(std::function<void(State&)> run, const std::function<void(const Error&)>& refuse);
 
-  std::unique_ptr<Worker> worker_;
+  void work();
+
+  State& state_;
+  StateServiceOptions options_;
+  std::mutex mutex_;
+  std::condition_variable wake_;
+  std::deque<std::function<void(State&)>> queue_;
+  bool stopping_ = false;
+  std::thread thread_;
 };
 
 }  // namespace orchestrator::state

@@ -13,7 +13,6 @@
 #include "api/legacy/api.hpp"
 #include "http/target.hpp"
 #include "sample_fleet.hpp"
-#include "state/annotations_query.hpp"
 #include "state/proposal.hpp"
 #include "state/sqlite/sqlite_database.hpp"
 #include "state/state.hpp"
@@ -169,8 +168,7 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
     const auto bytes = orchestrator::state::encode_commands(commands, state_.version().value());
     const orchestrator::state::Proposal proposal{state_.applied().value() + 1, bytes.value()};
     auto answers = state_.apply(std::span(&proposal, 1), proposal.index).value();
-    annotations_ =
-        std::make_shared<const orchestrator::state::Annotations>(orchestrator::state::read_annotations(state_).value());
+    annotations_ = std::make_shared<const orchestrator::state::Annotations>(state_.annotations().value());
     revision_ = proposal.index;
     return answers.front();
   }

@@ -10,6 +10,7 @@
 #include <system_error>
 #include <utility>
 
+#include "shared/durable_file.hpp"
 #include "state/tables.hpp"
 
 namespace orchestrator::state {
@@ -22,9 +23,7 @@ std::string complete_name(const std::string& name) {
   return name + "-restored";
 }
 
-// Says what errno does.
-[[noreturn]] void throw_file_failure(const std::string& file) {
-  const int cause = errno;
+[[noreturn]] void throw_file_failure(const std::string& file, int cause = errno) {
   const bool full = cause == ENOSPC || cause == EDQUOT;
   throw DatabaseFailure{
       make_error(full ? Errc::disk_full : Errc::io_error, file + ": " + std::generic_category().message(cause))};
@@ -40,13 +39,7 @@ void rename(const std::string& from, const std::string& to) {
 
 void sync_folder_of(const std::string& file) {
   const auto folder = std::filesystem::path(file).parent_path().string();
-  const int opened = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (opened < 0) throw_file_failure(folder);
-  const bool synced = ::fsync(opened) == 0;
-  const int cause = errno;
-  ::close(opened);
-  errno = cause;
-  if (!synced) throw_file_failure(folder);
+  if (const auto code = group::sync_directory(folder)) throw_file_failure(folder, code.value());
 }
 
 // The log belongs to the file that goes, and must never be taken for that of the one that comes.
