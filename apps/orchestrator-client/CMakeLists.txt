@@ -28,8 +28,7 @@ add_library(orchestrator_client STATIC
   src/client/server_program.cpp
   src/client/shell_reader.cpp
   src/client/shell_values.cpp
-  src/client/stores.cpp
-  src/client/uri.cpp)
+  src/client/stores.cpp)
 orchestrator_configure_target(orchestrator_client)
 target_include_directories(orchestrator_client PUBLIC src)
 # For the table of operations, which is header-only: the client does not link the MySQL library.

@@ -1,6 +1,5 @@
 // The program orchestrator: reads the command line and the configuration, then serves.
 #include <fmt/format.h>
-#include <pwd.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -23,6 +22,7 @@
 #include "server/program_version.hpp"
 #include "server/server.hpp"
 #include "settings/raft_addresses.hpp"
+#include "shared/user_name.hpp"
 #include "state/sqlite/sqlite_database.hpp"
 #include "systemd/state_directories.hpp"
 
@@ -133,14 +133,6 @@ int execute(const ReloadCommand& command) {
     say(stderr, fmt::format("orchestrator: {}\n", error));
   }
   return error.empty() ? 0 : 1;
-}
-
-std::string user_name() {
-  passwd entry{};
-  passwd* found = nullptr;
-  std::vector<char> space(16384);
-  getpwuid_r(geteuid(), &entry, space.data(), space.size(), &found);
-  return found == nullptr ? std::string() : std::string(found->pw_name);
 }
 
 int execute(const AccessTokenCommand& command) {

@@ -4,7 +4,9 @@ add_library(orchestrator_shared STATIC
   durable_file.cpp
   edit_distance.cpp
   json_writer.cpp
+  http_encoding.cpp
   manual_page.cpp
+  text.cpp
   utf16.cpp)
 orchestrator_configure_target(orchestrator_shared)
 target_include_directories(orchestrator_shared PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")

@@ -3,7 +3,7 @@
 
 #include "catch.hpp"
 #include "client/instance_argument.hpp"
-#include "client/uri.hpp"
+#include "shared/http_encoding.hpp"
 
 using namespace orchestrator::client;
 
@@ -108,12 +108,12 @@ TEST_CASE("an instance is a host, a host and port, or an IPv6 address", "[client
 }
 
 TEST_CASE("percent-encoding leaves nothing that could end a path segment", "[client]") {
-  CHECK(percent_encode("db1.example-a_b~c:3306") == "db1.example-a_b~c:3306");
-  CHECK(percent_encode("a/b c?d#e%f&g=h+[i]") == "a%2Fb%20c%3Fd%23e%25f%26g%3Dh%2B%5Bi%5D");
-  CHECK(percent_encode("\xC3\xA9\r\n") == "%C3%A9%0D%0A");
-  CHECK(percent_encode_target("search?s=a%20b&c=d e\r\n") == "search?s=a%20b&c=d%20e%0D%0A");
-  CHECK(percent_decode("a%2Fb%c3") == "a/b\xC3");
-  CHECK(percent_decode("%") == std::nullopt);
-  CHECK(percent_decode("%4") == std::nullopt);
-  CHECK(percent_decode("%g0") == std::nullopt);
+  CHECK(orchestrator::percent_encode("db1.example-a_b~c:3306") == "db1.example-a_b~c:3306");
+  CHECK(orchestrator::percent_encode("a/b c?d#e%f&g=h+[i]") == "a%2Fb%20c%3Fd%23e%25f%26g%3Dh%2B%5Bi%5D");
+  CHECK(orchestrator::percent_encode("\xC3\xA9\r\n") == "%C3%A9%0D%0A");
+  CHECK(orchestrator::percent_encode_target("search?s=a%20b&c=d e\r\n") == "search?s=a%20b&c=d%20e%0D%0A");
+  CHECK(orchestrator::percent_decode("a%2Fb%c3") == "a/b\xC3");
+  CHECK(orchestrator::percent_decode("%") == std::nullopt);
+  CHECK(orchestrator::percent_decode("%4") == std::nullopt);
+  CHECK(orchestrator::percent_decode("%g0") == std::nullopt);
 }

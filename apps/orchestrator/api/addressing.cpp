@@ -2,28 +2,18 @@
 #include "api/addressing.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "api/blanks.hpp"
+#include "shared/text.hpp"
 #include "topology/instance_name.hpp"
 
 namespace orchestrator::api {
 namespace {
 
 using namespace topology;
-
-std::optional<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (code != std::errc{} || end != text.data() + text.size() || port == 0) {
-    return std::nullopt;
-  }
-  return port;
-}
 
 // How well a name without an instance of its own fits a known one.
 HostMatch match_of(const Node& node, const InstanceKey& wanted) {
@@ -66,8 +56,8 @@ Result<ClusterIndex> cluster_by_alias(const Topology& topology, const std::strin
 }  // namespace
 
 Result<InstanceKey> raw_key(const http::PathParameters& parameters) {
-  const auto port = parse_port(without_blanks_around(parameters["port"]));
-  if (!port) {
+  const auto port = parse_number<std::uint16_t>(without_blanks_around(parameters["port"]));
+  if (!port || *port == 0) {
     return make_error(Errc::parse_error, "Invalid port: " + parameters["port"]);
   }
   const std::string host(without_blanks_around(parameters["host"]));

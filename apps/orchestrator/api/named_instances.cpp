@@ -9,6 +9,7 @@
 #include "api/addressing.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -57,13 +58,11 @@ std::vector<InstanceKey> unknown_names(const http::RequestContext& context, cons
       unknown.push_back(*key);
     }
   }
-  for (std::string_view list = query_value(context, "instances"); !list.empty();) {
-    const auto comma = std::min(list.find(','), list.size());
-    const auto key = topology::parse_instance_key(list.substr(0, comma));
+  for (const auto text : split(query_value(context, "instances"), ',')) {
+    const auto key = topology::parse_instance_key(text);
     if (key && !named_key(*key, fleet, topology)) {
       unknown.push_back(*key);
     }
-    list.remove_prefix(std::min(comma + 1, list.size()));
   }
   return unknown;
 }

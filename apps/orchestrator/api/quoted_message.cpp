@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <optional>
 
+#include "topology/text.hpp"
+
 namespace orchestrator::api {
 namespace {
 
@@ -24,37 +26,17 @@ struct CodePoint {
   std::size_t bytes = 0;
 };
 
-// The number of bytes that a sequence with this first byte has; 0 when no sequence begins so.
-std::size_t sequence_length(unsigned char lead) {
-  if (lead < 0x80) {
-    return 1;
-  }
-  if (lead < 0xC2 || lead > 0xF4) {
-    return 0;
-  }
-  return lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4;
-}
-
 // Nothing when the text does not begin with valid UTF-8. The text is not empty.
 std::optional<CodePoint> first_code_point(std::string_view text) {
-  const auto lead = static_cast<unsigned char>(text.front());
-  const auto bytes = sequence_length(lead);
-  if (bytes == 0 || text.size() < bytes) {
-    return std::nullopt;
-  }
   constexpr std::array<std::uint32_t, 5> lead_bits{0, 0x7F, 0x1F, 0x0F, 0x07};
-  constexpr std::array<std::uint32_t, 5> smallest{0, 0, 0x80, 0x800, 0x10000};
-  std::uint32_t value = lead & lead_bits[bytes];
-  for (std::size_t i = 1; i < bytes; ++i) {
-    const auto next = static_cast<unsigned char>(text[i]);
-    if ((next & 0xC0U) != 0x80) {
-      return std::nullopt;
-    }
-    value = (value << 6U) | (next & 0x3FU);
-  }
-  const bool surrogate = value >= 0xD800 && value < 0xE000;
-  if (value < smallest[bytes] || surrogate || value > 0x10FFFF) {
+  const auto lead = static_cast<unsigned char>(text.front());
+  const std::size_t bytes = lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4;
+  if (topology::find_invalid_utf8(text.substr(0, bytes))) {
     return std::nullopt;
+  }
+  std::uint32_t value = lead & lead_bits[bytes];
+  for (const char next : text.substr(1, bytes - 1)) {
+    value = (value << 6U) | (static_cast<unsigned char>(next) & 0x3FU);
   }
   return CodePoint{value, bytes};
 }

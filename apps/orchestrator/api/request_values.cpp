@@ -3,19 +3,12 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 
 #include "shared/edit_distance.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::api {
 namespace {
-
-std::optional<std::uint64_t> number_of(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool good = code == std::errc{} && end == text.data() + text.size();
-  return good ? std::optional(number) : std::nullopt;
-}
 
 std::string plain_name(std::string_view name) {
   std::string plain;
@@ -86,14 +79,14 @@ std::string misspelled_flag(const http::Query& query, std::string_view flag) {
 }
 
 std::optional<std::uint64_t> id_of(std::string_view text) {
-  const auto number = number_of(text);
+  const auto number = parse_number<std::uint64_t>(text);
   return number == 0 ? std::nullopt : number;
 }
 
 state::Page page_of(const http::RequestContext& context) {
   constexpr std::uint64_t size = 20;
   constexpr std::uint64_t last = 1'000'000'000;
-  const auto page = std::min(number_of(context.parameters["page"]).value_or(0), last);
+  const auto page = std::min(parse_number<std::uint64_t>(context.parameters["page"]).value_or(0), last);
   return {.skipped = page * size, .size = size};
 }
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "api/blanks.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::api {
 

@@ -4,17 +4,14 @@
 #include <algorithm>
 
 #include "shared/ascii.hpp"
+#include "shared/text.hpp"
 #include "shared/utf16.hpp"
 
 namespace orchestrator {
 namespace {
 
-constexpr std::string_view blanks = " \t\r\f\v";
-
 std::string_view trim(std::string_view text) {
-  const auto first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
+  return without_blanks_around(text, " \t\r\f\v");
 }
 
 std::optional<char> escaped(char c) {

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "shared/text.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -18,13 +20,6 @@ const char* name_of(Severity severity) {
   return "";
 }
 
-// Keys and values come from files; a line break or escape in one must not fake another line of output.
-std::string without_control_characters(std::string text) {
-  std::replace_if(
-      text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }, ' ');
-  return text;
-}
-
 std::string line_of(const Diagnostic& diagnostic, const std::string& label) {
   std::string text;
   if (!diagnostic.file.empty()) {
@@ -35,6 +30,7 @@ std::string line_of(const Diagnostic& diagnostic, const std::string& label) {
   }
   text += label;
   if (!diagnostic.key.empty()) text += diagnostic.key + ": ";
+  // Keys and values come from files; a line break or escape in one must not fake another line of output.
   return without_control_characters(text + diagnostic.message);
 }
 

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <utility>
@@ -11,6 +10,7 @@
 
 #include "hooks/hook_process.hpp"
 #include "hooks/placeholders.hpp"
+#include "shared/text.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {
@@ -45,10 +45,8 @@ std::vector<std::string> variables_of(const std::vector<HookText>& texts) {
 // everybody who may read the API.
 void hide_command(std::string& output, std::string_view command) {
   constexpr std::string_view hidden = "(command not shown)";
-  while (!command.empty()) {
-    const auto end = std::min(command.find('\n'), command.size());
-    const auto quoted = ": `" + std::string(command.substr(0, end)) + "'";
-    command.remove_prefix(std::min(end + 1, command.size()));
+  for (const auto line : split(command, '\n')) {
+    const auto quoted = ": `" + std::string(line) + "'";
     for (auto at = output.find(quoted); at != std::string::npos; at = output.find(quoted, at + hidden.size())) {
       output.replace(at + 2, quoted.size() - 2, hidden);
     }

@@ -11,6 +11,8 @@
 #include <utility>
 
 #include "http/target.hpp"
+#include "shared/http_encoding.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -51,14 +53,6 @@ std::optional<Credentials> basic_credentials(const Request& request) {
   return Credentials{decoded->substr(0, colon), decoded->substr(colon + 1)};
 }
 
-std::string base64_encoded(std::string_view text) {
-  std::string encoded((text.size() + 2) / 3 * 4 + 1, '\0');
-  const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
-                                   reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
-  encoded.resize(static_cast<std::size_t>(size));
-  return encoded;
-}
-
 std::array<unsigned char, 32> digest(std::string_view text) {
   std::array<unsigned char, 32> bytes{};
   EVP_Digest(text.data(), text.size(), bytes.data(), nullptr, EVP_sha256(), nullptr);
@@ -75,10 +69,7 @@ bool equal_in_constant_time(std::string_view left, std::string_view right) {
 // The first cookie of that name, without the quotes it may have; "" when there is none. Source: RFC 6265, 4.2.
 std::string_view cookie(const Headers& headers, std::string_view name) {
   for (auto list : headers.find_all("Cookie")) {
-    while (!list.empty()) {
-      const auto end = std::min(list.find(';'), list.size());
-      auto pair = list.substr(0, end);
-      list.remove_prefix(std::min(end + 1, list.size()));
+    for (auto pair : split(list, ';')) {
       pair.remove_prefix(std::min(pair.find_first_not_of(" \t"), pair.size()));
       if (!pair.starts_with(name) || !pair.substr(name.size()).starts_with('=')) {
         continue;
@@ -106,10 +97,8 @@ std::string_view api_token_of(const Request& request) {
 UserRole role_by_groups(const Request& request, const AuthenticationPolicy& policy) {
   const auto headers = request.headers.find_all(policy.groups_header);
   auto role = UserRole::viewer;
-  for (auto list = headers.size() == 1 ? headers.front() : std::string_view(); !list.empty();) {
-    const auto comma = std::min(list.find(','), list.size());
-    const auto name = trimmed(list.substr(0, comma));
-    list.remove_prefix(std::min(comma + 1, list.size()));
+  for (const auto element : split(headers.size() == 1 ? headers.front() : std::string_view(), ',')) {
+    const auto name = trimmed(element);
     if (std::ranges::find(policy.admin_groups, name) != policy.admin_groups.end()) {
       return UserRole::admin;
     }
@@ -150,7 +139,7 @@ bool user_in_groups(const std::string& user, const std::vector<std::string>& gro
 
 bool Authenticator::unit_is_valid(const Request& request) const {
   if (policy_.unit_check == OrganizationalUnitCheck::off ||
-      (!policy_.exempt_path.empty() && percent_decoded(request.path) == policy_.exempt_path)) {
+      (!policy_.exempt_path.empty() && percent_decode(request.path) == policy_.exempt_path)) {
     return true;
   }
   const auto& units = request.peer.organizational_units;
@@ -212,10 +201,6 @@ Identity Authenticator::identify_token(const Request& request) {
     identity.claim = AccessClaim{std::string(value.substr(0, colon)), std::string(value.substr(colon + 1))};
   }
   return identity;
-}
-
-std::string basic_authorization(std::string_view user, std::string_view password) {
-  return "Basic " + base64_encoded(std::string(user) + ":" + std::string(password));
 }
 
 std::optional<Identity> Authenticator::identify(const Request& request) const {

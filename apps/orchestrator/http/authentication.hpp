@@ -23,9 +23,6 @@ enum class OrganizationalUnitCheck { off, on };
 // True when a user of the operating system belongs to one of the groups. May block in the system's name service.
 [[nodiscard]] bool user_in_groups(const std::string& user, const std::vector<std::string>& groups);
 
-// The value of an Authorization header.
-[[nodiscard]] std::string basic_authorization(std::string_view user, std::string_view password);
-
 // The 401 answer that makes a browser ask for user and password.
 [[nodiscard]] Response basic_challenge();
 

@@ -9,6 +9,8 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <cstddef>
 
+#include "shared/text.hpp"
+
 namespace orchestrator::http {
 namespace {
 
@@ -65,10 +67,7 @@ class Deflater {
 bool accepts_gzip(const Headers& headers) {
   bool accepts_any = false;
   for (auto list : headers.find_all("Accept-Encoding")) {
-    while (!list.empty()) {
-      const auto comma = list.find(',');
-      const auto element = list.substr(0, comma);
-      list = comma == std::string_view::npos ? std::string_view() : list.substr(comma + 1);
+    for (const auto element : split(list, ',')) {
       const auto semicolon = element.find(';');
       const auto coding = trimmed(element.substr(0, semicolon));
       const bool accepted = semicolon == std::string_view::npos || !is_refused(element.substr(semicolon + 1));

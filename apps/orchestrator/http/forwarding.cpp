@@ -6,6 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "http/request_origin.hpp"
+#include "shared/text.hpp"
+
 namespace orchestrator::http {
 namespace {
 
@@ -22,10 +25,8 @@ Names fields_of_connection(const Headers& headers) {
   Names list{"Connection", "Keep-Alive",        "Proxy-Connection", "Proxy-Authenticate", "Proxy-Authorization", "TE",
              "Trailer",    "Transfer-Encoding", "Upgrade",          "Content-Length"};
   for (auto value : headers.find_all("Connection")) {
-    while (!value.empty()) {
-      const auto comma = std::min(value.find(','), value.size());
-      list.push_back(trimmed(value.substr(0, comma)));
-      value.remove_prefix(std::min(comma + 1, value.size()));
+    for (const auto name : split(value, ',')) {
+      list.push_back(trimmed(name));
     }
   }
   return list;
@@ -52,15 +53,6 @@ std::string joined(const Headers& headers, std::string_view field, std::string_v
   return list;
 }
 
-// "192.0.2.1" of "192.0.2.1:51234", "::1" of "[::1]:51234".
-std::string_view host_of(std::string_view peer_address) {
-  auto host = peer_address.substr(0, peer_address.rfind(':'));
-  if (host.starts_with('[') && host.ends_with(']')) {
-    host = host.substr(1, host.size() - 2);
-  }
-  return host;
-}
-
 }  // namespace
 
 bool was_forwarded(const Request& request) {
@@ -77,7 +69,7 @@ Headers headers_for_leader(const Request& request, std::string_view node_name) {
   auto headers = without(request.headers, left_out);
   if (has_address) {
     headers.add(std::string(forwarded_for_field),
-                joined(request.headers, forwarded_for_field, host_of(request.peer.address)));
+                joined(request.headers, forwarded_for_field, without_port(request.peer.address)));
   }
   headers.add(std::string(forwarded_by_field), joined(request.headers, forwarded_by_field, node_name));
   return headers;

@@ -1,26 +1,16 @@
 // Requests and responses as plain values.
 #include "http/message.hpp"
 
-#include <algorithm>
 #include <boost/throw_exception.hpp>
 #include <utility>
 
 #include "http/error.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::http {
-namespace {
-
-void replace_controls(std::string& text) {
-  const auto is_control = [](char letter) { return static_cast<unsigned char>(letter) < 0x20 || letter == 0x7f; };
-  std::replace_if(text.begin(), text.end(), is_control, ' ');
-}
-
-}  // namespace
 
 void Headers::add(std::string name, std::string value) {
-  replace_controls(name);
-  replace_controls(value);
-  fields_.push_back({std::move(name), std::move(value)});
+  fields_.push_back({without_control_characters(std::move(name)), without_control_characters(std::move(value))});
 }
 
 std::optional<std::string_view> Headers::find(std::string_view name) const noexcept {
@@ -56,9 +46,7 @@ void throw_exception_from_error(const Error& error, const boost::source_location
 }
 
 std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t");
-  return first == std::string_view::npos ? std::string_view()
-                                         : text.substr(first, text.find_last_not_of(" \t") - first + 1);
+  return without_blanks_around(text, " \t");
 }
 
 }  // namespace orchestrator::http

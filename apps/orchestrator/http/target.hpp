@@ -19,7 +19,4 @@ struct Target {
 // incomplete percent code. A query pair with one is left out, as net/http does.
 [[nodiscard]] std::optional<Target> parse_target(std::string_view text);
 
-// Nothing when a percent sign is not followed by two hexadecimal digits.
-[[nodiscard]] std::optional<std::string> percent_decoded(std::string_view text);
-
 }  // namespace orchestrator::http

@@ -15,11 +15,11 @@
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
 #include "client/server_program.hpp"
-#include "client/uri.hpp"
 #include "configuration/address.hpp"
 #include "server/local_access.hpp"
 #include "server/temporary_server.hpp"
 #include "settings/raft_addresses.hpp"
+#include "shared/http_encoding.hpp"
 
 namespace orchestrator {
 namespace {
@@ -108,8 +108,7 @@ client::Result<std::string> suggest_successor(const client::Options& options) {
   const auto master = client::parse_instance(options.instance, options.default_port);
   const auto replica = client::parse_instance(options.destination, options.default_port);
   if (!master || !replica) return master ? replica.error() : master.error();
-  const auto answer =
-      ask_api(options, "explain/" + client::percent_encode(master->host) + "/" + std::to_string(master->port));
+  const auto answer = ask_api(options, "explain/" + percent_encode(master->host) + "/" + std::to_string(master->port));
   if (!answer) return answer.error();
   const auto explanation = boost::json::parse(*answer);
   const auto& successor = explanation.at_pointer("/Details/Plan/SuccessorKey");

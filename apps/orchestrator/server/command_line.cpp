@@ -7,6 +7,8 @@
 #include <array>
 #include <optional>
 
+#include "shared/text.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -342,9 +344,8 @@ CommandLine command_of(const Parsed& parsed) {
 std::string wrapped(std::string_view text, std::size_t indentation) {
   constexpr std::size_t widest = 118;
   std::string result;
-  for (std::size_t column = indentation; !text.empty();) {
-    const auto word = text.substr(0, text.find(' '));
-    text.remove_prefix(std::min(word.size() + 1, text.size()));
+  std::size_t column = indentation;
+  for (const auto word : split(text, ' ')) {
     if (column + word.size() + 1 > widest) {
       result += "\n" + std::string(indentation, ' ');
       column = indentation;

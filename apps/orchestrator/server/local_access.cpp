@@ -24,6 +24,7 @@
 #include "api/access_token.hpp"
 #include "api/legacy/api.hpp"
 #include "settings/group_settings.hpp"
+#include "shared/http_encoding.hpp"
 
 namespace orchestrator {
 namespace {
@@ -45,16 +46,6 @@ http::ApplicationHooks hooks_with(const std::shared_ptr<const api::ApiServices>&
   auto hooks = api::make_hooks(services);
   hooks.log_failure = log_warning;
   return hooks;
-}
-
-std::string percent_encoded(std::string_view text) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
-  std::string encoded;
-  for (const char letter : text) {
-    const auto byte = static_cast<unsigned char>(letter);
-    encoded += {'%', digits[byte >> 4U], digits[byte & 0x0FU]};
-  }
-  return encoded;
 }
 
 struct Exchange {
@@ -149,7 +140,7 @@ asio::awaitable<void> LocalAccess::stop(std::chrono::milliseconds grace) {
 }
 
 http::Result<std::string> ask_for_access_token(const std::filesystem::path& socket, const std::string& owner) {
-  return ask_locally(socket, "/access-token?owner=" + percent_encoded(owner));
+  return ask_locally(socket, "/access-token?owner=" + percent_encode(owner));
 }
 
 TemporaryToken::TemporaryToken(std::filesystem::path socket)

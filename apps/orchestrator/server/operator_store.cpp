@@ -1,12 +1,13 @@
 // Applies operators' commands and keeps the picture of them.
 #include "server/operator_store.hpp"
 
+#include <fmt/format.h>
 #include <spdlog/spdlog.h>
 #include <syslog.h>
 
-#include <algorithm>
 #include <utility>
 
+#include "shared/text.hpp"
 #include "state/state.hpp"
 #include "topology/text.hpp"
 
@@ -14,23 +15,16 @@ namespace orchestrator {
 
 namespace {
 
-// Operators' texts must not forge lines or fields.
-std::string printable(std::string text) {
-  const auto is_control = [](char letter) { return static_cast<unsigned char>(letter) < 0x20 || letter == 0x7f; };
-  std::replace_if(text.begin(), text.end(), is_control, ' ');
-  return text;
-}
-
-// The legacy line of a file: fields between tabs.
+// The legacy line of a file: fields between tabs. Operators' texts must not forge lines or fields.
 std::string file_line(const state::Audit& audit) {
-  return topology::timestamp(audit.at) + "\t" + audit.type + "\t" + printable(audit.key.hostname) + "\t" +
-         std::to_string(audit.key.port) + "\t[" + printable(audit.cluster_name) + "]\t" + printable(audit.message) +
-         "\t\n";
+  return fmt::format("{}\t{}\t{}\t{}\t[{}]\t{}\t\n", topology::timestamp(audit.at), audit.type,
+                     without_control_characters(audit.key.hostname), audit.key.port,
+                     without_control_characters(audit.cluster_name), without_control_characters(audit.message));
 }
 
 std::string log_line(const state::Audit& audit) {
-  return printable("auditType:" + audit.type + " instance:" + audit.key.to_string() + " cluster:" + audit.cluster_name +
-                   " message:" + audit.message);
+  return without_control_characters("auditType:" + audit.type + " instance:" + audit.key.to_string() +
+                                    " cluster:" + audit.cluster_name + " message:" + audit.message);
 }
 
 }  // namespace

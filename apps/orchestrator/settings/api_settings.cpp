@@ -10,6 +10,7 @@
 #include "hooks/hook_list.hpp"
 #include "http/node_address.hpp"
 #include "settings/recovery_policies.hpp"
+#include "shared/http_encoding.hpp"
 
 namespace orchestrator {
 namespace {
@@ -179,7 +180,7 @@ http::Question member_question(const Configuration& configuration, const std::st
   question.effect = http::Effect::reads;
   const auto& account = configuration.authentication;
   if (!account.user.empty()) {
-    question.headers.add("Authorization", http::basic_authorization(account.user, account.password.reveal()));
+    question.headers.add("Authorization", basic_authorization(account.user, account.password.reveal()));
   }
   question.still_wanted = [deadline] { return std::chrono::steady_clock::now() < deadline; };
   return question;

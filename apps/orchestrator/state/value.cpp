@@ -2,7 +2,8 @@
 #include "state/value.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "shared/text.hpp"
 
 namespace orchestrator::state {
 
@@ -77,10 +78,8 @@ std::optional<std::vector<InstanceKey>> Storage<std::vector<InstanceKey>>::from(
     const auto colon = element.rfind(':');
     if (colon == std::string::npos || colon == 0) return std::nullopt;
     if (!problem_of_key_text(std::string_view(element).substr(0, colon)).empty()) return std::nullopt;
-    std::uint16_t port = 0;
-    const auto* end = element.data() + element.size();
-    const auto [stop, code] = std::from_chars(element.data() + colon + 1, end, port);
-    if (code != std::errc{} || stop != end || port == 0) return std::nullopt;
+    const auto port = parse_number<std::uint16_t>(std::string_view(element).substr(colon + 1)).value_or(0);
+    if (port == 0) return std::nullopt;
     keys.push_back({element.substr(0, colon), port});
   }
   return keys;

@@ -7,9 +7,10 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstddef>
 #include <cstdlib>
+
+#include "shared/text.hpp"
 
 namespace orchestrator {
 namespace {
@@ -21,20 +22,13 @@ std::string take(const char* name) {
   return text;
 }
 
-// 0 for what is no number.
-long long number(std::string_view text) {
-  long long value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() ? value : 0;
-}
-
 }  // namespace
 
 NotifySettings take_notify_settings() {
   NotifySettings settings{.address = take("NOTIFY_SOCKET")};
-  const auto limit = number(take("WATCHDOG_USEC"));
+  const auto limit = parse_number<long long>(take("WATCHDOG_USEC")).value_or(0);
   const auto watched = take("WATCHDOG_PID");
-  if (limit > 0 && (watched.empty() || number(watched) == ::getpid())) {
+  if (limit > 0 && (watched.empty() || parse_number<pid_t>(watched) == ::getpid())) {
     settings.watchdog = std::chrono::microseconds(limit);
   }
   return settings;

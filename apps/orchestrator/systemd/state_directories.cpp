@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "shared/user_name.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {
@@ -21,11 +22,8 @@ namespace fs = std::filesystem;
 constexpr const char* service_user = "orchestrator";  // of the Debian package
 
 std::string name_of_this_user() {
-  passwd entry{};
-  passwd* found = nullptr;
-  std::vector<char> space(16384);
-  getpwuid_r(geteuid(), &entry, space.data(), space.size(), &found);
-  return found == nullptr ? std::to_string(geteuid()) : std::string(found->pw_name);
+  const auto name = user_name();
+  return name.empty() ? std::to_string(geteuid()) : name;
 }
 
 // Who is to have the directory: root only where there is no user for the service.

@@ -4,6 +4,7 @@
 #include "catch.hpp"
 #include "gunzip.hpp"
 #include "running_server.hpp"
+#include "shared/http_encoding.hpp"
 
 using Catch::Matchers::Contains;
 using namespace orchestrator::http;
@@ -150,7 +151,8 @@ TEST_CASE("ten different wrong passwords block an address, and one repeated pass
   policy.password = "secret";
   Fixture fixture(policy);
   const auto try_password = [&](const std::string& password) {
-    return status_of(fixture.ask("GET /write", "Authorization: " + basic_authorization("user", password) + "\r\n"));
+    return status_of(
+        fixture.ask("GET /write", "Authorization: " + orchestrator::basic_authorization("user", password) + "\r\n"));
   };
   for (int at = 0; at < 20; ++at) CHECK(try_password("old") == "HTTP/1.1 401 Unauthorized");
   CHECK(try_password("secret") == "HTTP/1.1 200 OK");
@@ -180,7 +182,7 @@ TEST_CASE("a request is admitted by its Host and its credentials before its body
     return admission.get();
   };
   CHECK(admit().refusal.value().status == 401);
-  request.headers.add("Authorization", basic_authorization("readonly", ""));
+  request.headers.add("Authorization", orchestrator::basic_authorization("readonly", ""));
   for (const auto* host : {"ORC.example.com:3000", "192.0.2.1", "[::1]:3000", "localhost"}) {
     request.host = host;
     CHECK_FALSE(admit().refusal);

@@ -2,9 +2,9 @@
 #include "http/target.hpp"
 
 #include "catch.hpp"
+#include "shared/http_encoding.hpp"
 
 using orchestrator::http::parse_target;
-using orchestrator::http::percent_decoded;
 
 TEST_CASE("a target is split into a path and a decoded query") {
   const auto target = parse_target("/api/search?s=a%20b+c&empty=&flag&s=second");
@@ -46,5 +46,5 @@ TEST_CASE("a malformed pair in a query costs only itself") {
 }
 
 TEST_CASE("percent codes of either case are decoded") {
-  CHECK(percent_decoded("%2f%2F%c3%BC") == "//\xc3\xbc");
+  CHECK(orchestrator::percent_decode("%2f%2F%c3%BC") == "//\xc3\xbc");
 }

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "client/uri.hpp"
 #include "net/host_port.hpp"
 #include "shared/ascii.hpp"
+#include "shared/http_encoding.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -1,8 +1,6 @@
 // Requests over orchestrator::net, one coroutine and one connection each.
 #include "client/http.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/asio/awaitable.hpp>
@@ -15,6 +13,7 @@
 
 #include "client/instance_argument.hpp"
 #include "net/http_connection.hpp"
+#include "shared/http_encoding.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -33,15 +32,6 @@ struct Attempt {
   HttpOutcome outcome = HttpFailure{"another answer came first", Delivery::maybe_sent};
 };
 
-std::string base64(std::string_view text) {
-  std::string encoded((text.size() + 2) / 3 * 4 + 1, '\0');
-  const int length =
-      EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
-                      reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
-  encoded.resize(static_cast<std::size_t>(length));
-  return encoded;
-}
-
 net::HttpRequest make_message(const HttpRequest& request, const Credentials& credentials) {
   net::HttpRequest message{.target = request.endpoint.base_path + "/" + request.path};
   message.set("Host", request.endpoint.authority);
@@ -51,7 +41,7 @@ net::HttpRequest make_message(const HttpRequest& request, const Credentials& cre
   const bool own = !credentials.user.empty();
   const std::string& user = own ? credentials.user : request.endpoint.user;
   const std::string& password = own ? credentials.password : request.endpoint.password;
-  if (!user.empty()) message.set("Authorization", "Basic " + base64(user + ":" + password));
+  if (!user.empty()) message.set("Authorization", basic_authorization(user, password));
   if (!credentials.token.empty()) message.set("Authorization", "Bearer " + credentials.token);
   if (!credentials.header.empty()) {
     const std::size_t colon = credentials.header.find(':');

@@ -2,21 +2,18 @@
 #include "client/instance_argument.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "shared/text.hpp"
 
 namespace orchestrator::client {
 
 std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view around = " \t\r\n,";
-  const auto first = text.find_first_not_of(around);
-  return first == std::string_view::npos ? std::string_view()
-                                         : text.substr(first, text.find_last_not_of(around) - first + 1);
+  return without_blanks_around(text, " \t\r\n,");
 }
 
 Result<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (error != std::errc() || end != text.data() + text.size() || port == 0) {
+  const auto port = parse_number<std::uint16_t>(text).value_or(0);
+  if (port == 0) {
     return Failure{"Invalid port '" + std::string(text) + "': expected a number from 1 to 65535"};
   }
   return port;

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 
 #include "client/instance_argument.hpp"
 #include "client/nearest.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -99,12 +99,11 @@ std::optional<std::string> keep_header(Options& options, std::string_view value)
 
 std::optional<std::string> keep_timeout(Options& options, std::string_view value) {
   constexpr double longest_seconds = 86400;
-  double seconds = 0;
   value = trimmed(value);
   if (value.ends_with('s')) value.remove_suffix(1);
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), seconds);
+  const double seconds = parse_number<double>(value).value_or(0);
   // The comparison also refuses a NaN.
-  if (error != std::errc() || end != value.data() + value.size() || !(seconds >= 0.001 && seconds <= longest_seconds)) {
+  if (!(seconds >= 0.001 && seconds <= longest_seconds)) {
     return "expected seconds, for example 5 or 0.5";
   }
   options.timeout = std::chrono::milliseconds(static_cast<std::int64_t>(seconds * 1000));

@@ -6,7 +6,8 @@
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
 #include "client/pattern.hpp"
-#include "client/uri.hpp"
+#include "shared/http_encoding.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -76,12 +77,7 @@ Result<std::string> expand_parameter(std::string_view placeholder, const Options
 // All instances of -i, separated by commas.
 Result<std::string> instance_list(const Options& options) {
   std::string list;
-  std::string_view rest = options.instance;
-  while (!rest.empty()) {
-    const auto end = std::min(rest.find_first_of(", \t\r\n"), rest.size());
-    const auto one = rest.substr(0, end);
-    rest.remove_prefix(std::min(end + 1, rest.size()));
-    if (one.empty()) continue;
+  for (const auto one : words_of(options.instance, ", \t\r\n")) {
     const auto instance = parse_instance(one, options.default_port);
     if (!instance) return instance.error();
     list += (list.empty() ? "" : ",") + display_key(instance->host, std::to_string(instance->port));

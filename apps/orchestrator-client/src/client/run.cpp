@@ -14,7 +14,7 @@
 #include "client/leader.hpp"
 #include "client/option_check.hpp"
 #include "client/progress.hpp"
-#include "client/shell_values.hpp"
+#include "shared/user_name.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -10,19 +10,11 @@
 #include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
 #include "client/shell_values.hpp"
-#include "client/uri.hpp"
+#include "shared/http_encoding.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::client {
 namespace {
-
-std::vector<std::string> words_of(std::string_view text, std::string_view separators) {
-  std::vector<std::string> words;
-  for (std::size_t at = 0; (at = text.find_first_not_of(separators, at)) != std::string_view::npos;) {
-    words.emplace_back(text.substr(at, text.find_first_of(separators, at) - at));
-    at += words.back().size();
-  }
-  return words;
-}
 
 std::string reworded(std::string_view name, const Options& options, const std::string& output) {
   if (name == "submit-pool-instances" || name == "snapshot-topologies") return {};
@@ -40,7 +32,7 @@ std::string reworded(std::string_view name, const Options& options, const std::s
   auto keys = words_of(output, "\n");
   std::ranges::sort(keys);
   std::string sorted;
-  for (const std::string& key : keys) sorted += key + "\n";
+  for (const auto key : keys) sorted += std::string(key) + "\n";
   return sorted;
 }
 
@@ -95,7 +87,7 @@ void probe_instances_for(const Options& options) {
   if (!known) return;
   constexpr std::size_t at_once = 32;
   std::vector<std::future<Result<std::string>>> probes;
-  for (const std::string& key : words_of(*known, "\n")) {
+  for (const auto key : words_of(*known, "\n")) {
     const auto instance = parse_instance(key, options.default_port);
     if (!instance) continue;
     if (probes.size() == at_once) probes.clear();  // waits for them
@@ -117,10 +109,11 @@ Result<std::string> run_as_server_program(Options options, const Warn& warn) {
     if (host) options.instance = display_key(*host, std::to_string(options.default_port));
   }
   if (command->has("{/alias}") && options.alias.empty()) std::swap(options.alias, options.instance);
-  const auto listed = words_of(options.instance, ", \t\r\n");
+  const std::string list = options.instance;
+  const auto listed = words_of(list, ", \t\r\n");
   if (!needs_instance || listed.size() < 2) return run_once(*command, options, warn);
   std::string output;
-  for (const std::string& instance : listed) {
+  for (const auto instance : listed) {
     options.instance = instance;
     const auto result = run_once(*command, options, warn);
     if (!result) return Failure{result.error().message, output + result.error().output, result.error().speaker};

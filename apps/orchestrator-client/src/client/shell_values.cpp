@@ -2,13 +2,13 @@
 #include "client/shell_values.hpp"
 
 #include <netdb.h>
-#include <pwd.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <vector>
+
+#include "shared/text.hpp"
+#include "shared/user_name.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -36,12 +36,9 @@ std::optional<std::string> known(std::string value) {
 
 std::optional<std::string> output_of(std::string_view command) {
   std::string words;  // separated by one blank, the program without its folder
-  for (std::size_t at = 0; (at = command.find_first_not_of(" \t\r\n", at)) != std::string_view::npos;) {
-    const auto end = std::min(command.find_first_of(" \t\r\n", at), command.size());
-    auto word = command.substr(at, end - at);
+  for (auto word : words_of(command, " \t\r\n")) {
     if (words.empty()) word.remove_prefix(word.rfind('/') + 1);  // npos + 1 is 0
     words += (words.empty() ? "" : " ") + std::string(word);
-    at = end;
   }
   if (words == "hostname" || words == "uname -n") return known(host_name());
   if (words == "hostname -s" || words == "hostname --short") {
@@ -66,14 +63,6 @@ ShellValues values_of_this_machine() {
   values.variable = variable;
   values.output = output_of;
   return values;
-}
-
-std::string user_name() {
-  passwd entry{};
-  passwd* found = nullptr;
-  std::vector<char> space(16384);
-  getpwuid_r(geteuid(), &entry, space.data(), space.size(), &found);
-  return found == nullptr ? std::string() : std::string(found->pw_name);
 }
 
 }  // namespace orchestrator::client

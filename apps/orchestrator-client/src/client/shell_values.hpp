@@ -9,7 +9,4 @@ namespace orchestrator::client {
 // run. Only `hostname -f` may wait, for the system's name look-up.
 ShellValues values_of_this_machine();
 
-// Of who runs the client; empty when the system does not know.
-std::string user_name();
-
 }  // namespace orchestrator::client

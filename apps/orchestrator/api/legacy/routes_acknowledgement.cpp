@@ -3,10 +3,10 @@
 
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
-#include "api/blanks.hpp"
 #include "api/recorded_cluster.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::api {
 namespace {

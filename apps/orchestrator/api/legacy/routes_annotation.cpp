@@ -1,12 +1,12 @@
 // Routes by which operators say something of one instance: downtime, maintenance, promotion rule, its other name.
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
 #include "api/record_json.hpp"
+#include "api/request_values.hpp"
 #include "api/route_table.hpp"
 #include "api/simple_duration.hpp"
 
@@ -140,16 +140,9 @@ asio::awaitable<Response> begin_maintenance(const ApiServices& services, Request
   co_return call.envelope.ok("Maintenance begun: " + key->to_string(), key_json(*key));
 }
 
-std::optional<std::uint64_t> number_of(const std::string& text) {
-  std::uint64_t number = 0;
-  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool good = code == std::errc{} && end == text.data() + text.size() && number != 0;
-  return good ? std::optional(number) : std::nullopt;
-}
-
 Wanted end_maintenance(const Call& call, const RequestContext& context) {
   const auto& text = context.parameters["maintenanceKey"];
-  const auto id = number_of(text);
+  const auto id = id_of(text);
   if (!id) {
     return call.envelope.error("Invalid maintenance key: " + text);
   }

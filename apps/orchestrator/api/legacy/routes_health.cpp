@@ -1,12 +1,12 @@
 // Routes that tell whether this server is well and whether it leads.
 #include <cctype>
-#include <charconv>
 #include <map>
 #include <string>
 #include <vector>
 
 #include "api/group_json.hpp"
 #include "api/route_table.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -33,10 +33,8 @@ Response always_ok(const Call&, const RequestContext&) {
 
 // The status for load balancers that want their own one; 404 for what is no HTTP status.
 unsigned status_when_not_leader(const std::string& text) {
-  unsigned status = 0;
-  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), status);
-  const bool whole = code == std::errc{} && end == text.data() + text.size();
-  return whole && status >= 200 && status <= 599 ? status : 404;
+  const auto status = parse_number<unsigned>(text).value_or(0);
+  return status >= 200 && status <= 599 ? status : 404;
 }
 
 Response leader_check(const Call& call, const RequestContext& context) {

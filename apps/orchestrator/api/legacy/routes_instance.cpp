@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "api/addressing.hpp"
+#include "api/request_values.hpp"
 #include "api/route_table.hpp"
 #include "topology/problems.hpp"
 #include "topology/search.hpp"
@@ -77,11 +78,8 @@ asio::awaitable<Response> all_instances(const ApiServices& services, const Reque
 }
 
 asio::awaitable<Response> search(const ApiServices& services, const RequestContext& context) {
-  const auto& query = context.request.query;
-  const auto given = query.find("s");
-  return found(services, context.parameters.has("searchString") ? context.parameters["searchString"]
-                         : given == query.end()                 ? std::string()
-                                                                : given->second);
+  const auto& in_path = context.parameters["searchString"];
+  return found(services, in_path.empty() ? query_value(context, "s") : in_path);
 }
 
 // Instances with a problem that are not downtimed, of one cluster or of all; null when there are none.

@@ -1,9 +1,8 @@
 // Routes that show how discovery works.
-#include <charconv>
-#include <optional>
 #include <string>
 
 #include "api/route_table.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -11,22 +10,13 @@ namespace {
 using http::RequestContext;
 using http::Response;
 
-std::optional<std::chrono::seconds> seconds_of(const RequestContext& context) {
-  const auto& text = context.parameters["seconds"];
-  int value = 0;
-  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (code != std::errc{} || end != text.data() + text.size()) {
-    return std::nullopt;
-  }
-  return std::chrono::seconds(value);
-}
-
 // What a handler answers for the last seconds that the path names, or the error of a number that is none.
 template <class Function>
 auto for_seconds(Function answer) {
   return [answer](const Call& call, const RequestContext& context) {
-    const auto seconds = seconds_of(context);
-    return seconds ? answer(call, *seconds) : call.envelope.error("Invalid value provided for seconds");
+    const auto seconds = parse_number<int>(context.parameters["seconds"]);
+    return seconds ? answer(call, std::chrono::seconds(*seconds))
+                   : call.envelope.error("Invalid value provided for seconds");
   };
 }
 
@@ -54,11 +44,11 @@ auto for_default_queue(Function answer) {
     if (queue != "DEFAULT" && queue != "DEADINSTANCES") {
       return call.envelope.error("No such queue: " + queue);
     }
-    const auto seconds = seconds_of(context);
+    const auto seconds = parse_number<int>(context.parameters["seconds"]);
     if (!seconds) {
       return call.envelope.error("Invalid value provided for seconds");
     }
-    return answer(call, queue == "DEFAULT" ? *seconds : std::chrono::seconds(0));
+    return answer(call, std::chrono::seconds(queue == "DEFAULT" ? *seconds : 0));
   };
 }
 

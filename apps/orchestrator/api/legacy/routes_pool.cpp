@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "api/addressing.hpp"
+#include "api/audit_line.hpp"
 #include "api/record_json.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -20,11 +22,7 @@ using Answers = std::vector<state::Answer>;
 using Wanted = std::variant<Response, Change>;
 
 topology::Result<InstanceKey> pool_instance(const Call& call, std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n\v\f";
-  const auto first = std::min(text.find_first_not_of(blanks), text.size());
-  const auto last = text.find_last_not_of(blanks);
-  const auto plain = last == std::string_view::npos ? std::string_view() : text.substr(first, last - first + 1);
-  const auto key = topology::parse_instance_key(plain, call.settings->default_port);
+  const auto key = topology::parse_instance_key(without_blanks_around(text), call.settings->default_port);
   if (!key) {
     return key.error();
   }
@@ -35,27 +33,23 @@ topology::Result<InstanceKey> pool_instance(const Call& call, std::string_view t
 
 topology::Result<std::vector<InstanceKey>> pool_instances(const Call& call, std::string_view list) {
   std::vector<InstanceKey> keys;
-  for (std::size_t begin = 0; begin < list.size();) {
-    const auto end = std::min(list.find(',', begin), list.size());
-    const auto key = pool_instance(call, list.substr(begin, end - begin));
+  for (const auto text : split(list, ',')) {
+    const auto key = pool_instance(call, text);
     if (!key) {
       return key.error();
     }
     keys.push_back(*key);
-    begin = end + 1;
   }
   return keys;
 }
 
 Wanted submit_pool_instances(const Call& call, const RequestContext& context) {
   const auto& pool = context.parameters["pool"];
-  const auto given = context.request.query.find("instances");
-  const auto keys = pool_instances(call, given == context.request.query.end() ? "" : std::string_view(given->second));
+  const auto keys = pool_instances(call, query_value(context, "instances"));
   if (!keys) {
     return call.envelope.error(keys.error().context);
   }
-  const auto now = std::chrono::time_point_cast<state::Time::duration>(call.view.now);
-  return Change{{state::SubmitPool{pool, *keys, now}}, [pool](const Call& then, const Answers&) {
+  return Change{{state::SubmitPool{pool, *keys, request_time(call)}}, [pool](const Call& then, const Answers&) {
                   return then.envelope.ok("Applied " + pool + " pool instances", json_text(pool));
                 }};
 }

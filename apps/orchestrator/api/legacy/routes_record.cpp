@@ -71,8 +71,7 @@ asio::awaitable<Response> set_cluster_alias(const ApiServices& services, Request
     co_return call.envelope.error(index.error().context);
   }
   const auto& cluster = call.topology->cluster(*index);
-  const auto given = context.request.query.find("alias");
-  const std::string alias = given == context.request.query.end() ? std::string() : given->second;
+  const std::string& alias = query_value(context, "alias");
   std::vector<state::Command> commands;
   // An alias means one cluster.
   for (const auto& [other, others_alias] : call.services.operators.annotations()->cluster_aliases) {

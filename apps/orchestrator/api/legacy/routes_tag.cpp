@@ -5,6 +5,7 @@
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
 #include "api/record_json.hpp"
+#include "api/request_values.hpp"
 #include "api/route_table.hpp"
 #include "api/tag_expression.hpp"
 
@@ -21,14 +22,9 @@ topology::Error refusal(const std::string& text) {
   return topology::make_error(topology::Errc::invalid_argument, text);
 }
 
-std::string parameter(const RequestContext& context, std::string_view name) {
-  const auto given = context.request.query.find(name);
-  return given == context.request.query.end() ? std::string() : given->second;
-}
-
 // As ?tag= says, or else the path.
 topology::Result<TagExpression> wanted_tag(const RequestContext& context) {
-  if (const auto text = parameter(context, "tag"); !text.empty()) {
+  if (const auto& text = query_value(context, "tag"); !text.empty()) {
     return parse_tag(text);
   }
   TagExpression tag;
@@ -50,7 +46,7 @@ const std::map<std::string, std::string>& tags_of(const Call& call, const Instan
 }
 
 Response tagged(const Call& call, const RequestContext& context) {
-  const auto wanted = parse_tags(parameter(context, "tag"));
+  const auto wanted = parse_tags(query_value(context, "tag"));
   if (!wanted) {
     return call.envelope.error(wanted.error().context);
   }

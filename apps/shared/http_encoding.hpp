@@ -1,11 +1,11 @@
-// Percent-encoding of what becomes part of a URL. Source: RFC 3986.
+// The encodings in an HTTP request: of its target (RFC 3986) and of basic credentials (RFC 7617).
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-namespace orchestrator::client {
+namespace orchestrator {
 
 // Encodes one path segment or query value: everything but unreserved characters and ':' becomes %XX.
 std::string percent_encode(std::string_view text);
@@ -17,4 +17,7 @@ std::string percent_encode_target(std::string_view path);
 // Nothing when a '%' is not followed by two hexadecimal digits.
 std::optional<std::string> percent_decode(std::string_view text);
 
-}  // namespace orchestrator::client
+// The value of an Authorization header.
+std::string basic_authorization(std::string_view user, std::string_view password);
+
+}  // namespace orchestrator

@@ -1,7 +1,9 @@
-// Percent-encoding of what becomes part of a URL.
-#include "client/uri.hpp"
+// The encodings in an HTTP request: of its target (RFC 3986) and of basic credentials (RFC 7617).
+#include "shared/http_encoding.hpp"
 
-namespace orchestrator::client {
+#include <openssl/evp.h>
+
+namespace orchestrator {
 namespace {
 
 constexpr std::string_view unreserved = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~";
@@ -60,4 +62,12 @@ std::optional<std::string> percent_decode(std::string_view text) {
   return decoded;
 }
 
-}  // namespace orchestrator::client
+std::string basic_authorization(std::string_view user, std::string_view password) {
+  const std::string text = std::string(user) + ":" + std::string(password);
+  std::string encoded((text.size() + 2) / 3 * 4 + 1, '\0');
+  const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
+                                   reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
+  return "Basic " + encoded.substr(0, static_cast<std::size_t>(size));
+}
+
+}  // namespace orchestrator
