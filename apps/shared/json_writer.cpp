@@ -149,6 +149,14 @@ JsonWriter& JsonWriter::text(std::string_view value) {
   return *this;
 }
 
+JsonWriter& JsonWriter::texts(const std::vector<std::string>& values) {
+  begin_array();
+  for (const auto& value : values) {
+    text(value);
+  }
+  return end_array();
+}
+
 // Go writes plain decimals from 1e-6 up to 1e21 and the shortest exponent outside.
 JsonWriter& JsonWriter::number(double value) {
   const double size = std::fabs(value);

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace orchestrator::api {
 
@@ -20,6 +21,7 @@ class JsonWriter {
   JsonWriter& key(std::string_view name);
 
   JsonWriter& text(std::string_view value);
+  JsonWriter& texts(const std::vector<std::string>& values);
   JsonWriter& boolean(bool value) { return raw(value ? "true" : "false"); }
   JsonWriter& null() { return raw("null"); }
   template <std::integral Number>
@@ -46,5 +48,16 @@ class JsonWriter {
 
 // A JSON text value, quoted and escaped.
 [[nodiscard]] std::string json_text(std::string_view value);
+
+// An array of the values that write(JsonWriter&, item) writes.
+template <class Items, class Write>
+[[nodiscard]] std::string list_json(const Items& items, Write write) {
+  JsonWriter out;
+  out.begin_array();
+  for (const auto& item : items) {
+    write(out, item);
+  }
+  return out.end_array().take();
+}
 
 }  // namespace orchestrator::api

@@ -4,7 +4,6 @@ add_library(orchestrator_json STATIC
   discovery_metrics.cpp
   group_findings.cpp
   group_json.cpp
-  instance_document.cpp
   instance_json.cpp
   objects.cpp
   quoted_message.cpp

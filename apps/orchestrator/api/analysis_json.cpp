@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "api/instance_document.hpp"
+#include "api/objects.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::api {

@@ -15,226 +15,260 @@ using namespace topology;
 
 constexpr std::string_view detached_prefix = "//";
 
-std::optional<std::int64_t> count_of(const std::optional<std::chrono::seconds>& duration) {
-  return duration ? std::optional<std::int64_t>(duration->count()) : std::nullopt;
+// What follows from an instance's place in a topology.
+struct Placement {
+  std::string ancestry_uuids{};  // separated by commas
+  std::string errant_gtid_set{};
+  std::string cluster_name{};
+  std::string cluster_id{};
+  std::string cluster_alias{};
+  std::size_t depth = 0;
+  bool is_co_master = false;
+  std::vector<std::string> problems{};
+  std::vector<InstanceKey> same_server{};  // other names of this server
+};
+
+Placement placement_of(const Topology& topology, NodeIndex index, const InstanceView& view) {
+  const auto& node = topology.node(index);
+  const auto& cluster = topology.cluster_of(node);
+  Placement place{.errant_gtid_set = node.errant_gtid_set,
+                  .cluster_name = cluster.name,
+                  .cluster_id = cluster.id,
+                  .cluster_alias = cluster.alias == cluster.name ? std::string() : cluster.alias,
+                  .depth = node.depth,
+                  .is_co_master = node.is_co_master};
+  for (const auto& uuid : topology.ancestry_uuids(index)) {
+    place.ancestry_uuids += (place.ancestry_uuids.empty() ? "" : ",") + uuid;
+  }
+  for (const auto problem : problems(node, view.now, view.policy)) {
+    place.problems.emplace_back(to_string(problem));
+  }
+  for (const auto other : node.same_server) {
+    place.same_server.push_back(topology.node(other).key());
+  }
+  return place;
 }
 
-void add_identity(InstanceDocument& to, const Instance& from) {
-  to.instance_alias = from.attributes.instance_alias;
-  to.uptime = from.uptime.count();
-  to.server_id = from.server_id;
-  to.server_uuid = from.server_uuid;
-  to.version = from.version.text;
-  to.version_comment = from.version.comment;
-  to.flavor_name = to_string(from.version.flavour);
-  to.read_only = from.read_only;
-  to.binlog_format = from.binlog_format;
-  to.binlog_row_image = from.binlog_row_image;
-  to.log_bin_enabled = from.log_bin;
-  to.log_replication_updates_enabled = from.log_replica_updates;
-  to.self_binlog_coordinates = from.self_coordinates;
-  to.gtid_mode = from.gtid_mode;
-  to.supports_oracle_gtid = !from.gtid_mode.empty() && from.gtid_mode != "OFF";
-  to.using_pseudo_gtid = from.attributes.has_pseudo_gtid;
-  to.executed_gtid_set = from.executed_gtid_set;
-  to.gtid_purged = from.purged_gtid_set;
+// Go's sql.NullInt64 and sql.NullBool.
+void write_nullable(JsonWriter& out, const std::optional<std::chrono::seconds>& value) {
+  out.begin_object().key("Int64").number(value ? value->count() : 0).key("Valid").boolean(value.has_value());
+  out.end_object();
+}
+
+void write_nullable(JsonWriter& out, const std::optional<bool>& value) {
+  out.begin_object().key("Bool").boolean(value.value_or(false)).key("Valid").boolean(value.has_value()).end_object();
+}
+
+void write_server(JsonWriter& out, const Instance& instance, std::string_view flavor) {
+  out.key("InstanceAlias").text(instance.attributes.instance_alias);
+  out.key("Uptime").number(instance.uptime.count());
+  out.key("ServerID").number(instance.server_id);
+  out.key("ServerUUID").text(instance.server_uuid);
+  out.key("Version").text(instance.version.text);
+  out.key("VersionComment").text(instance.version.comment);
+  out.key("FlavorName").text(flavor);
+  out.key("ReadOnly").boolean(instance.read_only);
+  out.key("Binlog_format").text(instance.binlog_format);
+  out.key("BinlogRowImage").text(instance.binlog_row_image);
+  out.key("LogBinEnabled").boolean(instance.log_bin);
+  out.key("LogSlaveUpdatesEnabled").boolean(instance.log_replica_updates);
+  out.key("LogReplicationUpdatesEnabled").boolean(instance.log_replica_updates);
+  write_coordinates(out.key("SelfBinlogCoordinates"), instance.self_coordinates);
+}
+
+void write_replication(JsonWriter& out, const Instance& instance, const ReplicationChannel& channel,
+                       const Placement& place) {
+  write_key(out.key("MasterKey"), channel.source);
+  out.key("MasterUUID").text(channel.source_uuid);
+  out.key("AncestryUUID").text(place.ancestry_uuids);
+  out.key("IsDetachedMaster").boolean(channel.source.is_detached());
+  out.key("Slave_SQL_Running").boolean(channel.sql_thread == ThreadState::running);
+  out.key("ReplicationSQLThreadRuning").boolean(channel.sql_thread == ThreadState::running);
+  out.key("Slave_IO_Running").boolean(channel.io_thread == ThreadState::running);
+  out.key("ReplicationIOThreadRuning").boolean(channel.io_thread == ThreadState::running);
+  out.key("ReplicationSQLThreadState").number(static_cast<int>(channel.sql_thread));
+  out.key("ReplicationIOThreadState").number(static_cast<int>(channel.io_thread));
+  out.key("HasReplicationFilters").boolean(channel.has_filters);
+  out.key("GTIDMode").text(instance.gtid_mode);
+  out.key("SupportsOracleGTID").boolean(!instance.gtid_mode.empty() && instance.gtid_mode != "OFF");
+  out.key("UsingOracleGTID").boolean(channel.auto_position);
+  out.key("UsingMariaDBGTID").boolean(channel.uses_mariadb_gtid());
+  out.key("UsingPseudoGTID").boolean(instance.attributes.has_pseudo_gtid);
+  write_coordinates(out.key("ReadBinlogCoordinates"), channel.read_coordinates);
+  write_coordinates(out.key("ExecBinlogCoordinates"), channel.exec_coordinates);
+  out.key("IsDetached").boolean(channel.exec_coordinates.file.starts_with(detached_prefix));
+  write_coordinates(out.key("RelaylogCoordinates"),
+                    {channel.relay_coordinates.file, channel.relay_coordinates.position, LogType::relay});
+  out.key("LastSQLError").text(quoted_message(channel.last_sql_error));
+  out.key("LastIOError").text(quoted_message(channel.last_io_error));
+  write_nullable(out.key("SecondsBehindMaster"), channel.behind_source);
+  out.key("SQLDelay").number(channel.sql_delay.count());
+  out.key("ExecutedGtidSet").text(instance.executed_gtid_set);
+  out.key("GtidPurged").text(instance.purged_gtid_set);
+  out.key("GtidErrant").text(place.errant_gtid_set);
   // Who replicates from nobody has no lag, however old the heartbeat that ReplicationLagQuery reads.
-  const bool replicates = from.is_replica() || is_group_secondary(from);
-  to.replication_lag_seconds = replicates ? count_of(from.lag) : std::nullopt;
-  to.replicas = from.replicas;
-  to.data_center = from.attributes.data_center;
-  to.region = from.attributes.region;
-  to.physical_environment = from.attributes.physical_environment;
-  to.has_replication_credentials = from.has_replication_credentials;
-  to.replication_credentials_available = from.replication_credentials_available;
-  to.suggested_cluster_alias = from.attributes.cluster_alias;
+  const auto lag = instance.is_replica() || is_group_secondary(instance) ? instance.lag : std::nullopt;
+  write_nullable(out.key("SlaveLagSeconds"), lag);
+  write_nullable(out.key("ReplicationLagSeconds"), lag);
+  write_keys(out.key("SlaveHosts"), instance.replicas);
+  write_keys(out.key("Replicas"), instance.replicas);
+  out.key("ClusterName").text(place.cluster_name);
+  out.key("SuggestedClusterAlias").text(place.cluster_alias);
+  out.key("DataCenter").text(instance.attributes.data_center);
+  out.key("Region").text(instance.attributes.region);
+  out.key("PhysicalEnvironment").text(instance.attributes.physical_environment);
+  out.key("ReplicationDepth").number(place.depth);
+  out.key("IsCoMaster").boolean(place.is_co_master);
+  out.key("HasReplicationCredentials").boolean(instance.has_replication_credentials);
+  out.key("ReplicationCredentialsAvailable").boolean(instance.replication_credentials_available);
 }
 
-void add_tls(InstanceDocument& to, const ReplicationTls& from) {
-  to.allow_tls = from.allowed;
-  to.replication_ssl_ca_file = from.ca_file;
-  to.replication_ssl_ca_path = from.ca_path;
-  to.replication_ssl_cert = from.certificate;
-  to.replication_ssl_cipher = from.cipher;
-  to.replication_ssl_crl_file = from.crl_file;
-  to.replication_ssl_crl_path = from.crl_path;
-  to.replication_ssl_key = from.key;
-  to.replication_ssl_verify_server_cert = from.verify_server_certificate;
-  to.replication_tls_version = from.tls_version;
-  to.replication_tls_ciphersuites = from.ciphersuites;
-  to.replication_source_public_key_path = from.source_public_key_path;
-  to.replication_get_source_public_key = from.get_source_public_key;
+void write_semi_sync(JsonWriter& out, const SemiSync& semi_sync) {
+  out.key("SemiSyncAvailable").boolean(semi_sync.available);
+  out.key("SemiSyncPriority").number(semi_sync.priority);
+  out.key("SemiSyncMasterPluginNewVersion").boolean(semi_sync.master_plugin_new_words);
+  out.key("SemiSyncReplicaPluginNewVersion").boolean(semi_sync.replica_plugin_new_words);
+  out.key("SemiSyncMasterEnabled").boolean(semi_sync.master_enabled);
+  out.key("SemiSyncReplicaEnabled").boolean(semi_sync.replica_enabled);
+  out.key("SemiSyncMasterTimeout").number(semi_sync.master_timeout.count());
+  out.key("SemiSyncMasterWaitForReplicaCount").number(semi_sync.master_wait_for_replica_count);
+  out.key("SemiSyncMasterStatus").boolean(semi_sync.master_status);
+  out.key("SemiSyncMasterClients").number(semi_sync.master_clients);
+  out.key("SemiSyncReplicaStatus").boolean(semi_sync.replica_status);
 }
 
-void add_channel(InstanceDocument& to, const ReplicationChannel& from) {
-  to.master_key = from.source;
-  to.master_uuid = from.source_uuid;
-  to.is_detached_master = from.source.is_detached();
-  to.replication_sql_thread_running = from.sql_thread == ThreadState::running;
-  to.replication_io_thread_running = from.io_thread == ThreadState::running;
-  to.replication_sql_thread_state = static_cast<int>(from.sql_thread);
-  to.replication_io_thread_state = static_cast<int>(from.io_thread);
-  to.has_replication_filters = from.has_filters;
-  to.using_oracle_gtid = from.auto_position;
-  to.using_mariadb_gtid = from.uses_mariadb_gtid();
-  to.read_binlog_coordinates = from.read_coordinates;
-  to.exec_binlog_coordinates = from.exec_coordinates;
-  to.is_detached = from.exec_coordinates.file.starts_with(detached_prefix);
-  to.relaylog_coordinates = from.relay_coordinates;
-  to.relaylog_coordinates.type = LogType::relay;
-  to.last_sql_error = quoted_message(from.last_sql_error);
-  to.last_io_error = quoted_message(from.last_io_error);
-  to.seconds_behind_master = count_of(from.behind_source);
-  to.sql_delay = from.sql_delay.count();
-  add_tls(to, from.tls);
+void write_freshness(JsonWriter& out, const CheckStatus& check, const InstanceView& view) {
+  const auto fresh = freshness(check, view.now, view.policy);
+  out.key("LastSeenTimestamp").text(topology::timestamp(check.last_seen));
+  out.key("IsLastCheckValid").boolean(fresh.last_check_valid);
+  out.key("IsUpToDate").boolean(fresh.up_to_date);
+  out.key("IsRecentlyChecked").boolean(fresh.recently_checked);
+  write_nullable(out.key("SecondsSinceLastSeen"), fresh.since_last_seen);
 }
 
-ChannelDocument to_document(const ReplicationChannel& from) {
-  return {.name = from.name,
-          .master_key = from.source,
-          .master_uuid = from.source_uuid,
-          .user = from.user,
-          .replication_io_thread_state = static_cast<int>(from.io_thread),
-          .replication_sql_thread_state = static_cast<int>(from.sql_thread),
-          .read_binlog_coordinates = from.read_coordinates,
-          .exec_binlog_coordinates = from.exec_coordinates,
-          .last_io_error = quoted_message(from.last_io_error),
-          .last_sql_error = quoted_message(from.last_sql_error),
-          .seconds_behind_master = count_of(from.behind_source),
-          .sql_delay = from.sql_delay.count(),
-          .using_oracle_gtid = from.auto_position,
-          .mariadb_using_gtid = from.mariadb_using_gtid,
-          .retrieved_gtid_set = from.retrieved_gtid_set,
-          .has_replication_filters = from.has_filters};
-}
-
-void add_semi_sync(InstanceDocument& to, const SemiSync& from) {
-  to.semi_sync_available = from.available;
-  to.semi_sync_priority = from.priority;
-  to.semi_sync_master_plugin_new_version = from.master_plugin_new_words;
-  to.semi_sync_replica_plugin_new_version = from.replica_plugin_new_words;
-  to.semi_sync_master_enabled = from.master_enabled;
-  to.semi_sync_replica_enabled = from.replica_enabled;
-  to.semi_sync_master_timeout = from.master_timeout.count();
-  to.semi_sync_master_wait_for_replica_count = from.master_wait_for_replica_count;
-  to.semi_sync_master_status = from.master_status;
-  to.semi_sync_master_clients = from.master_clients;
-  to.semi_sync_replica_status = from.replica_status;
-}
-
-void add_group(InstanceDocument& to, const GroupReplication& from) {
-  to.replication_group_name = from.name;
-  to.replication_group_is_single_primary = from.single_primary;
-  to.replication_group_member_state = from.member_state;
-  to.replication_group_member_role = from.member_role;
-  to.replication_group_members = from.members;
-  to.replication_group_primary_instance_key = from.primary;
-}
-
-void add_instance(InstanceDocument& to, const Instance& from) {
-  add_identity(to, from);
-  if (const auto* channel = from.primary_channel()) {
-    add_channel(to, *channel);
-  }
-  for (const auto& channel : from.channels) {
-    to.replication_channels.push_back(to_document(channel));
-  }
-  add_semi_sync(to, from.semi_sync);
-  add_group(to, from.group);
-}
-
-void add_annotations(InstanceDocument& to, const Observation& observation, const InstanceView& view) {
+void write_annotations(JsonWriter& out, const Observation& observation, const InstanceView& view) {
   const auto& annotations = *view.annotations;
   const auto rule = promotion_rule_of(annotations, observation.key, observation.instance.get(), view.now);
-  to.promotion_rule = to_string(rule);
-  to.is_candidate = rule == PromotionRule::must || rule == PromotionRule::prefer;
-  if (const auto* downtime = downtime_of(annotations, observation.key, view.now)) {
-    // In whole seconds, as the legacy backend counts.
-    const auto elapsed = std::chrono::floor<std::chrono::seconds>(view.now - downtime->begins_at);
-    to.is_downtimed = true;
-    to.downtime_reason = downtime->reason;
-    to.downtime_owner = downtime->owner;
-    to.downtime_end_timestamp = topology::timestamp(downtime->ends_at);
-    to.elapsed_downtime = std::chrono::nanoseconds(elapsed).count();
-  }
-  const auto unresolved = annotations.unresolved_hostnames.find(observation.key.hostname);
-  if (unresolved != annotations.unresolved_hostnames.end()) {
-    to.unresolved_hostname = unresolved->second.unresolved;
-  }
+  out.key("IsCandidate").boolean(rule == PromotionRule::must || rule == PromotionRule::prefer);
+  out.key("PromotionRule").text(to_string(rule));
+
+  const auto* downtime = downtime_of(annotations, observation.key, view.now);
+  const state::Downtime none;
+  const auto& shown = downtime != nullptr ? *downtime : none;
+  // In whole seconds, as the legacy backend counts.
+  const auto elapsed = std::chrono::floor<std::chrono::seconds>(view.now - shown.begins_at);
+  out.key("IsDowntimed").boolean(downtime != nullptr);
+  out.key("DowntimeReason").text(shown.reason);
+  out.key("DowntimeOwner").text(shown.owner);
+  out.key("DowntimeEndTimestamp").text(topology::timestamp(shown.ends_at));
+  out.key("ElapsedDowntime").number(downtime != nullptr ? std::chrono::nanoseconds(elapsed).count() : 0);
+
+  const auto name = annotations.unresolved_hostnames.find(observation.key.hostname);
+  out.key("UnresolvedHostname").text(name != annotations.unresolved_hostnames.end() ? name->second.unresolved : "");
 }
 
-std::string joined(const std::vector<std::string>& texts) {
-  std::string all;
-  for (const auto& text : texts) {
-    all += (all.empty() ? "" : ",") + text;
+void write_tls(JsonWriter& out, const ReplicationTls& tls) {
+  out.key("AllowTLS").boolean(tls.allowed);
+  out.key("ReplicationSSLCAFile").text(tls.ca_file);
+  out.key("ReplicationSSLCAPath").text(tls.ca_path);
+  out.key("ReplicationSSLCert").text(tls.certificate);
+  out.key("ReplicationSSLCipher").text(tls.cipher);
+  out.key("ReplicationSSLCRLFile").text(tls.crl_file);
+  out.key("ReplicationSSLCRLPath").text(tls.crl_path);
+  out.key("ReplicationSSLKey").text(tls.key);
+  write_nullable(out.key("ReplicationSSLVerifyServerCert"), tls.verify_server_certificate);
+  out.key("ReplicationTLSVersion").text(tls.tls_version);
+  out.key("ReplicationTLSCiphersuites").text(tls.ciphersuites);
+  out.key("ReplicationSourcePublicKeyPath").text(tls.source_public_key_path);
+  write_nullable(out.key("ReplicationGetSourcePublicKey"), tls.get_source_public_key);
+}
+
+void write_replication_group(JsonWriter& out, const GroupReplication& group) {
+  out.key("ReplicationGroupName").text(group.name);
+  out.key("ReplicationGroupIsSinglePrimary").boolean(group.single_primary);
+  out.key("ReplicationGroupMemberState").text(group.member_state);
+  out.key("ReplicationGroupMemberRole").text(group.member_role);
+  write_keys(out.key("ReplicationGroupMembers"), group.members);
+  write_key(out.key("ReplicationGroupPrimaryInstanceKey"), group.primary);
+}
+
+void write_channel(JsonWriter& out, const ReplicationChannel& channel) {
+  out.begin_object();
+  out.key("Name").text(channel.name);
+  write_key(out.key("MasterKey"), channel.source);
+  out.key("MasterUUID").text(channel.source_uuid);
+  out.key("User").text(channel.user);
+  out.key("ReplicationIOThreadState").number(static_cast<int>(channel.io_thread));
+  out.key("ReplicationSQLThreadState").number(static_cast<int>(channel.sql_thread));
+  write_coordinates(out.key("ReadBinlogCoordinates"), channel.read_coordinates);
+  write_coordinates(out.key("ExecBinlogCoordinates"), channel.exec_coordinates);
+  out.key("LastIOError").text(quoted_message(channel.last_io_error));
+  out.key("LastSQLError").text(quoted_message(channel.last_sql_error));
+  write_nullable(out.key("SecondsBehindMaster"), channel.behind_source);
+  out.key("SQLDelay").number(channel.sql_delay.count());
+  out.key("UsingOracleGTID").boolean(channel.auto_position);
+  out.key("MariaDBUsingGTID").text(channel.mariadb_using_gtid);
+  out.key("RetrievedGtidSet").text(channel.retrieved_gtid_set);
+  out.key("HasReplicationFilters").boolean(channel.has_filters);
+  out.end_object();
+}
+
+// The legacy keys in their order, then ours.
+void write_observation(JsonWriter& out, const Observation& observation, const Placement& place,
+                       const InstanceView& view) {
+  static const Instance never_measured;
+  static const ReplicationChannel no_channel;
+  const auto& instance = observation.instance ? *observation.instance : never_measured;
+  const auto& channel = instance.is_replica() ? *instance.primary_channel() : no_channel;
+
+  write_key(out.begin_object().key("Key"), observation.key);
+  write_server(out, instance, observation.instance ? to_string(instance.version.flavour) : "");
+  write_replication(out, instance, channel, place);
+  write_semi_sync(out, instance.semi_sync);
+  write_freshness(out, observation.check, view);
+  out.key("CountMySQLSnapshots").number(0);
+  write_annotations(out, observation, view);
+  write_tls(out, channel.tls);
+  out.key("Problems").texts(place.problems);
+  out.key("LastDiscoveryLatency").number(observation.check.latency.count());
+  write_replication_group(out, instance.group);
+  out.key("QSP").begin_object().end_object();  // an internal object of the Go program that leaks
+
+  out.key("ClusterId").text(place.cluster_id);
+  out.key("LastCheckError").text(observation.check.error);
+  out.key("ProbeWarnings").begin_array();
+  for (const auto& warning : observation.warnings) {
+    out.text(warning.part + ": " + warning.message);
   }
-  return all;
+  write_keys(out.end_array().key("SameServer"), place.same_server);
+  out.key("ReplicationChannels").begin_array();
+  for (const auto& each : instance.channels) {
+    write_channel(out, each);
+  }
+  out.end_array().end_object();
 }
 
 }  // namespace
 
-InstanceDocument to_document(const Observation& observation, const InstanceView& view) {
-  InstanceDocument document;
-  document.key = observation.key;
-  if (observation.instance) {
-    add_instance(document, *observation.instance);
-  }
-  add_annotations(document, observation, view);
-  const auto& check = observation.check;
-  const auto fresh = freshness(check, view.now, view.policy);
-  document.last_seen_timestamp = topology::timestamp(check.last_seen);
-  document.is_last_check_valid = fresh.last_check_valid;
-  document.is_up_to_date = fresh.up_to_date;
-  document.is_recently_checked = fresh.recently_checked;
-  document.seconds_since_last_seen = count_of(fresh.since_last_seen);
-  document.last_discovery_latency = check.latency.count();
-  document.last_check_error = check.error;
-  for (const auto& warning : observation.warnings) {
-    document.probe_warnings.push_back(warning.part + ": " + warning.message);
-  }
-  return document;
-}
-
-InstanceDocument to_document(const Topology& topology, NodeIndex index, const InstanceView& view) {
-  const auto& node = topology.node(index);
-  const auto& cluster = topology.cluster_of(node);
-  auto document = to_document(*node.observation, view);
-  document.ancestry_uuid = joined(topology.ancestry_uuids(index));
-  document.gtid_errant = node.errant_gtid_set;
-  document.cluster_name = cluster.name;
-  document.cluster_id = cluster.id;
-  for (const auto other : node.same_server) {
-    document.same_server.push_back(topology.node(other).key());
-  }
-  document.suggested_cluster_alias = cluster.alias == cluster.name ? std::string() : cluster.alias;
-  document.replication_depth = static_cast<std::int64_t>(node.depth);
-  document.is_co_master = node.is_co_master;
-  for (const auto problem : problems(node, view.now, view.policy)) {
-    document.problems.emplace_back(to_string(problem));
-  }
-  return document;
-}
-
 std::string observation_json(const Observation& observation, const InstanceView& view) {
   JsonWriter out;
-  write_document(out, to_document(observation, view));
+  const Placement unplaced{.cluster_alias = observation.instance ? observation.instance->attributes.cluster_alias : ""};
+  write_observation(out, observation, unplaced, view);
   return out.take();
+}
+
+void write_instance(JsonWriter& out, const Topology& topology, NodeIndex index, const InstanceView& view) {
+  write_observation(out, *topology.node(index).observation, placement_of(topology, index, view), view);
 }
 
 std::string instance_json(const Topology& topology, NodeIndex index, const InstanceView& view) {
   JsonWriter out;
-  write_document(out, to_document(topology, index, view));
+  write_instance(out, topology, index, view);
   return out.take();
 }
 
 std::string instances_json(const Topology& topology, const std::vector<NodeIndex>& indexes, const InstanceView& view) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto index : indexes) {
-    write_document(out, to_document(topology, index, view));
-  }
-  out.end_array();
-  return out.take();
+  return list_json(indexes, [&](JsonWriter& out, NodeIndex index) { write_instance(out, topology, index, view); });
 }
 
 }  // namespace orchestrator::api

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "api/instance_document.hpp"
+#include "api/objects.hpp"
 #include "state/annotations.hpp"
 #include "topology/observation.hpp"
 #include "topology/problems.hpp"
@@ -21,12 +21,11 @@ struct InstanceView {
 
 // What is measured and how the checks went. Of several replication channels the legacy keys show the primary one, and
 // ReplicationChannels all; what follows from the place in a topology (cluster, depth, problems …) stays at its default.
-[[nodiscard]] InstanceDocument to_document(const topology::Observation& observation, const InstanceView& view);
-// The complete form.
-[[nodiscard]] InstanceDocument to_document(const topology::Topology& topology, topology::NodeIndex index,
-                                           const InstanceView& view);
-
 [[nodiscard]] std::string observation_json(const topology::Observation& observation, const InstanceView& view);
+
+// The complete form.
+void write_instance(JsonWriter& out, const topology::Topology& topology, topology::NodeIndex index,
+                    const InstanceView& view);
 [[nodiscard]] std::string instance_json(const topology::Topology& topology, topology::NodeIndex index,
                                         const InstanceView& view);
 // A list, in the order given.

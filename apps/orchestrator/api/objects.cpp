@@ -3,19 +3,10 @@
 
 #include <algorithm>
 
-#include "api/instance_document.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::api {
 namespace {
-
-void write_texts(JsonWriter& out, const std::vector<std::string>& texts) {
-  out.begin_array();
-  for (const auto& text : texts) {
-    out.text(text);
-  }
-  out.end_array();
-}
 
 void write_node(JsonWriter& out, const NodeIdentity& node, topology::SystemTime now) {
   out.begin_object();
@@ -69,8 +60,7 @@ std::string health_status_json(const Health& health, const NodeIdentity& node, c
   out.end_array();
   out.key("RaftLeader").text(group.leader).key("IsRaftLeader").boolean(leads);
   out.key("RaftLeaderURI").text(group.leader_uri).key("RaftAdvertise").text(group.advertise);
-  out.key("RaftHealthyMembers");
-  write_texts(out, group.healthy_members);
+  out.key("RaftHealthyMembers").texts(group.healthy_members);
   if (!group.leader_hostname.empty()) {
     out.key("RaftLeaderHostname").text(group.leader_hostname);
   }
@@ -79,12 +69,9 @@ std::string health_status_json(const Health& health, const NodeIdentity& node, c
 
 std::string recovery_filters_json(const RecoveryFilters& filters) {
   JsonWriter out;
-  out.begin_object().key("RecoverMasterClusterFilters");
-  write_texts(out, filters.master_clusters);
-  out.key("RecoverIntermediateMasterClusterFilters");
-  write_texts(out, filters.intermediate_master_clusters);
-  out.key("RecoveryIgnoreHostnameFilters");
-  write_texts(out, filters.ignored_hostnames);
+  out.begin_object().key("RecoverMasterClusterFilters").texts(filters.master_clusters);
+  out.key("RecoverIntermediateMasterClusterFilters").texts(filters.intermediate_master_clusters);
+  out.key("RecoveryIgnoreHostnameFilters").texts(filters.ignored_hostnames);
   return out.end_object().take();
 }
 
@@ -107,9 +94,32 @@ std::string pairs_json(const std::vector<KeyValuePair>& pairs) {
 }
 
 std::string texts_json(const std::vector<std::string>& texts) {
-  JsonWriter out;
-  write_texts(out, texts);
-  return out.take();
+  return JsonWriter().texts(texts).take();
+}
+
+void write_key(JsonWriter& out, const topology::InstanceKey& key) {
+  out.begin_object().key("Hostname").text(key.hostname).key("Port").number(key.port).end_object();
+}
+
+void write_optional_key(JsonWriter& out, const topology::InstanceKey& key) {
+  if (key == topology::InstanceKey{}) {
+    out.null();
+  } else {
+    write_key(out, key);
+  }
+}
+
+void write_keys(JsonWriter& out, const std::vector<topology::InstanceKey>& keys) {
+  out.begin_array();
+  for (const auto& key : keys) {
+    write_key(out, key);
+  }
+  out.end_array();
+}
+
+void write_coordinates(JsonWriter& out, const topology::BinlogCoordinates& coordinates) {
+  out.begin_object().key("LogFile").text(coordinates.file).key("LogPos").number(coordinates.position);
+  out.key("Type").number(static_cast<int>(coordinates.type)).end_object();
 }
 
 void write_cluster_info(JsonWriter& out, const topology::ClusterInfo& info) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "shared/json_writer.hpp"
+#include "topology/binlog_coordinates.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/observation.hpp"
 
@@ -95,6 +96,11 @@ struct RecoveryFilters {
 // null when there are none.
 [[nodiscard]] std::string pairs_json(const std::vector<KeyValuePair>& pairs);
 [[nodiscard]] std::string texts_json(const std::vector<std::string>& texts);
+void write_key(JsonWriter& out, const topology::InstanceKey& key);
+// null for a default-made key.
+void write_optional_key(JsonWriter& out, const topology::InstanceKey& key);
+void write_keys(JsonWriter& out, const std::vector<topology::InstanceKey>& keys);
+void write_coordinates(JsonWriter& out, const topology::BinlogCoordinates& coordinates);
 void write_cluster_info(JsonWriter& out, const topology::ClusterInfo& info);
 
 }  // namespace orchestrator::api

@@ -1,7 +1,7 @@
 // Plans and explanations have no legacy form; their keys are written like the legacy ones.
 #include "api/plan_json.hpp"
 
-#include "api/instance_document.hpp"
+#include "api/objects.hpp"
 #include "topology/recovery/certificate_json.hpp"
 
 namespace orchestrator::api {

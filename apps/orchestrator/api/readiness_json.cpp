@@ -1,7 +1,6 @@
 // There is no legacy form; the keys are written like the legacy ones.
 #include "api/readiness_json.hpp"
 
-#include "api/instance_document.hpp"
 #include "api/objects.hpp"
 #include "shared/json_writer.hpp"
 

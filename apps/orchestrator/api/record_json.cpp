@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "api/instance_document.hpp"
+#include "api/objects.hpp"
 #include "shared/json_writer.hpp"
 #include "topology/text.hpp"
 

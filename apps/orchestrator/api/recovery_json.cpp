@@ -2,7 +2,6 @@
 #include "api/recovery_json.hpp"
 
 #include "api/analysis_json.hpp"
-#include "api/instance_document.hpp"
 #include "api/objects.hpp"
 #include "shared/json_writer.hpp"
 #include "topology/recovery/certificate_json.hpp"

@@ -32,7 +32,7 @@ asio::awaitable<Response> long_list(const ApiServices& services, std::vector<Nod
   JsonWriter out;
   out.begin_array();
   for (std::size_t at = 0; at < indexes.size(); ++at) {
-    write_document(out, to_document(*topology, indexes[at], call.view));
+    write_instance(out, *topology, indexes[at], call.view);
     if (at % instances_at_a_time == instances_at_a_time - 1) {
       co_await asio::post(asio::use_awaitable);
     }

@@ -1,7 +1,7 @@
 // The routes of planned operations, made from their table, with the legacy answers.
 #include "api/api_token.hpp"
-#include "api/instance_document.hpp"
 #include "api/legacy/missing_routes.hpp"
+#include "api/objects.hpp"
 #include "api/operation_order.hpp"
 #include "api/plan_json.hpp"
 #include "api/recovery_json.hpp"
