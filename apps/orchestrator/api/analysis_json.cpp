@@ -12,17 +12,13 @@ namespace {
 using topology::Finding;
 
 void write_place(JsonWriter& out, const Finding& finding) {
-  out.key("AnalyzedInstanceKey");
-  write_key(out, finding.key);
-  out.key("AnalyzedInstanceMasterKey");
-  write_key(out, finding.master_key);
-  out.key("ClusterDetails");
-  write_cluster_info(out, finding.cluster);
+  write_key(out.key("AnalyzedInstanceKey"), finding.key);
+  write_key(out.key("AnalyzedInstanceMasterKey"), finding.master_key);
+  write_cluster_info(out.key("ClusterDetails"), finding.cluster);
   out.key("AnalyzedInstanceDataCenter").text(finding.data_center);
   out.key("AnalyzedInstanceRegion").text(finding.region);
   out.key("AnalyzedInstancePhysicalEnvironment").text(finding.physical_environment);
-  out.key("AnalyzedInstanceBinlogCoordinates");
-  write_coordinates(out, finding.coordinates);
+  write_coordinates(out.key("AnalyzedInstanceBinlogCoordinates"), finding.coordinates);
 }
 
 void write_role_and_replicas(JsonWriter& out, const Finding& finding) {
@@ -37,8 +33,7 @@ void write_role_and_replicas(JsonWriter& out, const Finding& finding) {
   out.key("CountDowntimedReplicas").number(facts.count_downtimed_replicas);
   out.key("ReplicationDepth").number(facts.replication_depth);
   for (const auto* name : {"Replicas", "SlaveHosts"}) {
-    out.key(name);
-    write_keys(out, finding.replicas);
+    write_keys(out.key(name), finding.replicas);
   }
   out.key("IsFailingToConnectToMaster").boolean(facts.is_failing_to_connect_to_master);
 }
@@ -100,7 +95,7 @@ void write_analysis(JsonWriter& out, const Finding& finding, const AnalysisView&
   out.key("MaxReplicaGTIDMode").text(finding.max_replica_gtid_mode);
   out.key("MaxReplicaGTIDErrant").text(finding.max_replica_gtid_errant);
   out.key("CommandHint").text("").key("IsReadOnly").boolean(finding.facts.is_read_only);
-  out.key("Evidence").raw(texts_json(finding.evidence));
+  out.key("Evidence").texts(finding.evidence);
   out.key("Severity").text(to_string(info(finding.code).severity)).end_object();
 }
 
@@ -111,12 +106,7 @@ std::string analysis_json(const Finding& finding, const AnalysisView& view) {
 }
 
 std::string analyses_json(const std::vector<Finding>& findings, const AnalysisView& view) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& finding : findings) {
-    write_analysis(out, finding, view);
-  }
-  return out.end_array().take();
+  return list_json(findings, [&](JsonWriter& out, const auto& finding) { write_analysis(out, finding, view); });
 }
 
 }  // namespace orchestrator::api

@@ -78,16 +78,13 @@ topology::ClusterIndex home_cluster(const Call& call, const std::vector<FormerMa
 }
 
 std::string former_masters_json(const Call& call, const std::vector<FormerMaster>& former) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& each : former) {
+  return list_json(former, [&](JsonWriter& out, const auto& each) {
     const auto& node = call.topology->node(each.node);
     write_key(out.begin_object().key("Key"), node.key());
     write_key(out.key("SuccessorKey"), each.successor);
     out.key("ClusterName").text(call.topology->cluster(each.cluster).name);
     out.key("State").text(fence_state(node)).end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 std::vector<std::string> member_problems(const Call& call, const topology::Cluster& cluster) {

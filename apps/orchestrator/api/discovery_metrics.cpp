@@ -14,7 +14,7 @@ namespace {
 
 using namespace statistics;
 
-double seconds_of(const ProbeRecord& record) {
+double seconds_of(const topology::ProbeSample& record) {
   return std::chrono::duration<double>(record.latency).count();
 }
 
@@ -35,19 +35,16 @@ void write_queue(JsonWriter& out, const std::string& name, Values values) {
 
 }  // namespace
 
-std::string probe_records_json(const std::vector<ProbeRecord>& records) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& record : records) {
+std::string probe_records_json(const std::vector<topology::ProbeSample>& records) {
+  return list_json(records, [&](JsonWriter& out, const auto& record) {
     out.begin_object().key("Timestamp").text(topology::rfc3339(record.at));
     out.key("Hostname").text(record.key.hostname).key("Port").number(record.key.port);
     out.key("BackendLatencySeconds").number(0).key("InstanceLatencySeconds").number(seconds_of(record));
     out.key("TotalLatencySeconds").number(seconds_of(record)).key("Err").text(record.error).end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
-std::string aggregated_probes_json(const std::vector<ProbeRecord>& records) {
+std::string aggregated_probes_json(const std::vector<topology::ProbeSample>& records) {
   std::set<topology::InstanceKey> all;
   std::set<topology::InstanceKey> ok;
   std::set<topology::InstanceKey> failed;
@@ -63,7 +60,7 @@ std::string aggregated_probes_json(const std::vector<ProbeRecord>& records) {
   }
   std::sort(times.begin(), times.end());
   std::sort(failed_times.begin(), failed_times.end());
-  const auto earlier = [](const ProbeRecord& a, const ProbeRecord& b) { return a.at < b.at; };
+  const auto earlier = [](const topology::ProbeSample& a, const topology::ProbeSample& b) { return a.at < b.at; };
   const auto [first, last] = std::minmax_element(records.begin(), records.end(), earlier);
   JsonWriter out;
   out.begin_object();
@@ -83,12 +80,9 @@ std::string aggregated_probes_json(const std::vector<ProbeRecord>& records) {
 }
 
 std::string queue_samples_json(const std::vector<QueueSample>& samples) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& sample : samples) {
+  return list_json(samples, [&](JsonWriter& out, const auto& sample) {
     out.begin_object().key("Active").number(sample.active).key("Queued").number(sample.queued).end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 std::string aggregated_queue_json(const std::vector<QueueSample>& samples) {

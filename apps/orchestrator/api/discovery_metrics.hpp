@@ -7,23 +7,16 @@
 #include <string>
 #include <vector>
 
+#include "topology/discovery.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/observation.hpp"
 
 namespace orchestrator::api {
 
-// One probe that ended.
-struct ProbeRecord {
-  topology::SystemTime at{};
-  topology::InstanceKey key;
-  std::chrono::nanoseconds latency{0};
-  std::string error;  // "" after a success
-};
-
 // MetricJSON and AggregatedDiscoveryMetrics. There is no backend in the way of a probe any more, so backend times are
 // zero and total times are the instance's. SuccessfulDiscoveries counts successes, where the Go program counted all.
-[[nodiscard]] std::string probe_records_json(const std::vector<ProbeRecord>& records);
-[[nodiscard]] std::string aggregated_probes_json(const std::vector<ProbeRecord>& records);
+[[nodiscard]] std::string probe_records_json(const std::vector<topology::ProbeSample>& records);
+[[nodiscard]] std::string aggregated_probes_json(const std::vector<topology::ProbeSample>& records);
 
 struct QueueSample {
   std::size_t active = 0;  // probes under way

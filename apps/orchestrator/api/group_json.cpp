@@ -75,7 +75,7 @@ std::string group_status_json(const GroupStatus& group) {
   out.begin_object().key("RaftBind").text(group.bind).key("RaftAdvertise").text(group.advertise);
   out.key("State").text(to_string(group.role)).key("Healthy").boolean(present).key("IsPartOfQuorum").boolean(present);
   out.key("Leader").text(group.leader).key("LeaderURI").text(group.leader_uri);
-  out.key("Peers").raw(texts_json(group.peers));
+  out.key("Peers").texts(group.peers);
   if (!group.name.empty()) {
     out.key("Name").text(group.name).key("GroupId").text(group.group_id);
     write_members(out.key("Members"), group);
@@ -98,15 +98,12 @@ std::optional<GroupStatus> parse_group_status(std::string_view text) {
 }
 
 std::string members_json(const GroupStatus& group) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& member : group.members) {
+  return list_json(group.members, [&](JsonWriter& out, const auto& member) {
     out.begin_object().key("name").text(member.name).key("address").text(member.address);
     out.key("role").text(role_of(member, group)).key("isHeard").boolean(member.is_heard);
     write_optional(out.key("lag"), member.lag);
     out.end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 std::string group_report_json(const GroupStatus& group) {

@@ -51,8 +51,7 @@ std::string health_status_json(const Health& health, const NodeIdentity& node, c
   const bool leads = group.role == GroupRole::leader;
   out.begin_object().key("Healthy").boolean(health.trouble.empty());
   out.key("Hostname").text(node.hostname).key("Token").text(node.token).key("IsActiveNode").boolean(leads);
-  out.key("ActiveNode");
-  write_node(out, group.active_node.value_or(node), health.now);
+  write_node(out.key("ActiveNode"), group.active_node.value_or(node), health.now);
   out.key("Error");
   health.trouble.empty() ? out.null() : out.text(health.trouble);
   out.key("AvailableNodes").begin_array();
@@ -85,12 +84,9 @@ std::string pairs_json(const std::vector<KeyValuePair>& pairs) {
   if (pairs.empty()) {
     return "null";
   }
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& pair : pairs) {
+  return list_json(pairs, [&](JsonWriter& out, const auto& pair) {
     out.begin_object().key("Key").text(pair.key).key("Value").text(pair.value).end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 std::string texts_json(const std::vector<std::string>& texts) {

@@ -19,22 +19,13 @@ std::string_view to_string(RecoveryOutcome::End end) {
   return "";
 }
 
-// null for a default-made key.
-void write_optional_key(JsonWriter& out, const topology::InstanceKey& key) {
-  if (key == topology::InstanceKey{}) {
-    out.null();
-  } else {
-    write_key(out, key);
-  }
-}
-
-void write_steps(JsonWriter& out, const std::vector<RecoveryStepReport>& steps) {
+void write_steps(JsonWriter& out, const std::vector<topology::recovery::StepReport>& steps) {
   out.key("Steps").begin_array();
   for (const auto& step : steps) {
-    out.begin_object().key("Name").text(step.name).key("Key");
+    out.begin_object().key("Name").text(to_string(step.step)).key("Key");
     write_optional_key(out, step.instance);
-    out.key("OffsetMicroseconds").number(step.offset.count());
-    out.key("DurationMicroseconds").number(step.duration.count());
+    out.key("OffsetMicroseconds").number(step.begun_after.count());
+    out.key("DurationMicroseconds").number(step.lasted.count());
     out.key("Message").text(step.message).key("Failed").boolean(step.failed).end_object();
   }
   out.end_array();
@@ -50,17 +41,10 @@ void write_statements(JsonWriter& out, const std::vector<topology::operations::S
   out.end_array().key("Tree").text(tree);
 }
 
-void write_steps(JsonWriter& out, const std::vector<topology::recovery::StepReport>& steps) {
-  std::vector<RecoveryStepReport> named;
-  std::ranges::transform(steps, std::back_inserter(named), step_report);
-  write_steps(out, named);
-}
-
 void write_outcome(JsonWriter& out, const topology::InstanceKey& failed, const RecoveryOutcome& outcome) {
   out.begin_object().key("Outcome").text(to_string(outcome.end)).key("FailedKey");
   write_optional_key(out, failed);
-  out.key("SuccessorKey");
-  write_optional_key(out, outcome.successor.value_or(topology::InstanceKey{}));
+  write_optional_key(out.key("SuccessorKey"), outcome.successor.value_or(topology::InstanceKey{}));
   out.key("UID").text(outcome.uid).key("Message").text(outcome.message);
   write_steps(out, outcome.steps);
   out.key("Verdicts").raw(verdicts_json(outcome.verdicts)).key("Blockers").begin_array();
@@ -97,14 +81,7 @@ std::string report_json(const topology::operations::Request& request, const topo
     out.key("Method").text(replica.method).key("Error").text(replica.error).end_object();
   }
   out.end_array();
-  for (const auto& [name, texts] : {std::pair("Lines", &report.lines), std::pair("Warnings", &report.warnings),
-                                    std::pair("Errors", &report.errors)}) {
-    out.key(name).begin_array();
-    for (const auto& text : *texts) {
-      out.text(text);
-    }
-    out.end_array();
-  }
+  out.key("Lines").texts(report.lines).key("Warnings").texts(report.warnings).key("Errors").texts(report.errors);
   write_steps(out, report.steps);
   write_statements(out, report.statements, report.tree);
   return out.end_object().take();
@@ -125,9 +102,8 @@ std::string running_json(const std::vector<topology::supervisor::RunningOperatio
 std::string explanation_json(const Explanation& explanation, std::string_view former_masters,
                              const AnalysisView& view) {
   JsonWriter out;
-  out.begin_object().key("Cluster");
-  write_cluster_info(out, explanation.cluster);
-  out.key("Problems").raw(texts_json(explanation.problems)).key("FormerMasters").raw(former_masters);
+  write_cluster_info(out.begin_object().key("Cluster"), explanation.cluster);
+  out.key("Problems").texts(explanation.problems).key("FormerMasters").raw(former_masters);
   out.key("Analysis").raw(analyses_json(explanation.findings, view)).key("Key");
   write_optional_key(out, explanation.subject);
   out.key("IsHypothetical").boolean(explanation.occasion == Explanation::Occasion::hypothetical).key("Plan");

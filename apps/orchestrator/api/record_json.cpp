@@ -10,9 +10,7 @@
 namespace orchestrator::api {
 
 std::string maintenances_json(const std::vector<state::Maintenance>& maintenances, topology::SystemTime now) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& each : maintenances) {
+  return list_json(maintenances, [&](JsonWriter& out, const auto& each) {
     const auto elapsed = std::chrono::floor<std::chrono::seconds>(now - each.begins_at);
     out.begin_object().key("MaintenanceId").number(each.id).key("Key");
     write_key(out, each.key);
@@ -20,14 +18,11 @@ std::string maintenances_json(const std::vector<state::Maintenance>& maintenance
     out.key("SecondsElapsed").number(std::max<std::int64_t>(elapsed.count(), 0));
     out.key("IsActive").boolean(each.active).key("Owner").text(each.owner).key("Reason").text(each.reason);
     out.end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 std::string audits_json(const std::vector<state::Audit>& audits, AuditForm form) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& each : audits) {
+  return list_json(audits, [&](JsonWriter& out, const auto& each) {
     out.begin_object().key("AuditId").number(each.id).key("AuditTimestamp").text(topology::timestamp(each.at));
     out.key("AuditType").text(each.type).key("AuditInstanceKey");
     write_key(out, each.key);
@@ -36,23 +31,19 @@ std::string audits_json(const std::vector<state::Audit>& audits, AuditForm form)
       out.key("Actor").text(each.actor).key("ClusterName").text(each.cluster_name);
     }
     out.end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 std::string candidates_json(const std::vector<state::Candidate>& candidates) {
   if (candidates.empty()) {
     return "null";
   }
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& each : candidates) {
+  return list_json(candidates, [&](JsonWriter& out, const auto& each) {
     out.begin_object().key("Hostname").text(each.key.hostname).key("Port").number(each.key.port);
     out.key("PromotionRule").text(to_string(each.rule));
     out.key("LastSuggestedString").text(topology::timestamp(each.registered_at));
     out.key("PromotionRuleExpiry").text(topology::timestamp(each.expires_at)).end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 std::string keys_json(const std::vector<topology::InstanceKey>& keys) {

@@ -17,10 +17,6 @@ std::string_view to_string(RecoveryCommand command) noexcept {
   return "";
 }
 
-RecoveryStepReport step_report(const topology::recovery::StepReport& step) {
-  return {std::string(to_string(step.step)), step.instance, step.begun_after, step.lasted, step.message, step.failed};
-}
-
 namespace {
 
 class NoRecoveries final : public Recoveries {

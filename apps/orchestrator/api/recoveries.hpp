@@ -44,18 +44,6 @@ struct RecoveryRequest {
   bool force = false;                                // see topology::recovery::ChoicePolicy::force
 };
 
-// One step that was taken or, of a dry run, would be.
-struct RecoveryStepReport {
-  std::string name{};                     // "freeze", "promote" …
-  topology::InstanceKey instance{};       // default-made when it concerns no single server
-  std::chrono::microseconds offset{0};    // since the recovery began
-  std::chrono::microseconds duration{0};  // both are 0 in a dry run
-  std::string message{};                  // for people
-  bool failed = false;
-};
-
-[[nodiscard]] RecoveryStepReport step_report(const topology::recovery::StepReport& step);
-
 // What became of a recovery or, of a dry run, what would.
 struct RecoveryOutcome {
   enum class End {
@@ -64,10 +52,10 @@ struct RecoveryOutcome {
     recovered,      // of a dry run: there would be a successor
   };
   End end = End::not_attempted;
-  std::optional<topology::InstanceKey> successor{};  // set when recovered
-  std::string uid{};                                 // in the state; "" of a dry run, or when nothing was recorded
-  std::string message{};                             // for people, one sentence
-  std::vector<RecoveryStepReport> steps{};           // in the order of their beginnings
+  std::optional<topology::InstanceKey> successor{};     // set when recovered
+  std::string uid{};                                    // in the state; "" of a dry run, or when nothing was recorded
+  std::string message{};                                // for people, one sentence
+  std::vector<topology::recovery::StepReport> steps{};  // in the order of their beginnings; a dry run has no times
   std::vector<topology::recovery::InstanceVerdict> verdicts{};  // of everybody who could have become the successor
   std::vector<Blocker> blockers{};                              // what would have kept it from happening automatically
   std::vector<std::string> errors{};                            // of one that succeeded: the parts that failed

@@ -10,8 +10,6 @@
 namespace orchestrator::api {
 namespace {
 
-using topology::InstanceKey;
-
 // The columns that detections and recoveries have in common.
 template <class Record>
 void write_recorded_analysis(JsonWriter& out, const Record& record, topology::SystemTime at) {
@@ -44,12 +42,7 @@ std::string time_text(topology::SystemTime time, const RecoveryView& view) {
 }
 
 void write_successor(JsonWriter& out, const state::Recovery& recovery) {
-  out.key("SuccessorKey");
-  if (recovery.successor == InstanceKey{}) {
-    out.null();
-  } else {
-    write_key(out, recovery.successor);
-  }
+  write_optional_key(out.key("SuccessorKey"), recovery.successor);
   out.key("SuccessorAlias").text(recovery.successor_alias).key("SuccessorBinlogCoordinates");
   const auto coordinates = topology::parse_binlog_coordinates(recovery.successor_coordinates);
   if (coordinates) {
@@ -72,11 +65,9 @@ void write_recovery(JsonWriter& out, const state::Recovery& recovery, const Reco
   write_recorded_analysis(out, recovery, recovery.started_at);
   write_successor(out, recovery);
   out.key("IsActive").boolean(is_active(recovery, view)).key("IsSuccessful").boolean(recovery.successful);
-  out.key("LostReplicas");
-  write_keys(out, recovery.lost_replicas);
-  out.key("ParticipatingInstanceKeys");
-  write_keys(out, recovery.participants);
-  out.key("AllErrors").raw(texts_json(recovery.errors));
+  write_keys(out.key("LostReplicas"), recovery.lost_replicas);
+  write_keys(out.key("ParticipatingInstanceKeys"), recovery.participants);
+  out.key("AllErrors").texts(recovery.errors);
   out.key("RecoveryStartTimestamp").text(time_text(recovery.started_at, view));
   out.key("RecoveryEndTimestamp").text(time_text(recovery.ended_at, view));
   out.key("ProcessingNodeHostname").text(recovery.node_hostname);
@@ -109,16 +100,6 @@ void write_detection(JsonWriter& out, const state::Detection& detection) {
   out.key("Type").text("").key("RecoveryType").text("").end_object();
 }
 
-template <class Records, class Write>
-std::string list_json(const Records& records, Write write) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& record : records) {
-    write(out, record);
-  }
-  return out.end_array().take();
-}
-
 // The legacy form has a message alone, so the step's name and phase go before it.
 std::string message_of(const state::RecoveryStep& step) {
   return step.name.empty() ? step.message : step.name + " " + step.phase + ": " + step.message;
@@ -149,8 +130,7 @@ std::string recovery_steps_json(const std::vector<state::RecoveryStep>& steps) {
 
 std::string blocked_recoveries_json(const std::vector<state::BlockedRecovery>& blocked) {
   return list_json(blocked, [](JsonWriter& out, const state::BlockedRecovery& each) {
-    out.begin_object().key("FailedInstanceKey");
-    write_key(out, each.key);
+    write_key(out.begin_object().key("FailedInstanceKey"), each.key);
     out.key("ClusterName").text(each.cluster_name).key("Analysis").text(each.analysis);
     out.key("LastBlockedTimestamp").text(topology::timestamp(each.blocked_at));
     out.key("BlockingRecoveryId").number(each.blocking_recovery_id).end_object();

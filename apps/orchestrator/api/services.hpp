@@ -48,7 +48,7 @@ class Fleet {
   virtual void expire_resolved_names() {}
   // Never null.
   [[nodiscard]] virtual std::shared_ptr<const topology::Topology> topology() = 0;
-  [[nodiscard]] virtual std::vector<ProbeRecord> probes(std::chrono::seconds last) const = 0;
+  [[nodiscard]] virtual std::vector<topology::ProbeSample> probes(std::chrono::seconds last) const = 0;
 };
 
 struct SubmittedMasters {

@@ -109,16 +109,9 @@ DiscoveredFleet::Picture DiscoveredFleet::topology() {
   return leader_services ? leader_services->discovery().topology() : standby_();
 }
 
-std::vector<api::ProbeRecord> DiscoveredFleet::probes(std::chrono::seconds last) const {
-  std::vector<api::ProbeRecord> records;
+std::vector<topology::ProbeSample> DiscoveredFleet::probes(std::chrono::seconds last) const {
   const auto leader_services = leader_services_();
-  if (!leader_services) {
-    return records;
-  }
-  for (auto& sample : leader_services->discovery().samples(last)) {
-    records.push_back({sample.at, std::move(sample.key), sample.latency, std::move(sample.error)});
-  }
-  return records;
+  return leader_services ? leader_services->discovery().samples(last) : std::vector<topology::ProbeSample>();
 }
 
 asio::awaitable<api::SubmittedMasters> StoreSubmission::submit(std::shared_ptr<const topology::Topology> topology,

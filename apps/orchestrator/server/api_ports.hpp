@@ -37,7 +37,7 @@ class DiscoveredFleet final : public api::Fleet {
   [[nodiscard]] topology::InstanceKey resolved(const topology::InstanceKey& key) const override;
   void expire_resolved_names() override;
   [[nodiscard]] Picture topology() override;
-  [[nodiscard]] std::vector<api::ProbeRecord> probes(std::chrono::seconds last) const override;
+  [[nodiscard]] std::vector<topology::ProbeSample> probes(std::chrono::seconds last) const override;
 
  private:
   LeaderServicesNow leader_services_;

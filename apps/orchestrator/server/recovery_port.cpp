@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -39,7 +38,7 @@ RecoveryOutcome outcome_of(const topology::recovery::RecoveryReport& report) {
   outcome.uid = report.epoch == 0 ? std::string() : report.uid;
   outcome.successor = report.successor;
   outcome.verdicts = report.choice.verdicts;
-  std::ranges::transform(report.steps, std::back_inserter(outcome.steps), api::step_report);
+  outcome.steps = report.steps;
   if (report.successful()) {
     outcome.end = RecoveryOutcome::End::recovered;
     outcome.errors = report.errors;
@@ -62,7 +61,7 @@ RecoveryOutcome planned(const RecoveryPlan& plan) {
   auto outcome = outcome_of(report);
   outcome.uid.clear();
   for (auto& step : outcome.steps) {
-    step.offset = step.duration = {};
+    step.begun_after = step.lasted = {};
   }
   outcome.blockers = plan.obstacles;
   outcome.statements = plan.statements;

@@ -13,9 +13,7 @@ enum class WriteKind { query, buffer };
 using StateWrites = std::vector<StateWrite>;
 
 std::string raw_writes_json(const StateWrites& writes, WriteKind kind) {
-  api::JsonWriter out;
-  out.begin_array();
-  for (const auto& write : writes) {
+  return api::list_json(writes, [&](api::JsonWriter& out, const auto& write) {
     out.begin_object()
         .key("Timestamp")
         .text(topology::rfc3339(write.begun))
@@ -29,8 +27,7 @@ std::string raw_writes_json(const StateWrites& writes, WriteKind kind) {
       out.key("ExecuteLatency").number(write.execution.count()).key("Err").text(write.error);
     }
     out.end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 std::string aggregated_writes_json(const StateWrites& writes, WriteKind kind) {

@@ -23,7 +23,7 @@ class FleetOfValues : public orchestrator::api::Fleet {
   std::shared_ptr<const topology::Topology> known = sample::two_clusters();
   std::optional<topology::Error> probe_error;
   std::vector<std::string> calls;
-  std::vector<orchestrator::api::ProbeRecord> records;
+  std::vector<topology::ProbeSample> records;
   topology::InstanceKey alias_of;  // resolved() turns this one into alias_for
   topology::InstanceKey alias_for;
 
@@ -53,9 +53,7 @@ class FleetOfValues : public orchestrator::api::Fleet {
     return key == alias_of ? alias_for : key;
   }
   [[nodiscard]] std::shared_ptr<const topology::Topology> topology() override { return known; }
-  [[nodiscard]] std::vector<orchestrator::api::ProbeRecord> probes(std::chrono::seconds) const override {
-    return records;
-  }
+  [[nodiscard]] std::vector<topology::ProbeSample> probes(std::chrono::seconds) const override { return records; }
 
  private:
   Probed probed(const topology::InstanceKey& key) const {

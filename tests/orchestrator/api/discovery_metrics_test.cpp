@@ -17,9 +17,9 @@ TEST_CASE("probes are listed with their times") {
 }
 
 TEST_CASE("probes are aggregated, the failed ones once more by themselves") {
-  const std::vector<ProbeRecord> records{{sample::now, {"db1", 3306}, 1s, ""},
-                                         {sample::now + 1s, {"db1", 3306}, 3s, ""},
-                                         {sample::now + 2s, {"db2", 3306}, 8s, "refused"}};
+  const std::vector<topology::ProbeSample> records{{sample::now, {"db1", 3306}, 1s, ""},
+                                                   {sample::now + 1s, {"db1", 3306}, 3s, ""},
+                                                   {sample::now + 2s, {"db2", 3306}, 8s, "refused"}};
   CHECK(aggregated_probes_json(records) ==
         R"({"FirstSeen":"2026-11-24T05:35:00Z","LastSeen":"2026-11-24T05:35:02Z","CountDistinctInstanceKeys":2,)"
         R"("CountDistinctOkInstanceKeys":1,"CountDistinctFailedInstanceKeys":1,"FailedDiscoveries":1,)"

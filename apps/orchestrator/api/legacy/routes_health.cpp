@@ -90,7 +90,7 @@ Response headers(const Call&, const RequestContext& context) {
   JsonWriter out;
   out.begin_object();
   for (const auto& [name, values] : fields) {
-    out.key(name).raw(texts_json(values));
+    out.key(name).texts(values);
   }
   return json_response(out.end_object().take());
 }

@@ -36,13 +36,8 @@ std::string equivalents_json(const Report& report) {
     const auto coordinates = topology::parse_binlog_coordinates(report.lines[at]);
     if (coordinates) {
       write_key(out.begin_object().key("Key"), report.replicas[at].key);
-      out.key("Coordinates")
-          .begin_object()
-          .key("LogFile")
-          .text(coordinates->file)
-          .key("LogPos")
-          .number(coordinates->position);
-      out.key("Type").number(0).end_object().end_object();
+      write_coordinates(out.key("Coordinates"), *coordinates);
+      out.end_object();
     }
   }
   return out.end_array().take();

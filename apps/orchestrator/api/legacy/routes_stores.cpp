@@ -9,9 +9,7 @@ namespace orchestrator::api {
 namespace {
 
 std::string stores_json(const std::vector<StoreStatus>& stores) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& store : stores) {
+  return list_json(stores, [&](JsonWriter& out, const auto& store) {
     out.begin_object().key("Store").text(store.store).key("Error").text(store.error);
     out.key("LastError").text(store.last_error);
     out.key("LastErrorTimestamp").text(store.last_error.empty() ? "" : topology::timestamp(store.last_error_at));
@@ -29,8 +27,7 @@ std::string stores_json(const std::vector<StoreStatus>& stores) {
       out.key("IsInStep").boolean(list.is_in_step).end_object();
     }
     out.end_array().end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 // A store that fails is no error of the request.

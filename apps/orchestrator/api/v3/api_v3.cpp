@@ -27,19 +27,17 @@ namespace {
 namespace asio = boost::asio;
 using api::json_response;
 using api::JsonWriter;
+using api::list_json;
 
 std::string steps_json(const std::vector<state::RecoveryStep>& steps, topology::SystemTime now) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& step : steps) {
+  return list_json(steps, [&](JsonWriter& out, const auto& step) {
     out.begin_object().key("id").number(step.id).key("at").text(topology::rfc3339(step.at));
     out.key("name").text(step.name).key("phase").text(step.phase).key("message").text(step.message);
     if (step.phase == api::running_phase) {
       out.key("elapsedMilliseconds").number(std::max<std::int64_t>(0, (now - step.at) / std::chrono::milliseconds(1)));
     }
     out.end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 // Outcomes are recorded when a recovery ends, and stay among its live steps while its last hooks run.
@@ -99,15 +97,12 @@ asio::awaitable<http::Response> steps_of(const api::ApiServices& services, http:
 }
 
 std::string events_json(const std::vector<state::TopologyEvent>& events, const std::string& cluster_id) {
-  JsonWriter out;
-  out.begin_array();
-  for (const auto& event : events) {
+  return list_json(events, [&](JsonWriter& out, const auto& event) {
     out.begin_object().key("at").text(topology::rfc3339(event.at)).key("key").raw(api::key_json(event.key));
     out.key("isMember").boolean(event.cluster_id == cluster_id).key("master").raw(api::key_json(event.master_key));
     out.key("isReachable").boolean(event.status.reachable).key("isReadOnly").boolean(event.status.read_only);
     out.key("isReplicating").boolean(event.status.replicating).end_object();
-  }
-  return out.end_array().take();
+  });
 }
 
 asio::awaitable<http::Response> history(const api::ApiServices& services, http::RequestContext context) {
@@ -203,7 +198,7 @@ http::Response annotations(const api::Call& call, const http::RequestContext&) {
       continue;
     }
     out.begin_object().key("key").raw(api::key_json(key));
-    out.key("tags").raw(api::texts_json(tags)).key("pools").raw(api::texts_json(pools[key]));
+    out.key("tags").texts(tags).key("pools").texts(pools[key]);
     out.key("maintenance").text(maintenance == nullptr ? "" : maintenance->reason + " (" + maintenance->owner + ")");
     out.end_object();
   }
@@ -239,7 +234,7 @@ http::Response hooks(const api::Call& call, const http::RequestContext&) {
   JsonWriter out;
   out.begin_array();
   for (const auto& [list, programs] : call.settings->recovery_hooks) {
-    out.begin_object().key("list").text(list).key("programs").raw(api::texts_json(programs)).end_object();
+    out.begin_object().key("list").text(list).key("programs").texts(programs).end_object();
   }
   return json_response(out.end_array().take());
 }
