@@ -24,7 +24,6 @@ add_library(orchestrator_api STATIC
   change_feed.cpp
   cluster_health.cpp
   envelope.cpp
-  forget_audit.cpp
   legacy/master_view.cpp
   legacy/missing_routes.cpp
   named_instances.cpp

@@ -54,6 +54,13 @@ std::string problem_text(const topology::Topology& topology, const topology::Nod
 
 }  // namespace
 
+topology::ClusterInfo described_cluster(const Call& call, const topology::Cluster& cluster) {
+  auto info = topology::cluster_info(*call.topology, cluster);
+  info.has_automated_master_recovery = call.settings->recovers_master(cluster);
+  info.has_automated_intermediate_master_recovery = call.settings->recovers_intermediate_master(cluster);
+  return info;
+}
+
 std::vector<FormerMaster> former_masters(const Call& call) {
   std::vector<FormerMaster> found;
   const auto nodes = call.topology->nodes();

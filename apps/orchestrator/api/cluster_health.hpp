@@ -8,6 +8,9 @@
 
 namespace orchestrator::api {
 
+// With whether its failures are recovered automatically.
+[[nodiscard]] topology::ClusterInfo described_cluster(const Call& call, const topology::Cluster& cluster);
+
 // A server that was replaced as master and has not rejoined. Until it does, the topology has it as a cluster of its
 // own, with the replicas that were left behind.
 struct FormerMaster {

@@ -76,11 +76,7 @@ asio::awaitable<http::Response> look_up_and_answer(std::shared_ptr<const ApiServ
     // What is found is remembered by the fleet; for the rest the handler says what is wrong.
     [[maybe_unused]] const auto found = co_await services->fleet.resolve(std::move(name));
   }
-  if (const auto* immediate = std::get_if<http::SyncHandler>(handler.get())) {
-    co_return (*immediate)(context);
-  }
-  const auto& suspending = std::get<http::AsyncHandler>(*handler);
-  auto response = co_await suspending(std::move(context));
+  auto response = co_await http::call_handler(*handler, std::move(context));
   co_return response;
 }
 

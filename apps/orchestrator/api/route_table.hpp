@@ -9,12 +9,19 @@
 #include <variant>
 #include <vector>
 
+#include "api/addressing.hpp"
 #include "api/envelope.hpp"
 #include "api/instance_json.hpp"
 #include "api/services.hpp"
 #include "http/router.hpp"
+#include "state/state.hpp"
 
 namespace orchestrator::api {
+
+using http::Access;
+using http::Effect;
+using http::RequestContext;
+using http::Response;
 
 // What a handler works with: one consistent view of the fleet and the settings for the whole request.
 struct Call {
@@ -41,6 +48,27 @@ struct Change {
   std::function<http::Response(const Call&, const std::vector<state::Answer>&)> answer{};
 };
 
+// A response is the answer, and nothing is changed.
+using Wanted = std::variant<Response, Change>;
+
+// The handler that calls answer(call, context, key) for the instance that the path means, or says why it means none.
+template <class Function>
+auto for_instance(Function answer) {
+  return [answer](const Call& call, const RequestContext& context) -> Response {
+    const auto key = instance_key(context.parameters, call.services.fleet, *call.topology);
+    return key ? answer(call, context, *key) : call.envelope.error(key.error().context);
+  };
+}
+
+// The same with answer(call, context, cluster_index).
+template <class Function>
+auto for_cluster(Function answer) {
+  return [answer](const Call& call, const RequestContext& context) -> Response {
+    const auto index = cluster_index(context.parameters, call.services.fleet, *call.topology);
+    return index ? answer(call, context, *index) : call.envelope.error(index.error().context);
+  };
+}
+
 // A route is answered by the group's leader unless it says http::Answers::here.
 class RouteTable {
  public:
@@ -62,8 +90,7 @@ class RouteTable {
   void change(std::string_view pattern, Function handler, http::Answers answers = http::Answers::leader) {
     add(pattern, http::Access::authorized, http::Effect::writes, sync(std::move(handler)), answers);
   }
-  // A route that changes the state: std::variant<http::Response, Change> handler(const Call&, const RequestContext&).
-  // A response of the handler is the answer, and nothing is changed.
+  // A route that changes the state: Wanted handler(const Call&, const RequestContext&).
   template <class Function>
   void alter(std::string_view pattern, Function handler, http::Access access = http::Access::authorized) {
     const auto run = [handler](const ApiServices& services, const http::RequestContext& context) {
@@ -85,8 +112,7 @@ class RouteTable {
   }
 
  private:
-  static boost::asio::awaitable<http::Response> carry_out(const ApiServices& services,
-                                                          std::variant<http::Response, Change> wanted);
+  static boost::asio::awaitable<http::Response> carry_out(const ApiServices& services, Wanted wanted);
   template <class Function>
   http::SyncHandler sync(Function handler) const {
     return [services = services_, handler = std::move(handler)](const http::RequestContext& context) {

@@ -204,11 +204,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
 asio::awaitable<Response> Application::call(const Route& route, RequestContext context) {
   const auto path = context.request.path;
   try {
-    if (const auto* immediate = std::get_if<SyncHandler>(&route.handler)) {
-      co_return (*immediate)(context);
-    }
-    const auto& handler = std::get<AsyncHandler>(route.handler);
-    auto response = co_await handler(std::move(context));
+    auto response = co_await call_handler(route.handler, std::move(context));
     co_return response;
   } catch (const std::exception& error) {
     if (is_cancellation(error)) {

@@ -84,6 +84,15 @@ bool PathParameters::has(std::string_view name) const noexcept {
   return false;
 }
 
+boost::asio::awaitable<Response> call_handler(const Handler& handler, RequestContext context) {
+  if (const auto* immediate = std::get_if<SyncHandler>(&handler)) {
+    co_return (*immediate)(context);
+  }
+  const auto& suspending = std::get<AsyncHandler>(handler);
+  auto response = co_await suspending(std::move(context));
+  co_return response;
+}
+
 Router::Router() : root_(std::make_unique<Branch>()) {}
 Router::~Router() = default;
 Router::Router(Router&&) noexcept = default;

@@ -45,6 +45,9 @@ using AsyncHandler = std::function<boost::asio::awaitable<Response>(RequestConte
 using SyncHandler = std::function<Response(const RequestContext&)>;
 using Handler = std::variant<SyncHandler, AsyncHandler>;
 
+// The handler outlives the coroutine.
+[[nodiscard]] boost::asio::awaitable<Response> call_handler(const Handler& handler, RequestContext context);
+
 // Who may ask: those who need not even say who they are, those whom the authentication method lets in, or of these only
 // those who may change things. `identified` is `anyone`, with a handler that is told whether they may.
 enum class Access { unauthenticated, anyone, identified, authorized };

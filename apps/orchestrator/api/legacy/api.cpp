@@ -9,8 +9,7 @@
 
 namespace orchestrator::api {
 
-boost::asio::awaitable<http::Response> RouteTable::carry_out(const ApiServices& services,
-                                                             std::variant<http::Response, Change> wanted) {
+boost::asio::awaitable<http::Response> RouteTable::carry_out(const ApiServices& services, Wanted wanted) {
   if (auto* refusal = std::get_if<http::Response>(&wanted)) {
     co_return std::move(*refusal);
   }

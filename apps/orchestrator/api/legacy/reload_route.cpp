@@ -11,8 +11,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::RequestContext;
-using http::Response;
 
 asio::awaitable<Response> answer(const ApiServices& services, Reload reload, RequestContext context) {
   const auto& file = query_value(context, "config");

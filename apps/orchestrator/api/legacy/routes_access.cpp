@@ -10,12 +10,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::Access;
-using http::Effect;
-using http::RequestContext;
-using http::Response;
-using Answers = std::vector<state::Answer>;
-using Wanted = std::variant<Response, Change>;
 
 Response not_kept(Response response) {
   response.headers.add("Cache-Control", "no-store");
@@ -29,7 +23,7 @@ Wanted generate(const Call& call, const RequestContext& context) {
   const auto public_token = new_random_text();
   const state::AccessToken token{.public_token = public_token, .owner = owner, .generated_at = request_time(call)};
   return Change{{state::AddAccessToken{token}, audit_line(call, "access-token", {}, "generated for owner: " + owner)},
-                [public_token](const Call& then, const Answers& answers) {
+                [public_token](const Call& then, const state::Answers& answers) {
                   return answers.front().outcome == state::Outcome::done
                              ? not_kept(then.envelope.ok("Access token generated", json_text(public_token)))
                              : then.envelope.error("Cannot generate an access token; ask again");

@@ -12,8 +12,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::RequestContext;
-using http::Response;
 
 struct Acknowledged {
   std::string message{};  // the legacy one

@@ -12,8 +12,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::RequestContext;
-using http::Response;
 
 AnalysisView analysis_view(const Call& call) {
   return {call.view.now, call.services.node.hostname, call.services.node.token};

@@ -14,13 +14,7 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::Access;
-using http::Effect;
-using http::RequestContext;
-using http::Response;
 using topology::InstanceKey;
-using Answers = std::vector<state::Answer>;
-using Wanted = std::variant<Response, Change>;
 
 // The legacy program's for downtime and maintenance alike.
 constexpr std::chrono::minutes usual_length{10};
@@ -41,7 +35,7 @@ Wanted with_annotated(const Call& call, const RequestContext& context, const Ann
 
 // Answers with the key.
 auto says(std::string message, const InstanceKey& key) {
-  return [message = std::move(message), key](const Call& call, const Answers&) {
+  return [message = std::move(message), key](const Call& call, const state::Answers&) {
     return call.envelope.ok(message, key_json(key));
   };
 }
@@ -83,19 +77,16 @@ Wanted end_downtime(const Call& call, const RequestContext& context) {
 
 // Downtimed instances, of one cluster or of all.
 Response downtimed(const Call& call, const RequestContext& context) {
-  std::optional<topology::ClusterIndex> only;
-  if (context.parameters.has("clusterHint")) {
-    const auto found = cluster_index(context.parameters, call.services.fleet, *call.topology);
-    if (!found) {
-      return call.envelope.error(found.error().context);
-    }
-    only = *found;
+  const auto only = optional_cluster_index(context.parameters, call.services.fleet, *call.topology);
+  if (!only) {
+    return call.envelope.error(only.error().context);
   }
   std::vector<topology::NodeIndex> indexes;
   const auto nodes = call.topology->nodes();
   for (topology::NodeIndex index = 0; index < nodes.size(); ++index) {
     const auto& node = nodes[index];
-    if ((!only || node.cluster == *only) && downtime_of(*call.view.annotations, node.key(), call.view.now)) {
+    if (only->value_or(node.cluster) == node.cluster &&
+        downtime_of(*call.view.annotations, node.key(), call.view.now)) {
       indexes.push_back(index);
     }
   }
@@ -154,7 +145,7 @@ Wanted end_maintenance(const Call& call, const RequestContext& context) {
       change.commands.push_back(audit_line(call, "end-maintenance", key, "maintenanceToken: " + number));
     }
   }
-  change.answer = [number](const Call& then, const Answers&) {
+  change.answer = [number](const Call& then, const state::Answers&) {
     return then.envelope.ok("Maintenance ended: " + number, number);
   };
   return change;
@@ -171,13 +162,9 @@ Wanted end_maintenance_of_instance(const Call& call, const RequestContext& conte
   });
 }
 
-Response in_maintenance(const Call& call, const RequestContext& context) {
-  const auto key = instance_key(context.parameters, call.services.fleet, *call.topology);
-  if (!key) {
-    return call.envelope.error(key.error().context);
-  }
-  const bool is_so = maintenance_of(*call.view.annotations, *key, call.view.now) != nullptr;
-  return call.envelope.ok(is_so ? "true" : "false", json_text(is_so ? key->to_string() : ""));
+Response in_maintenance(const Call& call, const RequestContext&, const topology::InstanceKey& key) {
+  const bool is_so = maintenance_of(*call.view.annotations, key, call.view.now) != nullptr;
+  return call.envelope.ok(is_so ? "true" : "false", json_text(is_so ? key.to_string() : ""));
 }
 
 Response maintenance_list(const Call& call, const RequestContext&) {
@@ -245,7 +232,7 @@ void add_annotation_routes(RouteTable& routes) {
                    begin_maintenance);
   routes.alter("end-maintenance/:host/:port", end_maintenance_of_instance);
   routes.alter("end-maintenance/:maintenanceKey", end_maintenance);
-  routes.read("in-maintenance/:host/:port", in_maintenance);
+  routes.read("in-maintenance/:host/:port", for_instance(in_maintenance));
   routes.read("maintenance", maintenance_list);
   routes.alter("register-candidate/:host/:port/:promotionRule", register_candidate);
   routes.alter("register-hostname-unresolve/:host/:port/:virtualname", register_hostname_unresolve);

@@ -14,8 +14,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::RequestContext;
-using http::Response;
 
 constexpr std::chrono::days default_token_lifetime{90};
 

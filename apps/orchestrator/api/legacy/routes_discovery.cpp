@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "api/addressing.hpp"
-#include "api/forget_audit.hpp"
+#include "api/audit_line.hpp"
 #include "api/reachability.hpp"
 #include "api/route_table.hpp"
 
@@ -11,10 +11,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::Access;
-using http::Effect;
-using http::RequestContext;
-using http::Response;
 
 constexpr std::chrono::milliseconds resolve_timeout{2000};
 
@@ -93,8 +89,8 @@ asio::awaitable<Response> forget(const ApiServices& services, RequestContext con
   if (!recorded) {
     co_return call.envelope.error(recorded.error().message());
   }
-  std::vector<topology::InstanceKey> forgotten(1, *key);
-  co_await audit_forgotten(call, std::move(forgotten));
+  auto line = audit_line(call, "forget", *key, "");
+  co_await record_audit(services, std::move(line));
   co_return call.envelope.ok("Instance forgotten: " + key->to_string(), key_json(*key));
 }
 
@@ -105,16 +101,17 @@ asio::awaitable<Response> forget_cluster(const ApiServices& services, RequestCon
     co_return call.envelope.error(index.error().context);
   }
   const auto& cluster = call.topology->cluster(*index);
-  std::vector<topology::InstanceKey> forgotten;
+  std::vector<state::Command> lines;
   for (const auto member : cluster.members) {
-    forgotten.push_back(call.topology->node(member).key());
+    lines.push_back(audit_line(call, "forget", call.topology->node(member).key(), ""));
   }
   services.fleet.forget_cluster(cluster.id);
   const auto recorded = co_await services.fleet.recorded();
   if (!recorded) {
     co_return call.envelope.error(recorded.error().message());
   }
-  co_await audit_forgotten(call, std::move(forgotten));
+  // The instances are forgotten whether or not the lines can be written.
+  [[maybe_unused]] const auto written = co_await services.operators.apply(std::move(lines));
   co_return call.envelope.ok("Cluster forgotten: " + cluster.name);
 }
 

@@ -10,10 +10,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::Access;
-using http::Effect;
-using http::RequestContext;
-using http::Response;
 
 asio::awaitable<Response> yield_to(const ApiServices& services, std::string user, std::string member, Response done) {
   // Beforehand: afterwards this node no longer leads.

@@ -11,9 +11,6 @@
 namespace orchestrator::api {
 namespace {
 
-using http::RequestContext;
-using http::Response;
-
 Response health(const Call& call, const RequestContext&) {
   Health state{call.services.trouble(), call.view.now};
   // Percona's operator creates a pod, and routes Raft traffic to it, only after this answer.

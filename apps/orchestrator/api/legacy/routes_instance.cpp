@@ -16,10 +16,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::Access;
-using http::Effect;
-using http::RequestContext;
-using http::Response;
 using topology::NodeIndex;
 
 // Each step of a failover waits for one such piece of every list that is being written.
@@ -41,36 +37,27 @@ asio::awaitable<Response> long_list(const ApiServices& services, std::vector<Nod
   co_return json_response(out.take());
 }
 
-Response instance(const Call& call, const RequestContext& context) {
-  const auto key = instance_key(context.parameters, call.services.fleet, *call.topology);
-  if (!key) {
-    return call.envelope.error(key.error().context);
-  }
-  const auto index = call.topology->find(*key);
+Response instance(const Call& call, const RequestContext&, const topology::InstanceKey& key) {
+  const auto index = call.topology->find(key);
   if (!index) {
-    return call.envelope.error("Cannot read instance: " + key->to_string());
+    return call.envelope.error("Cannot read instance: " + key.to_string());
   }
   return json_response(instance_json(*call.topology, *index, call.view));
 }
 
-Response instance_replicas(const Call& call, const RequestContext& context) {
-  const auto key = instance_key(context.parameters, call.services.fleet, *call.topology);
-  if (!key) {
-    return call.envelope.error(key.error().context);
-  }
+Response instance_replicas(const Call& call, const RequestContext&, const topology::InstanceKey& key) {
   std::vector<NodeIndex> replicas;
-  if (const auto index = call.topology->find(*key)) {
+  if (const auto index = call.topology->find(key)) {
     const auto& node = call.topology->node(*index);
     std::ranges::merge(node.replicas, node.extra_replicas, std::back_inserter(replicas));
   }
   return json_response(instances_json(*call.topology, replicas, call.view));
 }
 
-asio::awaitable<Response> found(const ApiServices& services, std::string text) {
+asio::awaitable<Response> found(const ApiServices& services, const std::string& text) {
   auto topology = services.fleet.topology();
   auto indexes = topology::search_instances(*topology, text);
-  auto response = co_await long_list(services, std::move(indexes), std::move(topology));
-  co_return response;
+  return long_list(services, std::move(indexes), std::move(topology));
 }
 
 asio::awaitable<Response> all_instances(const ApiServices& services, const RequestContext&) {
@@ -108,8 +95,8 @@ Response problems(const Call& call, const RequestContext& context) {
 }  // namespace
 
 void add_instance_routes(RouteTable& routes) {
-  routes.read("instance/:host/:port", instance);
-  routes.read("instance-replicas/:host/:port", instance_replicas);
+  routes.read("instance/:host/:port", for_instance(instance));
+  routes.read("instance-replicas/:host/:port", for_instance(instance_replicas));
   routes.add_async("all-instances", Access::anyone, Effect::reads, all_instances);
   routes.add_async("search/:searchString", Access::anyone, Effect::reads, search);
   routes.add_async("search", Access::anyone, Effect::reads, search);

@@ -7,9 +7,6 @@
 namespace orchestrator::api {
 namespace {
 
-using http::RequestContext;
-using http::Response;
-
 // What a handler answers for the last seconds that the path names, or the error of a number that is none.
 template <class Function>
 auto for_seconds(Function answer) {

@@ -14,12 +14,8 @@
 namespace orchestrator::api {
 namespace {
 
-using http::RequestContext;
-using http::Response;
 using topology::InstanceKey;
 using topology::NodeIndex;
-using Answers = std::vector<state::Answer>;
-using Wanted = std::variant<Response, Change>;
 
 topology::Result<InstanceKey> pool_instance(const Call& call, std::string_view text) {
   const auto key = topology::parse_instance_key(without_blanks_around(text), call.settings->default_port);
@@ -49,7 +45,7 @@ Wanted submit_pool_instances(const Call& call, const RequestContext& context) {
   if (!keys) {
     return call.envelope.error(keys.error().context);
   }
-  return Change{{state::SubmitPool{pool, *keys, request_time(call)}}, [pool](const Call& then, const Answers&) {
+  return Change{{state::SubmitPool{pool, *keys, request_time(call)}}, [pool](const Call& then, const state::Answers&) {
                   return then.envelope.ok("Applied " + pool + " pool instances", json_text(pool));
                 }};
 }
@@ -143,22 +139,14 @@ std::vector<NodeIndex> working_pool_members(const Call& call, const RequestConte
   return members;
 }
 
-Response heuristic_pool_instances(const Call& call, const RequestContext& context) {
-  const auto cluster = cluster_index(context.parameters, call.services.fleet, *call.topology);
-  if (!cluster) {
-    return call.envelope.error(cluster.error().context);
-  }
-  const auto members = working_pool_members(call, context, *cluster);
-  return call.envelope.ok("Heuristic pool instances for cluster " + call.topology->cluster(*cluster).name,
+Response heuristic_pool_instances(const Call& call, const RequestContext& context, topology::ClusterIndex cluster) {
+  const auto members = working_pool_members(call, context, cluster);
+  return call.envelope.ok("Heuristic pool instances for cluster " + call.topology->cluster(cluster).name,
                           instances_json(*call.topology, members, call.view));
 }
 
-Response heuristic_pool_lag(const Call& call, const RequestContext& context) {
-  const auto cluster = cluster_index(context.parameters, call.services.fleet, *call.topology);
-  if (!cluster) {
-    return call.envelope.error(cluster.error().context);
-  }
-  const auto members = working_pool_members(call, context, *cluster);
+Response heuristic_pool_lag(const Call& call, const RequestContext& context, topology::ClusterIndex cluster) {
+  const auto members = working_pool_members(call, context, cluster);
   if (members.empty()) {
     return call.envelope.error("No instances found in GetInstancesMaxLag");
   }
@@ -167,7 +155,7 @@ Response heuristic_pool_lag(const Call& call, const RequestContext& context) {
     const auto* channel = call.topology->node(index).instance()->primary_channel();
     largest = std::max(largest, channel->behind_source.value_or(std::chrono::seconds(0)));
   }
-  return call.envelope.ok("Heuristic pool lag for cluster " + call.topology->cluster(*cluster).name,
+  return call.envelope.ok("Heuristic pool lag for cluster " + call.topology->cluster(cluster).name,
                           std::to_string(largest.count()));
 }
 
@@ -179,8 +167,8 @@ void add_pool_routes(RouteTable& routes) {
   for (const auto* tail : {"/:clusterName", "/:clusterName/:pool"}) {
     const std::string rest(tail);
     routes.read_authorized("cluster-pool-instances" + rest, cluster_pool_instances);
-    routes.read_authorized("heuristic-cluster-pool-instances" + rest, heuristic_pool_instances);
-    routes.read_authorized("heuristic-cluster-pool-lag" + rest, heuristic_pool_lag);
+    routes.read_authorized("heuristic-cluster-pool-instances" + rest, for_cluster(heuristic_pool_instances));
+    routes.read_authorized("heuristic-cluster-pool-lag" + rest, for_cluster(heuristic_pool_lag));
   }
 }
 

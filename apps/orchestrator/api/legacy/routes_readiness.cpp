@@ -13,8 +13,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::RequestContext;
-using http::Response;
 using Settings = FailoverReadiness::Settings;
 
 // A cluster that is not ready is no error of the request.

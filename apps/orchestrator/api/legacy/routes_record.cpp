@@ -12,12 +12,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::Access;
-using http::Effect;
-using http::RequestContext;
-using http::Response;
-using Answers = std::vector<state::Answer>;
-using Wanted = std::variant<Response, Change>;
 
 asio::awaitable<Response> audit(const ApiServices& services, RequestContext context) {
   const Call call(services);
@@ -46,7 +40,7 @@ auto switch_recoveries(GlobalRecoveries to) {
     const auto* const type =
         to == GlobalRecoveries::disabled ? "disable-global-recoveries" : "enable-global-recoveries";
     return Change{{state::SwitchRecoveries{to == GlobalRecoveries::disabled}, audit_line(call, type, {}, "")},
-                  [word](const Call& then, const Answers&) {
+                  [word](const Call& then, const state::Answers&) {
                     return then.envelope.ok("Globally " + word + " recoveries", json_text(word));
                   }};
   };

@@ -14,8 +14,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::RequestContext;
-using http::Response;
 using topology::InstanceKey;
 using topology::Result;
 

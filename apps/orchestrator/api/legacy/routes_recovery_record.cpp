@@ -13,10 +13,6 @@ namespace orchestrator::api {
 namespace {
 
 namespace asio = boost::asio;
-using http::Access;
-using http::Effect;
-using http::RequestContext;
-using http::Response;
 
 // "recently-active" in the legacy paths.
 constexpr std::chrono::minutes recently{5};

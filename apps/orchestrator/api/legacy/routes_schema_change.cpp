@@ -69,13 +69,10 @@ void add_schema_change_routes(RouteTable& routes) {
   for (const auto& [name, choose] :
        {std::pair("cluster-osc-replicas", &osc_replicas), std::pair("cluster-osc-slaves", &osc_replicas),
         std::pair("cluster-gh-ost-replicas", &gh_ost_replicas)}) {
-    routes.read(
-        std::string(name) + "/:clusterHint", [choose = choose](const Call& call, const http::RequestContext& context) {
-          const auto index = cluster_index(context.parameters, call.services.fleet, *call.topology);
-          return index ? json_response(
-                             instances_json(*call.topology, choose(call, call.topology->cluster(*index)), call.view))
-                       : call.envelope.error(index.error().context);
-        });
+    const auto answer = [choose = choose](const Call& call, const RequestContext&, topology::ClusterIndex index) {
+      return json_response(instances_json(*call.topology, choose(call, call.topology->cluster(index)), call.view));
+    };
+    routes.read(std::string(name) + "/:clusterHint", for_cluster(answer));
   }
 }
 

@@ -12,11 +12,7 @@
 namespace orchestrator::api {
 namespace {
 
-using http::RequestContext;
-using http::Response;
 using topology::InstanceKey;
-using Answers = std::vector<state::Answer>;
-using Wanted = std::variant<Response, Change>;
 
 topology::Error refusal(const std::string& text) {
   return topology::make_error(topology::Errc::invalid_argument, text);
@@ -59,31 +55,23 @@ Response tagged(const Call& call, const RequestContext& context) {
   return json_response(keys_json(keys));
 }
 
-Response tags(const Call& call, const RequestContext& context) {
-  const auto key = instance_key(context.parameters, call.services.fleet, *call.topology);
-  if (!key) {
-    return call.envelope.error(key.error().context);
-  }
+Response tags(const Call& call, const RequestContext&, const topology::InstanceKey& key) {
   std::vector<std::string> texts;
-  for (const auto& [name, value] : tags_of(call, *key)) {
+  for (const auto& [name, value] : tags_of(call, key)) {
     texts.push_back(name + "=" + value);
   }
   return json_response(texts_json(texts));
 }
 
-Response tag_value(const Call& call, const RequestContext& context) {
-  const auto key = instance_key(context.parameters, call.services.fleet, *call.topology);
-  if (!key) {
-    return call.envelope.error(key.error().context);
-  }
+Response tag_value(const Call& call, const RequestContext& context, const topology::InstanceKey& key) {
   const auto tag = wanted_tag(context);
   if (!tag) {
     return call.envelope.error(tag.error().context);
   }
-  const auto& known = tags_of(call, *key);
+  const auto& known = tags_of(call, key);
   const auto found = known.find(tag->name);
   if (found == known.end()) {
-    return call.envelope.error("tag " + tag->name + " not found for " + key->to_string());
+    return call.envelope.error("tag " + tag->name + " not found for " + key.to_string());
   }
   return json_response(json_text(found->second));
 }
@@ -103,7 +91,9 @@ Wanted put_tag(const Call& call, const RequestContext& context) {
   const auto message = key->to_string() + " tagged with " + tag->to_string();
   return Change{
       {state::PutTag{{*key, tag->name, tag->value}}, audit_line(call, "put-instance-tag", *key, tag->to_string())},
-      [message, key = *key](const Call& then, const Answers&) { return then.envelope.ok(message, key_json(key)); }};
+      [message, key = *key](const Call& then, const state::Answers&) {
+        return then.envelope.ok(message, key_json(key));
+      }};
 }
 
 // Of one instance or, when the key is default-made, of all that have the name with the value.
@@ -123,7 +113,7 @@ Wanted delete_tag(const Call& call, const RequestContext& context, const Instanc
   const auto match = by_value ? state::TagMatch::name_and_value : state::TagMatch::name;
   return Change{{state::DeleteTag{key, tag->name, tag->value, match},
                  audit_line(call, "delete-instance-tag", key, tag->to_string())},
-                [name = tag->name](const Call& then, const Answers& answers) {
+                [name = tag->name](const Call& then, const state::Answers& answers) {
                   const auto& keys = answers.front().keys;
                   return then.envelope.ok(name + " removed from " + std::to_string(keys.size()) + " instances",
                                           keys_json(keys));
@@ -146,9 +136,9 @@ Wanted untag_all(const Call& call, const RequestContext& context) {
 
 void add_tag_routes(RouteTable& routes, const ApiPaths& paths) {
   routes.read("tagged", tagged);
-  routes.read("tags/:host/:port", tags);
-  routes.read("tag-value/:host/:port", tag_value);
-  routes.read("tag-value/:host/:port/:tagName", tag_value);
+  routes.read("tags/:host/:port", for_instance(tags));
+  routes.read("tag-value/:host/:port", for_instance(tag_value));
+  routes.read("tag-value/:host/:port/:tagName", for_instance(tag_value));
   routes.alter("tag/:host/:port", put_tag, paths.submission);
   routes.alter("tag/:host/:port/:tagName/:tagValue", put_tag, paths.submission);
   routes.alter("untag/:host/:port", untag, paths.submission);

@@ -2,6 +2,7 @@
 #include "api/v3/adapted_routes.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/join.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
@@ -82,25 +83,22 @@ const std::vector<Adapter>& adapters() {
   return all;
 }
 
+std::vector<std::string> required_fields(const Adapter& action) {
+  auto names = action.in_path;
+  names.insert(names.end(), action.in_query.begin(), action.in_query.end());
+  return names;
+}
+
 std::string missing(const Adapter& action) {
-  std::string names;
-  for (const auto* list : {&action.in_path, &action.in_query}) {
-    for (const auto& name : *list) {
-      names += (names.empty() ? "" : ", ") + name;
-    }
-  }
+  const auto names = boost::algorithm::join(required_fields(action), ", ");
   return names.empty() ? "The body must be a JSON object" : "The body must be a JSON object with the texts " + names;
 }
 
 // An ignored field, such as a misspelled dryRun, would make the action do what the caller did not ask for.
 std::string unknown_field(const Adapter& action, const json::object& body) {
-  auto known = action.in_path;
-  known.insert(known.end(), action.in_query.begin(), action.in_query.end());
+  auto known = required_fields(action);
   known.insert(known.end(), action.flags.begin(), action.flags.end());
-  std::string names;
-  for (const auto& name : known) {
-    names += (names.empty() ? "" : ", ") + name;
-  }
+  const auto names = boost::algorithm::join(known, ", ");
   for (const auto& field : body) {
     const std::string name(field.key());
     if (std::ranges::find(known, name) == known.end()) {
@@ -108,15 +106,6 @@ std::string unknown_field(const Adapter& action, const json::object& body) {
     }
   }
   return {};
-}
-
-asio::awaitable<Response> ask(const http::Handler& handler, RequestContext context) {
-  if (const auto* immediate = std::get_if<http::SyncHandler>(&handler)) {
-    co_return (*immediate)(context);
-  }
-  const auto& suspending = std::get<http::AsyncHandler>(handler);
-  auto response = co_await suspending(std::move(context));
-  co_return response;
 }
 
 // A route that only reads may answer with bare JSON.
@@ -131,7 +120,7 @@ asio::awaitable<Response> read(const Adapter& adapter, const http::Handler& hand
       context.parameters.add(name, given->second);
     }
   }
-  auto response = co_await ask(handler, std::move(context));
+  auto response = co_await http::call_handler(handler, std::move(context));
   auto answer = outcome_of(response);
   if (response.status != 200) {
     co_return problem(adapter.takes_names || adapter.pattern.find(':') != std::string_view::npos ? 404 : 500,
@@ -167,7 +156,7 @@ asio::awaitable<Response> carry_out(const Adapter& action, const http::Handler& 
       context.request.query[name] = json::serialize(*flag);
     }
   }
-  auto response = co_await ask(handler, std::move(context));
+  auto response = co_await http::call_handler(handler, std::move(context));
   const auto answer = outcome_of(response);
   if (response.status != 200) {
     co_return problem(422, answer.message);

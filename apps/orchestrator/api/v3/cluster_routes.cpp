@@ -32,10 +32,7 @@ struct ClusterViews {
   }
 
   [[nodiscard]] topology::ClusterInfo info(ClusterIndex index) const {
-    const auto& cluster = call.topology->cluster(index);
-    auto found = topology::cluster_info(*call.topology, cluster);
-    found.has_automated_master_recovery = call.settings->recovers_master(cluster);
-    found.has_automated_intermediate_master_recovery = call.settings->recovers_intermediate_master(cluster);
+    auto found = api::described_cluster(call, call.topology->cluster(index));
     found.count_instances = members(index).size();
     return found;
   }
