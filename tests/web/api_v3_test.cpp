@@ -76,7 +76,7 @@ TEST_CASE("a page begins and ends a downtime") {
 }
 
 TEST_CASE("an operation gets its options from the body, and an unknown one changes nothing") {
-  struct Port final : api::Operations {
+  struct Port final : NoOperations {
     boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
         topology::operations::Request request, api::RunMode mode) override {
       asked += request.operation + " " + request.value + (mode == api::RunMode::dry_run ? " dry" : "");

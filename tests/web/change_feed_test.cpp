@@ -43,7 +43,9 @@ class Watched {
                                                                 .node = {},
                                                                 .now = [this] { return fixture.now; },
                                                                 .group = [this] { return fixture.group; },
-                                                                .recoveries = fixture.recoveries});
+                                                                .recoveries = fixture.recoveries,
+                                                                .readiness = fixture.readiness,
+                                                                .operations = *fixture.operations});
   api::ChangeFeed feed_{services_};
   Clock::time_point now_ = Clock::now();
 };

@@ -42,7 +42,9 @@ class EventServer {
                        .queue = fixture.queue,
                        .node = {"node1", "run1", "0.1.0", "http", "memory", {}},
                        .group = [this] { return fixture.group; },
-                       .recoveries = fixture.recoveries});
+                       .recoveries = fixture.recoveries,
+                       .readiness = fixture.readiness,
+                       .operations = *fixture.operations});
   std::unique_ptr<http::Application> application_;
   std::unique_ptr<RunningServer> server_;
 };

@@ -30,12 +30,10 @@ add_library(orchestrator_api STATIC
   plan_json.cpp
   legacy/probe_routes.cpp
   reachability.cpp
-  readiness.cpp
   readiness_json.cpp
   recorded_cluster.cpp
   recoveries.cpp
   legacy/reload_route.cpp
-  operations.cpp
   operation_order.cpp
   request_values.cpp
   route_rules.cpp

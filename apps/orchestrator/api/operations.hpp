@@ -12,21 +12,18 @@ namespace orchestrator::api {
 
 enum class RunMode { carry_out, dry_run };
 
-// Called on the server's executor. Unless they are overridden, the functions answer for a server that changes nothing.
+// Called on the server's executor.
 class Operations {
  public:
   virtual ~Operations() = default;
 
   // See topology::Supervisor::run(). Errors: this node does not lead.
   virtual boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
-      topology::operations::Request request, RunMode mode);
-  [[nodiscard]] virtual std::vector<topology::supervisor::RunningOperation> running() const { return {}; }
+      topology::operations::Request request, RunMode mode) = 0;
+  [[nodiscard]] virtual std::vector<topology::supervisor::RunningOperation> running() const = 0;
   // See topology::Supervisor::what_if(). Errors: this node does not lead.
   using WhatIf = topology::Result<std::vector<topology::supervisor::WhatIf>>;
-  virtual boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead);
+  virtual boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead) = 0;
 };
-
-// Lives as long as the program.
-[[nodiscard]] Operations& no_operations() noexcept;
 
 }  // namespace orchestrator::api

@@ -28,12 +28,9 @@ class FailoverReadiness {
   virtual ~FailoverReadiness() = default;
   // Of one cluster, which is known, or of all, by name. Changes nothing; takes some milliseconds for each server that
   // must be asked, at most its connect timeout. An error: it cannot be said (this node does not lead, the state cannot
-  // be read, or this server recovers nothing, which is what this function says unless it is overridden).
+  // be read).
   virtual boost::asio::awaitable<topology::Result<Clusters>> readiness(std::optional<topology::ClusterId> cluster,
-                                                                       Settings settings);
+                                                                       Settings settings) = 0;
 };
-
-// For a server that recovers nothing. Lives as long as the program.
-[[nodiscard]] FailoverReadiness& no_readiness() noexcept;
 
 }  // namespace orchestrator::api

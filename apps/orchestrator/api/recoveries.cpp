@@ -17,29 +17,4 @@ std::string_view to_string(RecoveryCommand command) noexcept {
   return "";
 }
 
-namespace {
-
-class NoRecoveries final : public Recoveries {
- public:
-  [[nodiscard]] std::shared_ptr<const Findings> analysis() const override {
-    static const auto none = std::make_shared<const Findings>();
-    return none;
-  }
-  [[nodiscard]] std::vector<state::RecoveryStep> live_steps() const override { return {}; }
-  Outcome<RecoveryOutcome> recover(RecoveryRequest) override { co_return unsupported(); }
-  Outcome<Explanation> explain(topology::ClusterId) override { co_return unsupported(); }
-
- private:
-  static topology::Error unsupported() {
-    return topology::make_error(topology::Errc::unsupported, "this server recovers nothing");
-  }
-};
-
-}  // namespace
-
-Recoveries& no_recoveries() noexcept {
-  static NoRecoveries none;
-  return none;
-}
-
 }  // namespace orchestrator::api

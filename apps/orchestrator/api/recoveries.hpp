@@ -106,7 +106,4 @@ class Recoveries {
   virtual Outcome<Explanation> explain(topology::ClusterId cluster) = 0;
 };
 
-// For a server that recovers nothing: no findings, and an error to every order. Lives as long as the program.
-[[nodiscard]] Recoveries& no_recoveries() noexcept;
-
 }  // namespace orchestrator::api

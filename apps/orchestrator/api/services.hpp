@@ -182,9 +182,9 @@ struct ApiServices {
   std::function<GroupStatus()> group = [] { return group_of_one("", "", ""); };
   // Why the server is not healthy (its state cannot be written …); "" when it is. Must not block.
   std::function<std::string()> trouble = [] { return std::string(); };
-  Recoveries& recoveries = no_recoveries();
-  FailoverReadiness& readiness = no_readiness();
-  Operations& operations = no_operations();
+  Recoveries& recoveries;
+  FailoverReadiness& readiness;
+  Operations& operations;
 };
 
 }  // namespace orchestrator::api

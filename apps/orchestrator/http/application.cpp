@@ -1,7 +1,6 @@
 // What happens to every request once.
 #include "http/application.hpp"
 
-#include <algorithm>
 #include <boost/asio/error.hpp>
 #include <boost/system/system_error.hpp>
 #include <exception>
@@ -115,23 +114,16 @@ asio::awaitable<std::optional<std::string>> nobodys_claim(AccessClaim) {
 
 asio::awaitable<Response> Application::handle(Request request) {
   struct InProgress {
-    InProgress(std::shared_ptr<Books> of, const Request& request) : books(std::move(of)) {
-      ++books->metrics.in_progress;
+    InProgress(std::shared_ptr<std::list<RunningRequest>> of, const Request& request) : all(std::move(of)) {
       RunningRequest started{std::string(to_string(request.method)) + " " + request.path, request.peer.address,
                              Clock::now(), nullptr};
-      place = books->running.insert(books->running.end(), std::move(started));
+      place = all->insert(all->end(), std::move(started));
     }
-    ~InProgress() {
-      --books->metrics.in_progress;
-      books->metrics.total_time += Clock::now() - place->since;
-      books->running.erase(place);
-    }
-    std::shared_ptr<Books> books;
+    ~InProgress() { all->erase(place); }
+    std::shared_ptr<std::list<RunningRequest>> all;
     std::list<RunningRequest>::iterator place;
   };
-  const InProgress in_progress(books_, request);
-  auto& metrics = books_->metrics;
-  ++metrics.requests;
+  const InProgress in_progress(running_, request);
   const bool gzip = accepts_gzip(request.headers);
   const bool gets_problems = wants_problems(request.path);
   Response response;
@@ -145,8 +137,6 @@ asio::awaitable<Response> Application::handle(Request request) {
   if (gets_problems) {
     response = as_problem(std::move(response));
   }
-  ++metrics.answers_by_class[std::min<std::size_t>(response.status / 100, metrics.answers_by_class.size() - 1)];
-  metrics.body_bytes += response.body.size();
   hooks_.answered(running, response.status);
   if (response.body.size() >= smallest_worth_compressing && !response.headers.find("Content-Encoding")) {
     if (!response.headers.find("Vary")) {  // the leader has seen to it
@@ -234,7 +224,6 @@ std::optional<LeaderTrouble> Application::refusal_by_follower(const Route& route
 }
 
 asio::awaitable<Response> Application::forward(const Route& route, Request request, LeaderAt leader) {
-  ++books_->metrics.forwarded;
   const auto path = request.path;
   const auto node = parse_node_address(leader.uri);
   if (!node) {
@@ -304,7 +293,6 @@ Response Application::unavailable(const std::string& path, const LeaderTrouble& 
 }
 
 Response Application::failure(const std::string& path, const std::string& cause) {
-  ++books_->metrics.exceptions;
   hooks_.log_failure("HTTP request for " + path + " failed: " + cause);
   return wants_problems(path) ? problem(500, cause) : hooks_.failed(cause);
 }

@@ -2,11 +2,9 @@
 // exceptions, compression.
 #pragma once
 
-#include <array>
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <list>
 #include <memory>
@@ -24,17 +22,6 @@
 #include "http/server.hpp"
 
 namespace orchestrator::http {
-
-// Counters since the start, one struct so that a metrics page can copy it.
-struct AccessMetrics {
-  std::uint64_t requests = 0;
-  std::array<std::uint64_t, 6> answers_by_class{};  // [2] counts 2xx
-  std::uint64_t body_bytes = 0;                     // before compression
-  std::uint64_t exceptions = 0;
-  std::uint64_t forwarded = 0;  // to the leader, answered by it or not
-  std::size_t in_progress = 0;
-  std::chrono::nanoseconds total_time{0};
-};
 
 // Why a request that is the leader's has no answer from it.
 struct LeaderTrouble {
@@ -122,10 +109,8 @@ class Application {
   // For the requests that come from now on.
   void set_authentication(AuthenticationPolicy policy) { authenticator_ = Authenticator(std::move(policy)); }
 
-  [[nodiscard]] const AccessMetrics& metrics() const noexcept { return books_->metrics; }
   // In the order in which they came.
-  [[nodiscard]] const std::list<RunningRequest>& running() const noexcept { return books_->running; }
-  [[nodiscard]] const Router& router() const noexcept { return router_; }
+  [[nodiscard]] const std::list<RunningRequest>& running() const noexcept { return *running_; }
 
  private:
   [[nodiscard]] boost::asio::awaitable<Response> answer(Request request, RunningRequest& running);
@@ -152,11 +137,7 @@ class Application {
   ApplicationHooks hooks_;
   std::optional<Forwarding> forwarding_;
   // Shared with requests that are cut off and end later than this.
-  struct Books {
-    AccessMetrics metrics;
-    std::list<RunningRequest> running;
-  };
-  std::shared_ptr<Books> books_ = std::make_shared<Books>();
+  std::shared_ptr<std::list<RunningRequest>> running_ = std::make_shared<std::list<RunningRequest>>();
 };
 
 }  // namespace orchestrator::http

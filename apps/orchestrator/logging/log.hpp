@@ -29,9 +29,5 @@ template <class... Values>
 void log_warning(const LogFields& fields, fmt::format_string<Values...> text, Values&&... values) {
   log(spdlog::level::warn, fields, fmt::format(text, std::forward<Values>(values)...));
 }
-template <class... Values>
-void log_error(const LogFields& fields, fmt::format_string<Values...> text, Values&&... values) {
-  log(spdlog::level::err, fields, fmt::format(text, std::forward<Values>(values)...));
-}
 
 }  // namespace orchestrator

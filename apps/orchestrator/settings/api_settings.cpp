@@ -199,15 +199,4 @@ http::Result<http::Forwarding> forwarding(boost::asio::any_io_executor executor,
   return made;
 }
 
-api::GroupStatus group_status(const Configuration& configuration, const std::string& hostname) {
-  auto uri = configuration.http.advertise;
-  if (uri.empty()) {
-    const auto& address = configuration.http.listen_address;
-    uri = std::string(configuration.api_tls.use_ssl ? "https://" : "http://") +
-          (address.starts_with(':') ? hostname + address : address);
-  }
-  const auto& raft = configuration.raft;
-  return api::group_of_one(raft.bind, raft.advertise.empty() ? raft.bind : raft.advertise, uri);
-}
-
 }  // namespace orchestrator

@@ -28,7 +28,5 @@ namespace orchestrator {
 // Without who leads. Errors name the file of TLS at fault.
 [[nodiscard]] http::Result<http::Forwarding> forwarding(boost::asio::any_io_executor executor,
                                                         const Configuration& configuration, std::string node_name);
-// A server by itself: the leader of a group of one.
-[[nodiscard]] api::GroupStatus group_status(const Configuration& configuration, const std::string& hostname);
 
 }  // namespace orchestrator

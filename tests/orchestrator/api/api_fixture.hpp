@@ -228,6 +228,18 @@ class ReadinessOfValues : public orchestrator::api::FailoverReadiness {
   }
 };
 
+class NoOperations : public orchestrator::api::Operations {
+ public:
+  boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
+      topology::operations::Request, orchestrator::api::RunMode) override {
+    co_return topology::make_error(topology::Errc::unsupported, "this server changes no replication");
+  }
+  [[nodiscard]] std::vector<topology::supervisor::RunningOperation> running() const override { return {}; }
+  boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey>) override {
+    co_return topology::make_error(topology::Errc::unsupported, "this server recovers nothing");
+  }
+};
+
 struct Answer {
   unsigned status = 0;
   std::string body;
@@ -242,7 +254,8 @@ class ApiFixture {
   StoreOfOperators operators;
   RecoveriesOfValues recoveries;
   ReadinessOfValues readiness;
-  orchestrator::api::Operations* operations = &orchestrator::api::no_operations();
+  NoOperations no_operations;
+  orchestrator::api::Operations* operations = &no_operations;
   topology::SystemTime now = sample::now;
   orchestrator::api::QueueHistory queue;
   orchestrator::api::ApiSettings settings;

@@ -13,8 +13,16 @@ class RoutedAnswer {
   using Services = std::shared_ptr<const orchestrator::api::ApiServices>;
 
   RoutedAnswer(ApiFixture& fixture, const std::function<void(orchestrator::http::Router&, const Services&)>& add)
-      : services_(std::make_shared<const orchestrator::api::ApiServices>(orchestrator::api::ApiServices{
-            fixture.fleet, fixture.submission, fixture.control, fixture.operators, fixture.queue, {}})),
+      : services_(std::make_shared<const orchestrator::api::ApiServices>(
+            orchestrator::api::ApiServices{.fleet = fixture.fleet,
+                                           .masters = fixture.submission,
+                                           .control = fixture.control,
+                                           .operators = fixture.operators,
+                                           .queue = fixture.queue,
+                                           .node = {},
+                                           .recoveries = fixture.recoveries,
+                                           .readiness = fixture.readiness,
+                                           .operations = *fixture.operations})),
         application_(router_of(fixture, add), {}, orchestrator::api::make_hooks(services_)) {}
 
   Answer get(std::string_view target, orchestrator::http::Method method = orchestrator::http::Method::get) {

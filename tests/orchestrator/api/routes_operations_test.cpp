@@ -10,7 +10,7 @@ using orchestrator::api::RunMode;
 using topology::operations::End;
 using topology::operations::Request;
 
-class OperationsOfValues final : public orchestrator::api::Operations {
+class OperationsOfValues final : public NoOperations {
  public:
   boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(Request request,
                                                                                       RunMode mode) override {

@@ -98,11 +98,7 @@ TEST_CASE("an exception in a handler becomes an answer, a line in the log and a 
   CHECK(fixture.log ==
         "HTTP request for /throw failed: no such thing\n"
         "HTTP request for /throw-later failed: an exception that is no std::exception\n");
-  const auto metrics = fixture.server.run([&] { return fixture.application.metrics(); });
-  CHECK(metrics.exceptions == 2);
-  CHECK(metrics.answers_by_class[5] == 2);
-  CHECK(metrics.requests == 2);
-  CHECK(metrics.in_progress == 0);
+  CHECK(fixture.server.run([&] { return fixture.application.running().empty(); }));
 }
 
 TEST_CASE("authentication guards every path, rights only the routes that need them") {

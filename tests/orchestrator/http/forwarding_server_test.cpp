@@ -46,7 +46,9 @@ class Node {
     forwarding.node_name = name_;
     forwarding.url_prefix = prefix_;
     forwarding.patience_with_former_leader = 100ms;
-    application_.emplace(router(), std::move(policy), hooks(), std::move(forwarding));
+    auto counting = hooks();
+    counting.answered = [this](const RunningRequest&, unsigned) { ++answered_; };
+    application_.emplace(router(), std::move(policy), std::move(counting), std::move(forwarding));
   }
   ~Node() {
     server_.stop(0ms).get();
@@ -58,7 +60,7 @@ class Node {
     server_.run([&] { leadership_ = std::move(leadership); });
   }
   [[nodiscard]] std::uint64_t requests() {
-    return server_.run([this] { return application_->metrics().requests; });
+    return server_.run([this] { return answered_ + application_->running().size(); });
   }
   std::string ask(const std::string& method_and_target, const std::string& fields = "", const std::string& body = "") {
     RawClient client(server_.port());
@@ -143,6 +145,7 @@ class Node {
   std::string name_;
   std::string prefix_;
   Leadership leadership_ = ThisNodeLeads{};
+  std::uint64_t answered_ = 0;
   std::string log_;
   std::string token_;
   boost::asio::steady_timer* gate_ = nullptr;

@@ -47,7 +47,7 @@ TEST_CASE("a line of JSON has the time, the level, the text and the node") {
 
 TEST_CASE("fields are members of the object, and no part of the text") {
   const LogFields fields{.cluster = "shop", .instance = "db1:3306", .recovery_uid = "a:1"};
-  const auto write = [&] { log_error(fields, "{} cannot be promoted", "db1:3306"); };
+  const auto write = [&] { orchestrator::log(spdlog::level::err, fields, "db1:3306 cannot be promoted"); };
   const auto line = object_of(logged(LogFormat::json, write));
   CHECK(line.size() == 7);
   CHECK(line.at("msg") == "db1:3306 cannot be promoted");
