@@ -3,11 +3,11 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 
 #include "group/state_client.hpp"
 #include "metrics/metrics.hpp"
+#include "server/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -18,25 +18,22 @@ class BackendWatch {
   // A database that is silent for longer than this does not answer.
   static constexpr std::chrono::seconds patience{3};
 
-  BackendWatch(boost::asio::any_io_executor executor, StateClient& state, Metrics& metrics)
-      : state_(state), metrics_(metrics), timer_(executor) {}
-  BackendWatch(const BackendWatch&) = delete;
-  BackendWatch& operator=(const BackendWatch&) = delete;
+  BackendWatch(const boost::asio::any_io_executor& executor, StateClient& state, Metrics& metrics)
+      : state_(state), metrics_(metrics), task_(executor, std::chrono::seconds(1), [this] { return ask(); }) {}
 
-  void start();
-  void stop();
+  void start() { task_.start(); }
+  void stop() { task_.stop(); }
   [[nodiscard]] bool answers() const;
 
  private:
   using Clock = std::chrono::steady_clock;
-  boost::asio::awaitable<void> ask_again_and_again();
+  boost::asio::awaitable<void> ask();
 
   StateClient& state_;
   Metrics& metrics_;
-  boost::asio::steady_timer timer_;
+  PeriodicTask task_;
   Clock::time_point asked_ = Clock::time_point::max();  // max: no question is open
   bool has_failed_ = false;                             // the latest question that was answered
-  bool stopped_ = false;
 };
 
 }  // namespace orchestrator

@@ -5,8 +5,6 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/json/parse.hpp>
 
@@ -16,15 +14,6 @@
 namespace orchestrator {
 
 namespace asio = boost::asio;
-
-void GraphiteSender::start() {
-  asio::co_spawn(timer_.get_executor(), run(), asio::detached);
-}
-
-void GraphiteSender::stop() {
-  is_stopped_ = true;
-  timer_.cancel();
-}
 
 // Counters end in "count" and gauges in "value", as the Go program's dashboards expect.
 std::string GraphiteSender::lines() const {
@@ -66,18 +55,15 @@ asio::awaitable<std::string> GraphiteSender::send() {
   co_return error ? error.message() : "";
 }
 
-asio::awaitable<void> GraphiteSender::run() {
-  for (std::string last_error; !is_stopped_;) {
-    const bool is_wanted = !settings_.address.empty() && !settings_.path.empty() && settings_.poll_interval.count() > 0;
-    if (is_wanted) {
-      const auto error = co_await send();
-      if (std::exchange(last_error, error) != error && !error.empty()) {
-        spdlog::warn("cannot send metrics to GraphiteAddr {}: {}; retrying", settings_.address, error);
-      }
+asio::awaitable<void> GraphiteSender::send_if_configured() {
+  const bool is_wanted = !settings_.address.empty() && !settings_.path.empty() && settings_.poll_interval.count() > 0;
+  if (is_wanted) {
+    const auto error = co_await send();
+    if (std::exchange(last_error_, error) != error && !error.empty()) {
+      spdlog::warn("cannot send metrics to GraphiteAddr {}: {}; retrying", settings_.address, error);
     }
-    timer_.expires_after(is_wanted ? settings_.poll_interval : std::chrono::seconds(10));
-    [[maybe_unused]] const auto [code] = co_await timer_.async_wait(net::as_result);
   }
+  task_.set_pause(is_wanted ? settings_.poll_interval : idle_pause);
 }
 
 }  // namespace orchestrator

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <utility>
 
 #include "configuration/configuration.hpp"
+#include "server/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -16,13 +16,18 @@ class GraphiteSender {
   // `figures` gives a JSON object of numbers by name.
   GraphiteSender(const boost::asio::any_io_executor& executor, const GraphiteSettings& settings, std::string hostname,
                  std::function<std::string()> figures)
-      : settings_(settings), hostname_(std::move(hostname)), figures_(std::move(figures)), timer_(executor) {}
+      : settings_(settings),
+        hostname_(std::move(hostname)),
+        figures_(std::move(figures)),
+        task_(executor, idle_pause, [this] { return send_if_configured(); }) {}
 
-  void start();
-  void stop();
+  void start() { task_.start(); }
+  void stop() { task_.stop(); }
 
  private:
-  boost::asio::awaitable<void> run();
+  static constexpr std::chrono::seconds idle_pause{10};
+
+  boost::asio::awaitable<void> send_if_configured();
   // The error; "" when there is none.
   boost::asio::awaitable<std::string> send();
   [[nodiscard]] std::string lines() const;
@@ -30,8 +35,8 @@ class GraphiteSender {
   const GraphiteSettings& settings_;
   std::string hostname_;
   std::function<std::string()> figures_;
-  boost::asio::steady_timer timer_;
-  bool is_stopped_ = false;
+  std::string last_error_;
+  PeriodicTask task_;
 };
 
 }  // namespace orchestrator

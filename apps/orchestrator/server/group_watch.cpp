@@ -4,10 +4,8 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 
 #include "api/group_json.hpp"
@@ -20,7 +18,6 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr std::chrono::seconds round_interval{1};
 constexpr std::chrono::seconds request_timeout{2};
 constexpr std::uint64_t largest_status_bytes = 1U << 20U;
 // A member that starts or stops fails one request, and an election or a restart causes findings for a moment.
@@ -49,24 +46,11 @@ MemberContact contact_from(const http::PrefixedAnswer& asked, const api::MemberS
 
 }  // namespace
 
-void GroupWatch::start() {
-  asio::co_spawn(timer_.get_executor(), run(), asio::detached);
-}
-
-void GroupWatch::stop() {
-  stopped_ = true;
-  timer_.cancel();
-}
-
-asio::awaitable<void> GroupWatch::run() {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  while (!stopped_) {
-    const auto status = health_.group_status();
-    ask_members(status);
-    log(api::examine_group(status));
-    timer_.expires_after(round_interval);
-    [[maybe_unused]] const auto [code] = co_await timer_.async_wait(token);
-  }
+asio::awaitable<void> GroupWatch::check() {
+  const auto status = health_.group_status();
+  ask_members(status);
+  log(api::examine_group(status));
+  co_return;
 }
 
 void GroupWatch::ask_members(const api::GroupStatus& status) {
@@ -83,7 +67,7 @@ void GroupWatch::ask_members(const api::GroupStatus& status) {
     if (!is_wanted(member)) continue;
     auto& link = links_[member.name];
     if (!link) link = std::make_shared<Link>();
-    if (!std::exchange(link->is_busy, true)) asio::co_spawn(timer_.get_executor(), ask(link, member), asio::detached);
+    if (!std::exchange(link->is_busy, true)) asio::co_spawn(task_.executor(), ask(link, member), asio::detached);
   }
 }
 
@@ -92,7 +76,7 @@ asio::awaitable<void> GroupWatch::ask(std::shared_ptr<Link> link, api::MemberSta
   if (!link->client) {
     auto options = leader_client_options(configuration_);
     options.answer_bytes = largest_status_bytes;
-    auto made = http::LeaderClient::make(timer_.get_executor(), std::move(options));
+    auto made = http::LeaderClient::make(task_.executor(), std::move(options));
     if (made) {
       link->client = std::move(*made);
     } else {

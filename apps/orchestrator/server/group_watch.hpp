@@ -3,7 +3,6 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <map>
 #include <memory>
 #include <string>
@@ -13,6 +12,7 @@
 #include "configuration/configuration.hpp"
 #include "http/leader_client.hpp"
 #include "server/node_health.hpp"
+#include "server/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -22,12 +22,12 @@ namespace orchestrator {
 class GroupWatch {
  public:
   GroupWatch(const boost::asio::any_io_executor& executor, const Configuration& configuration, NodeHealth& health)
-      : configuration_(configuration), health_(health), timer_(executor) {}
-  GroupWatch(const GroupWatch&) = delete;
-  GroupWatch& operator=(const GroupWatch&) = delete;
+      : configuration_(configuration),
+        health_(health),
+        task_(executor, std::chrono::seconds(1), [this] { return check(); }) {}
 
-  void start();
-  void stop();
+  void start() { task_.start(); }
+  void stop() { task_.stop(); }
 
  private:
   struct Link {
@@ -36,17 +36,16 @@ class GroupWatch {
     int failures = 0;  // in a row
   };
 
-  boost::asio::awaitable<void> run();
+  boost::asio::awaitable<void> check();
   void ask_members(const api::GroupStatus& status);
   boost::asio::awaitable<void> ask(std::shared_ptr<Link> link, api::MemberStatus member);
   void log(const api::GroupReport& report);
 
   const Configuration& configuration_;
   NodeHealth& health_;
-  boost::asio::steady_timer timer_;
+  PeriodicTask task_;
   std::map<std::string, std::shared_ptr<Link>> links_;                   // by the member's name
   std::map<std::pair<api::GroupFinding::Kind, std::string>, int> ages_;  // of findings, in rounds
-  bool stopped_ = false;
 };
 
 }  // namespace orchestrator

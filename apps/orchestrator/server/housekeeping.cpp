@@ -4,24 +4,11 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
 namespace orchestrator {
 
 namespace asio = boost::asio;
-using std::chrono::steady_clock;
-
-namespace {
-
-constexpr std::chrono::minutes interval{1};
-constexpr std::chrono::minutes interval_of_the_rest{5};
-
-}  // namespace
 
 state::Expire limits(const Configuration& configuration, topology::SystemTime now) {
   const auto time = std::chrono::time_point_cast<state::Time::duration>(now);
@@ -54,39 +41,13 @@ bool is_due(const state::Annotations& annotations, const state::Expire& limits) 
          std::any_of(annotations.pools.begin(), annotations.pools.end(), has_old);
 }
 
-class Housekeeping::Impl {
- public:
-  Impl(const asio::any_io_executor& executor, GroupOperatorStore& operators, std::function<bool()> leads,
-       const Configuration& configuration)
-      : operators_(operators), leads_(std::move(leads)), configuration_(configuration), timer_(executor) {}
-
-  static asio::awaitable<void> run(std::shared_ptr<Impl> self);
-  void reconfigure(const Configuration& configuration) { configuration_ = configuration; }
-  void stop() {
-    stopped_ = true;
-    timer_.cancel();
-  }
-  asio::any_io_executor executor() { return timer_.get_executor(); }
-
- private:
-  asio::awaitable<void> look();
-
-  GroupOperatorStore& operators_;
-  std::function<bool()> leads_;
-  Configuration configuration_;
-  asio::steady_timer timer_;
-  steady_clock::time_point next_of_the_rest_ = steady_clock::now() + interval;
-  steady_clock::time_point last_picture_ = steady_clock::now();
-  bool stopped_ = false;
-};
-
-asio::awaitable<void> Housekeeping::Impl::look() {
+asio::awaitable<void> Housekeeping::look() {
   if (!leads_()) {
     [[maybe_unused]] const auto seen = co_await operators_.refresh();
     co_return;
   }
   const auto expire = limits(configuration_, std::chrono::system_clock::now());
-  const auto now = steady_clock::now();
+  const auto now = Clock::now();
   const auto snapshot_interval = configuration_.discovery.snapshot_interval;
   const bool takes_picture = snapshot_interval.count() > 0 && now >= last_picture_ + snapshot_interval;
   if (!takes_picture && now < next_of_the_rest_ && !is_due(*operators_.annotations(), expire)) {
@@ -104,37 +65,6 @@ asio::awaitable<void> Housekeeping::Impl::look() {
   } else if (now >= next_of_the_rest_) {
     next_of_the_rest_ = now + interval_of_the_rest;
   }
-}
-
-asio::awaitable<void> Housekeeping::Impl::run(std::shared_ptr<Impl> self) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  while (!self->stopped_) {
-    self->timer_.expires_after(interval);
-    [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
-    if (!self->stopped_) {
-      co_await self->look();
-    }
-  }
-}
-
-Housekeeping::Housekeeping(asio::any_io_executor executor, GroupOperatorStore& operators, std::function<bool()> leads,
-                           const Configuration& configuration)
-    : impl_(std::make_shared<Impl>(executor, operators, std::move(leads), configuration)) {}
-
-Housekeeping::~Housekeeping() {
-  impl_->stop();
-}
-
-void Housekeeping::start() {
-  asio::co_spawn(impl_->executor(), Impl::run(impl_), asio::detached);
-}
-
-void Housekeeping::stop() {
-  impl_->stop();
-}
-
-void Housekeeping::reconfigure(const Configuration& configuration) {
-  impl_->reconfigure(configuration);
 }
 
 }  // namespace orchestrator

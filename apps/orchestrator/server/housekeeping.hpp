@@ -4,10 +4,10 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <functional>
-#include <memory>
 
 #include "configuration/configuration.hpp"
 #include "server/operator_store.hpp"
+#include "server/periodic_task.hpp"
 #include "state/annotations.hpp"
 
 namespace orchestrator {
@@ -17,24 +17,34 @@ namespace orchestrator {
 // Whether forgetting by these limits would forget any of the annotations.
 [[nodiscard]] bool is_due(const state::Annotations& annotations, const state::Expire& limits);
 
-// Confined to one executor; the store outlives it. Once a minute a node that leads proposes what is due among the
-// annotations, and once an hour the rest (audit, history), which nothing keeps count of; another node looks at the
-// annotations again, for those who ask it while nobody leads.
+// Confined to one executor, whose last handler it outlives; what it refers to outlives it. Once a minute a node that
+// leads proposes what is due among the annotations, and every five minutes the rest (audit, history), which nothing
+// keeps count of; another node looks at the annotations again, for those who ask it while nobody leads.
 class Housekeeping {
  public:
-  Housekeeping(boost::asio::any_io_executor executor, GroupOperatorStore& operators, std::function<bool()> leads,
-               const Configuration& configuration);
-  ~Housekeeping();
-  Housekeeping(const Housekeeping&) = delete;
-  Housekeeping& operator=(const Housekeeping&) = delete;
+  Housekeeping(const boost::asio::any_io_executor& executor, GroupOperatorStore& operators, std::function<bool()> leads,
+               const Configuration& configuration)
+      : operators_(operators),
+        leads_(std::move(leads)),
+        configuration_(configuration),
+        task_(executor, interval, [this] { return look(); }) {}
 
-  void start();
-  void stop();
-  void reconfigure(const Configuration& configuration);
+  void start() { task_.start(PeriodicTask::FirstRound::after_pause); }
+  void stop() { task_.stop(); }
 
  private:
-  class Impl;
-  std::shared_ptr<Impl> impl_;
+  using Clock = std::chrono::steady_clock;
+  static constexpr std::chrono::minutes interval{1};
+  static constexpr std::chrono::minutes interval_of_the_rest{5};
+
+  boost::asio::awaitable<void> look();
+
+  GroupOperatorStore& operators_;
+  std::function<bool()> leads_;
+  const Configuration& configuration_;
+  PeriodicTask task_;
+  Clock::time_point next_of_the_rest_ = Clock::now() + interval;
+  Clock::time_point last_picture_ = Clock::now();
 };
 
 }  // namespace orchestrator

@@ -4,24 +4,12 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 #include <vector>
 
 namespace orchestrator {
 
 namespace asio = boost::asio;
-
-namespace {
-
-// How often a node looks up what the others have said of themselves, and how often it tries to tell its own.
-constexpr std::chrono::seconds poll_interval{1};
-constexpr std::chrono::milliseconds retry_pause{100};
-
-}  // namespace
 
 std::optional<std::uint64_t> common_version(const group::GroupStatus& status,
                                             const std::map<std::string, state::GroupNode>& nodes) {
@@ -37,12 +25,8 @@ std::optional<std::uint64_t> common_version(const group::GroupStatus& status,
 }
 
 void NodeRegistry::start(state::GroupNode self) {
-  asio::co_spawn(executor_, run(std::move(self)), asio::detached);
-}
-
-void NodeRegistry::stop() {
-  stopping_ = true;
-  timer_.cancel();
+  self_ = std::move(self);
+  task_.start();
 }
 
 std::string NodeRegistry::uri_of(const std::string& name) const {
@@ -55,28 +39,24 @@ std::string NodeRegistry::hostname_of(const std::string& name) const {
   return said == nodes_.end() ? std::string() : said->second.hostname;
 }
 
-asio::awaitable<void> NodeRegistry::run(state::GroupNode self) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  while (!stopping_) {
-    co_await look();
-    const auto said = nodes_.find(self.name);
-    const bool known = said != nodes_.end() && said->second == self;
-    if (!known && group_.status().is_part_of_quorum) {
-      std::vector<state::Command> commands;
-      commands.emplace_back(state::RecordNode{self});
-      const auto told = co_await state_.apply(std::move(commands));
-      if (!told && !stopping_) {
-        spdlog::warn("the group could not be told where this node serves: {}", told.error().message());
-      }
+asio::awaitable<void> NodeRegistry::synchronize() {
+  co_await look();
+  const auto said = nodes_.find(self_.name);
+  const bool known = said != nodes_.end() && said->second == self_;
+  if (!known && group_.status().is_part_of_quorum) {
+    std::vector<state::Command> commands;
+    commands.emplace_back(state::RecordNode{self_});
+    const auto told = co_await state_.apply(std::move(commands));
+    if (!told && !task_.is_stopped()) {
+      spdlog::warn("the group could not be told where this node serves: {}", told.error().message());
     }
-    const auto common = common_version(group_.status(), nodes_);
-    if (leads_() && common) {
-      co_await raise_version(*common);
-    }
-    const bool complete = known && nodes_.contains(group_.status().leader_name);
-    timer_.expires_after(complete ? std::chrono::milliseconds(poll_interval) : retry_pause);
-    [[maybe_unused]] const auto [code] = co_await timer_.async_wait(token);
   }
+  const auto common = common_version(group_.status(), nodes_);
+  if (leads_() && common) {
+    co_await raise_version(*common);
+  }
+  const bool complete = known && nodes_.contains(group_.status().leader_name);
+  task_.set_pause(complete ? poll_interval : retry_pause);
 }
 
 asio::awaitable<void> NodeRegistry::look() {
@@ -102,7 +82,7 @@ asio::awaitable<void> NodeRegistry::raise_version(std::uint64_t version) {
   const auto raised = co_await state_.apply(std::move(commands));
   if (raised) {
     spdlog::info("the group goes to version {} of the state, which all its nodes know", version);
-  } else if (!stopping_) {
+  } else if (!task_.is_stopped()) {
     spdlog::warn("the group could not be taken to version {} of the state: {}", version, raised.error().message());
   }
 }

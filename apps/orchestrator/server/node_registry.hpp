@@ -3,7 +3,6 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -12,6 +11,7 @@
 #include <utility>
 
 #include "group/state_client.hpp"
+#include "server/periodic_task.hpp"
 #include "state/records.hpp"
 
 namespace orchestrator {
@@ -26,14 +26,15 @@ namespace orchestrator {
 // while this node leads, takes the group to the version that all nodes know.
 class NodeRegistry {
  public:
-  NodeRegistry(boost::asio::any_io_executor executor, StateClient& state, const group::Group& group,
+  NodeRegistry(const boost::asio::any_io_executor& executor, StateClient& state, const group::Group& group,
                std::function<bool()> leads)
-      : executor_(executor), state_(state), group_(group), leads_(std::move(leads)), timer_(executor) {}
-  NodeRegistry(const NodeRegistry&) = delete;
-  NodeRegistry& operator=(const NodeRegistry&) = delete;
+      : state_(state),
+        group_(group),
+        leads_(std::move(leads)),
+        task_(executor, poll_interval, [this] { return synchronize(); }) {}
 
   void start(state::GroupNode self);
-  void stop();
+  void stop() { task_.stop(); }
   // As the node with that name has said it; "" until then.
   [[nodiscard]] std::string uri_of(const std::string& name) const;
   [[nodiscard]] std::string hostname_of(const std::string& name) const;
@@ -41,15 +42,18 @@ class NodeRegistry {
   [[nodiscard]] boost::asio::awaitable<void> raise_version(std::uint64_t version);
 
  private:
-  boost::asio::awaitable<void> run(state::GroupNode self);
+  // How often a node looks up what the others have said of themselves, and how often it tries to tell its own.
+  static constexpr std::chrono::milliseconds poll_interval{1000};
+  static constexpr std::chrono::milliseconds retry_pause{100};
+
+  boost::asio::awaitable<void> synchronize();
   boost::asio::awaitable<void> look();
 
-  boost::asio::any_io_executor executor_;
   StateClient& state_;
   const group::Group& group_;
   std::function<bool()> leads_;
-  boost::asio::steady_timer timer_;
-  bool stopping_ = false;
+  PeriodicTask task_;
+  state::GroupNode self_;
   std::map<std::string, state::GroupNode> nodes_;  // by name
 };
 

@@ -2,10 +2,6 @@
 #include "server/recovery_watch.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 
 namespace orchestrator {
@@ -13,8 +9,6 @@ namespace orchestrator {
 namespace asio = boost::asio;
 
 namespace {
-
-constexpr std::chrono::seconds reading_interval{3};
 
 void count_readiness(const api::ClusterReadiness& cluster, ReadinessFigures& figures) {
   using Point = api::ReadinessPoint;
@@ -45,35 +39,17 @@ std::size_t count_still_failed(const std::vector<state::BlockedRecovery>& blocke
 
 }  // namespace
 
-void RecoveryWatch::start() {
-  asio::co_spawn(timer_.get_executor(), run(), asio::detached);
-}
-
-void RecoveryWatch::stop() {
-  stopped_ = true;
-  timer_.cancel();
-}
-
-asio::awaitable<void> RecoveryWatch::run() {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  while (!stopped_) {
-    if (auto services = leader_services_()) {
-      co_await read(std::move(services));
-    } else {
-      figures_ = {};
-    }
-    if (stopped_) co_return;
-    timer_.expires_after(reading_interval);
-    [[maybe_unused]] const auto [code] = co_await timer_.async_wait(token);
-  }
-}
-
 // What cannot be read keeps its value; a failing state has an alert of its own.
-asio::awaitable<void> RecoveryWatch::read(std::shared_ptr<LeaderServices> services) {
+asio::awaitable<void> RecoveryWatch::read() {
+  const auto services = leader_services_();
+  if (!services) {
+    figures_ = {};
+    co_return;
+  }
   const auto disabled = co_await operators_.recoveries_disabled();
   if (disabled) figures_.are_disabled = *disabled;
   const auto blocked = co_await operators_.blocked_recoveries();
-  if (stopped_ || services != leader_services_()) co_return;
+  if (task_.is_stopped() || services != leader_services_()) co_return;
   if (blocked) figures_.blocked = count_still_failed(*blocked, services->supervisor());
   const auto clusters = co_await services->supervisor().readiness_of_recovered_clusters();
   if (!clusters) co_return;

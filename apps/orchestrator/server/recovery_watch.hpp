@@ -3,12 +3,11 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <memory>
 #include <utility>
 
 #include "metrics/node_figures.hpp"
 #include "server/api_ports.hpp"
+#include "server/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -18,24 +17,22 @@ class RecoveryWatch {
  public:
   RecoveryWatch(const boost::asio::any_io_executor& executor, LeaderServicesNow leader_services,
                 api::OperatorStore& operators)
-      : leader_services_(std::move(leader_services)), operators_(operators), timer_(executor) {}
-  RecoveryWatch(const RecoveryWatch&) = delete;
-  RecoveryWatch& operator=(const RecoveryWatch&) = delete;
+      : leader_services_(std::move(leader_services)),
+        operators_(operators),
+        task_(executor, std::chrono::seconds(3), [this] { return read(); }) {}
 
-  void start();
-  void stop();
+  void start() { task_.start(); }
+  void stop() { task_.stop(); }
   [[nodiscard]] const RecoveryFigures& figures() const { return figures_; }
   [[nodiscard]] state::AnnotationsPtr annotations() const { return operators_.annotations(); }
 
  private:
-  boost::asio::awaitable<void> run();
-  boost::asio::awaitable<void> read(std::shared_ptr<LeaderServices> services);
+  boost::asio::awaitable<void> read();
 
   LeaderServicesNow leader_services_;
   api::OperatorStore& operators_;
-  boost::asio::steady_timer timer_;
+  PeriodicTask task_;
   RecoveryFigures figures_;
-  bool stopped_ = false;
 };
 
 }  // namespace orchestrator

@@ -327,7 +327,6 @@ asio::awaitable<bool> Server::serve() {
 
 void Server::reconfigure() {
   operators_->reconfigure(configuration_.general);
-  housekeeping_->reconfigure(configuration_);
   controller_->reconfigure();
   monitor_->reconfigure(supervisor_policy(configuration_));
   http_->reconfigure();

@@ -3,12 +3,12 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 
 #include "configuration/configuration.hpp"
 #include "group/state_client.hpp"
 #include "recovery/supervisor_events.hpp"
+#include "server/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -16,26 +16,25 @@ namespace orchestrator {
 // state, which it reads a second after it has changed. While this node leads, the supervisor says whom to watch.
 class StandbyWatch {
  public:
-  StandbyWatch(boost::asio::any_io_executor executor, StateClient& state, const Configuration& configuration,
+  StandbyWatch(const boost::asio::any_io_executor& executor, StateClient& state, const Configuration& configuration,
                MasterMonitor& monitor)
-      : executor_(executor), state_(state), configuration_(configuration), monitor_(monitor), timer_(executor) {}
-  StandbyWatch(const StandbyWatch&) = delete;
-  StandbyWatch& operator=(const StandbyWatch&) = delete;
+      : state_(state),
+        configuration_(configuration),
+        monitor_(monitor),
+        task_(executor, std::chrono::seconds(1), [this] { return check(); }) {}
 
-  void start();
-  void stop();
+  void start() { task_.start(); }
+  void stop() { task_.stop(); }
 
  private:
-  boost::asio::awaitable<void> run();
+  boost::asio::awaitable<void> check();
   boost::asio::awaitable<void> watch_recorded_masters();
 
-  boost::asio::any_io_executor executor_;
   StateClient& state_;
   const Configuration& configuration_;
   MasterMonitor& monitor_;
-  boost::asio::steady_timer timer_;
+  PeriodicTask task_;
   std::uint64_t seen_ = 0;  // up to where the state had been applied when it was read
-  bool stopped_ = false;
 };
 
 }  // namespace orchestrator
