@@ -15,7 +15,6 @@ add_library(orchestrator_client STATIC
   src/client/operation_commands.cpp
   src/client/option_check.cpp
   src/client/options.cpp
-  src/client/pattern.cpp
   src/client/profile.cpp
   src/client/progress.cpp
   src/client/readiness.cpp

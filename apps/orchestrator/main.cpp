@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <exception>
 #include <iterator>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,17 @@ void say(std::FILE* stream, std::string_view text) {
   std::fflush(stream);
 }
 
+// Returns the exit status.
+int fail(std::string_view reason) {
+  say(stderr, fmt::format("orchestrator: {}\n", reason));
+  return 1;
+}
+
+int print(std::string_view result) {
+  say(stdout, result);
+  return 0;
+}
+
 ConfigurationFiles files_of(const std::string& config_file) {
   return config_file.empty() ? default_configuration_files() : only_configuration_file(config_file);
 }
@@ -44,6 +56,13 @@ LoadOutcome load_for_this_machine(const ConfigurationFiles& files) {
   auto outcome = load_configuration(files, process_environment());
   settle_raft_addresses(outcome, system_network());
   return outcome;
+}
+
+// Prints the diagnostics; nothing when one is an error.
+std::optional<Configuration> usable_configuration(const std::string& config_file) {
+  auto outcome = load_for_this_machine(files_of(config_file));
+  say(stderr, to_lines(outcome.diagnostics));
+  return std::move(outcome.configuration);
 }
 
 int execute(const ServeCommand& command) {
@@ -94,45 +113,30 @@ int execute(const CheckConfigurationCommand& command) {
   return outcome.configuration && has_usable_state(*outcome.configuration) ? 0 : 1;
 }
 
-// The Go program's file is no fault when the state is kept beside it.
-doctor::Findings accepting_go_file(doctor::Findings findings, const Configuration& configuration) {
-  const std::string& named = configuration.backend.sqlite_file;
-  if (sqlite_state_file(configuration) == named) return findings;
-  if (const auto examined = state::examine_sqlite(named); !examined) {
-    std::erase_if(findings, [&](const doctor::Finding& each) { return each.message == examined.error().message(); });
+int print_findings(doctor::Findings findings, const Configuration& configuration) {
+  // The Go program's file is no fault when the state is kept beside it.
+  if (const std::string& named = configuration.backend.sqlite_file; sqlite_state_file(configuration) != named) {
+    if (const auto examined = state::examine_sqlite(named); !examined) {
+      std::erase_if(findings, [&](const doctor::Finding& each) { return each.message == examined.error().message(); });
+    }
   }
-  return findings;
+  say(stdout, doctor::report_of(findings));
+  return doctor::is_well(findings) ? 0 : 1;
 }
 
 int execute(const DoctorCommand& command) {
-  const auto outcome = load_for_this_machine(files_of(command.config_file));
-  say(stderr, to_lines(outcome.diagnostics));
-  if (!outcome.configuration) {
-    return 1;
-  }
-  const auto findings =
-      accepting_go_file(doctor::examine(*outcome.configuration, program_version()), *outcome.configuration);
-  say(stdout, doctor::report_of(findings));
-  return doctor::is_well(findings) ? 0 : 1;
+  const auto configuration = usable_configuration(command.config_file);
+  return configuration ? print_findings(doctor::examine(*configuration, program_version()), *configuration) : 1;
 }
 
 int execute(const CheckStartCommand& command) {
-  const auto outcome = load_for_this_machine(files_of(command.config_file));
-  say(stderr, to_lines(outcome.diagnostics));
-  if (!outcome.configuration) {
-    return 1;
-  }
-  const auto findings = accepting_go_file(doctor::examine_start(*outcome.configuration), *outcome.configuration);
-  say(stdout, doctor::report_of(findings));
-  return doctor::is_well(findings) ? 0 : 1;
+  const auto configuration = usable_configuration(command.config_file);
+  return configuration ? print_findings(doctor::examine_start(*configuration), *configuration) : 1;
 }
 
 int execute(const ReloadCommand& command) {
   const auto error = reload_running_server(files_of(command.config_file));
-  if (!error.empty()) {
-    say(stderr, fmt::format("orchestrator: {}\n", error));
-  }
-  return error.empty() ? 0 : 1;
+  return error.empty() ? 0 : fail(error);
 }
 
 int execute(const AccessTokenCommand& command) {
@@ -143,32 +147,20 @@ int execute(const AccessTokenCommand& command) {
   }
   const auto socket = local_socket(*outcome.configuration);
   if (socket.empty()) {
-    say(stderr, "orchestrator: a server that keeps nothing on disk has no socket to ask it at\n");
-    return 1;
+    return fail("a server that keeps nothing on disk has no socket to ask it at");
   }
   const auto token = ask_for_access_token(socket, command.owner.empty() ? user_name() : command.owner);
-  if (!token) {
-    say(stderr, fmt::format("orchestrator: {}\n", token.error().message()));
-    return 1;
-  }
-  say(stdout, *token + "\n");
-  return 0;
+  return token ? print(*token + "\n") : fail(token.error().message());
 }
 
 template <class Action>
 int found_group(std::string_view verb, const std::string& config_file, Action action) {
-  const auto outcome = load_for_this_machine(files_of(config_file));
-  say(stderr, to_lines(outcome.diagnostics));
-  if (!outcome.configuration) {
+  const auto configuration = usable_configuration(config_file);
+  if (!configuration) {
     return 1;
   }
-  const auto report = action(*outcome.configuration);
-  if (!report) {
-    say(stderr, fmt::format("orchestrator: cannot {}: {}\n", verb, report.error().context));
-    return 1;
-  }
-  say(stdout, *report);
-  return 0;
+  const auto report = action(*configuration);
+  return report ? print(*report) : fail(fmt::format("cannot {}: {}", verb, report.error().context));
 }
 
 int execute(const RestoreCommand& command) {
@@ -186,49 +178,35 @@ int execute(const ClientCommand& command) {
 }
 
 int execute(const DumpConfigurationCommand& command) {
-  const auto outcome = load_for_this_machine(files_of(command.config_file));
-  say(stderr, to_lines(outcome.diagnostics));
-  if (!outcome.configuration) {
-    return 1;
-  }
-  say(stdout, dump_configuration(*outcome.configuration));
-  return 0;
+  const auto configuration = usable_configuration(command.config_file);
+  return configuration ? print(dump_configuration(*configuration)) : 1;
 }
 
 int execute(const VersionCommand&) {
-  say(stdout, program_version() + "\n");
-  return 0;
+  return print(program_version() + "\n");
 }
 
 int execute(const HelpCommand&) {
-  say(stdout, usage_text());
-  return 0;
+  return print(usage_text());
 }
 
 int execute(const CompletionCommand& command) {
   if (command.shell != "bash") {
-    say(stderr, fmt::format("orchestrator: there is no completion for {}; there is one for bash\n", command.shell));
-    return 1;
+    return fail(fmt::format("there is no completion for {}; there is one for bash", command.shell));
   }
-  say(stdout, completion_script(command_names()));
-  return 0;
+  return print(completion_script(command_names()));
 }
 
 int execute(const ManualCommand& command) {
   const auto page = manual_page(command.page, program_version());
   if (!page) {
-    say(stderr, fmt::format("orchestrator: there is no manual page {}; there are orchestrator and "
-                            "orchestrator.conf.json\n",
-                            command.page));
-    return 1;
+    return fail("there is no manual page " + command.page + "; there are orchestrator and orchestrator.conf.json");
   }
-  say(stdout, *page);
-  return 0;
+  return print(*page);
 }
 
 int execute(const UsageError& error) {
-  say(stderr, fmt::format("orchestrator: {}\n", error.message));
-  return 1;
+  return fail(error.message);
 }
 
 }  // namespace
@@ -238,7 +216,6 @@ int main(int argc, char* argv[]) {
   try {
     return std::visit([](const auto& command) { return execute(command); }, parse_command_line(arguments));
   } catch (const std::exception& error) {
-    say(stderr, fmt::format("orchestrator: {}\n", error.what()));
-    return 1;
+    return fail(error.what());
   }
 }

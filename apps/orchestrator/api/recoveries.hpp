@@ -34,6 +34,11 @@ enum class RecoveryCommand {
 // "recover", "force-master-failover" …, as routes, client commands and hooks ({command}) say it.
 [[nodiscard]] std::string_view to_string(RecoveryCommand command) noexcept;
 
+// These name a cluster, whose master may be alive.
+[[nodiscard]] constexpr bool is_forced(RecoveryCommand command) {
+  return command == RecoveryCommand::force_master_failover || command == RecoveryCommand::force_master_takeover;
+}
+
 struct RecoveryRequest {
   RecoveryCommand command = RecoveryCommand::recover;
   topology::InstanceKey failed{};

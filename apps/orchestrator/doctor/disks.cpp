@@ -32,17 +32,8 @@ std::string try_to_write(const std::filesystem::path& folder) {
   return written ? std::string() : std::generic_category().message(number);
 }
 
-// The folder itself, or the nearest one above it that is there.
-std::filesystem::path existing(std::filesystem::path folder) {
-  std::error_code code;
-  while (!std::filesystem::exists(folder, code) && folder.has_relative_path()) {
-    folder = folder.parent_path();
-  }
-  return folder;
-}
-
 void examine_folder(const std::filesystem::path& folder, Findings& findings) {
-  const auto place = existing(std::filesystem::absolute(folder));
+  const auto place = nearest_existing(std::filesystem::absolute(folder));
   const auto subject = "disk of " + folder.string();
   const auto refusal = try_to_write(place);
   if (!refusal.empty()) {

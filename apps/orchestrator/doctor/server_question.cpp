@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/json.hpp>
@@ -59,12 +58,6 @@ NodeAddress own_address(const Configuration& configuration) {
   return address;
 }
 
-bool is_on_this_machine(const NodeAddress& address) {
-  const auto network = system_network();
-  const auto addresses = network.addresses_of(address.host);
-  return !addresses.empty() && std::ranges::all_of(addresses, network.is_own);
-}
-
 http::Question question_for(const Configuration& configuration, const std::string& path) {
   http::Question question;
   question.target = configuration.http.url_prefix + path;
@@ -78,7 +71,7 @@ ServerAnswer ask_server(const Configuration& configuration, const std::string& p
   const auto address = own_address(configuration);
   const auto& socket = configuration.http.listen_socket;
   // A configuration that was copied from another machine may name that machine in ListenAddress.
-  auto question = is_on_this_machine(address)
+  auto question = is_local_host(address.host)
                       ? member_question(configuration, path, std::chrono::steady_clock::time_point::max())
                       : question_for(configuration, path);
   const auto answer = exchange(configuration, address, std::move(question), timeout, socket);

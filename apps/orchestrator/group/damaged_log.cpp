@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "group/group_record.hpp"
+#include "group/node_ports.hpp"
 #include "shared/durable_file.hpp"
 
 namespace orchestrator::group {
@@ -17,10 +18,6 @@ constexpr const char* damaged_prefix = "damaged-";
 constexpr const char* superseded_prefix = "superseded-";
 constexpr const char* rejoin_file = "rejoin-address";
 constexpr const char* lost_mark = "log-was-lost";
-
-consensus::Error failure(const std::filesystem::path& path, const std::error_code& code) {
-  return consensus::make_error(consensus::Errc::storage_failed, path.string() + ": " + code.message());
-}
 
 bool belongs_to_log(const std::string& name) {
   return name.starts_with("log.db") || name == "snapshots" || name == group_record_file;
@@ -38,17 +35,18 @@ consensus::Result<std::filesystem::path> set_log_aside(const std::filesystem::pa
     if (belongs_to_log(entry->path().filename().string())) found.push_back(entry->path());
   }
   if (!code) std::filesystem::create_directory(aside, code);
-  if (code) return failure(aside, code);
+  if (code) return storage_error(aside, code);
   for (const auto& path : found) {
     std::filesystem::rename(path, aside / path.filename(), code);
-    if (code) return failure(path, code);
+    if (code) return storage_error(path, code);
   }
   return aside;
 }
 
 consensus::Result<std::filesystem::path> prepare_to_rejoin(const std::filesystem::path& folder,
                                                            const std::string& address) {
-  if (const auto code = write_durably(folder / rejoin_file, address + "\n")) return failure(folder / rejoin_file, code);
+  if (const auto code = write_durably(folder / rejoin_file, address + "\n"))
+    return storage_error(folder / rejoin_file, code);
   return set_log_aside(folder, LogFate::superseded);
 }
 
@@ -67,7 +65,7 @@ consensus::Result<void> note_lost_log(const std::filesystem::path& folder) {
   const auto mark = folder / lost_mark;
   std::error_code code;
   std::filesystem::create_directories(mark, code);
-  if (code) return failure(mark, code);
+  if (code) return storage_error(mark, code);
   return {};
 }
 

@@ -43,10 +43,6 @@ GroupRecord successor_of(const Founding& founding) {
   return record;
 }
 
-Error storage_error(const fs::path& path, const std::error_code& code) {
-  return make_error(Errc::storage_failed, path.string() + ": " + code.message());
-}
-
 Result<void> write_data(const fs::path& folder, const GroupOptions& options, Backup backup) {
   const auto log = make_log_store(folder);
   if (const auto opened = log->open(); !opened) return opened.error();

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "consensus/node.hpp"
+#include "group/node_ports.hpp"
 
 namespace orchestrator::group {
 
@@ -55,8 +56,7 @@ Result<StoredLog> LogBehindState::begin_anew(const StoredLog& old, Index applied
     // They would be taken for what leads to the log.
     std::error_code code;
     std::filesystem::remove_all(ownership_.folder / "snapshots", code);
-    if (code)
-      return make_error(Errc::storage_failed, (ownership_.folder / "snapshots").string() + ": " + code.message());
+    if (code) return storage_error(ownership_.folder / "snapshots", code);
   }
   StoredLog fresh;
   fresh.hard_state = {std::max(old.hard_state.term, Term(1)), std::nullopt};

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <system_error>
 
+#include "group/node_ports.hpp"
 #include "shared/durable_file.hpp"
 
 namespace orchestrator::group {
@@ -14,11 +15,6 @@ namespace {
 
 constexpr std::size_t longest_name = 255;
 constexpr const char* file_name = "node-name";
-
-consensus::Error failure(const std::filesystem::path& path, int number) {
-  return consensus::make_error(consensus::Errc::storage_failed,
-                               path.string() + ": " + std::generic_category().message(number));
-}
 
 std::string read_name(std::ifstream& file) {
   std::string name(std::istreambuf_iterator<char>(file), {});
@@ -42,13 +38,13 @@ std::optional<std::string> known_node_name(const std::filesystem::path& folder) 
 consensus::Result<std::string> kept_node_name(const std::filesystem::path& folder, const std::string& proposal) {
   std::error_code code;
   std::filesystem::create_directories(folder, code);
-  if (code) return failure(folder, code.value());
+  if (code) return storage_error(folder, code);
   const std::filesystem::path path = folder / file_name;
   std::ifstream file(path);
-  if (!file && errno != ENOENT) return failure(path, errno);
+  if (!file && errno != ENOENT) return storage_error(path, {errno, std::generic_category()});
   if (!file) {
     code = write_durably(path, proposal + "\n");
-    if (code) return failure(path, code.value());
+    if (code) return storage_error(path, code);
     return proposal;
   }
   std::string name = read_name(file);

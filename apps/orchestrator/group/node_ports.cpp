@@ -12,6 +12,10 @@ namespace orchestrator::group {
 
 using namespace consensus;
 
+Error storage_error(const std::filesystem::path& path, const std::error_code& code) {
+  return make_error(Errc::storage_failed, path.string() + ": " + code.message());
+}
+
 bool has_log(const std::filesystem::path& folder) {
   return std::filesystem::exists(folder / "log.db");
 }

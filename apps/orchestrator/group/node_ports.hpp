@@ -8,6 +8,8 @@
 
 namespace orchestrator::group {
 
+[[nodiscard]] consensus::Error storage_error(const std::filesystem::path& path, const std::error_code& code);
+
 [[nodiscard]] bool has_log(const std::filesystem::path& folder);
 
 // Not opened yet. With an empty folder they are in memory.

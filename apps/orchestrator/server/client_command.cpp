@@ -3,7 +3,6 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -46,12 +45,6 @@ client::Variables credential_variables() {
     if (auto value = process_environment()(name)) variables.emplace(name, std::move(*value));
   }
   return variables;
-}
-
-bool is_local_host(const std::string& host) {
-  const auto network = system_network();
-  const auto addresses = network.addresses_of(host);
-  return !addresses.empty() && std::ranges::all_of(addresses, network.is_own);
 }
 
 HostPort listening_address(const Configuration& configuration) {

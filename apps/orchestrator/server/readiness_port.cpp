@@ -54,7 +54,7 @@ boost::asio::awaitable<topology::Result<api::FailoverReadiness::Clusters>> Leade
     std::optional<topology::ClusterId> cluster, Settings settings) {
   const auto services = leader_services_();
   if (!services) {
-    co_return topology::Error{consensus::make_error_code(consensus::Errc::not_leader), "this node"};
+    co_return not_leading();
   }
   auto clusters = co_await services->supervisor().readiness(std::move(cluster), settings);
   if (!clusters) {

@@ -17,10 +17,6 @@ using topology::supervisor::RecoveryPlan;
 
 namespace {
 
-bool is_forced(RecoveryCommand command) {
-  return command == RecoveryCommand::force_master_failover || command == RecoveryCommand::force_master_takeover;
-}
-
 RecoveryOrder order_of(const api::RecoveryRequest& request) {
   RecoveryOrder order;
   order.command = to_string(request.command);

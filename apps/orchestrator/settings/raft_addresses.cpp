@@ -122,6 +122,11 @@ HostNetwork system_network() {
   return {addresses_of, is_own};
 }
 
+bool is_local_host(const std::string& host) {
+  const auto addresses = addresses_of(host);
+  return !addresses.empty() && std::ranges::all_of(addresses, is_own);
+}
+
 std::optional<ListeningProblem> listening_problem(const RaftSettings& raft, const HostNetwork& network) {
   const auto bind = parse_host_port(raft.bind, raft.default_port);
   if (!raft.enabled || !bind) return std::nullopt;

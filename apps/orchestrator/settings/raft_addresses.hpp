@@ -20,6 +20,8 @@ struct HostNetwork {
   std::function<bool(const std::string& address)> is_own;
 };
 [[nodiscard]] HostNetwork system_network();
+// Whether the host has addresses, and all are this machine's. May block for the system's name look-up.
+[[nodiscard]] bool is_local_host(const std::string& host);
 
 struct ListeningProblem {
   std::string cause;

@@ -39,12 +39,6 @@ bool is_writable(const fs::path& path, int kind) {
   return ::access(path.c_str(), kind) == 0;
 }
 
-fs::path nearest_existing(fs::path path) {
-  std::error_code code;
-  while (!fs::exists(path, code) && path.has_relative_path()) path = path.parent_path();
-  return path;
-}
-
 // Whether the directory is for this server alone, as far as one can see: what belongs to the system is not given away.
 bool is_own(const fs::path& directory, const std::string& own_file) {
   std::error_code unreadable;
@@ -97,6 +91,12 @@ std::string problem_with_log_directory(const fs::path& directory) {
 }
 
 }  // namespace
+
+fs::path nearest_existing(fs::path path) {
+  std::error_code code;
+  while (!fs::exists(path, code) && path.has_relative_path()) path = path.parent_path();
+  return path;
+}
 
 // The mount is asked, because access(2) reports missing permissions before EROFS.
 std::string read_only_remedy(const fs::path& directory) {

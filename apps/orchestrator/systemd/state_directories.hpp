@@ -14,6 +14,9 @@ namespace orchestrator {
 // the server's. Changes nothing.
 [[nodiscard]] Diagnostics examine_state_directories(const Configuration& configuration);
 
+// The path itself, or the nearest one above it that is there.
+[[nodiscard]] std::filesystem::path nearest_existing(std::filesystem::path path);
+
 // What to do about a directory on a read-only mount, where chown cannot help; "" for any other directory.
 [[nodiscard]] std::string read_only_remedy(const std::filesystem::path& directory);
 

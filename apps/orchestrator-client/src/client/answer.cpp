@@ -1,6 +1,8 @@
 // Renders the answers of the API as lines.
 #include "client/answer.hpp"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 #include <boost/json.hpp>
@@ -12,7 +14,6 @@
 #include "client/group.hpp"
 #include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
-#include "client/pattern.hpp"
 #include "client/readiness.hpp"
 #include "client/recoveries.hpp"
 #include "client/report.hpp"
@@ -25,12 +26,6 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t deepest_json = 64;
-
-template <class T>
-T expected(Result<T> result) {
-  if (!result) throw Stop{result.error()};
-  return *std::move(result);
-}
 
 // Of an instance, or of a key by itself.
 std::string key_of(const json::value& instance) {
@@ -209,8 +204,10 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::keys:
       return line_each(list_of(value), key_of);
     case Output::keys_matching: {
-      const Pattern pattern = expected(Pattern::compile(search_text(options)));
-      return keys_where(list_of(value), [&](const auto& instance) { return pattern.is_in(key_of(instance)); });
+      // request_path() has checked it.
+      const re2::RE2 pattern(std::string(search_text(options)), re2::RE2::Quiet);
+      return keys_where(list_of(value),
+                        [&](const auto& each) { return re2::RE2::PartialMatch(key_of(each), pattern); });
     }
     case Output::keys_broken:
       return keys_where(list_of(value), is_broken);
@@ -318,9 +315,7 @@ std::string one_line(std::string_view message) {
 }
 
 bool is_error_envelope(const json::value& value) {
-  const json::object* object = value.if_object();
-  const json::value* code = object == nullptr ? nullptr : object->if_contains("Code");
-  return code != nullptr && code->is_string() && code->get_string() == "ERROR";
+  return member_or_null(value, "Code") == "ERROR";
 }
 
 // A dry run that finds no successor is an error, too, and its details say why.

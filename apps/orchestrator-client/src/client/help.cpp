@@ -77,13 +77,17 @@ std::string_view output_text(const Command& command) {
     case Output::leader_hostname:
     case Output::message:
     case Output::backup:
+    case Output::field:
       return "one line";
     case Output::group:
       return "text; exit 1 if a finding is an error";
     case Output::details_line_if_any:
+    case Output::key_if_replicating:
+    case Output::key_if_stopped:
       return "`host:port` if so, else nothing (exit 0)";
     case Output::texts:
     case Output::nodes:
+    case Output::field_of_each:
       return "one line each";
     case Output::rules:
       return "`host:port rule` lines";
@@ -114,15 +118,8 @@ std::string_view output_text(const Command& command) {
       return "a line for each cluster, its details below (exit 1 when one would have no master)";
     case Output::stores:
       return "a line for each store, its clusters below (exit 1 when one is not in sync)";
-    case Output::key_if_replicating:
-    case Output::key_if_stopped:
-      return "`host:port` if so, else nothing (exit 0)";
     case Output::master_key:
       return "`host:port` of the master, `:0` when there is none";
-    case Output::field:
-      return "one line";
-    case Output::field_of_each:
-      return "one line each";
     case Output::names_and_aliases:
       return "`name,alias` lines";
     case Output::most_frequent_field:

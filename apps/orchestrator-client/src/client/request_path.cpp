@@ -1,20 +1,20 @@
 // Fills the placeholders of a command's endpoint with the options.
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 #include <stdexcept>
 
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
-#include "client/pattern.hpp"
 #include "shared/http_encoding.hpp"
 #include "shared/text.hpp"
 
 namespace orchestrator::client {
 namespace {
 
-Result<std::string> instance_segments(const Options& options) {
-  if (options.instance.empty()) return Failure{"instance must be provided (-i HOST[:PORT] or ORCHESTRATOR_INSTANCE)"};
-  const auto instance = parse_instance(options.instance, options.default_port);
+Result<std::string> host_and_port(std::string_view text, const Options& options) {
+  const auto instance = parse_instance(text, options.default_port);
   if (!instance) return instance.error();
   return percent_encode(instance->host) + "/" + std::to_string(instance->port);
 }
@@ -24,13 +24,6 @@ Result<std::string> path_as_given(const Options& options) {
   while (path.starts_with('/')) path.remove_prefix(1);
   if (path.empty()) return Failure{"path must be provided (-P PATH)"};
   return percent_encode_target(path);
-}
-
-// host/port of -d.
-Result<std::string> destination_segments(const Options& options) {
-  const auto instance = parse_instance(options.destination, options.default_port);
-  if (!instance) return instance.error();
-  return percent_encode(instance->host) + "/" + std::to_string(instance->port);
 }
 
 // Each parameter begins with '&'.
@@ -140,11 +133,11 @@ Result<std::string> expand(std::string_view placeholder, const Options& options)
   }
   if (placeholder == "{destination}") {
     if (options.destination.empty()) return Failure{"destination must be provided (-d HOST[:PORT])"};
-    return destination_segments(options);
+    return host_and_port(options.destination, options);
   }
   if (placeholder == "{/destination}") {
     if (options.destination.empty()) return std::string();
-    const auto segments = destination_segments(options);
+    const auto segments = host_and_port(options.destination, options);
     return segments ? Result<std::string>("/" + *segments) : segments.error();
   }
   if (placeholder == "{instances}") return instance_list(options);
@@ -153,7 +146,10 @@ Result<std::string> expand(std::string_view placeholder, const Options& options)
     const std::string& hint = options.alias.empty() ? options.instance : options.alias;
     return hint.empty() ? std::string() : "/" + percent_encode(hint);
   }
-  if (placeholder == "{instance}") return instance_segments(options);
+  if (placeholder == "{instance}") {
+    if (options.instance.empty()) return Failure{"instance must be provided (-i HOST[:PORT] or ORCHESTRATOR_INSTANCE)"};
+    return host_and_port(options.instance, options);
+  }
   if (placeholder == "{path}") return path_as_given(options);
   if (placeholder == "{/alias/}")
     return options.alias.empty() ? std::string() : "/alias/" + percent_encode(options.alias);
@@ -180,8 +176,9 @@ std::optional<Failure> check_recovery_options(const Command& command, const Opti
 
 std::optional<Failure> check_pattern(const Options& options) {
   if (search_text(options).empty()) return Failure{"pattern must be provided (-pattern REGEX or -i REGEX)"};
-  const auto pattern = Pattern::compile(search_text(options));
-  return pattern ? std::optional<Failure>() : pattern.error();
+  const re2::RE2 pattern(std::string(search_text(options)), re2::RE2::Quiet);
+  if (!pattern.ok()) return Failure{"Invalid regular expression: " + pattern.error()};
+  return std::nullopt;
 }
 
 }  // namespace

@@ -45,10 +45,6 @@ Result<InstanceKey> master_of(const Call& call, const RequestContext& context) {
                                                                     ": " + names + " are co-masters; name one");
 }
 
-bool means_cluster(RecoveryCommand command) {
-  return command == RecoveryCommand::force_master_failover || command == RecoveryCommand::force_master_takeover;
-}
-
 // Released scripts may send parameters that mean nothing here, so only those that suggest another effect are refused.
 std::string ignored_option(const http::Query& query) {
   for (const auto& [name, value] : query) {
@@ -64,7 +60,7 @@ std::string ignored_option(const http::Query& query) {
 
 Result<RecoveryRequest> request_of(const Call& call, const RequestContext& context, RecoveryCommand command) {
   RecoveryRequest request{.command = command};
-  const auto failed = means_cluster(command) ? master_of(call, context) : known_instance(call, context, "host", "port");
+  const auto failed = is_forced(command) ? master_of(call, context) : known_instance(call, context, "host", "port");
   if (!failed) {
     return failed.error();
   }
@@ -206,7 +202,7 @@ asio::awaitable<Response> recover(const ApiServices& services, RequestContext co
   if (dry_run) {
     co_return planned(call, failed, *outcome);
   }
-  if (!means_cluster(command)) {
+  if (!is_forced(command)) {
     co_return recovered(call, failed, *outcome);
   }
   auto ended = std::move(*outcome);
