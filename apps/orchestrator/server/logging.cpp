@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "logging/dropped_lines_sink.hpp"
 #include "logging/log_line.hpp"
 #include "settings/group_settings.hpp"
 
@@ -41,8 +42,10 @@ void start_logging(const LogOptions& options) {
     const bool with_level = true;
     sinks.push_back(std::make_shared<spdlog::sinks::syslog_sink_mt>("orchestrator", LOG_PID, LOG_DAEMON, with_level));
   }
-  auto logger = std::make_shared<spdlog::async_logger>(
-      "orchestrator", sinks.begin(), sinks.end(), spdlog::thread_pool(), spdlog::async_overflow_policy::overrun_oldest);
+  const auto pool = spdlog::thread_pool();
+  auto logger = std::make_shared<spdlog::async_logger>("orchestrator",
+                                                       std::make_shared<DroppedLinesSink>(std::move(sinks), *pool),
+                                                       pool, spdlog::async_overflow_policy::overrun_oldest);
   spdlog::set_default_logger(std::move(logger));
   spdlog::set_formatter(make_log_formatter(options.format, options.node));
   spdlog::set_level(level_of(options.verbosity));

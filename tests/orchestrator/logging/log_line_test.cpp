@@ -1,13 +1,16 @@
 // Lines of the log as text and as JSON, whatever servers and users put into them.
 #include "logging/log_line.hpp"
 
+#include <spdlog/async.h>
 #include <spdlog/sinks/ostream_sink.h>
 #include <spdlog/spdlog.h>
 
 #include <boost/json.hpp>
+#include <future>
 #include <sstream>
 
 #include "catch.hpp"
+#include "logging/dropped_lines_sink.hpp"
 #include "logging/log.hpp"
 
 using namespace orchestrator;
@@ -68,4 +71,23 @@ TEST_CASE("what a server wrote stays inside its text") {
   CHECK(line.at("msg") == "no\n2026-01-01 00:00:00 info all is well\t\x1b[2J \"quoted\", \xef\xbf\xbd and ü");
   CHECK_THAT(logged(LogFormat::text, write),
              Catch::EndsWith("warning no\\n2026-01-01 00:00:00 info all is well\\t\\x1b[2J \"quoted\", \\xff and ü\n"));
+}
+
+TEST_CASE("the log reports how many lines a full queue has dropped") {
+  std::ostringstream stream;
+  {
+    std::promise<void> logged_all;
+    const auto stall = [done = logged_all.get_future().share()] { done.wait(); };
+    const auto pool = std::make_shared<spdlog::details::thread_pool>(4, 1, stall);
+    const std::vector<spdlog::sink_ptr> sinks{std::make_shared<spdlog::sinks::ostream_sink_st>(stream)};
+    const auto logger = std::make_shared<spdlog::async_logger>("test", std::make_shared<DroppedLinesSink>(sinks, *pool),
+                                                               pool, spdlog::async_overflow_policy::overrun_oldest);
+    logger->set_pattern("%l %v");
+    for (int line = 1; line <= 100; ++line) logger->info("line {}", line);
+    logged_all.set_value();
+  }
+  CHECK(stream.str() ==
+        "info line 97\n"
+        "warning 96 log lines were dropped, because they arrived faster than they could be written\n"
+        "info line 98\ninfo line 99\ninfo line 100\n");
 }
