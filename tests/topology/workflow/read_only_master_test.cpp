@@ -88,6 +88,15 @@ TEST_CASE("A master that lacks the history of its replicas is not opened") {
     CHECK_THAT(timeline(report), Catch::Contains("has received from its address"));
     CHECK(is_read_only(servers[1]));
   }
+  SECTION("what they have more is from another source") {
+    restored.replicas.pop_back();
+    sandbox::start_replication(servers[2], servers[1],
+                               {.channel = "second", .positioning = sandbox::Positioning::file_position});
+    servers.master().execute("CREATE DATABASE late");
+    REQUIRE(support::wait_until([&] { return !servers[2].query("SHOW DATABASES LIKE 'late'").empty(); }, 20s));
+    Recovery recovery;
+    CHECK(open(recovery, restored).successful());
+  }
   SECTION("they have only transactions of their own") {
     for (const std::size_t at : {2U, 3U}) {
       servers[at].execute("CREATE DATABASE own");
