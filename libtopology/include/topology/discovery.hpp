@@ -176,7 +176,8 @@ class Discovery {
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
 
   // The current topology snapshot; never null. It is rebuilt after a change. Above 200 instances, the result of a
-  // scheduled probe that finds all roles unchanged can be delayed by up to half a poll interval.
+  // scheduled probe can be delayed by up to half a poll interval, if it finds all roles unchanged or if changes arrive
+  // faster than snapshots can be built.
   [[nodiscard]] std::shared_ptr<const Topology> topology();
   [[nodiscard]] std::shared_ptr<const Observation> observation(const InstanceKey& key) const;
 

@@ -64,16 +64,18 @@ bool is_looked_at(const Topology& topology) noexcept {
   return std::ranges::all_of(topology.nodes(), [](const Node& node) { return is_looked_at(node); });
 }
 
-bool is_looked_at(const Topology& topology, const ClusterId& cluster,
-                  const std::unordered_map<InstanceKey, Judgement>& judgements) {
-  const auto is_judged = [&](const InstanceKey& key) {
-    return std::ranges::any_of(judgements, [&](const auto& judged) {
-      return judged.first == key || std::ranges::count(judged.second.silent_replicas, key) > 0;
-    });
-  };
-  return std::ranges::all_of(topology.nodes(), [&](const Node& node) {
-    return topology.cluster_of(node).id != cluster || is_looked_at(node) || is_judged(node.key());
-  });
+std::unordered_set<ClusterId> clusters_awaiting_probes(const Topology& topology,
+                                                       const std::unordered_map<InstanceKey, Judgement>& judgements) {
+  std::unordered_set<InstanceKey> judged;
+  for (const auto& [master, judgement] : judgements) {
+    judged.insert(master);
+    judged.insert(judgement.silent_replicas.begin(), judgement.silent_replicas.end());
+  }
+  std::unordered_set<ClusterId> clusters;
+  for (const auto& node : topology.nodes()) {
+    if (!is_looked_at(node) && !judged.contains(node.key())) clusters.insert(topology.cluster_of(node).id);
+  }
+  return clusters;
 }
 
 ServerState observed_state(const Instance& instance) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "policy/failure_scope.hpp"
@@ -18,9 +19,9 @@ namespace topology::supervisor {
 [[nodiscard]] AnalysisEvidence evidence_of(const FleetView& view);
 // False while an instance has not been looked at since this node began to lead: the picture then shows the past.
 [[nodiscard]] bool is_looked_at(const Topology& topology) noexcept;
-// The same for one cluster. The probe of a server that the detector has judged, or found silent, is not waited for.
-[[nodiscard]] bool is_looked_at(const Topology& topology, const ClusterId& cluster,
-                                const std::unordered_map<InstanceKey, Judgement>& judgements);
+// The clusters that have such an instance. A server that the detector has judged, or found silent, does not count.
+[[nodiscard]] std::unordered_set<ClusterId> clusters_awaiting_probes(
+    const Topology& topology, const std::unordered_map<InstanceKey, Judgement>& judgements);
 // What a plan can know of a replica without asking it.
 [[nodiscard]] ServerState observed_state(const Instance& instance);
 // Instances that a recovery gave up and that replicate from a living master again, or are one: their downtime may end.

@@ -139,9 +139,10 @@ bool ActiveRecoveries::may_be_deposed(const InstanceKey& instance) const {
 
 std::string ActiveRecoveries::reason_not_to_replace(const InstanceKey& master) const {
   const auto successor = deposed_masters_->successor_of(master);
+  if (!successor) return {};
   const auto topology = parts_.discovery.topology();
   const auto old_index = topology->find(master);
-  const auto new_index = successor ? topology->find(*successor) : std::nullopt;
+  const auto new_index = topology->find(*successor);
   // In one cluster with its successor it has been given a place again.
   if (!old_index || !new_index || topology->node(*old_index).cluster == topology->node(*new_index).cluster) {
     return {};

@@ -202,12 +202,12 @@ void Supervisor::Impl::look_at_findings(const Topology& topology) {
   std::erase_if(announced_, [&](const auto& known) { return is_over(known.first, known.second); });
   std::erase_if(waiting_, [&](const InstanceKey& key) { return is_over(key, std::nullopt); });
   std::erase_if(lasting_, [&](const auto& known) { return is_over(known.first.first, known.first.second); });
-  const bool is_all_probed = is_looked_at(topology);
+  const auto awaiting_probes = clusters_awaiting_probes(topology, parts_.monitor.judgements());
   for (auto& finding : found) {
     if (active_->is_new_master(finding.key)) {
       regard_as_master(finding);
     }
-    if (is_all_probed || is_looked_at(topology, finding.cluster.id, parts_.monitor.judgements())) {
+    if (!awaiting_probes.contains(finding.cluster.id)) {
       consider(finding);
     }
   }
