@@ -45,7 +45,7 @@ void print_idle_cost(const std::string& label, const e2e::RunningServer& server,
   const auto start = Clock::now();
   const auto before = cpu_milliseconds(server.pid());
   let_pass(time);
-  std::printf("%s: %.1f %% of a core, %.0f MB", label.c_str(),
+  std::printf("%s: %.2f %% of a core, %.0f MB", label.c_str(),
               100 * (cpu_milliseconds(server.pid()) - before) / milliseconds_since(start),
               resident_megabytes(server.pid()));
 }

@@ -5,8 +5,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ctime>
 #include <fstream>
-#include <sstream>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -20,17 +21,12 @@ inline double milliseconds_since(Clock::time_point start) {
 
 // User and system time of a process.
 inline double cpu_milliseconds(pid_t pid) {
-  std::ifstream stream("/proc/" + std::to_string(pid) + "/stat");
-  std::string text((std::istreambuf_iterator<char>(stream)), {});
-  std::istringstream fields(text.substr(text.rfind(')') + 2));
-  std::string ignored;
-  for (int field = 3; field < 14; ++field) {
-    fields >> ignored;
+  clockid_t clock{};
+  timespec used{};
+  if (::clock_getcpuclockid(pid, &clock) != 0 || ::clock_gettime(clock, &used) != 0) {
+    throw std::runtime_error("cannot read the CPU time of process " + std::to_string(pid));
   }
-  double user = 0;
-  double system = 0;
-  fields >> user >> system;
-  return (user + system) * 1000.0 / static_cast<double>(sysconf(_SC_CLK_TCK));
+  return (static_cast<double>(used.tv_sec) * 1e3) + (static_cast<double>(used.tv_nsec) / 1e6);
 }
 
 inline double resident_megabytes(pid_t pid) {
