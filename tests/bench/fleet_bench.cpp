@@ -1,5 +1,6 @@
 // Prints what a fleet costs when it is idle, and how fast the server still acts.
 // Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES[:POLL_SECONDS]]...
+#include <fmt/format.h>
 #include <sys/resource.h>
 
 #include <atomic>
@@ -41,13 +42,13 @@ void let_pass(std::chrono::seconds time) {
   static_cast<void>(support::wait_until([] { return false; }, time, 100ms));
 }
 
-void print_idle_cost(const std::string& label, const e2e::RunningServer& server, std::chrono::seconds time = 20s) {
+std::string idle_cost(const e2e::RunningServer& server, std::chrono::seconds time) {
   const auto start = Clock::now();
   const auto before = cpu_milliseconds(server.pid());
   let_pass(time);
-  std::printf("%s: %.2f %% of a core, %.0f MB", label.c_str(),
-              100 * (cpu_milliseconds(server.pid()) - before) / milliseconds_since(start),
-              resident_megabytes(server.pid()));
+  return fmt::format("{:.2f} % of a core, {:.0f} MB",
+                     100 * (cpu_milliseconds(server.pid()) - before) / milliseconds_since(start),
+                     resident_megabytes(server.pid()));
 }
 
 std::string path_of(const sandbox::Server& server) {
@@ -62,20 +63,23 @@ void measure_real(std::size_t servers, const std::vector<std::string>& programs)
   const auto connections = [&] {
     return std::stol(clusters.front().master().query("SHOW STATUS LIKE 'Connections'").text("Value"));
   };
+  std::deque<e2e::RunningServer> running;
   for (const auto& program : programs) {
-    e2e::RunningServer server(fleet_settings(sandbox::recovery_account()));
+    auto& server = running.emplace_back(fleet_settings(sandbox::recovery_account()));
     server.use_program(program);
     server.start();
     for (auto& cluster : clusters) {
       static_cast<void>(server.get("discover/" + path_of(cluster.master())));
     }
     await_instances(server, clusters.size() * cluster_size);
-    let_pass(5s);
-    const auto before = connections();
-    print_idle_cost(std::to_string(servers) + " real servers" + (program == programs.front() ? "" : ", baseline"),
-                    server);
-    std::printf(", %ld new connections to a master in 20 s\n", connections() - before);
   }
+  let_pass(5s);
+  const auto before = connections();
+  // At the same time, because the speed of a virtual machine varies by more than the programs differ.
+  auto baseline = std::async(std::launch::async, [&] { return idle_cost(running.back(), 60s); });
+  std::printf("%zu real servers: %s\n", servers, idle_cost(running.front(), 60s).c_str());
+  if (running.size() > 1) std::printf("  baseline: %s\n", baseline.get().c_str());
+  std::printf("  new connections to a master in 60 s: %ld\n", connections() - before);
 }
 
 // Until a replica is writable.
@@ -122,12 +126,11 @@ void measure_replayed(std::size_t instances, std::size_t slowdown) {
   await_instances(server, (clusters + 1) * cluster_size);
   // Memory grows until the server holds two minutes of probe samples. Probes come in waves, one for each interval.
   let_pass(100s);
-  print_idle_cost(std::to_string(clusters * cluster_size) + " instances, replayed traffic, polled every " +
-                      std::to_string(slowdown) + " s",
-                  server, std::max<std::chrono::seconds>(20s, std::chrono::seconds(2 * slowdown)));
+  std::printf("%zu instances, replayed traffic, polled every %zu s: %s\n", clusters * cluster_size, slowdown,
+              idle_cost(server, std::max<std::chrono::seconds>(20s, std::chrono::seconds(2 * slowdown))).c_str());
   const auto start = Clock::now();
   const auto answer = server.get("what-if?kill-dc=101").body;
-  std::printf("\n  what-if for %zu clusters, of which %zu keep a master: %.0f ms\n", clusters,
+  std::printf("  what-if for %zu clusters, of which %zu keep a master: %.0f ms\n", clusters,
               count_of(answer, R"("Survives":true)"), milliseconds_since(start));
   std::printf("  failover of a real cluster while 8 clients read all-instances: %.0f ms\n",
               failover_milliseconds(server, real));
