@@ -136,17 +136,42 @@ Result<void> check_master(Operation& operation, const Server& master, const Serv
     return refusal("{} replicates from {}, so it is not the only master; stop that replication first", master.key(),
                    own->source);
   }
-  if (const auto extra = recovery::find_extra_transactions(candidate.state, master.state);
-      !extra.empty() && !operation.request.force) {
-    return refusal("{} has transactions that {} lacks ({}); repair them, or use --force", candidate.key(), master.key(),
-                   join(extra.ranges, ", "));
-  }
   if (const auto reason = why_cannot_replicate(operation, master, candidate, SourceRole::future_master);
       !reason.empty()) {
     operation.report.warnings.push_back(
         format("{} may be unable to replicate from {}: {}", master.key(), candidate.key(), reason));
   }
   return {};
+}
+
+// MySQL sends a transaction to its replicas before it commits it; until then the GTID is in gtid_owned and not in
+// gtid_executed (tried on 8.4.2). What is still missing after a read that found no owner is errant.
+Done check_errant(Operation& operation, Server& master, const Server& candidate) {
+  using namespace std::chrono_literals;
+  const auto begun = Clock::now();
+  const auto deadline = begun + std::min<std::chrono::milliseconds>(operation.options.catch_up_timeout, 3s);
+  for (bool may_be_committing = true, is_shown = false; !operation.request.force;) {
+    const auto extra = recovery::find_extra_transactions(candidate.state, master.state);
+    if (extra.empty()) {
+      break;
+    }
+    if (!may_be_committing || Clock::now() >= deadline) {
+      co_return refusal("{} has transactions that {} lacks{} ({}); {}repair them, or use --force", candidate.key(),
+                        master.key(), may_be_committing ? " or has not finished committing" : "",
+                        join(extra.ranges, ", "), may_be_committing ? "check its semi-sync replicas, " : "");
+    }
+    may_be_committing = !master.state.gtid_owners.empty();
+    if (may_be_committing && !std::exchange(is_shown, true)) {
+      operation.step(recovery::Step::apply, begun, master.key(),
+                     "waiting for it to commit " + join(extra.ranges, ", "));
+    }
+    co_await pause_for(10ms);
+    const auto read = co_await master.read();
+    if (!read) {
+      co_return read;
+    }
+  }
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -190,6 +215,9 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   plan.by_gtid = channel.uses_gtid();
   co_await read_purged(**candidate);
   done = check_master(operation, master, **candidate, channel.name);
+  if (done) {
+    done = co_await check_errant(operation, master, **candidate);
+  }
   done = done ? find_siblings(operation, master, replicas, setup) : done;
   if (done) {
     setup.attachment = attachment_for(operation, plan, **candidate);

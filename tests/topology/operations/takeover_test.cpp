@@ -1,9 +1,15 @@
 // Graceful takeovers on real servers under writes.
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
+#include <future>
+
 #include "operated_cluster.hpp"
 
 using namespace test;
 using namespace std::chrono_literals;
 using topology::HookMoment;
+using topology::operations::Handle;
 
 namespace {
 
@@ -21,6 +27,15 @@ void before_window(OperatedCluster& cluster, const std::function<void()>& action
     }
     return answer(topology::Result<bool>(false));
   };
+}
+
+boost::asio::awaitable<void> at_first_step(std::weak_ptr<Handle> handle, std::function<void()> action) {
+  while (!handle.expired() && handle.lock()->steps.empty()) {
+    co_await boost::asio::post(boost::asio::use_awaitable);
+  }
+  if (!handle.expired()) {
+    action();
+  }
 }
 
 void there_and_back(OperatedCluster& cluster, const std::string& there, const std::string& back) {
@@ -133,7 +148,7 @@ TEST_CASE("A takeover names a blocker, and is undone when one comes later") {
   }
 }
 
-TEST_CASE("A takeover is refused when a privilege is missing or a sibling could not follow") {
+TEST_CASE("A takeover is refused for a missing privilege, a sibling that could not follow, or an errant transaction") {
   auto& cluster = arranged("-00");
   OperatedCluster::unlogged(cluster[1], "REVOKE RELOAD ON *.* FROM recovery");
   cluster.cleanups[&cluster[1]].emplace_back("GRANT RELOAD ON *.* TO recovery");
@@ -141,6 +156,8 @@ TEST_CASE("A takeover is refused when a privilege is missing or a sibling could 
   cluster[1].kill();
   cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "does not answer");
   cluster.expect(End::refused, cluster.request(takeover, 0, 2U), "could not follow");
+  cluster[2].execute("INSERT INTO app.t VALUES (-1)");
+  cluster.expect(End::refused, cluster.request(takeover, 0, 2U), "lacks (");
 }
 
 TEST_CASE("A takeover moves the enabled events, and keeps their definer") {
@@ -202,6 +219,34 @@ TEST_CASE("The old master takes writes again when the candidate freezes", "[.lon
   cluster.await_writes();
   cluster[1].thaw();
   cluster.check_data();
+}
+
+TEST_CASE("A transaction that the master is still committing is not errant on the candidate") {
+  if (!is_mysql) {
+    return;
+  }
+  auto& cluster = arranged("-00");
+  cluster.enable_semi_sync(2);
+  cluster[2].execute("STOP REPLICA");
+  cluster.forget_last();
+  auto commit =
+      std::async(std::launch::async, [session = cluster[0].connect(sandbox::application_account())]() mutable {
+        session.execute("INSERT INTO app.t VALUES (-1)");
+      });
+  const auto release = [&] { cluster[0].execute("SET GLOBAL rpl_semi_sync_source_enabled = 0"); };
+  CHECK(support::wait_until([&] { return !cluster[1].query("SELECT id FROM app.t").empty(); }, generous_timeout));
+  cluster.options.catch_up_timeout = 200ms;
+  CHECK_THAT(cluster.run(cluster.request(takeover, 0, 1U)).message, Catch::Contains("has not finished committing"));
+
+  cluster.options.catch_up_timeout = 30s;
+  cluster.ports.handle = std::make_shared<Handle>();
+  boost::asio::co_spawn(cluster.loop.executor(), at_first_step(cluster.ports.handle, release), boost::asio::detached);
+  const auto report = cluster.loop.run(
+      topology::operations::run(cluster.request(takeover, 0, 1U), cluster.snapshot(), cluster.options, cluster.ports));
+  cluster.ports = {};
+  release();
+  INFO(described(report));
+  CHECK(report.end == End::done);
 }
 
 #ifndef TEST_WITH_MYSQL
