@@ -36,8 +36,8 @@ void CommitWatch::take_sessions(const std::vector<mysql::WaitingCommit>& session
   lacks_space_ = std::ranges::any_of(sessions, &mysql::WaitingCommit::lacks_space);
 }
 
-std::optional<CommitStall> CommitWatch::stall(SystemTime now) const {
-  if (!ping_ || now - ping_->at > sample_lifetime) {
+std::optional<CommitStall> CommitWatch::stall(SystemTime now, std::chrono::milliseconds ping_interval) const {
+  if (!ping_ || now - ping_->at > ping_interval + sample_lifetime) {
     return std::nullopt;
   }
   if (unacknowledged_since_ && ping_->at - *unacknowledged_since_ >= stall_threshold) {
@@ -47,7 +47,8 @@ std::optional<CommitStall> CommitWatch::stall(SystemTime now) const {
                ping_->semi_sync.master_clients)};
   }
   const auto oldest = std::ranges::min_element(first_seen_, std::less(), [](const auto& each) { return each.second; });
-  if (oldest == first_seen_.end() || sampled_at_ - oldest->second < stall_threshold ||
+  // Only a ping after the first sample shows that the session has not committed in between.
+  if (oldest == first_seen_.end() || sampled_at_ - oldest->second < stall_threshold || ping_->at <= oldest->second ||
       now - sampled_at_ > sample_lifetime) {
     return std::nullopt;
   }

@@ -19,7 +19,7 @@ class CommitWatch {
 
   [[nodiscard]] bool is_suspicious() const noexcept { return !first_seen_.empty() || unacknowledged_since_; }
   // Nothing either when the samples are too old to tell.
-  [[nodiscard]] std::optional<CommitStall> stall(SystemTime now) const;
+  [[nodiscard]] std::optional<CommitStall> stall(SystemTime now, std::chrono::milliseconds ping_interval) const;
 
  private:
   std::optional<MasterLastSeen> ping_;

@@ -102,9 +102,12 @@ MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> s
 // A privilege that has been granted shows only in a new session.
 MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerControl& control) {
   master.lacks_privilege = false;
+  const auto is_stalled = [&] {
+    return master.commits.stall(std::chrono::system_clock::now(), tools_.policy.detection.ping_interval).has_value();
+  };
   while (!master.is_retired && control.is_alive() &&
          !(master.lacks_privilege && steady_clock::now() >= master.next_events)) {
-    const bool was_stalled = master.commits.stall(std::chrono::system_clock::now()).has_value();
+    const bool was_stalled = is_stalled();
     const auto ping = tools_.parts.monitor.detector().last_seen(master.key);
     if (ping && master.commits.take_ping(*ping)) {
       const auto deadline = steady_clock::now() + 2s;
@@ -113,7 +116,7 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
         master.commits.take_sessions(*sessions, std::chrono::system_clock::now());
       }
     }
-    if (!master.is_retired && was_stalled != master.commits.stall(std::chrono::system_clock::now()).has_value()) {
+    if (!master.is_retired && was_stalled != is_stalled()) {
       on_stall_();
     }
     const bool is_suspicious = master.commits.is_suspicious();
@@ -130,7 +133,7 @@ std::unordered_map<InstanceKey, CommitStall> MasterInspection::commit_stalls() c
   std::unordered_map<InstanceKey, CommitStall> stalls;
   const auto now = std::chrono::system_clock::now();
   for (const auto& [key, master] : masters_) {
-    if (auto stall = master->commits.stall(now)) {
+    if (auto stall = master->commits.stall(now, tools_.policy.detection.ping_interval)) {
       stalls.emplace(key, std::move(*stall));
     }
   }

@@ -145,7 +145,7 @@ TEST_CASE("Commits are stalled only while the same session waits and nothing is 
         watch.take_sessions(sessions, ping.at);
       }
     }
-    return watch.stall(ping.at).has_value();
+    return watch.stall(ping.at, 1s).has_value();
   };
   using Sessions = std::vector<mysql::WaitingCommit>;
   CHECK_FALSE(is_stalled_after([](auto) { return Sessions(); }));
@@ -155,8 +155,8 @@ TEST_CASE("Commits are stalled only while the same session waits and nothing is 
     return Sessions{{7}};
   }));
   REQUIRE(is_stalled_after([](auto) { return Sessions{{7, true}}; }));
-  CHECK_THAT(watch.stall(ping.at)->cause, Catch::Contains("its disk is full"));
-  CHECK_FALSE(watch.stall(ping.at + 10s));
+  CHECK_THAT(watch.stall(ping.at, 1s)->cause, Catch::Contains("its disk is full"));
+  CHECK_FALSE(watch.stall(ping.at + 10s, 1s));
 
   ping.semi_sync.master_status = true;
   ping.waiting_sessions = 1;
@@ -165,7 +165,27 @@ TEST_CASE("Commits are stalled only while the same session waits and nothing is 
     return Sessions();
   }));
   REQUIRE(is_stalled_after([](auto) { return Sessions(); }));
-  CHECK(watch.stall(ping.at)->waits_for_replicas);
+  CHECK(watch.stall(ping.at, 1s)->waits_for_replicas);
+}
+
+TEST_CASE("With a long ping interval, a stall begins with the next ping and lasts between pings") {
+  CommitWatch watch;
+  MasterLastSeen ping{.at = topology_test::now, .gtid = "0-1-1"};
+  const auto stalled_seconds = [&] {
+    int stalled = 0;
+    for (auto now = ping.at; now < ping.at + 10s; now += 1s) {
+      if (watch.take_ping(ping)) {
+        watch.take_sessions({{7}}, now);
+      }
+      stalled += watch.stall(now, 10s) ? 1 : 0;
+    }
+    ping.at += 10s;
+    return stalled;
+  };
+  CHECK(stalled_seconds() == 0);
+  CHECK(stalled_seconds() == 10);
+  ping.gtid = "0-1-2";
+  CHECK(stalled_seconds() == 0);
 }
 
 }  // namespace
