@@ -245,6 +245,7 @@ TEST_CASE("A transaction that the master is still committing is not errant on th
       topology::operations::run(cluster.request(takeover, 0, 1U), cluster.snapshot(), cluster.options, cluster.ports));
   cluster.ports = {};
   release();
+  commit.get();
   INFO(described(report));
   CHECK(report.end == End::done);
 }
