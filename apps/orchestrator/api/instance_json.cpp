@@ -106,7 +106,7 @@ void write_replication(JsonWriter& out, const Instance& instance, const Replicat
   out.key("ExecutedGtidSet").text(instance.executed_gtid_set);
   out.key("GtidPurged").text(instance.purged_gtid_set);
   out.key("GtidErrant").text(place.errant_gtid_set);
-  // Who replicates from nobody has no lag, however old the heartbeat that ReplicationLagQuery reads.
+  // A server without a source has no lag, regardless of the age of the heartbeat that ReplicationLagQuery reads.
   const auto lag = instance.is_replica() || is_group_secondary(instance) ? instance.lag : std::nullopt;
   write_nullable(out.key("SlaveLagSeconds"), lag);
   write_nullable(out.key("ReplicationLagSeconds"), lag);

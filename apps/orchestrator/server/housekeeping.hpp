@@ -17,9 +17,9 @@ namespace orchestrator {
 // Whether forgetting by these limits would forget any of the annotations.
 [[nodiscard]] bool is_due(const state::Annotations& annotations, const state::Expire& limits);
 
-// Confined to one executor, whose last handler it outlives; what it refers to outlives it. Once a minute a node that
-// leads proposes what is due among the annotations, and every five minutes the rest (audit, history), which nothing
-// keeps count of; another node looks at the annotations again, for those who ask it while nobody leads.
+// The leader proposes the removal of expired annotations once a minute, and of old audit and history rows every five
+// minutes. A follower reloads its annotations once a minute, to answer requests while there is no leader.
+// Confined to one executor, and must outlive its last handler. The store and the configuration must outlive it.
 class Housekeeping {
  public:
   Housekeeping(const boost::asio::any_io_executor& executor, GroupOperatorStore& operators, std::function<bool()> leads,

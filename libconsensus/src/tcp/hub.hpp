@@ -49,7 +49,7 @@ class Counted {
 struct Destination {
   wire::Purpose purpose = wire::Purpose::messages;
   std::string address;
-  NodeId member{};  // empty: whoever is there
+  NodeId member{};  // empty: any node at the address
 };
 
 // A connection after all handshakes, or why there is none. Within options.connect_timeout, or `timeout` if it is less.

@@ -63,8 +63,8 @@ bool ReplicaSessions::refuse_interference() {
     const auto& source = replica->other_source();
     if (replica->is_usable() && source) {
       context_.failed(Step::save_evidence, steady_clock::now(), {},
-                      format("somebody else is at work here: {} replicates from {} now", replica->key(),
-                             source->hostname.empty() ? "nobody" : source->to_string()));
+                      format("replication was changed outside this recovery: {} replicates from {} now", replica->key(),
+                             source->hostname.empty() ? "no source" : source->to_string()));
       context_.report.end = RecoveryEnd::outdated;
       return true;
     }
