@@ -93,3 +93,5 @@ add_test(NAME e2e_demo_haproxy
 # A demo looks for the first free ports from 3000 on.
 set_tests_properties(e2e_demo e2e_demo_haproxy e2e_demo_raft PROPERTIES LABELS e2e TIMEOUT 180 RESOURCE_LOCK demo_ports
   SKIP_RETURN_CODE 77 ENVIRONMENT "${orchestrator_test_environment}")
+add_test(NAME e2e_haproxy_hold COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/haproxy_hold.sh")
+set_tests_properties(e2e_haproxy_hold PROPERTIES LABELS e2e TIMEOUT 60 SKIP_RETURN_CODE 77)
