@@ -52,6 +52,16 @@ orchestrator_add_test(e2e_mass_failure_test LABELS e2e SOURCES mass_failure_test
 
 orchestrator_add_test(e2e_planned_operations_test LABELS e2e SOURCES operations/planned_operations_test.cpp
   DEPENDS failover_harness TIMEOUT 300)
+add_library(statement_gate MODULE operations/statement_gate.cpp)
+orchestrator_configure_target(statement_gate)
+target_include_directories(statement_gate PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
+target_sources(e2e_planned_operations_test PRIVATE operations/takeover_faults_test.cpp)
+target_compile_definitions(e2e_planned_operations_test PRIVATE STATEMENT_GATE_LIBRARY="$<TARGET_FILE:statement_gate>")
+add_dependencies(e2e_planned_operations_test statement_gate)
+foreach(server IN ITEMS mariadb mysql)
+  orchestrator_add_long_test(e2e_long_takeover_faults_${server}
+    "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_planned_operations_test,orchestrator_program>>" "[takeover-${server}]")
+endforeach()
 if(TARGET example_supervise_topology)
   orchestrator_add_test(example_supervise_topology_test LABELS e2e SOURCES operations/supervisor_example_test.cpp
     DEPENDS failover_harness TIMEOUT 180)

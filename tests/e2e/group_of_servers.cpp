@@ -72,9 +72,9 @@ std::filesystem::path GroupOfServers::raft_directory(std::size_t number) const {
   return nodes_[number].server->directory() / "raft";
 }
 
-void GroupOfServers::start() {
+void GroupOfServers::start(const std::vector<std::string>& launcher) {
   for (auto& node : nodes_) {
-    node.server->start();
+    node.server->start(launcher);
   }
   const auto all_reach_leader = [&] {
     return std::all_of(nodes_.begin(), nodes_.end(),

@@ -19,7 +19,7 @@ class GroupOfServers {
   explicit GroupOfServers(std::size_t count, const Settings& settings = {}, const sandbox::Hosts* hosts = nullptr);
 
   // Starts all and waits until they are one group whose members all hear of each other and reach the leader.
-  void start();
+  void start(const std::vector<std::string>& launcher = {});
   [[nodiscard]] RunningServer& operator[](std::size_t number) { return *nodes_.at(number).server; }
   [[nodiscard]] std::size_t size() const { return nodes_.size(); }
   // Where it serves HTTP.

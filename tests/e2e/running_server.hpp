@@ -31,6 +31,8 @@ class RunningServer {
   // SIGTERM; the wait status must be 0.
   [[nodiscard]] int stop();
   void kill();
+  // SIGSTOP; returns when it has stopped.
+  void freeze() { process_->freeze(); }
   void signal(int number);
   [[nodiscard]] bool running();
   [[nodiscard]] pid_t pid() const { return process_ ? process_->pid() : -1; }

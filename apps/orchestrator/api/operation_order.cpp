@@ -22,19 +22,31 @@ topology::Error bad_order(std::string reason) {
   return topology::make_error(topology::Errc::invalid_argument, std::move(reason));
 }
 
-Result<InstanceKey> master_to_replace(const Call& call, const http::PathParameters& parameters) {
-  const auto index = exact_cluster_index(parameters, call.services.fleet, *call.topology);
+Result<InstanceKey> master_to_replace(const Call& call, const http::RequestContext& context) {
+  const auto index = exact_cluster_index(context.parameters, call.services.fleet, *call.topology);
   if (!index) {
     return index.error();
   }
   const auto& cluster = call.topology->cluster(*index);
-  return call.topology->node(call.topology->writable_master(cluster).value_or(cluster.root)).key();
+  const auto& master = call.topology->node(call.topology->writable_master(cluster).value_or(cluster.root)).key();
+  if (!context.request.query.contains("expected-master")) {
+    return master;
+  }
+  const auto expected = topology::parse_instance_key(query_value(context, "expected-master"));
+  if (!expected) {
+    return bad_order("expected-master: " + expected.error().context);
+  }
+  if (known_key(*expected, call.services.fleet, *call.topology) != master) {
+    return bad_order("the master is " + master.to_string() + ", not " + expected->to_string() + "; nothing was done");
+  }
+  return master;
 }
 
 Result<void> read_options(const http::RequestContext& context, OperationOrder& order) {
   const auto& query = context.request.query;
   constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss", "report"});
-  constexpr auto texts = std::to_array<std::string_view>({"channel", "pattern", "tag", "value", "q"});
+  constexpr auto texts =
+      std::to_array<std::string_view>({"channel", "pattern", "tag", "value", "q", "expected-master"});
   // Earlier releases had rejoin, and ignored what they did not know. No parameter changes its target.
   if (auto error = unknown_parameter(query, flags, texts);
       !error.empty() && order.row->kind != operations::Kind::rejoin) {
@@ -42,6 +54,9 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
   }
   if (order.row->value_kind != operations::Value::statement && !query_value(context, "q").empty()) {
     return bad_order(std::string(order.row->name) + " takes no q");
+  }
+  if (order.row->kind != operations::Kind::takeover && query.contains("expected-master")) {
+    return bad_order(std::string(order.row->name) + " takes no expected-master");
   }
   bool is_dry_run = false;
   for (const auto& [name, flag] : {std::pair("dry-run", &is_dry_run), std::pair("force", &order.request.force),
@@ -94,7 +109,7 @@ Result<InstanceKey> known_instance(const Call& call, const http::RequestContext&
 Result<OperationOrder> read_order(const Call& call, const operations::OperationRow& row,
                                   const http::RequestContext& context) {
   const auto& path = context.parameters;
-  const auto instance = row.kind == operations::Kind::takeover ? master_to_replace(call, path)
+  const auto instance = row.kind == operations::Kind::takeover ? master_to_replace(call, context)
                                                                : known_instance(call, context, "host", "port");
   if (!instance) {
     return instance.error();

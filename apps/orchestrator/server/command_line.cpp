@@ -112,6 +112,7 @@ constexpr std::array flags{
     FlagRow{"promotion-rule", Flag::for_command, Takes::text, "RULE",
             "prefer (the default), neutral, prefer_not or must_not"},
     FlagRow{"channel", Flag::for_command, Takes::text, "NAME", "the replication channel"},
+    FlagRow{"expected-master", Flag::for_command, Takes::text, "HOST:PORT", "refuse a takeover of another master"},
     FlagRow{"noop", Flag::noop, Takes::yes_or_no, {}, "change nothing; print what a recovery or an operation would do"},
     FlagRow{"force", Flag::for_command, Takes::nothing, {}, "override refusals that lose no transaction"},
     FlagRow{"accept-data-loss", Flag::for_command, Takes::nothing, {}, "continue even if transactions are lost"},

@@ -175,6 +175,10 @@ class Discovery {
   // The server has been promoted: the cluster's id and alias go to it, even while the old master looks writable.
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
 
+  // Corrects the last measurement of an instance, and probes it. For a change that the caller has made: if the server
+  // fails before that probe, it is known in its new role.
+  void amend(const InstanceKey& key, const std::function<void(Instance&)>& change);
+
   // The current topology snapshot; never null. It is rebuilt after a change. Above 200 instances, the result of a
   // scheduled probe can be delayed by up to half a poll interval, if it finds all roles unchanged or if changes arrive
   // faster than snapshots can be built.

@@ -128,7 +128,9 @@ std::optional<Changes> inverse(const Change& change, const ServerState& before) 
           [&](const StopThreads& stop) -> Undo {
             return switch_back<StartThreads>(before.channel(stop.channel), stop.threads, false);
           },
-          [](const ApplyUntil& until) -> Undo { return Changes{StopThreads{until.channel, Threads::applier}}; },
+          [](const ApplyUntil& until) -> Undo {
+            return Changes{StopThreads{until.channel, Threads::applier}};
+          },
           [&](const SourceChange& source) -> Undo {
             return previous_source(before.channel(source.channel), source.channel);
           },
@@ -144,7 +146,9 @@ std::optional<Changes> inverse(const Change& change, const ServerState& before) 
                                           source.wait_point.empty() ? "" : semi_sync.wait_point}};
           },
           [&](const SemiSyncReplica&) -> Undo { return Changes{SemiSyncReplica{semi_sync.replica_enabled}}; },
-          [](const SetEvent& set) -> Undo { return Changes{SetEvent{set.event, !set.enabled}}; },
+          [](const SetEvent& set) -> Undo {
+            return Changes{SetEvent{set.event, !set.enabled}};
+          },
           [&](const SetEventScheduler&) -> Undo { return Changes{SetEventScheduler{before.event_scheduler}}; },
           [](const LockCommits&) -> Undo { return Changes(); }, [](const auto&) { return Undo(); }},
       change);
@@ -170,9 +174,10 @@ const ReplicationChannel* discarded_relay_log(const Change& change, const Server
   if (channel == nullptr) {
     return nullptr;
   }
-  const bool is_applied = channel->retrieved_gtid_set.empty() || (state.version.is_mariadb() && !channel->uses_gtid())
-                              ? !(channel->exec_coordinates < channel->read_coordinates)
-                              : state.executed.contains(state.received);
+  const bool is_applied =
+      channel->retrieved_gtid_set.empty() || (state.version.is_mariadb() && !channel->uses_gtid())
+          ? channel->read_coordinates.empty() || !(channel->exec_coordinates < channel->read_coordinates)
+          : state.executed.contains(state.received);
   return is_applied ? nullptr : channel;
 }
 

@@ -82,6 +82,10 @@ void Discovery::note_successor(const ClusterId& cluster, const InstanceKey& succ
   fleet_->note_successor(cluster, successor);
 }
 
+void Discovery::amend(const InstanceKey& key, const std::function<void(Instance&)>& change) {
+  fleet_->amend(key, change);
+}
+
 std::shared_ptr<const Topology> Discovery::topology() {
   return fleet_->topology();
 }

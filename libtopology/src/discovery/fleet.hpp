@@ -64,6 +64,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
   void grant_claimed_alias(const Cluster& cluster);
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
+  void amend(const InstanceKey& key, const std::function<void(Instance&)>& change);
   std::shared_ptr<const Topology> topology();
   // Includes the results that the schedule would still delay.
   std::shared_ptr<const Topology> current_topology();

@@ -88,6 +88,23 @@ void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successo
   picture_is_old_ = true;
 }
 
+void Fleet::amend(const InstanceKey& key, const std::function<void(Instance&)>& change) {
+  const auto entry = find(key);
+  if (!entry || !entry->measured()) {
+    return;
+  }
+  const auto before = entry->observation;
+  auto instance = std::make_shared<Instance>(*before->instance);
+  change(*instance);
+  auto now = std::make_shared<Observation>(*before);
+  now->instance = std::move(instance);
+  now->not_receiving_since = not_receiving_since(*now);
+  entry->observation = now;
+  picture_is_old_ = true;
+  probe_soon(*entry);
+  events_.on_observed(*now, entry->announced ? before.get() : nullptr);
+}
+
 std::shared_ptr<const Topology> Fleet::topology() {
   const auto began = steady_clock::now();
   if (picture_is_old_ || began >= schedule_.due()) {

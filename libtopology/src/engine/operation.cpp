@@ -294,6 +294,26 @@ void Operation::keep_all() {
   }
 }
 
+// A replica that a takeover has moved below the candidate stays there while the old master does not answer: a failover
+// needs it as a semi-sync replica, and would not find it below either server while it is on its way.
+Done Operation::check_way_back(Server& replica) {
+  if (row == nullptr || row->kind != Kind::takeover || takeover) {
+    co_return Result<void>();
+  }
+  auto& master = server(request.instance);
+  const auto returns = [&](const mysql::Change& change) {
+    const auto* const back = std::get_if<mysql::SourceChange>(&change);
+    const auto* const now = back == nullptr ? nullptr : replica.state.channel(back->channel);
+    return now != nullptr && now->is_replicating() && options.resolve(back->source) == master.key() &&
+           &source_of(*now) != &master && !source_of(*now).is_lost();
+  };
+  if (std::ranges::none_of(replica.journaled.pending, returns)) {
+    co_return Result<void>();
+  }
+  const auto read = co_await master.read();
+  co_return read ? read : refusal("{} is not moved back while {} does not answer", replica.key(), master.key());
+}
+
 // Goes on after a refusal, so that one missing privilege does not leave threads stopped.
 Done Operation::settle(Server& server) {
   server.unlock();
@@ -304,6 +324,12 @@ Done Operation::settle(Server& server) {
   }
   if (!outcome && outcome.error().code == Errc::wrong_server) {
     pending.clear();
+  }
+  if (outcome) {
+    outcome = co_await check_way_back(server);
+  }
+  if (!outcome) {
+    co_return outcome;
   }
   while (!pending.empty() && server.is_read()) {
     // A master that has restarted may have lost commits: whether it takes writes is for a recovery to decide.

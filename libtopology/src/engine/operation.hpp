@@ -91,6 +91,7 @@ class Operation {
   [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,
                                                         std::optional<Clock::time_point> deadline,
                                                         Result<void>& outcome);
+  [[nodiscard]] Done check_way_back(Server& replica);
   [[nodiscard]] boost::asio::awaitable<void> settle_and_report(Server& server);
 
   std::map<InstanceKey, Server> servers_;

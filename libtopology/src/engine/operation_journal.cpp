@@ -31,7 +31,7 @@ BOOST_DESCRIBE_STRUCT(Request, (), (operation, instance, destination, value, cha
 BOOST_DESCRIBE_STRUCT(JournaledServer, (), (key, identity, sessions, started, pending))
 BOOST_DESCRIBE_STRUCT(TakeoverPlan, (),
                       (candidate, channel, tls, by_gtid, siblings, final_transactions, final_position, start_position,
-                       events, moves_scheduler, starts_old_master, is_open))
+                       events, wait_count, moves_scheduler, starts_old_master, keeps_ring, is_open))
 BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover))
 
 std::string encode(const OperationJournal& journal) {

@@ -31,9 +31,12 @@ struct TakeoverPlan {
   BinlogCoordinates final_position{};
   BinlogCoordinates start_position{};  // of the candidate
   std::vector<mysql::ScheduledEvent> events{};
+  std::uint32_t wait_count =
+      0;  // semi-sync replicas that the candidate must have before its first write; 0 without semi-sync
   bool moves_scheduler = false;
   bool starts_old_master = false;
-  bool is_open = false;  // the candidate has been seen writable
+  bool keeps_ring = false;  // the two are co-masters, and stay so
+  bool is_open = false;     // the candidate has been seen writable
 };
 
 struct OperationJournal {

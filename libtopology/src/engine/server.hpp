@@ -30,6 +30,8 @@ class Server {
   [[nodiscard]] const mysql::ConnectOptions& connect_options() const noexcept { return connect_; }
   // The latest attempt to read it succeeded.
   [[nodiscard]] bool is_read() const noexcept { return is_read_; }
+  // An earlier attempt succeeded, and the latest one did not.
+  [[nodiscard]] bool is_lost() const noexcept { return !is_read_ && state.server_id != 0; }
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
   [[nodiscard]] Done read();
   [[nodiscard]] bool is_connected() const noexcept { return control_ != nullptr && control_->is_alive(); }

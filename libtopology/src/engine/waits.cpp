@@ -152,8 +152,19 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
     [[maybe_unused]] const auto read = co_await operation.source_of(*now).read();
   }
   const auto deadline = Clock::now() + operation.options.start_timeout;
-  const auto decided = co_await await_state(operation, replica, std::move(is_decided), deadline);
-  auto done = decided ? Result<void>() : Result<void>(decided.error());
+  auto done = Result<void>();
+  for (bool waits = true; waits && done;) {
+    const auto decided = co_await await_state(operation, replica, is_decided, std::min(deadline, Clock::now() + 250ms));
+    done = decided ? done : decided.error();
+    const auto* now = replica.state.channel(channel);
+    waits = decided && !*decided && Clock::now() < deadline;
+    // A receiver does not notice that its source is frozen, and that may be a master's only semi-sync replica.
+    if (done && now != nullptr && (waits || has_failed(*now)) && operation.source_of(*now).is_read()) {
+      [[maybe_unused]] const auto read = co_await operation.source_of(*now).read();
+    }
+    now = replica.state.channel(channel);
+    waits = waits && now != nullptr && !operation.source_of(*now).is_lost();
+  }
   if (const auto* now = replica.state.channel(channel); done && now != nullptr && !now->uses_gtid()) {
     co_await pause_for(20ms);
     done = co_await replica.read();

@@ -38,7 +38,7 @@ Done read_stored_account(Server& replica, mysql::SourceChange& change) {
   }
   // The default of MySQL 5.7; the variable was removed in 8.3.
   const auto repository = co_await replica.ask(&ServerControl::read_variable, "master_info_repository");
-  co_return repository && *repository == "FILE"
+  co_return repository&&* repository == "FILE"
       ? refusal("{} keeps its account in a file that cannot be read (master_info_repository=FILE)", replica.key())
       : refusal("{}: mysql.slave_master_info has no account of the channel", replica.key());
 }
@@ -107,7 +107,8 @@ Done find_account(Operation& operation, Server& server, Server& source, Server* 
   const auto* working = example == nullptr ? nullptr : example->state.channel(change.channel);
   const auto* own = server.state.channel(change.channel);
   const bool has_own = own != nullptr && !own->user.empty();
-  const bool is_own_known_to_work = has_own && (working == nullptr || working->user == own->user);
+  const bool is_own_known_to_work =
+      has_own && (working == nullptr || working->user == own->user || own->io_thread == ThreadState::running);
   change.tls = working != nullptr ? std::optional(working->tls) : change.tls;
   // A channel without TLS may be left from an earlier attempt, or from the operator who supplied the account.
   if (own != nullptr && (own->tls.allowed || !change.tls || !change.tls->allowed)) {

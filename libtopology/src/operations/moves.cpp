@@ -402,14 +402,16 @@ Done switch_source(Operation& operation, Server& replica, mysql::SourceChange ch
   co_return done;
 }
 
-// A MariaDB source turns a replica away that is ahead of it.
+// A MariaDB source turns a replica away that is ahead of it. In a takeover the replica may alone have acknowledged
+// transactions, and a failover compares only the master's direct replicas.
 Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel channel, Server& target) {
   auto done = Result<void>();
-  if (replica.state.version.is_mariadb() && !target.state.channels.empty()) {
+  const auto flavour = replica.state.version.flavour;
+  if ((flavour == Flavour::mariadb || operation.row->kind == Kind::takeover) && !target.state.channels.empty()) {
     Changes stop{mysql::StopThreads{channel.name, ReplicationThreads::receiver}};
     done = co_await operation.apply(replica, std::move(stop));
     const auto* now = replica.state.channel(channel.name);
-    auto retrieved = TransactionSet::parse(Flavour::mariadb, now == nullptr ? "" : now->retrieved_gtid_set);
+    auto retrieved = TransactionSet::parse(flavour, now == nullptr ? "" : now->retrieved_gtid_set);
     if (done && retrieved && !transactions_of(target).contains(*retrieved)) {
       Target passed(std::move(*retrieved));
       const auto deadline = Clock::now() + operation.options.catch_up_timeout;

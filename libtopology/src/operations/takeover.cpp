@@ -52,6 +52,7 @@ class Takeover {
   [[nodiscard]] const TakeoverSetup& setup() const noexcept { return setup_; }
 
  private:
+  Done open_ring();
   Done read_position();
   Done close();
   Done attach_as_acker(BinlogCoordinates start);
@@ -83,10 +84,13 @@ Done Takeover::prepare() {
   if (setup_.old_master_acknowledges) {
     phase.front().second.emplace_back(mysql::SemiSyncReplica{true});
   }
-  if (setup_.uses_semi_sync && candidate_.state.semi_sync.master_enabled) {
+  if ((setup_.uses_semi_sync || plan_.keeps_ring) && candidate_.state.semi_sync.master_enabled) {
     phase.back().second.emplace_back(mysql::SemiSyncSource());
   }
   auto done = co_await operation_.apply(std::move(phase));
+  if (done && plan_.keeps_ring) {
+    done = co_await open_ring();
+  }
   if (done && setup_.needs_lock) {
     done = co_await master_.open_lock_session();
   }
@@ -96,6 +100,22 @@ Done Takeover::prepare() {
   }
   const auto moved = co_await all_of(std::move(moves));
   co_return done ? moved : done;
+}
+
+// The old master applies what its co-master has logged, and stops. From then on it is like any other master.
+Done Takeover::open_ring() {
+  const auto logged = co_await candidate_.ask(&ServerControl::read_log_position);
+  auto done = logged ? Result<void>() : Result<void>(logged.error());
+  if (done && !plan_.by_gtid) {  // with GTIDs the check for errant transactions has shown that
+    Target end(plan_.channel, *logged);
+    done = co_await wait_until_applied(operation_, master_, std::move(end),
+                                       Clock::now() + operation_.options.catch_up_timeout);
+  }
+  if (done) {
+    Changes stop{mysql::StopThreads{plan_.channel}};
+    done = co_await operation_.apply(master_, std::move(stop));
+  }
+  co_return done;
 }
 
 Done Takeover::read_position() {
@@ -190,14 +210,14 @@ Done Takeover::await_ackers() {
   if (!is_ready) {
     co_return is_ready.error();
   }
-  Changes role{mysql::SemiSyncSource{true, setup_.wait_count}};
+  Changes role{mysql::SemiSyncSource{true, plan_.wait_count}};
   const auto done = co_await operation_.apply(candidate_, std::move(role), deadline_);
   if (!done) {
     co_return done;
   }
   co_await operation_.read_all(ackers);
   const auto acknowledges = [&](const Server* each) { return each->is_read() && each->state.semi_sync.replica_status; };
-  const bool waits = candidate_.state.semi_sync.master_status || count < setup_.wait_count;  // fewer only by force
+  const bool waits = candidate_.state.semi_sync.master_status || count < plan_.wait_count;  // fewer only by force
   if (!*is_ready || !waits || !std::ranges::all_of(ackers, acknowledges)) {
     co_return refusal("{} has not got its {} semi-sync replicas in time", candidate_.key(), count);
   }

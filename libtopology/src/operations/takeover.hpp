@@ -20,15 +20,13 @@ struct TakeoverSetup {
   std::vector<Sibling> siblings{};
   bool needs_lock = false;
 
-  // With semi-sync the candidate must have this many acknowledging replicas before it takes a write.
   bool uses_semi_sync = false;
-  std::uint32_t wait_count = 0;
   std::vector<Sibling> early_ackers{};  // moved while the old master still takes writes
   std::vector<Sibling> late_ackers{};   // moved in the window
   bool old_master_acknowledges = false;
 };
 
-// Reads the cluster, chooses the candidate, and refuses what would fail later. Changes nothing.
+// Reads the cluster, chooses the candidate, and refuses what would fail later. Changes no setting or data.
 [[nodiscard]] boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operation, Server& master);
 // Waits a moment for what would hold up read-only, then refuses.
 [[nodiscard]] Done check_blockers(Operation& operation, Server& master);

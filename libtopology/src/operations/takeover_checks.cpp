@@ -21,7 +21,12 @@ Result<Server*> find_candidate(Operation& operation, const Server& master, const
         master.key(), replicas.size());
   }
   if (!named) {
-    return choose_candidate(operation, replicas, master, SourceRole::future_master);
+    const auto partner = std::ranges::find_if(replicas, [&](const Server* each) {
+      const auto* const back = channel_from(operation, master, *each);
+      return back != nullptr && back->is_replicating();
+    });
+    return choose_candidate(operation, partner == replicas.end() ? replicas : std::vector{*partner}, master,
+                            SourceRole::future_master);
   }
   auto& candidate = operation.server(*named);
   if (&candidate == &master || (candidate.is_read() && candidate.state.server_id == master.state.server_id)) {
@@ -85,24 +90,24 @@ Result<void> plan_semi_sync(const Operation& operation, const Server& master, Ta
   if (!setup.uses_semi_sync) {
     return {};
   }
-  setup.wait_count = std::max(1U, role.master_wait_for_replica_count);
+  setup.plan.wait_count = std::max(1U, role.master_wait_for_replica_count);
   std::vector<Sibling> ackers;
   std::ranges::copy_if(setup.siblings, std::back_inserter(ackers), [](const Sibling& each) {
     return each.channel.is_replicating() && each.server->state.semi_sync.replica_status;
   });
   std::ranges::stable_sort(ackers, std::less(), [](const Sibling& each) { return each.channel.sql_delay; });
   auto present = ackers.size() + (candidate.semi_sync.replica_status ? 1 : 0);
-  ackers.resize(std::min<std::size_t>(ackers.size(), setup.wait_count));
+  ackers.resize(std::min<std::size_t>(ackers.size(), setup.plan.wait_count));
   for (const auto& acker : ackers) {
-    const bool is_early = present > setup.wait_count && acker.channel.uses_gtid() && candidate.log_replica_updates;
+    const bool is_early = present > setup.plan.wait_count && acker.channel.uses_gtid() && candidate.log_replica_updates;
     (is_early ? setup.early_ackers : setup.late_ackers).push_back(acker);
     present -= is_early ? 1 : 0;
   }
-  setup.old_master_acknowledges = ackers.size() < setup.wait_count && setup.has_account;
+  setup.old_master_acknowledges = ackers.size() < setup.plan.wait_count && setup.has_account;
   const auto available = ackers.size() + (setup.old_master_acknowledges ? 1 : 0);
-  if (available < setup.wait_count && !operation.request.force) {
+  if (available < setup.plan.wait_count && !operation.request.force) {
     return refusal("{} would wait for {} semi-sync replicas and have {}; --force overrides this", candidate.key,
-                   setup.wait_count, available);
+                   setup.plan.wait_count, available);
   }
   return {};
 }
@@ -129,12 +134,16 @@ Done find_events(Operation& operation, Server& master, TakeoverSetup& setup) {
   co_return Result<void>();
 }
 
-Result<void> check_master(Operation& operation, const Server& master, const Server& candidate,
-                          const std::string& channel) {
-  if (const auto* own = master.state.channel(channel);
-      own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread))) {
+Result<void> check_master(Operation& operation, const Server& master, const Server& candidate, TakeoverPlan& plan) {
+  const auto* const own = master.state.channel(plan.channel);
+  plan.keeps_ring = own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread));
+  if (plan.keeps_ring && (channel_from(operation, master, candidate) != own || !own->is_replicating())) {
     return refusal("{} replicates from {}, so it is not the only master; stop that replication first", master.key(),
                    own->source);
+  }
+  if (plan.keeps_ring && !candidate.state.read_only) {
+    return refusal("the co-master {} is writable already; to have one writer, use set-read-only on the other",
+                   candidate.key());
   }
   if (const auto reason = why_cannot_replicate(operation, master, candidate, SourceRole::future_master);
       !reason.empty()) {
@@ -142,6 +151,36 @@ Result<void> check_master(Operation& operation, const Server& master, const Serv
         format("{} may be unable to replicate from {}: {}", master.key(), candidate.key(), reason));
   }
   return {};
+}
+
+// After a lost acknowledgement a commit waits for that of the next transaction, and read-only waits for the commit.
+Done release_stalled_commits(Operation& operation, Server& master, std::vector<Server*> replicas) {
+  using namespace std::chrono_literals;
+  const auto& role = master.state.semi_sync;
+  std::erase_if(replicas, [](const Server* each) { return !each->is_read() || !each->state.semi_sync.replica_status; });
+  if (!role.master_status || replicas.size() < std::max(1U, role.master_wait_for_replica_count) ||
+      master.state.read_only || master.connect_options().model) {
+    co_return Result<void>();
+  }
+  const std::string question =
+      "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'Rpl_semi_sync_%_wait_sessions' AND Value <> '0'";
+  const auto begun = Clock::now();
+  const auto before = co_await master.ask(&ServerControl::read_log_position);
+  while (Clock::now() < begun + 200ms) {
+    const auto waiting = co_await master.ask(&ServerControl::select, question, question);
+    const auto now = co_await master.ask(&ServerControl::read_log_position);
+    if (!waiting || waiting->empty() || !before || !now || *now != *before) {
+      co_return Result<void>();
+    }
+    co_await pause_for(5ms);
+  }
+  const auto done = co_await operation.attempt(master, mysql::RequestAcknowledgement(), Clock::now() + 3s);
+  if (!done) {
+    co_return refusal("commits on {} wait for acknowledgements that do not come; check its semi-sync replicas: {}",
+                      master.key(), text_of(done.error()));
+  }
+  operation.step(recovery::Step::apply, begun, master.key(), "has got an acknowledgement that was missing");
+  co_return done;
 }
 
 // MySQL sends a transaction to its replicas before it commits it; until then the GTID is in gtid_owned and not in
@@ -214,7 +253,10 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   plan.tls = channel.tls;
   plan.by_gtid = channel.uses_gtid();
   co_await read_purged(**candidate);
-  done = check_master(operation, master, **candidate, channel.name);
+  done = check_master(operation, master, **candidate, plan);
+  if (done) {
+    done = co_await release_stalled_commits(operation, master, replicas);
+  }
   if (done) {
     done = co_await check_errant(operation, master, **candidate);
   }
@@ -242,7 +284,7 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   }
   // Privileged sessions pass MariaDB's read_only, and XA statements pass MySQL's super_read_only.
   setup.needs_lock = master.state.version.is_mariadb() || *uses_xa;
-  plan.starts_old_master = operation.row->variant == Variant::on || setup.old_master_acknowledges;
+  plan.starts_old_master = operation.row->variant == Variant::on || setup.old_master_acknowledges || plan.keeps_ring;
   co_return setup;
 }
 

@@ -29,7 +29,7 @@ class Handover {
 
   Task publish();
   Task release_old_master();
-  Task settle_successor();
+  Task settle_successor(bool replicates);
   Task move_sibling(Server& sibling);
   Done attach_old_master();
   Task start_events();
@@ -88,17 +88,22 @@ Handover::Task Handover::release_old_master() {
   }
 }
 
-Handover::Task Handover::settle_successor() {
+Handover::Task Handover::settle_successor(bool replicates) {
   const auto begun = Clock::now();
   auto done = co_await new_.read();
+  replicates = replicates && new_.state.channel(plan_.channel) != nullptr;
   Changes changes{mysql::ForgetSource{plan_.channel}, mysql::PersistRole()};
+  if (replicates) {
+    changes.front() = mysql::StartThreads{plan_.channel};
+  }
   if (done) {
     done = co_await operation_.commit(new_, std::move(changes));
   }
-  note(Step::forget_source, begun, new_, done, "no longer replicates");
+  note(Step::forget_source, begun, new_, done, replicates ? "is a co-master again" : "no longer replicates");
 }
 
-// One that fails stays below the old master, through which it can still replicate.
+// One that fails stays below the old master, through which it can still replicate. If the new master is lost, the
+// replica may have its writes, and stays where a failover finds it.
 Handover::Task Handover::move_sibling(Server& sibling) {
   const auto begun = Clock::now();
   auto done = co_await operation_.settle(sibling);
@@ -108,7 +113,8 @@ Handover::Task Handover::move_sibling(Server& sibling) {
   if (const auto* channel = channel_from(operation_, sibling, old_); done && channel != nullptr) {
     Sibling moved{&sibling, *channel};
     done = co_await follow_candidate(operation_, plan_, std::move(moved), begun + operation_.options.catch_up_timeout);
-    if (!done) {
+    const auto* const now = channel_from(operation_, sibling, new_);
+    if (!done && !(now != nullptr && now->uses_gtid() && is_started(now->io_thread) && new_.is_lost())) {
       [[maybe_unused]] const auto undone = co_await operation_.settle(sibling);
     }
   } else if (const auto* early = channel_from(operation_, sibling, new_);
@@ -117,8 +123,9 @@ Handover::Task Handover::move_sibling(Server& sibling) {
     done = co_await operation_.commit(sibling, std::move(start));
   }
   operation_.keep(sibling);
+  const bool is_moved = done || channel_from(operation_, sibling, new_) != nullptr;
   operation_.report.replicas.push_back(
-      {sibling.key(), done ? new_.key() : old_.key(), "", done ? "" : text_of(done.error())});
+      {sibling.key(), is_moved ? new_.key() : old_.key(), "", done ? "" : text_of(done.error())});
   note(Step::repoint, begun, sibling, done, "follows " + new_.key().to_string());
 }
 
@@ -190,10 +197,14 @@ Done Handover::run() {
   report.is_promoted = true;
   report.coordinates = plan_.start_position;
   report.tls = plan_.tls;
+  report.is_co_master = plan_.keeps_ring;
+  report.semi_sync_wait_count = plan_.wait_count;
   co_await publish();
   std::vector<Task> tasks;
   tasks.push_back(release_old_master());
-  tasks.push_back(settle_successor());
+  if (!plan_.keeps_ring) {
+    tasks.push_back(settle_successor(false));
+  }
   for (const auto& key : plan_.siblings) {
     tasks.push_back(move_sibling(operation_.server(key)));
   }
@@ -204,6 +215,9 @@ Done Handover::run() {
        format("{} {}", plan_.starts_old_master ? "follows" : "is stopped, with the source", new_.key()));
   if (done && plan_.starts_old_master) {
     report.replicas.push_back({old_.key(), new_.key(), ""});
+  }
+  if (plan_.keeps_ring) {  // an old master that could not be attached may have writes that must not arrive
+    co_await settle_successor(done.has_value());
   }
   co_await start_events();
   std::ranges::sort(report.replicas, std::less(), &ReplicaResult::key);

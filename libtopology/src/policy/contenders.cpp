@@ -24,6 +24,12 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
   if (downtime_of(*view.annotations, node.key(), view.now) != nullptr) {
     contender.second_choice = "it is downtimed";
   }
+  for (const auto index : node.replicas) {
+    const auto& replica = view.topology->node(index);
+    const bool is_connected = replica.observation->check.last_check_valid && !replica.is_co_master &&
+                              replica.observation->not_receiving_since == SystemTime{};
+    contender.semi_sync_replicas += is_connected && replica.instance()->semi_sync.replica_status ? 1U : 0U;
+  }
   const auto* master = node.master ? view.topology->node(*node.master).observation.get() : nullptr;
   // Only a probe by this leader leaves an address. It has then seen the master's last position, to compare with.
   const bool is_comparable = master != nullptr && !master->address.empty() && node.observation->check.last_check_valid;

@@ -239,6 +239,9 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
                              job.request.operation, job.request.instance, to_string(report.end), report.message);
   }
   job.has_returned = true;
+  for (const auto& statement : report.statements) {
+    changed_at_[statement.server] = std::chrono::system_clock::now();
+  }
   if (takeover) {
     co_await takeover->close_window(report, is_resumed);
   }
@@ -397,6 +400,34 @@ bool PlannedOperations::changes(const InstanceKey& server) const {
   });
 }
 
+// A recovery takes the replicas from the topology, which must show them where an operation has left them.
+PlannedOperations::Task PlannedOperations::await_probes(ClusterId cluster) {
+  auto& discovery = tools_.parts.discovery;
+  std::set<InstanceKey> asked;
+  for (const auto deadline = steady_clock::now() + 1s; steady_clock::now() < deadline;) {
+    std::erase_if(changed_at_, [&](const auto& each) {
+      const auto seen = discovery.observation(each.first);
+      return !seen || seen->check.last_attempted >= each.second;
+    });
+    bool waits = false;
+    for (const auto& each : changed_at_) {
+      const auto topology = discovery.topology();
+      const auto index = topology->find(each.first);
+      if (index && topology->cluster_of(topology->node(*index)).id == cluster &&
+          !tools_.parts.monitor.is_dead(each.first)) {
+        waits = true;
+        if (asked.insert(each.first).second) {
+          discovery.discover_later(each.first);
+        }
+      }
+    }
+    if (!waits) {
+      break;
+    }
+    co_await pause_for(1ms);
+  }
+}
+
 // An operation gets two seconds to undo its changes, and then loses its lease.
 asio::awaitable<bool> PlannedOperations::preempt(ClusterId cluster) {
   auto jobs = jobs_;
@@ -414,7 +445,11 @@ asio::awaitable<bool> PlannedOperations::preempt(ClusterId cluster) {
     }
     job->lease.give_up();
     was_taken_over = was_taken_over || job->result.report.is_promoted;
+    for (const auto& server : job->has_returned || job->is_rebuild() ? std::set<InstanceKey>() : job->locks.exclusive) {
+      changed_at_[server] = std::chrono::system_clock::now();
+    }
   }
+  co_await await_probes(std::move(cluster));
   co_return was_taken_over;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <list>
+#include <map>
 
 #include "policy/operation_locks.hpp"
 #include "supervisor/active_recoveries.hpp"
@@ -47,11 +48,13 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   Task execute(Job& job, operations::Options options);
   Task abandon(JobPtr job, std::string reason);
   Task refresh(const Job& job);
+  Task await_probes(ClusterId cluster);
 
   boost::asio::any_io_executor executor_;
   std::shared_ptr<ActiveRecoveries> active_;
   RecoveryTools tools_;
-  std::list<JobPtr> jobs_;  // running, waiting for locks, or interrupted
+  std::list<JobPtr> jobs_;                        // running, waiting for locks, or interrupted
+  std::map<InstanceKey, SystemTime> changed_at_;  // of servers that may not have been probed since
   bool is_loaded_ = false;
   bool is_stopped_ = false;
 };

@@ -145,7 +145,25 @@ recovery::JournalEntry TakeoverRecord::evidence(const operations::Report& report
   return entry;
 }
 
+// A successor that dies before its next probe would otherwise be replaced as a read-only co-master without semi-sync.
+void TakeoverRecord::note_role(const operations::Report& report) const {
+  auto& discovery = tools_.parts.discovery;
+  discovery.amend(*report.successor, [&](Instance& successor) {
+    successor.read_only = successor.super_read_only = false;
+    std::erase_if(successor.channels, [&](const ReplicationChannel& channel) {
+      return !report.is_co_master && discovery.resolved(channel.source) == finding_.key;
+    });
+    if (report.semi_sync_wait_count > 0) {
+      successor.semi_sync.master_enabled = successor.semi_sync.master_status = true;
+      successor.semi_sync.master_wait_for_replica_count = report.semi_sync_wait_count;
+    }
+  });
+}
+
 asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& report) {
+  if (report.is_promoted) {
+    note_role(report);
+  }
   const auto question = [uid = journal_.recovery().uid](StoreView& view) { return view.recoveries({.uid = uid}); };
   const auto known = co_await tools_.parts.store.ask(question);
   if (known && !known->empty() && !known->front().is_running()) {

@@ -31,6 +31,7 @@ class TakeoverRecord {
   boost::asio::awaitable<Result<void>> release(InstanceKey candidate);
   boost::asio::awaitable<Result<void>> publish(InstanceKey successor);
   boost::asio::awaitable<Result<void>> record(const operations::Report& report);
+  void note_role(const operations::Report& report) const;
   [[nodiscard]] recovery::JournalEntry evidence(const operations::Report& report) const;
 
   ActiveRecoveries& active_;

@@ -151,6 +151,61 @@ TEST_CASE("moves are answered with the new state, wait for each other, and respe
       Contains(R"("Replicas":[{"Hostname":")" + shop[0].host() + R"(","Port":)" + std::to_string(shop[0].port())));
 }
 
+TEST_CASE("each command sees the result of the one before on any node, and a repeated takeover changes nothing") {
+  SupervisedCluster shop({}, {{"InstancePollSeconds", "30"}}, SupervisedCluster::Nodes::three);
+  std::size_t node = 0;
+  const auto order = [&](const std::vector<std::string>& arguments) {
+    return shop.group()[node++ % 3].client(arguments);
+  };
+  const auto move = [&](std::size_t replica, std::size_t source) {
+    return order({"-c", "relocate", "-i", shop[replica].endpoint(), "-d", shop[source].endpoint()});
+  };
+  const auto replace = [&](std::size_t master) {
+    return order(
+        {"-c", "graceful-master-takeover-auto", "-alias", "shop", "--expected-master", shop[master].endpoint()});
+  };
+  REQUIRE(move(1, 2).exit_status == 0);
+  REQUIRE(replace(0).output == shop[2].endpoint() + "\n");
+  const auto repeated = replace(0);
+  CHECK(repeated.exit_status == 1);
+  CHECK_THAT(repeated.errors, Contains("the master is " + shop[2].endpoint()));
+  REQUIRE(move(0, 1).exit_status == 0);
+  REQUIRE(replace(2).output == shop[1].endpoint() + "\n");
+
+  REQUIRE(order({"-c", "make-co-master", "-i", shop[2].endpoint()}).exit_status == 0);
+  REQUIRE(replace(1).output == shop[2].endpoint() + "\n");
+  CHECK(shop.publishes(2));
+  REQUIRE(replace(2).output == shop[1].endpoint() + "\n");
+  CHECK(shop.publishes(1));
+  for (const std::size_t number : {0U, 1U, 2U}) {
+    CHECK(shop.is_writable(number) == (number == 1));
+    CHECK(support::wait_until([&] { return sandbox::replication_runs(shop[number]); }, 20s));
+  }
+}
+
+TEST_CASE("RecoverNonWriteableMaster leaves the master of a takeover read-only") {
+  const HookGate gate;
+  SupervisedCluster shop({}, {{"InstancePollSeconds", "1"}, {"PreTakeoverWindowProcesses", gate.hook()}});
+  auto takeover = std::async(std::launch::async, [&] { return shop.order("graceful-master-takeover", {0, 1}); });
+  REQUIRE(gate.is_reached());
+  auto lock = shop[1].connect(sandbox::root_account());
+  lock.execute("LOCK TABLES app.written READ");
+  shop[0].execute("INSERT INTO app.written VALUES (1)");
+  gate.open();
+  CHECK(support::wait_until([&] { return e2e::contains(shop.server().instance(shop[0]), R"("ReadOnly":true)"); }, 20s));
+  CHECK_THAT(takeover.get(), Contains("has not applied") && Contains("all changes were undone"));
+  CHECK(shop.is_writable(0));
+  CHECK_THAT(shop.server().get("audit-recovery").body, !Contains("NonWriteableMasterRecovery"));
+}
+
+TEST_CASE("a master that an operator has made read-only can be replaced by force") {
+  SupervisedCluster shop({}, {{"RecoverNonWriteableMaster", "false"}});
+  REQUIRE_THAT(shop.order("set-read-only", {0}), StartsWith(answer_ok));
+  CHECK_THAT(shop.order("force-master-takeover", {0, 1}), StartsWith(answer_ok));
+  CHECK(shop.is_writable(1));
+  CHECK_FALSE(shop.is_writable(0));
+}
+
 TEST_CASE("a master that dies during a takeover is replaced by a failover") {
   const HookGate gate;
   SupervisedCluster shop({}, {{"PreTakeoverWindowProcesses", gate.hook()}});

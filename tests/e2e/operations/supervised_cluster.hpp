@@ -16,16 +16,17 @@ class SupervisedCluster {
  public:
   enum class Nodes { one, three };
 
-  explicit SupervisedCluster(const ClusterPlan& plan, Settings settings = {}, Nodes nodes = Nodes::one) {
+  explicit SupervisedCluster(const ClusterPlan& plan, Settings settings = {}, Nodes nodes = Nodes::one,
+                             const std::vector<std::string>& launcher = {}) {
     clusters_.emplace_back(network_, plan);
     const auto account = sandbox::replication_account();
     settings.emplace("ReplicationCredentialsQuery",
                      quoted("SELECT '" + account.name + "', '" + account.password + "'"));
     settings.merge(recovery_settings(consul, clusters_));
     if (nodes == Nodes::one) {
-      single_.emplace(settings).start();
+      single_.emplace(settings).start(launcher);
     } else {
-      group_.emplace(3, settings).start();
+      group_.emplace(3, settings).start(launcher);
     }
     const bool is_ready = server().discover((*this)[0], plan.servers) && publishes(0);
     if (!is_ready) throw std::runtime_error("the cluster was not discovered and published:\n" + server().log());
@@ -33,6 +34,7 @@ class SupervisedCluster {
 
   [[nodiscard]] sandbox::Server& operator[](std::size_t number) { return clusters_.front()[number]; }
   [[nodiscard]] DatabaseCluster& cluster() { return clusters_.front(); }
+  [[nodiscard]] GroupOfServers& group() { return group_.value(); }
   [[nodiscard]] RunningServer& server() { return group_ ? (*group_)[group_->leader()] : *single_; }
 
   // GET /api/OPERATION/HOST/PORT…SUFFIX; the body.

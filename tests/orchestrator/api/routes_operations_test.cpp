@@ -93,6 +93,7 @@ TEST_CASE("each form of path gives its operation the instance, the destination a
        {"master-equivalent/db1/3306/bin.000002/4", "master-equivalent db1.example.com  bin.000002:4"},
        {"restart-slave-statements/db2/3306?q=DO%201", "restart-replica-statements db2.example.com  DO 1"},
        {"graceful-master-takeover-auto/db2/3306", "graceful-master-takeover-auto db1.example.com  "},
+       {"graceful-master-takeover/db2/3306?expected-master=db1", "graceful-master-takeover db1.example.com  "},
        {"graceful-master-takeover/db1.example.com:3306/db2/3306",
         "graceful-master-takeover db1.example.com db2.example.com "}}));
   CAPTURE(path);
@@ -107,9 +108,11 @@ TEST_CASE("each form of path gives its operation the instance, the destination a
 
 TEST_CASE("an unknown server, or a pattern that would be ignored, changes nothing") {
   OperationFixture fixture;
-  for (const std::string path : {"relocate/db2/3306/nobody/3306", "stop-replica/nobody/3306",
-                                 "stop-replica/db2/3306?pattern=a", "relocate-replicas/db1/3306/db2/3306?pattern=(",
-                                 "graceful-master-takeover/nothing", "graceful-master-takeover/b1"}) {
+  for (const std::string path :
+       {"relocate/db2/3306/nobody/3306", "stop-replica/nobody/3306", "stop-replica/db2/3306?pattern=a",
+        "relocate-replicas/db1/3306/db2/3306?pattern=(", "graceful-master-takeover/nothing",
+        "graceful-master-takeover/b1", "graceful-master-takeover-auto/db1/3306?expected-master=db2",
+        "graceful-master-takeover-auto/db1/3306?expected-master=", "stop-replica/db2/3306?expected-master=db1"}) {
     CAPTURE(path);
     CHECK(fixture.get("/api/" + path).status == 500);
   }

@@ -22,6 +22,11 @@ using topology::operations::Request;
 
 inline constexpr std::chrono::seconds generous_timeout{60};
 
+template <class Value>
+boost::asio::awaitable<Value> answer(Value value) {
+  co_return value;
+}
+
 inline std::string described(const Report& report) {
   std::string text = std::string(to_string(report.end)) + ": " + report.message + "\n";
   for (const auto& step : report.steps) {
@@ -166,6 +171,21 @@ class OperatedCluster {
     INFO("real run " << described(real));
     CHECK(statements_by_server(dry) == statements_by_server(real));
     return real;
+  }
+
+  void before_statement(const std::function<void(const topology::InstanceKey&, const std::string&)>& action) {
+    options.connect_options = [action, plain = options.connect_options](const topology::InstanceKey& server) {
+      auto connect = plain(server);
+      connect.on_statement = action;
+      return connect;
+    };
+  }
+
+  // The only hook from now on.
+  void at_hook(topology::HookMoment wanted, const std::function<topology::Result<bool>()>& hook) {
+    ports.run_hooks = [wanted, hook](topology::HookMoment moment, const Report&) {
+      return answer(moment == wanted ? hook() : topology::Result<bool>(false));
+    };
   }
 
   // Executes the GRANT that a message names on every server, until the next arrange().

@@ -15,18 +15,11 @@ namespace {
 
 constexpr std::string_view takeover = "graceful-master-takeover-auto";
 
-template <class Value>
-boost::asio::awaitable<Value> answer(Value value) {
-  co_return value;
-}
-
 void before_window(OperatedCluster& cluster, const std::function<void()>& action) {
-  cluster.ports.run_hooks = [action](HookMoment moment, const Report&) {
-    if (moment == HookMoment::pre_takeover_window) {
-      action();
-    }
-    return answer(topology::Result<bool>(false));
-  };
+  cluster.at_hook(HookMoment::pre_takeover_window, [action] {
+    action();
+    return topology::Result<bool>(false);
+  });
 }
 
 boost::asio::awaitable<void> at_first_step(std::weak_ptr<Handle> handle, std::function<void()> action) {
@@ -187,11 +180,15 @@ TEST_CASE("A takeover moves the enabled events, and keeps their definer") {
 
 TEST_CASE("A takeover that is interrupted at any change is undone or finished", "[.long]") {
   const auto positioning = GENERATE(Positioning::gtid, Positioning::file_position);
-  const std::string shape = GENERATE("-0", "-00");
+  const auto [before, after] =
+      GENERATE(table<std::string, std::string>({{"-0", "1-"}, {"-00", "1-1"}, {"10", "10"}, {"100", "101"}}));
   for (int allowed = 0;; ++allowed) {
-    CAPTURE(positioning, shape, allowed);
-    auto& cluster = arranged(shape, positioning);
+    CAPTURE(positioning, before, allowed);
+    auto& cluster = arranged("-" + before.substr(1), positioning);
     cluster.enable_semi_sync(1);
+    if (before.front() != '-') {
+      cluster.must("make-co-master", 1);
+    }
     cluster.start_writes();
     cluster.ports.may_act = [left = allowed]() mutable { return answer(left-- > 0); };
     const auto first = cluster.run(cluster.request(takeover, 0, 1U));
@@ -205,7 +202,7 @@ TEST_CASE("A takeover that is interrupted at any change is undone or finished", 
         topology::operations::resume(cluster.journal, cluster.snapshot(), cluster.options, cluster.ports));
     INFO(described(report));
     REQUIRE(report.end == (cluster.master == 0 ? End::undone : End::done));
-    CHECK(cluster.shape() == (cluster.master == 0 ? shape : std::string("1-1").substr(0, shape.size())));
+    CHECK(cluster.shape() == (cluster.master == 0 ? before : after));
     cluster.check_data();
   }
 }
@@ -265,6 +262,10 @@ TEST_CASE("A takeover loses no row of a privileged writer") {
 
 TEST_CASE("A takeover needs no log_slave_updates") {
   OperatedCluster cluster(3, {"log-slave-updates=OFF", "gtid-strict-mode=ON"});
+  cluster.arrange("-00");
+  reset_replication(cluster[2]);
+  start_replication(cluster[2], cluster[1]);
+  cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "log_slave_updates is off");
   cluster.arrange("-00");
   cluster.must(takeover, 0, 1U);
   cluster.must(takeover, 1, 0U);

@@ -223,6 +223,7 @@ std::string help_text(const Command& command) {
   std::string text = "Usage: orchestrator-client -c " + std::string(command.name);
   if (const std::string arguments = argument_text(command); !arguments.empty()) text += " " + arguments;
   if (command.has("{&channel}")) text += " [--channel]";
+  if (command.has("{&expected-master}")) text += " [--expected-master]";
   if (command.has("recovery}")) text += " [--dry-run] [--force] [--accept-data-loss]";
   text += "\n" + std::string(command.summary) + ".\nPrints " + std::string(output_text(command)) + ".\n";
   std::string options;

@@ -38,6 +38,7 @@ std::string operation_endpoint(const operations::OperationRow& row) {
   if (row.destination == operations::Given::optional) endpoint += "{/destination}";
   endpoint += value_and_query(row) + "{&channel}";
   if (row.scope == operations::Scope::replicas) endpoint += "{&pattern}";
+  if (row.kind == operations::Kind::takeover) endpoint += "{&expected-master}";
   if (row.changes_servers()) endpoint += "{&recovery}";
   return endpoint;
 }

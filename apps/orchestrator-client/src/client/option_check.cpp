@@ -35,6 +35,7 @@ Result<OptionCheck> check_options(const Command& command, const Options& options
       OptionUse{options.sibling.empty() ? "-d" : "-s", !options.destination.empty(), command.has("destination}"), true},
       OptionUse{"-pattern", !options.pattern.empty(), uses_pattern, true},
       OptionUse{"--channel", !options.channel.empty(), command.has("{&channel}"), true},
+      OptionUse{"--expected-master", !options.expected_master.empty(), command.has("{&expected-master}"), true},
       OptionUse{"--dry-run", options.dry_run, can_be_tried},
       OptionUse{"--force", options.force, can_be_tried},
       OptionUse{"--accept-data-loss", options.accept_data_loss, can_be_tried},

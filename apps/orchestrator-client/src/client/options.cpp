@@ -141,6 +141,7 @@ constexpr std::array rows{
   Row{{'S', "seconds", "SECONDS", "", "The replication delay"}, keep_number<&Options::seconds>},
   Row{{'\0', "process", "ID", "", "The session for kill-query"}, keep_number<&Options::process>, Secrecy::open, Rank::second},
   Row{{'\0', "channel", "NAME", "", "The replication channel, on a replica that has several"}, keep<&Options::channel>, Secrecy::open, Rank::second},
+  Row{{'\0', "expected-master", "INSTANCE", "", "Refuse a graceful takeover unless this is the master, so that a repeated command changes nothing"}, keep_name<&Options::expected_master>, Secrecy::open, Rank::second},
   Row{{'\0', "name", "NAME", "", "The name of an API token"}, keep_name<&Options::name>, Secrecy::open, Rank::second},
   Row{{'\0', "role", "ROLE", "", "The role of an API token: viewer, operator or admin"}, keep_name<&Options::role>, Secrecy::open, Rank::second},
   Row{{'\0', "clusters", "REGEX", "", "The clusters that an API token is limited to"}, keep<&Options::clusters>, Secrecy::open, Rank::second},

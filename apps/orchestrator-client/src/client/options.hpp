@@ -43,6 +43,7 @@ struct Options {
   std::string seconds = {};
   std::string process = {};
   std::string channel = {};
+  std::string expected_master = {};
   std::string name = {};  // of an API token, like role and clusters
   std::string role = {};
   std::string clusters = {};

@@ -51,6 +51,7 @@ Result<std::string> coordinate_segments(std::string_view coordinates) {
 // The placeholders that continue a query.
 Result<std::string> expand_parameter(std::string_view placeholder, const Options& options) {
   if (placeholder == "{&recovery}") return recovery_parameters(options);
+  if (placeholder == "{&expected-master}") return parameter_if_given("expected-master", options.expected_master);
   if (placeholder == "{&channel}") return parameter_if_given("channel", options.channel);
   if (placeholder == "{&pattern}") return parameter_if_given("pattern", options.pattern);
   if (placeholder == "{&clusters}") return parameter_if_given("clusters", options.clusters);
@@ -91,7 +92,7 @@ std::string pool_query(const Options& options) {
 // Placeholders that stand for the value of one option.
 struct Plain {
   std::string_view placeholder;
-  std::string Options::* value;
+  std::string Options::*value;
   std::string_view missing;
 };
 constexpr std::array plain_placeholders{

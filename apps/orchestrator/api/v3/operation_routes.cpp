@@ -20,7 +20,8 @@ namespace {
 // The options as read_order() takes them.
 topology::Result<http::Query> operation_options(const std::string& body) {
   constexpr std::array<std::string_view, 3> flags{"dryRun", "force", "acceptDataLoss"};
-  constexpr std::array<std::string_view, 5> texts{"value", "channel", "pattern", "tag", "expectedTopology"};
+  constexpr std::array<std::string_view, 6> texts{"value", "channel",          "pattern",
+                                                  "tag",   "expectedTopology", "expectedMaster"};
   boost::system::error_code error;
   const auto value = boost::json::parse(body, error);
   if (error || !value.is_object()) {
@@ -32,7 +33,7 @@ topology::Result<http::Query> operation_options(const std::string& body) {
     if (field.value().is_bool() && std::ranges::count(flags, name) > 0) {
       options[name] = boost::json::serialize(field.value());
     } else if (field.value().is_string() && std::ranges::count(texts, name) > 0) {
-      options[name] = field.value().get_string();
+      options[name == "expectedMaster" ? "expected-master" : name] = field.value().get_string();
     } else {
       return topology::make_error(topology::Errc::parse_error,
                                   "Unknown field or wrong type: " + name + "; nothing was done");

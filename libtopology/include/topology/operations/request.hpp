@@ -78,10 +78,12 @@ struct Report {
   std::vector<recovery::StepReport> steps{};
   std::string tree{};  // of a dry run: the cluster afterwards
 
-  // Of a takeover, for the fence list.
+  // Of a takeover, for the fence list and a later failover.
   bool is_promoted = false;
   std::vector<InstanceKey> may_be_writable{};
-  std::optional<ReplicationTls> tls{};  // that the successor had as a replica
+  std::optional<ReplicationTls> tls{};     // that the successor had as a replica
+  bool is_co_master = false;               // the successor keeps its source
+  std::uint32_t semi_sync_wait_count = 0;  // of the successor; 0 without semi-sync
 };
 
 }  // namespace topology::operations

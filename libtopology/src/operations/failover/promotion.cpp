@@ -94,6 +94,7 @@ asio::awaitable<Result<void>> Succession::make_writable() {
 // The first write must be protected already, and must not wait for replicas that are not there.
 asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
   const auto& state = successor_->contender().state;
+  ackers += std::min(successor_->contender().semi_sync_replicas, promoted_.state.semi_sync.master_clients);
   const auto plan = plan_semi_sync(lost_, state, ackers);
   const auto earlier = std::exchange(ackers_, ackers);
   const auto before = plan_semi_sync(lost_, state, earlier.value_or(0)).wanted;

@@ -1,0 +1,256 @@
+// Kills or freezes the old master, the candidate or the leader at each step of a takeover, on real servers.
+// One fault: [takeover-mariadb] -c "mariadb semi-sync candidate frozen". One step of it: TAKEOVER_STEP=7.
+#include <csignal>
+#include <cstdlib>
+#include <fstream>
+#include <future>
+#include <iostream>
+
+#include "catch.hpp"
+#include "failover/cluster_state.hpp"
+#include "operations/supervised_cluster.hpp"
+
+namespace {
+
+using namespace std::chrono_literals;
+using e2e::SupervisedCluster;
+using sandbox::Flavour;
+using sandbox::SemiSync;
+
+constexpr std::size_t old_master = 0;
+constexpr std::size_t candidate = 1;
+constexpr std::size_t leader = 3;  // no database server has this number
+
+struct Fault {
+  Flavour flavour;
+  SemiSync semi_sync;
+  std::size_t victim;
+  bool freezes;
+
+  [[nodiscard]] std::string name() const {
+    const std::string server = victim == old_master ? " master" : " candidate";
+    return std::string(flavour == Flavour::mysql ? "mysql" : "mariadb") +
+           (semi_sync == SemiSync::on ? " semi-sync" : " async") + (victim == leader ? " leader" : server) +
+           (freezes ? " frozen" : " killed");
+  }
+};
+
+// A group, three servers, a client that follows Consul, and one for each server that writes there whenever it can.
+class Trial {
+ public:
+  explicit Trial(const Fault& fault)
+      : fault_(fault),
+        shop_({.flavour = fault.flavour, .semi_sync = fault.semi_sync}, {}, SupervisedCluster::Nodes::three,
+              {"/usr/bin/env", "LD_PRELOAD=" STATEMENT_GATE_LIBRARY, "STATEMENT_GATE=" + gate_,
+               "ASAN_OPTIONS=verify_asan_link_order=0"}),
+        first_leader_(shop_.server()) {
+    clients_.emplace_back(shop_.consul, "shop", e2e::ClientOptions{.pause_between_rows = 10ms});
+    for (std::size_t number = 0; number < shop_.cluster().size(); ++number) {
+      if (fault.semi_sync == SemiSync::on) {  // a timeout would acknowledge commits that no replica has
+        shop_[number].execute("SET GLOBAL " + semi_sync_source() + "_timeout = 3600000");
+      }
+      clients_.emplace_back(shop_.consul, "shop",
+                            e2e::ClientOptions{.lookup = e2e::ClientOptions::Lookup::never,
+                                               .first_row = (number + 1) * 1'000'000,
+                                               .server = shop_[number].endpoint()});
+    }
+    REQUIRE(clients_.front().makes_progress(10, 30s));
+  }
+
+  // The statement at which the victim was struck; empty if the takeover has ended before that step.
+  std::string strike_at(int step) {
+    std::ofstream(gate_) << step << '\n';
+    const auto path =
+        "graceful-master-takeover-auto/shop/" + shop_[candidate].host() + "/" + std::to_string(shop_[candidate].port());
+    answer_ = std::async(std::launch::async, [this, path] { return first_leader_.get(path).body; });
+    const auto reached = [&] {
+      std::string line;
+      std::getline(std::ifstream(gate_ + ".reached"), line);
+      return line;
+    };
+    REQUIRE(support::wait_until([&] { return !reached().empty() || answer_.wait_for(0s) == std::future_status::ready; },
+                                30s, 1ms));
+    if (reached().empty()) {
+      CHECK_THAT(answer_.get(), Catch::StartsWith(R"({"Code":"OK")"));
+      return {};
+    }
+    rightful_master_ = shop_.is_writable(candidate) ? candidate : old_master;
+    if (fault_.victim == leader) {
+      fault_.freezes ? first_leader_.freeze() : first_leader_.kill();
+    } else {
+      fault_.freezes ? shop_[fault_.victim].freeze() : shop_[fault_.victim].kill();
+      absent_ = {shop_[fault_.victim].endpoint()};
+    }
+    std::filesystem::remove(gate_);
+    return reached();
+  }
+
+  // The old master until the candidate takes writes, then the candidate. If that is the victim, a failover chooses.
+  [[nodiscard]] bool may_be_master(std::size_t number) const {
+    return rightful_master_ == fault_.victim ? number != fault_.victim : number == rightful_master_;
+  }
+
+  // A killed master starts writable, as its option file says.
+  void bring_victim_back() {
+    if (fault_.victim == leader) {
+      fault_.freezes ? first_leader_.signal(SIGCONT) : first_leader_.start();
+    } else {
+      fault_.freezes ? shop_[fault_.victim].thaw() : shop_.cluster().start(fault_.victim);
+    }
+    absent_.clear();
+    is_victim_back_ = true;
+  }
+
+  // Waits until no operation runs, the published master alone is writable, the others follow it, and writes succeed.
+  e2e::ClusterState settled() {
+    e2e::ClusterState state;
+    const auto is_whole = [&] {
+      const auto master = e2e::published_master(shop_.consul, "shop");
+      std::vector<e2e::LostServer> excused;  // it need only be read-only
+      if (is_victim_back_ && fault_.victim != leader) {
+        excused.push_back({shop_[fault_.victim].endpoint()});
+      }
+      if (absent_.contains(master) || !is_idle()) {
+        state.defects = {"an operation still runs, or the victim is published: " + master};
+        return false;
+      }
+      state = e2e::look_at(shop_.cluster(), master, excused, absent_);
+      if (state.defects.empty() && !clients_.front().makes_progress(5, 3s)) {
+        state.defects = {"no write succeeds: " + clients_.front().latest_trouble()};
+      }
+      return state.defects.empty();
+    };
+    static_cast<void>(support::wait_until(is_whole, 60s, 100ms));
+    return state;
+  }
+
+  // Without semi-sync, a failover can lose what the victim alone had.
+  [[nodiscard]] std::string lost_rows(std::size_t master) {
+    std::vector<e2e::Acknowledgement> acknowledged;
+    for (const auto& client : clients_) {
+      std::ranges::copy(client.acknowledged(), std::back_inserter(acknowledged));
+    }
+    const auto present = e2e::rows_of(shop_[master]);
+    std::string lost;
+    for (const auto& row : acknowledged) {
+      const bool may_be_lost = fault_.semi_sync == SemiSync::off && shop_.cluster().find(row.server) == fault_.victim;
+      lost += present.contains(row.number) || may_be_lost ? "" : std::to_string(row.number) + "@" + row.server + " ";
+    }
+    return lost;
+  }
+
+  [[nodiscard]] bool has_only_semi_sync_commits(std::size_t master) {
+    const auto count = shop_[master].query("SHOW GLOBAL STATUS LIKE '" + semi_sync_source() + "_no_tx'");
+    return shop_.cluster().waits_for_replicas(master) && count.text("Value") == "0";
+  }
+
+  [[nodiscard]] std::chrono::milliseconds longest_pause() const { return clients_.front().longest_pause(); }
+
+  [[nodiscard]] std::string logs() {
+    std::string text;
+    for (std::size_t number = 0; number < shop_.group().size(); ++number) {
+      text += "server " + std::to_string(number) + " is " + shop_[number].endpoint() + "\n";
+      text += sandbox::last_lines(shop_.group()[number].directory() / "log", 60) + "\n";
+    }
+    return text;
+  }
+
+ private:
+  [[nodiscard]] std::string semi_sync_source() const {
+    return fault_.flavour == Flavour::mysql ? "rpl_semi_sync_source" : "rpl_semi_sync_master";
+  }
+
+  // Asks a node that is not the victim, which forwards to the leader.
+  [[nodiscard]] bool is_idle() {
+    auto& node = &shop_.group()[0] == &first_leader_ ? shop_.group()[1] : shop_.group()[0];
+    return e2e::contains(node.get("running-operations").body, R"("Details":[])") &&
+           node.get("audit-recovery?activeOnly=true").body.starts_with("[]");
+  }
+
+  Fault fault_;
+  sandbox::TemporaryDirectory directory_;
+  std::string gate_ = directory_.path() / "gate";
+  std::future<std::string> answer_;  // before the group, whose end ends the request
+  SupervisedCluster shop_;
+  e2e::RunningServer& first_leader_;
+  std::deque<e2e::Client> clients_;
+  std::set<std::string> absent_;
+  std::size_t rightful_master_ = old_master;
+  bool is_victim_back_ = false;
+};
+
+// False if a takeover has fewer steps.
+bool try_step(const Fault& fault, int step) {
+  Trial trial(fault);
+  const auto statement = trial.strike_at(step);
+  if (statement.empty()) {
+    return false;
+  }
+  std::vector<std::string> faults;
+  const auto judge = [&](const std::string& when) {
+    const auto state = trial.settled();
+    faults = state.defects;
+    if (faults.empty() && !trial.may_be_master(state.master)) {
+      faults.push_back("the master is server " + std::to_string(state.master));
+    }
+    if (const auto lost = faults.empty() ? trial.lost_rows(state.master) : ""; !lost.empty()) {
+      faults.push_back("acknowledged rows are missing: " + lost);
+    }
+    if (faults.empty() && fault.semi_sync == SemiSync::on && !trial.has_only_semi_sync_commits(state.master)) {
+      faults.emplace_back("the master has committed asynchronously");
+    }
+    if (!faults.empty()) {
+      FAIL_CHECK("step " << step << ", " << when << ":\n" << e2e::joined(faults));
+      std::cout << trial.logs();
+    }
+    return faults.empty();
+  };
+  if (judge("without the victim")) {
+    trial.bring_victim_back();
+    judge("after the victim's return");
+  }
+  std::cout << fault.name() << ", step " << step << (faults.empty() ? ": writes paused for " : " FAILED: paused for ")
+            << trial.longest_pause().count() << " ms; " << statement.substr(0, 90) << '\n'
+            << std::flush;
+  return true;
+}
+
+void try_every_step(const Fault& fault) {
+  if (const char* const chosen = std::getenv("TAKEOVER_STEP")) {
+    REQUIRE(try_step(fault, std::stoi(chosen)));
+    return;
+  }
+  int step = 1;
+  while (try_step(fault, step)) {
+    ++step;
+  }
+  CHECK(step > 10);
+}
+
+void try_every_fault(Flavour flavour) {
+  for (const auto semi_sync : {SemiSync::on, SemiSync::off}) {
+    for (const auto victim : {old_master, candidate, leader}) {
+      for (const bool freezes : {false, true}) {
+        const Fault fault{flavour, semi_sync, victim, freezes};
+        DYNAMIC_SECTION(fault.name()) {
+          try_every_step(fault);
+        }
+      }
+    }
+  }
+}
+
+TEST_CASE("a takeover that becomes a failover keeps semi-sync and every replica") {
+  CHECK(try_step({Flavour::mariadb, SemiSync::on, old_master, false}, 7));  // a replica is below the candidate
+  CHECK(try_step({Flavour::mariadb, SemiSync::on, candidate, false}, 11));  // it is published, and not yet probed
+}
+
+TEST_CASE("a takeover on MariaDB survives the loss of any party at any step", "[.takeover-mariadb]") {
+  try_every_fault(Flavour::mariadb);
+}
+
+TEST_CASE("a takeover on MySQL survives the loss of any party at any step", "[.takeover-mysql]") {
+  try_every_fault(Flavour::mysql);
+}
+
+}  // namespace

@@ -1,0 +1,150 @@
+// Takeovers in situations in which users of failover tools have reported failures.
+#include <future>
+
+#include "operated_cluster.hpp"
+
+using namespace test;
+using namespace std::chrono_literals;
+using topology::HookMoment;
+
+namespace {
+
+constexpr std::string_view takeover = "graceful-master-takeover-auto";
+
+topology::Result<bool> veto() {
+  return topology::make_error(topology::Errc::unsupported, "the hook says no");
+}
+
+}  // namespace
+
+TEST_CASE("Co-masters change roles and stay co-masters") {
+  const auto [positioning, has_semi_sync] = GENERATE(table<Positioning, bool>(
+      {{Positioning::gtid, false}, {Positioning::gtid, true}, {Positioning::file_position, false}}));
+  CAPTURE(positioning, has_semi_sync);
+  auto& cluster = arranged("-00", positioning);
+  if (has_semi_sync) {
+    cluster.enable_semi_sync(1);
+  }
+  cluster.must("make-co-master", 2);
+  cluster.start_writes();
+  const auto check_ring = [&](const std::string& shape) {
+    CHECK(cluster.shape() == shape);
+    CHECK(support::wait_until([&] { return replication_runs(cluster[0]) && replication_runs(cluster[2]); }, 20s));
+  };
+  cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "is not the only master");
+  cluster.expect(End::refused, cluster.request(takeover, 2, 0U), "is writable already");
+  cluster.at_hook(HookMoment::pre_takeover_window, veto);
+  cluster.expect(End::undone, cluster.request(takeover, 0));
+  check_ring("200");
+
+  cluster.ports.run_hooks = {};
+  cluster.must(takeover, 0);
+  check_ring("220");
+  cluster.await_writes();
+  cluster.must("graceful-master-takeover", 2, 0U);
+  check_ring("200");
+  cluster.check_data();
+  cluster.must_as_in_dry_run(cluster.request(takeover, 0));
+  cluster.must(takeover, 2);  // without a write in between
+  cluster.check_data();
+  check_ring("200");
+}
+
+TEST_CASE("Nothing changes before the hooks agree, and no hook runs for the master under another name") {
+  auto& cluster = arranged("-00");
+  cluster.enable_semi_sync(1);
+  for (const auto moment : {HookMoment::pre_graceful_takeover, HookMoment::pre_failover}) {
+    cluster.at_hook(moment, veto);
+    CHECK(cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "says no").statements.empty());
+  }
+  cluster.at_hook(HookMoment::pre_graceful_takeover, veto);
+  auto request = cluster.request(takeover, 0, 0U);
+  request.destination->hostname = "localhost";
+  cluster.expect(End::refused, request, "is the master already");
+}
+
+TEST_CASE("A takeover is undone when a lock holds up the candidate's applier") {
+  auto& cluster = arranged("-0");
+  cluster.start_writes();
+  cluster.options.window_timeout = 3s;
+  auto session = cluster[1].connect(sandbox::root_account());
+  cluster.at_hook(HookMoment::pre_takeover_window, [&] {
+    session.execute("LOCK TABLES app.t READ");
+    cluster.await_writes();
+    return topology::Result<bool>(true);
+  });
+  cluster.expect(End::undone, cluster.request(takeover, 0, 1U), "has not applied");
+  cluster.await_writes();
+  session.execute("UNLOCK TABLES");
+  cluster.check_data();
+}
+
+TEST_CASE("A takeover releases a commit whose acknowledgement was lost") {
+  auto& cluster = arranged("-0");
+  const std::string source = is_mysql ? "SET GLOBAL rpl_semi_sync_source_" : "SET GLOBAL rpl_semi_sync_master_";
+  cluster[0].execute(source + "wait_point = AFTER_SYNC");
+  cluster[0].execute(source + "enabled = 1");
+  auto commit =
+      std::async(std::launch::async, [session = cluster[0].connect(sandbox::application_account())]() mutable {
+        session.execute("INSERT INTO app.t VALUES (-1)");
+      });
+  CHECK(support::wait_until([&] { return !cluster[1].query("SELECT id FROM app.t WHERE id < 0").empty(); }, 20s));
+  cluster.enable_semi_sync(1);  // the replica does not acknowledge what it has already
+  const auto report = cluster.run(cluster.request(takeover, 0, 1U));
+  cluster[0].execute(source + "enabled = 0");
+  commit.get();
+  INFO(described(report));
+  REQUIRE(report.end == End::done);
+  cluster.check_data();
+}
+
+TEST_CASE("A takeover needs neither a writable master, nor its leftover account, nor a downtimed replica") {
+  auto& cluster = arranged("-00");
+  start_replication(cluster[0], cluster[1]);
+  stop_replication(cluster[0]);
+  cluster[0].execute(is_mysql ? "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'gone'"
+                              : "CHANGE MASTER TO MASTER_USER = 'gone'");
+  cluster[0].execute("SET GLOBAL read_only = 1");
+  static_cast<void>(cluster.snapshot());
+  cluster[2].kill();
+  cluster.options.describe = [down = cluster.key(2)](topology::recovery::Contender& contender) {
+    contender.second_choice = contender.state.key == down ? "it is downtimed" : "";
+  };
+  const auto report = cluster.must(takeover, 0);
+  CHECK_THAT(report.warnings, Catch::VectorContains(cluster.key(2).to_string() + " stays below " +
+                                                    cluster.key(0).to_string() + ": it does not answer"));
+  CHECK(replication_runs(cluster[0]));
+  cluster.forget_last();
+  cluster.check_data();
+}
+
+TEST_CASE("A semi-sync replica is not moved below a candidate that lacks what it has acknowledged") {
+  auto& cluster = arranged("-00");
+  cluster.enable_semi_sync(1);
+  bool is_ahead = false;
+  cluster.before_statement([&](const topology::InstanceKey&, const std::string&) {
+    if (!std::exchange(is_ahead, true)) {
+      cluster[1].execute("STOP REPLICA IO_THREAD");
+      cluster[0].execute("INSERT INTO app.t VALUES (-1)");
+    }
+  });
+  const auto report = cluster.expect(End::undone, cluster.request(takeover, 0, 1U), "has not applied");
+  CHECK_THAT(described(report), !Catch::Contains("CHANGE"));
+}
+
+TEST_CASE("A client session that ends just before it is killed is no error") {
+  auto& cluster = arranged("-0");
+  auto session = std::optional(cluster[0].connect(sandbox::application_account()));
+  const auto id = session->query("SELECT CONNECTION_ID()").scalar();
+  const auto is_gone = [&] {
+    return cluster[0].query("SELECT 1 FROM information_schema.processlist WHERE ID = " + id).empty();
+  };
+  cluster.before_statement([&](const topology::InstanceKey&, const std::string& text) {
+    if (text.starts_with("KILL") && session) {
+      session.reset();
+      CHECK(support::wait_until(is_gone, 20s));
+    }
+  });
+  cluster.must(takeover, 0, 1U);
+  CHECK_FALSE(session);
+}
