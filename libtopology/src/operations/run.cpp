@@ -187,6 +187,7 @@ Result<JournalSummary> summarize(std::string_view journal) {
     return loaded.error();
   }
   JournalSummary summary{std::move(loaded->request), {}};
+  summary.successor = loaded->takeover ? std::optional(loaded->takeover->candidate) : std::nullopt;
   std::ranges::transform(loaded->servers, std::back_inserter(summary.servers), &JournaledServer::key);
   return summary;
 }

@@ -134,10 +134,14 @@ void ActiveRecoveries::look_at_roles(const Topology& topology) {
 // ---- The present ---------------------------------------------------------------------------------------------------
 
 bool ActiveRecoveries::may_be_deposed(const InstanceKey& instance) const {
-  return replaced_.contains(instance) || deposed_masters_->may_contain(instance);
+  return replaced_.contains(instance) || deposed_masters_->may_contain(instance) || parts_.pending_successor(instance);
 }
 
 std::string ActiveRecoveries::reason_not_to_replace(const InstanceKey& master) const {
+  if (const auto candidate = parts_.pending_successor(master)) {
+    return "a takeover is replacing " + master.to_string() + " by " + candidate->to_string() +
+           "; promoting one of its replicas would make a second master";
+  }
   const auto successor = deposed_masters_->successor_of(master);
   if (!successor) return {};
   const auto topology = parts_.discovery.topology();

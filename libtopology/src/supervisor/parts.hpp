@@ -25,6 +25,8 @@ struct RecoveryParts : SupervisorPorts {
   std::function<boost::asio::awaitable<bool>(ClusterId)> preempt;
   // A planned operation is changing the server.
   std::function<bool(const InstanceKey&)> is_operated;
+  // The server that a takeover which has not ended may have made writable in the place of this one.
+  std::function<std::optional<InstanceKey>(const InstanceKey&)> pending_successor;
   RepairPoints repair_points;
 };
 

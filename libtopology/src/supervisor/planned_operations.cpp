@@ -400,6 +400,18 @@ bool PlannedOperations::changes(const InstanceKey& server) const {
   });
 }
 
+// By server, not by cluster: once the candidate has forgotten its source, the old master heads a cluster of its own.
+std::optional<InstanceKey> PlannedOperations::pending_successor(const InstanceKey& master) const {
+  for (const auto& job : jobs_) {
+    if (job->is_takeover() && job->request.instance == master && !job->stored.journal.empty()) {
+      if (const auto summary = operations::summarize(job->stored.journal); summary && summary->successor) {
+        return summary->successor;
+      }
+    }
+  }
+  return std::nullopt;
+}
+
 // A recovery takes the replicas from the topology, which must show them where an operation has left them.
 PlannedOperations::Task PlannedOperations::await_probes(ClusterId cluster) {
   auto& discovery = tools_.parts.discovery;

@@ -28,7 +28,8 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   [[nodiscard]] bool holds(const ClusterId& cluster) const;
   // An operation that runs has the server to itself.
   [[nodiscard]] bool changes(const InstanceKey& server) const;
-  // See RecoveryParts::preempt.
+  // See RecoveryParts.
+  [[nodiscard]] std::optional<InstanceKey> pending_successor(const InstanceKey& master) const;
   [[nodiscard]] boost::asio::awaitable<bool> preempt(ClusterId cluster);
   void stop() noexcept { is_stopped_ = true; }
 

@@ -86,6 +86,7 @@ void Supervisor::Impl::prepare() {
   };
   parts_.preempt = [this](ClusterId cluster) { return operations_->preempt(std::move(cluster)); };
   parts_.is_operated = [this](const InstanceKey& server) { return operations_->changes(server); };
+  parts_.pending_successor = [this](const InstanceKey& master) { return operations_->pending_successor(master); };
   parts_.repair_points = [this](const Cluster& cluster, const FleetView& view) {
     return repairs_->points(cluster, view);
   };

@@ -224,6 +224,30 @@ TEST_CASE("a master that dies during a takeover is replaced by a failover") {
   CHECK_FALSE(shop.is_writable(3 - master));
 }
 
+TEST_CASE("an old master that dies with a replica still below it is not replaced a second time") {
+  const HookGate gate;
+  SupervisedCluster shop({}, {{"PreTakeoverWindowProcesses", gate.hook()}});
+  auto takeover = take_over_in_background(shop, 1);
+  REQUIRE(gate.is_reached());
+  auto lock = shop[2].connect(sandbox::root_account());  // delays its move
+  lock.execute("LOCK TABLES app.written READ");
+  shop[0].execute("INSERT INTO app.written VALUES (1)");
+  gate.open();
+  REQUIRE(support::wait_until([&] { return sandbox::replication_status(shop[1]).empty(); }, 20s));
+  for (const std::size_t number : {0U, 1U}) {  // they are two clusters now
+    REQUIRE_THAT(shop.order("refresh", {number}), StartsWith(answer_ok));
+  }
+  shop[0].kill();
+  const auto logs = [&](const std::string& text) { return e2e::contains(shop.server().log(), text); };
+  CHECK(support::wait_until([&] { return logs(" is dead") || logs("auditType:graceful-master-takeover"); }, 20s));
+  lock.execute("UNLOCK TABLES");
+  takeover.wait();
+  INFO(shop.server().log());
+  CHECK_FALSE(logs("begins: DeadMaster"));
+  CHECK(shop.is_writable(1));
+  CHECK_FALSE(shop.is_writable(2));
+}
+
 TEST_CASE("the next leader finishes a takeover whose candidate takes writes, and undoes an earlier one") {
   const bool is_committed = GENERATE(true, false);
   const HookGate gate;

@@ -75,6 +75,7 @@ struct Ports {
 struct JournalSummary {
   Request request;
   std::vector<InstanceKey> servers;
+  std::optional<InstanceKey> successor{};  // of a takeover, once it may have been made writable
 };
 // Errors: Errc::parse_error.
 [[nodiscard]] Result<JournalSummary> summarize(std::string_view journal);
