@@ -128,9 +128,7 @@ std::optional<Changes> inverse(const Change& change, const ServerState& before) 
           [&](const StopThreads& stop) -> Undo {
             return switch_back<StartThreads>(before.channel(stop.channel), stop.threads, false);
           },
-          [](const ApplyUntil& until) -> Undo {
-            return Changes{StopThreads{until.channel, Threads::applier}};
-          },
+          [](const ApplyUntil& until) -> Undo { return Changes{StopThreads{until.channel, Threads::applier}}; },
           [&](const SourceChange& source) -> Undo {
             return previous_source(before.channel(source.channel), source.channel);
           },
@@ -146,9 +144,7 @@ std::optional<Changes> inverse(const Change& change, const ServerState& before) 
                                           source.wait_point.empty() ? "" : semi_sync.wait_point}};
           },
           [&](const SemiSyncReplica&) -> Undo { return Changes{SemiSyncReplica{semi_sync.replica_enabled}}; },
-          [](const SetEvent& set) -> Undo {
-            return Changes{SetEvent{set.event, !set.enabled}};
-          },
+          [](const SetEvent& set) -> Undo { return Changes{SetEvent{set.event, !set.enabled}}; },
           [&](const SetEventScheduler&) -> Undo { return Changes{SetEventScheduler{before.event_scheduler}}; },
           [](const LockCommits&) -> Undo { return Changes(); }, [](const auto&) { return Undo(); }},
       change);

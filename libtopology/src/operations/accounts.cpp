@@ -38,7 +38,7 @@ Done read_stored_account(Server& replica, mysql::SourceChange& change) {
   }
   // The default of MySQL 5.7; the variable was removed in 8.3.
   const auto repository = co_await replica.ask(&ServerControl::read_variable, "master_info_repository");
-  co_return repository&&* repository == "FILE"
+  co_return repository && *repository == "FILE"
       ? refusal("{} keeps its account in a file that cannot be read (master_info_repository=FILE)", replica.key())
       : refusal("{}: mysql.slave_master_info has no account of the channel", replica.key());
 }

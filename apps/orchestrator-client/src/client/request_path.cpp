@@ -92,7 +92,7 @@ std::string pool_query(const Options& options) {
 // Placeholders that stand for the value of one option.
 struct Plain {
   std::string_view placeholder;
-  std::string Options::*value;
+  std::string Options::* value;
   std::string_view missing;
 };
 constexpr std::array plain_placeholders{
