@@ -115,6 +115,7 @@ TEST_CASE("a recovery can be tried, and may lose data only when that is said", "
   CHECK(parsed({"--accept-data-loss"}).accept_data_loss);
   CHECK(problem({"--dry-run=false"}) == "Option --dry-run takes no value");
   CHECK(parsed({"-d", "db2"}).destination == "db2");
+  CHECK_THAT(problem({"--expected-master", ""}), Catch::Contains("expected host[:port]"));
 }
 
 TEST_CASE("-s is -d, and a shortened name keeps its meaning beside newer options", "[client]") {

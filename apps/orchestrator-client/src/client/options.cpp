@@ -66,6 +66,13 @@ std::optional<std::string> keep_number(Options& options, std::string_view value)
   return std::nullopt;
 }
 
+// An empty shell variable must not switch the check off.
+std::optional<std::string> keep_expected_master(Options& options, std::string_view value) {
+  options.expected_master = trimmed(value);
+  if (options.expected_master.empty()) return "expected host[:port]";
+  return std::nullopt;
+}
+
 std::optional<std::string> keep_port(Options& options, std::string_view value) {
   const auto port = parse_port(trimmed(value));
   if (!port) return "expected a port from 1 to 65535";
@@ -141,7 +148,7 @@ constexpr std::array rows{
   Row{{'S', "seconds", "SECONDS", "", "The replication delay"}, keep_number<&Options::seconds>},
   Row{{'\0', "process", "ID", "", "The session for kill-query"}, keep_number<&Options::process>, Secrecy::open, Rank::second},
   Row{{'\0', "channel", "NAME", "", "The replication channel, on a replica that has several"}, keep<&Options::channel>, Secrecy::open, Rank::second},
-  Row{{'\0', "expected-master", "INSTANCE", "", "Refuse a graceful takeover unless this is the master, so that a repeated command changes nothing"}, keep_name<&Options::expected_master>, Secrecy::open, Rank::second},
+  Row{{'\0', "expected-master", "INSTANCE", "", "Refuse a graceful takeover unless this is the master, so that a repeated command changes nothing"}, keep_expected_master, Secrecy::open, Rank::second},
   Row{{'\0', "name", "NAME", "", "The name of an API token"}, keep_name<&Options::name>, Secrecy::open, Rank::second},
   Row{{'\0', "role", "ROLE", "", "The role of an API token: viewer, operator or admin"}, keep_name<&Options::role>, Secrecy::open, Rank::second},
   Row{{'\0', "clusters", "REGEX", "", "The clusters that an API token is limited to"}, keep<&Options::clusters>, Secrecy::open, Rank::second},
