@@ -3,6 +3,7 @@
 
 #include "half_transaction.hpp"
 #include "operated_cluster.hpp"
+#include "topology/recovery/fence.hpp"
 
 using namespace test;
 using namespace std::chrono_literals;
@@ -181,3 +182,46 @@ TEST_CASE("A new semi-sync replica releases a commit that it had received before
   CHECK(commit.wait_for(5s) == std::future_status::ready);
   cluster.must("disable-semi-sync-master", 0);
 }
+
+#ifndef TEST_WITH_MYSQL
+
+TEST_CASE("A fence acknowledges no commit of a client that comes while the sessions are being ended") {
+  auto& cluster = arranged("-0");
+  cluster[0].execute("SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_enabled = 1");
+  std::vector<std::future<bool>> commits;
+  const auto write = [&] {
+    const auto statement = "INSERT INTO app.t VALUES (-" + std::to_string(commits.size() + 1) + ")";
+    commits.push_back(std::async(std::launch::async,
+                                 [statement, session = cluster[0].connect(sandbox::application_account())]() mutable {
+                                   try {
+                                     session.execute(statement);
+                                     return true;
+                                   } catch (const sandbox::SqlError&) {
+                                     return false;
+                                   }
+                                 }));
+    const auto waits =
+        "SELECT 1 FROM information_schema.processlist WHERE TIME_MS > 100 AND INFO = '" + statement + "'";
+    CHECK(support::wait_until([&] { return !cluster[0].query(waits).empty(); }, 20s));
+  };
+  for (int group = 0; group < 3; ++group) {  // the first waits for a replica, and the third is open to other commits
+    write();
+  }
+  auto connect = cluster.options.connect_options(cluster.key(0));
+  connect.on_statement = [&](const topology::InstanceKey&, const std::string& text) {
+    if (text.starts_with("KILL") && commits.size() == 3) {
+      write();
+    }
+  };
+  const auto control =
+      cluster.loop.run(topology::mysql::ServerControl::connect(cluster.loop.executor(), connect, in(20s)));
+  REQUIRE(control);
+  CHECK(cluster.loop.run(topology::recovery::fence(**control, connect)));
+  cluster[0].execute("SET GLOBAL rpl_semi_sync_master_enabled = 0");
+  REQUIRE(commits.size() == 4);
+  for (auto& commit : commits) {
+    CHECK_FALSE(commit.get());
+  }
+}
+
+#endif

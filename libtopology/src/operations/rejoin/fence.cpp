@@ -28,6 +28,18 @@ class Closing {
         options_(options),
         changed_(executor_) {}
 
+  // Opens the second session ahead of time. False if the server has no connection to spare.
+  asio::awaitable<bool> connect_helper() {
+    const auto end = deadline();
+    auto connected = co_await mysql::ServerControl::connect(executor_, connect_, end);
+    if (connected) {
+      helper_ = std::move(*connected);
+    }
+    co_return helper_ != nullptr;
+  }
+
+  [[nodiscard]] std::size_t ended_sessions() const noexcept { return ended_sessions_; }
+
   // Every task ends by itself: the statement at its deadline, and the help after it.
   asio::awaitable<Result<void>> run(bool is_semi_sync_source) {
     std::vector<asio::awaitable<void>> tasks;
@@ -63,13 +75,16 @@ class Closing {
       co_return;
     }
     const auto end = deadline();
-    auto connected = co_await mysql::ServerControl::connect(executor_, std::move(connect_), end);
-    if (!connected) {
-      co_return;
+    if (!helper_) {
+      const bool is_connected = co_await connect_helper();
+      if (!is_connected) {
+        co_return;
+      }
     }
-    auto& helper = **connected;
+    auto& helper = *helper_;
     // Who came before the statement began to wait would be told of success.
     const auto ended = co_await helper.end_client_sessions(end);
+    ended_sessions_ = ended ? *ended : 0;
     // An idle session that cannot be ended waits for no acknowledgement, and the statement keeps its next write out.
     auto busy = Result<std::vector<std::string>>();
     if (!ended) {
@@ -97,8 +112,21 @@ class Closing {
   mysql::ConnectOptions connect_;
   FenceOptions options_;
   asio::steady_timer changed_;
+  std::unique_ptr<mysql::ServerControl> helper_;
+  std::size_t ended_sessions_ = 0;      // by the helper
   std::optional<Result<void>> closed_;  // what the statement came to
 };
+
+// Without the privilege to end sessions read-only is still better than nothing.
+asio::awaitable<void> end_sessions(mysql::ServerControl& control, FenceOptions options, FenceReport& report) {
+  const auto deadline = steady_clock::now() + options.statement_timeout;
+  const auto ended = co_await control.end_client_sessions(deadline);
+  if (ended) {
+    report.ended_sessions += *ended;
+  } else {
+    report.trouble = ended.error().message();
+  }
+}
 
 }  // namespace
 
@@ -119,15 +147,21 @@ asio::awaitable<Result<FenceReport>> detail::fence(mysql::ServerControl& control
     co_return before.error();
   }
   FenceReport report;
-  // Without the privilege to end sessions read-only is still better than nothing.
-  const auto ended = co_await control.end_client_sessions(deadline);
-  if (ended) {
-    report.ended_sessions = *ended;
-  } else {
-    report.trouble = ended.error().message();
-  }
   Closing closing(executor, control, std::move(connect), options);
+  // MariaDB acknowledges a commit that joins the group of a killed session without waiting for a replica (tried on
+  // 10.11). A pending read-only keeps new writes out, so there it precedes the kills.
+  bool closes_first = before->version.is_mariadb() && before->semi_sync.master_status && !before->read_only;
+  if (closes_first) {
+    closes_first = co_await closing.connect_helper();
+  }
+  if (!closes_first) {
+    co_await end_sessions(control, options, report);
+  }
   const auto closed = co_await closing.run(before->semi_sync.master_enabled);
+  if (closes_first) {
+    report.ended_sessions = closing.ended_sessions();
+    co_await end_sessions(control, options, report);
+  }
   const auto look_deadline = steady_clock::now() + options.statement_timeout;
   if (!closed) {
     auto error = closed.error();
