@@ -31,8 +31,8 @@ struct TakeoverPlan {
   BinlogCoordinates final_position{};
   BinlogCoordinates start_position{};  // of the candidate
   std::vector<mysql::ScheduledEvent> events{};
-  std::uint32_t wait_count =
-      0;  // semi-sync replicas that the candidate must have before its first write; 0 without semi-sync
+  // Semi-sync replicas that the candidate must have before its first write; 0 without semi-sync.
+  std::uint32_t wait_count = 0;
   bool moves_scheduler = false;
   bool starts_old_master = false;
   bool keeps_ring = false;  // the two are co-masters, and stay so
