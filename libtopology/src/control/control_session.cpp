@@ -27,7 +27,11 @@ std::string joined(const ControlStatements& statements, std::size_t first) {
 // Which statement of several was under way is unknown: names the one that the caller wanted.
 Error session_error(const Error& error, const ControlStatements& statements) {
   const auto wanted = std::ranges::find(statements, Purpose::change, &ControlStatement::purpose);
-  return {error.code, error.context + ": " + shown(wanted == statements.end() ? statements.front() : *wanted)};
+  auto text = shown(wanted == statements.end() ? statements.front() : *wanted);
+  if (constexpr std::size_t longest_query = 60; text.starts_with("SELECT ") && text.size() > longest_query) {
+    text.replace(text.rfind(' ', longest_query), std::string::npos, " ...");
+  }
+  return {error.code, error.context + ": " + text};
 }
 
 }  // namespace
