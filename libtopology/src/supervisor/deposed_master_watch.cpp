@@ -224,6 +224,13 @@ asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& sta
     if (!theirs) {
       continue;
     }
+    // Co-masters replicate from each other whichever is the master.
+    const auto is_from_witness = [&](const ReplicationChannel& channel) {
+      return channel.source_server_id == theirs->server_id || channel.source == witness;
+    };
+    if (!theirs->read_only && std::ranges::any_of(state.channels, is_from_witness)) {
+      co_return false;
+    }
     co_return std::any_of(theirs->channels.begin(), theirs->channels.end(), [&](const ReplicationChannel& channel) {
       // Until a receiver has connected, the id that it shows may be that of its former source.
       return (is_started(channel.io_thread) && channel.source == master_.key) ||
