@@ -26,9 +26,15 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
   }
   for (const auto index : node.replicas) {
     const auto& replica = view.topology->node(index);
-    const bool is_connected = replica.observation->check.last_check_valid && !replica.is_co_master &&
-                              replica.observation->not_receiving_since == SystemTime{};
-    contender.semi_sync_replicas += is_connected && replica.instance()->semi_sync.replica_status ? 1U : 0U;
+    if (replica.observation->check.last_check_valid && !replica.is_co_master) {
+      const auto& channel = *replica.instance()->primary_channel();
+      const auto& role = replica.instance()->semi_sync;
+      const bool acknowledges =
+          channel.io_thread == ThreadState::running
+              ? role.replica_status
+              : role.replica_enabled && is_started(channel.io_thread) && channel.last_io_errno == 0;
+      contender.semi_sync_replicas += acknowledges ? 1U : 0U;
+    }
   }
   const auto* master = node.master ? view.topology->node(*node.master).observation.get() : nullptr;
   // Only a probe by this leader leaves an address. It has then seen the master's last position, to compare with.

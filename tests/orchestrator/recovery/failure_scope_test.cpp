@@ -79,6 +79,19 @@ TEST_CASE("Of two co-masters the other one is named, unless any replica may foll
   CHECK_FALSE(master_failure(view_of(fleet), {finding, settings, {}}).policy.other_co_master);
 }
 
+TEST_CASE("A semi-sync replica of a contender counts while it connects, and not after it has failed to") {
+  const auto [thread, error, counted] = GENERATE(table<ThreadState, unsigned, unsigned>(
+      {{ThreadState::other, 0, 1}, {ThreadState::other, 2003, 0}, {ThreadState::stopped, 0, 0}}));
+  Fleet fleet;
+  fleet.add("db1", "db2").add("db2", "db1").add("db3", "db2");
+  auto& replica = fleet["db3"];
+  replica.semi_sync.replica_enabled = true;
+  replica.channels.front().io_thread = thread;
+  replica.channels.front().last_io_errno = error;
+  const auto finding = finding_of("db1");
+  CHECK(master_failure(view_of(fleet), {finding, SupervisorPolicy(), {}}).replicas.at(0).semi_sync_replicas == counted);
+}
+
 TEST_CASE("Every server with replicas is watched, but for those that are not to be analysed") {
   Fleet fleet;
   fleet.add("db1").add("db2", "db1").add("db3", "db2").add("db4");

@@ -59,7 +59,8 @@ struct Contender {
   std::string failure = {};
   // What holds up its commits ("a global read lock blocks its commits"); "" when nothing is known to.
   std::string blocked_by = {};
-  // Its own replicas that acknowledge. They stay below it, and count for semi-sync if it is promoted.
+  // Its own replicas that acknowledge, or are connecting to do so. They stay below it, and count for semi-sync if it is
+  // promoted.
   std::uint32_t semi_sync_replicas = 0;
 };
 

@@ -94,7 +94,10 @@ asio::awaitable<Result<void>> Succession::make_writable() {
 // The first write must be protected already, and must not wait for replicas that are not there.
 asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
   const auto& state = successor_->contender().state;
-  ackers += std::min(successor_->contender().semi_sync_replicas, promoted_.state.semi_sync.master_clients);
+  // A co-master that takes writes already keeps semi-sync while a replica reconnects.
+  const auto own = successor_->contender().semi_sync_replicas;
+  const bool is_serving = !promoted_.state.read_only && promoted_.state.semi_sync.master_status;
+  ackers += is_serving ? own : std::min(own, promoted_.state.semi_sync.master_clients);
   const auto plan = plan_semi_sync(lost_, state, ackers);
   const auto earlier = std::exchange(ackers_, ackers);
   const auto before = plan_semi_sync(lost_, state, earlier.value_or(0)).wanted;

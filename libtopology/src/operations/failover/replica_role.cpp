@@ -44,7 +44,10 @@ ReplicaSession::Done ReplicaSession::set_semi_sync(mysql::SemiSyncSource source)
 
 ReplicaSession::Done ReplicaSession::suspend_semi_sync() {
   const auto& role = contender_.state.semi_sync;
-  if (semi_sync_changed_ || !role.master_enabled || !role.master_status) {
+  // The clients of a writable co-master would get asynchronous commits, and its own replicas keep its applier going.
+  const bool is_serving =
+      !contender_.state.read_only && contender_.semi_sync_replicas >= std::max(1U, role.master_wait_for_replica_count);
+  if (semi_sync_changed_ || !role.master_enabled || !role.master_status || is_serving) {
     co_return Result<void>();
   }
   const mysql::SemiSyncSource off{.enabled = false, .wait_for_replica_count = 0};

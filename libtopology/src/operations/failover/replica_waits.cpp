@@ -130,7 +130,12 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
   const bool applies = now->sql_thread == ThreadState::running;
   const bool receives = is_started(now->io_thread);
   const bool by_gtids = uses_gtids(*now);
-  auto done = co_await suspend_semi_sync();
+  // A writable co-master with nothing to apply keeps its clients' commits waiting until its replicas follow.
+  const auto& state = contender_.state;
+  auto done = Result<void>();
+  if (state.read_only || receives || !by_gtids || !state.executed.contains(state.received)) {
+    done = co_await suspend_semi_sync();
+  }
   if (done && !applies) {
     done = co_await start_applier();
   }
@@ -152,7 +157,10 @@ ReplicaSession::Done ReplicaSession::catch_up(InstanceKey source, TransactionSet
   }
   auto next = change_to(std::move(source));
   next.threads = mysql::ThreadsAfterChange::both;
-  auto done = co_await change(std::move(next));
+  auto done = co_await suspend_semi_sync();
+  if (done) {
+    done = co_await change(std::move(next));
+  }
   if (done) {
     done = co_await wait_until_applied(std::move(transactions), OnStall::give_way);
   } else {
