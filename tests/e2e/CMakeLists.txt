@@ -61,6 +61,8 @@ add_dependencies(e2e_planned_operations_test statement_gate)
 foreach(server IN ITEMS mariadb mysql)
   orchestrator_add_long_test(e2e_long_takeover_faults_${server}
     "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_planned_operations_test,orchestrator_program>>" "[takeover-${server}]")
+  orchestrator_add_long_test(e2e_long_takeover_faults_${server}_co_masters env TAKEOVER_CO_MASTERS=1
+    "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_planned_operations_test,orchestrator_program>>" "[takeover-${server}]")
 endforeach()
 if(TARGET example_supervise_topology)
   orchestrator_add_test(example_supervise_topology_test LABELS e2e SOURCES operations/supervisor_example_test.cpp

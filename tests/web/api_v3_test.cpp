@@ -94,6 +94,13 @@ TEST_CASE("an operation gets its options from the body, and an unknown one chang
   CHECK(send(fixture, delay, {.body = R"({"value":"60","dryRun":true})"}).status == 200);
   CHECK(port.asked == "delay-replication 60 dry");
 
+  constexpr auto takeover = "operations/graceful-master-takeover-auto/db1.example.com/3306";
+  port.asked.clear();
+  CHECK(send(fixture, takeover, {.body = R"({"expectedMaster":"db2.example.com:3306"})"}).status == 422);
+  CHECK(port.asked.empty());
+  CHECK(send(fixture, takeover, {.body = R"({"expectedMaster":"db1.example.com:3306"})"}).status == 200);
+  CHECK(port.asked == "graceful-master-takeover-auto ");
+
   // A confirmed dry run applies only to the topology that it was made for.
   const auto dry_run = boost::json::parse(send(fixture, delay, {.body = R"({"value":"60","dryRun":true})"}).body);
   const Sent confirmed{.body = R"({"value":"60","expectedTopology":")" +

@@ -136,7 +136,8 @@ Done Operation::check_relay_log(Server& server, const mysql::Change& change) {
                     urgency_ == Urgency::planned ? "; let it apply them first, or use --accept-data-loss" : "");
 }
 
-// After a lost connection it is sent once more, unless a repetition could have another effect.
+// After a lost connection it is sent once more, unless a repetition could have another effect. So is a STOP
+// without effect: the failure detector restarts the receivers of a silent source.
 Done Operation::change(Server& server, mysql::Change change, Repetition repetition,
                        std::optional<Clock::time_point> deadline) {
   const bool is_repeatable =
@@ -144,8 +145,10 @@ Done Operation::change(Server& server, mysql::Change change, Repetition repetiti
       !std::holds_alternative<mysql::KillQuery>(change) && !std::holds_alternative<mysql::FlushLogs>(change) &&
       !std::holds_alternative<mysql::CloneFrom>(change);
   auto done = co_await change_once(server, change, repetition, deadline);
-  if (!done && done.error().code == Errc::connection_lost && is_repeatable && server.is_read() &&
-      !server.has_restarted()) {
+  const bool is_lost = !done && done.error().code == Errc::connection_lost && is_repeatable;
+  const bool is_restarted = !done && done.error().code == Errc::query_failed && done.error().number == 0 &&
+                            std::holds_alternative<mysql::StopThreads>(change);
+  if ((is_lost || is_restarted) && server.is_read() && !server.has_restarted()) {
     done = co_await change_once(server, std::move(change), repetition, deadline);
   }
   co_return done;
@@ -191,9 +194,12 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
     reasons += channel.last_io_error.empty() ? "" : ": " + channel.last_io_error;
     reasons += channel.last_sql_error.empty() ? "" : ": " + channel.last_sql_error;
   }
+  const auto is_its = [&](const auto& statement) { return statement.server == server.key(); };
+  const auto last = std::find_if(report.statements.rbegin(), report.statements.rend(), is_its);
+  const auto sent = last == report.statements.rend() ? "" : " (" + last->text + ")";
   co_return !done ? done
-                  : make_error(Errc::query_failed,
-                               format("{} accepted a statement that has had no effect{}", server.key(), reasons));
+                  : make_error(Errc::query_failed, format("{} accepted a statement that has had no effect{}{}",
+                                                          server.key(), sent, reasons));
 }
 
 // ---- Phases --------------------------------------------------------------------------------------------------------
@@ -294,26 +300,6 @@ void Operation::keep_all() {
   }
 }
 
-// A replica that a takeover has moved below the candidate stays there while the old master does not answer: a failover
-// needs it as a semi-sync replica, and would not find it below either server while it is on its way.
-Done Operation::check_way_back(Server& replica) {
-  if (row == nullptr || row->kind != Kind::takeover || takeover) {
-    co_return Result<void>();
-  }
-  auto& master = server(request.instance);
-  const auto returns = [&](const mysql::Change& change) {
-    const auto* const back = std::get_if<mysql::SourceChange>(&change);
-    const auto* const now = back == nullptr ? nullptr : replica.state.channel(back->channel);
-    return now != nullptr && now->is_replicating() && options.resolve(back->source) == master.key() &&
-           &source_of(*now) != &master && !source_of(*now).is_lost();
-  };
-  if (std::ranges::none_of(replica.journaled.pending, returns)) {
-    co_return Result<void>();
-  }
-  const auto read = co_await master.read();
-  co_return read ? read : refusal("{} is not moved back while {} does not answer", replica.key(), master.key());
-}
-
 // Goes on after a refusal, so that one missing privilege does not leave threads stopped.
 Done Operation::settle(Server& server) {
   server.unlock();
@@ -325,8 +311,8 @@ Done Operation::settle(Server& server) {
   if (!outcome && outcome.error().code == Errc::wrong_server) {
     pending.clear();
   }
-  if (outcome) {
-    outcome = co_await check_way_back(server);
+  if (outcome && check_undo != nullptr) {
+    outcome = co_await check_undo(*this, server);
   }
   if (!outcome) {
     co_return outcome;

@@ -78,6 +78,8 @@ class Operation {
   const Ports ports;
   Report report;
   std::optional<TakeoverPlan> takeover;
+  // Asked before a server is settled. After an error its changes stay in the journal.
+  Done (*check_undo)(Operation&, Server&) = nullptr;
   bool is_left = false;  // nothing more is changed or undone here: the journal says how to go on
 
  private:
@@ -91,7 +93,6 @@ class Operation {
   [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,
                                                         std::optional<Clock::time_point> deadline,
                                                         Result<void>& outcome);
-  [[nodiscard]] Done check_way_back(Server& replica);
   [[nodiscard]] boost::asio::awaitable<void> settle_and_report(Server& server);
 
   std::map<InstanceKey, Server> servers_;

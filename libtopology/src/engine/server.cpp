@@ -43,9 +43,15 @@ boost::asio::awaitable<Result<Server::Turn>> Server::take_turn() {
 Done Server::connect() {
   control_.reset();
   const auto begun = Clock::now();
+  if (begun < silent_until_) {
+    co_return make_error(Errc::timeout, key().to_string());
+  }
   const auto deadline = begun + login_timeout;
   auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
   if (!connected) {
+    if (connected.error().code == Errc::timeout && urgency_ == Urgency::planned) {
+      silent_until_ = Clock::now() + (Clock::now() - begun);
+    }
     co_return connected.error();
   }
   const auto took = std::chrono::ceil<std::chrono::milliseconds>(Clock::now() - begun);
@@ -54,6 +60,7 @@ Done Server::connect() {
   if (ended) {
     control_ = std::move(*connected);
     journaled.sessions.assign(1, control_->connection_id());
+    questioned_session_ = 0;
   }
   co_return ended;
 }
@@ -78,7 +85,8 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
       continue;
     }
     const auto ended = co_await control.end_session(session, deadline);
-    auto is_there = ended ? Result<bool>(urgency_ == Urgency::planned) : Result<bool>(ended.error());
+    auto is_there = ended ? Result<bool>(urgency_ == Urgency::planned && session != questioned_session_)
+                          : Result<bool>(ended.error());
     while (is_there && *is_there) {
       co_await pause_for(2ms);
       is_there = co_await control.has_session(session, deadline);

@@ -21,6 +21,9 @@ enum class Urgency { planned, recovery };
 
 // Calls of several coroutines take turns. One that finds the session lost connects again, checks the identity, and ends
 // the earlier sessions first: until they are gone, a statement of theirs may still take effect.
+//
+// After a login of a planned operation has timed out, further calls fail at once for as long again. Otherwise each step
+// that asks about a frozen server would wait in its turn, and hold up the undo or the failover.
 class Server {
  public:
   Server(const boost::asio::any_io_executor& executor, mysql::ConnectOptions connect, const Options& options,
@@ -58,6 +61,7 @@ class Server {
     }
     const auto deadline = Clock::now() + options_.statement_timeout;
     auto answer = co_await (turn->get()->*question)(std::move(arguments)..., deadline);
+    questioned_session_ = is_connected() ? 0 : control_->connection_id();
     co_return answer;
   }
 
@@ -81,6 +85,10 @@ class Server {
   std::unique_ptr<mysql::ServerControl> control_;
   std::unique_ptr<mysql::ServerControl> lock_;
   boost::asio::steady_timer turn_ended_;
+  Clock::time_point silent_until_{};
+  // One that was lost during a question changes nothing, and is not waited for: on MariaDB it cannot be ended while
+  // commits that wait for a semi-sync replica hold it up (tried on 10.11), and the undo must bring that replica back.
+  std::uint64_t questioned_session_ = 0;
   bool is_taken_ = false;
   bool is_stale_ = false;
   bool is_read_ = false;

@@ -10,6 +10,8 @@ namespace topology::operations {
 Done take_over(Operation& operation, Server& master);
 // After the candidate may have been made writable.
 Done resume_takeover(Operation& operation, Server& master);
+// See Operation::check_undo.
+Done check_way_back(Operation& operation, Server& replica);
 Done rejoin(Operation& operation, Server& old_master);
 Done rebuild(Operation& operation, Server& server);
 

@@ -15,12 +15,13 @@ namespace {
 struct Function {
   Done (*call)(Operation&, Server&);
   bool needs_instance = true;  // else it also works while the request's instance does not answer
+  Done (*check_undo)(Operation&, Server&) = nullptr;
 };
 
 Function function_of(Kind kind) {
   switch (kind) {
     case Kind::takeover:
-      return {take_over};
+      return {.call = take_over, .check_undo = check_way_back};
     case Kind::rejoin:
       return {rejoin};
     case Kind::rebuild:
@@ -114,6 +115,7 @@ Done perform(Operation& operation) {
   }
   auto& server = operation.server(request.instance);
   const auto function = function_of(operation.row->kind);
+  operation.check_undo = function.check_undo;
   done = co_await server.read();
   if (done || !function.needs_instance) {
     done = co_await function.call(operation, server);
@@ -171,6 +173,7 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
   Operation operation(executor, loaded ? loaded->request : Request(), std::move(topology), std::move(options),
                       std::move(ports));
   operation.load(loaded ? std::move(*loaded) : OperationJournal());
+  operation.check_undo = operation.row == nullptr ? nullptr : function_of(operation.row->kind).check_undo;
   Result<void> done = loaded
                           ? refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance)
                           : loaded.error();

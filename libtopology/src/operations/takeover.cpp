@@ -84,7 +84,7 @@ Done Takeover::prepare() {
   if (setup_.old_master_acknowledges) {
     phase.front().second.emplace_back(mysql::SemiSyncReplica{true});
   }
-  if ((setup_.uses_semi_sync || plan_.keeps_ring) && candidate_.state.semi_sync.master_enabled) {
+  if ((plan_.wait_count > 0 || plan_.keeps_ring) && candidate_.state.semi_sync.master_enabled) {
     phase.back().second.emplace_back(mysql::SemiSyncSource());
   }
   auto done = co_await operation_.apply(std::move(phase));
@@ -110,6 +110,11 @@ Done Takeover::open_ring() {
     Target end(plan_.channel, *logged);
     done = co_await wait_until_applied(operation_, master_, std::move(end),
                                        Clock::now() + operation_.options.catch_up_timeout);
+  }
+  // MariaDB's own transactions come back through the ring, and count as unapplied until the applier has skipped them
+  // (tried on 10.11). A later failover would refuse the server for that.
+  if (done && plan_.by_gtid) {
+    done = co_await drain_relay_log(operation_, master_, plan_.channel);
   }
   if (done) {
     Changes stop{mysql::StopThreads{plan_.channel}};
@@ -270,7 +275,7 @@ Done Takeover::window() {
     ackers.push_back(attach_as_acker(plan_.start_position));
   }
   done = co_await all_of(std::move(ackers));
-  if (done && setup_.uses_semi_sync) {
+  if (done && plan_.wait_count > 0) {
     done = co_await await_ackers();
   }
   if (done) {
@@ -304,7 +309,8 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
     if (read) {
       co_return !candidate.state.read_only || !recovery::find_extra_transactions(candidate.state, master.state).empty();
     }
-    if (Clock::now() >= deadline) {
+    // One that is lost to timeouts has been waited for already.
+    if (Clock::now() >= deadline || (candidate.is_lost() && read.error().code == Errc::timeout)) {
       break;
     }
     co_await pause_for(250ms);
@@ -459,6 +465,23 @@ Done take_over(Operation& operation, Server& master) {
     [[maybe_unused]] const auto released = co_await operation.run_hooks(HookMoment::post_takeover_window);
   }
   co_return done;
+}
+
+// A replica that has been moved below the candidate stays there while the old master does not answer: a failover needs
+// it as a semi-sync replica, and would not find it below either server while it is on its way.
+Done check_way_back(Operation& operation, Server& replica) {
+  auto& master = operation.server(operation.request.instance);
+  const auto returns = [&](const mysql::Change& change) {
+    const auto* const back = std::get_if<mysql::SourceChange>(&change);
+    const auto* const now = back == nullptr ? nullptr : replica.state.channel(back->channel);
+    return now != nullptr && now->is_replicating() && operation.options.resolve(back->source) == master.key() &&
+           &operation.source_of(*now) != &master && !operation.source_of(*now).is_lost();
+  };
+  if (operation.takeover || std::ranges::none_of(replica.journaled.pending, returns)) {
+    co_return Result<void>();
+  }
+  const auto read = co_await master.read();
+  co_return read ? read : refusal("{} is not moved back while {} does not answer", replica.key(), master.key());
 }
 
 Done resume_takeover(Operation& operation, Server& master) {

@@ -20,7 +20,6 @@ struct TakeoverSetup {
   std::vector<Sibling> siblings{};
   bool needs_lock = false;
 
-  bool uses_semi_sync = false;
   std::vector<Sibling> early_ackers{};  // moved while the old master still takes writes
   std::vector<Sibling> late_ackers{};   // moved in the window
   bool old_master_acknowledges = false;

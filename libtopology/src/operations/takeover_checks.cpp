@@ -83,11 +83,10 @@ Result<void> find_siblings(Operation& operation, const Server& master, const std
 Result<void> plan_semi_sync(const Operation& operation, const Server& master, TakeoverSetup& setup) {
   const auto& role = master.state.semi_sync;
   const auto& candidate = setup.candidate->state;
-  setup.uses_semi_sync = role.master_enabled && candidate.semi_sync.available;
-  if (role.master_enabled && !setup.uses_semi_sync && !operation.request.force) {
+  if (role.master_enabled && !candidate.semi_sync.available && !operation.request.force) {
     return refusal("{} has no semi-sync plugin, which the master uses; --force overrides this", candidate.key);
   }
-  if (!setup.uses_semi_sync) {
+  if (!role.master_enabled || !candidate.semi_sync.available) {
     return {};
   }
   setup.plan.wait_count = std::max(1U, role.master_wait_for_replica_count);

@@ -74,11 +74,12 @@ bool has_diverged(const sandbox::Server& server, const sandbox::Server& master) 
   return std::any_of(own.begin(), own.end(), [&](const auto& last) { return last.second > masters[last.first]; });
 }
 
-std::string defect_of_master(const sandbox::Server& server, std::string& position) {
+std::string defect_of_master(const sandbox::Server& server, MasterSource source, std::string& position) {
   auto connection = connect_to(server);
   if (is_read_only(connection)) return "is published and read-only";
   const bool is_mysql = server.flavour() == sandbox::Flavour::mysql;
-  if (!connection.query(is_mysql ? "SHOW REPLICA STATUS" : "SHOW ALL SLAVES STATUS").empty()) {
+  if (source == MasterSource::none &&
+      !connection.query(is_mysql ? "SHOW REPLICA STATUS" : "SHOW ALL SLAVES STATUS").empty()) {
     return "is published and replicates from another server";
   }
   position = position_of(connection, server.flavour());
@@ -98,7 +99,7 @@ std::string defect_of_other(const sandbox::Server& server, const sandbox::Server
 }  // namespace
 
 ClusterState look_at(DatabaseCluster& cluster, const std::string& published, const std::vector<LostServer>& lost,
-                     const std::set<std::string>& excused) {
+                     const std::set<std::string>& excused, MasterSource source) {
   ClusterState state;
   const auto master = cluster.find(published);
   if (!master) {
@@ -109,7 +110,7 @@ ClusterState look_at(DatabaseCluster& cluster, const std::string& published, con
   std::string position;
   const auto judge = [&](std::size_t number) {
     const auto& server = cluster[number];
-    if (number == *master) return defect_of_master(server, position);
+    if (number == *master) return defect_of_master(server, source, position);
     const bool is_lost = std::any_of(lost.begin(), lost.end(),
                                      [&](const LostServer& each) { return each.endpoint == server.endpoint(); });
     if (is_lost) state.lost.push_back(number);

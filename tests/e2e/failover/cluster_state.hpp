@@ -22,9 +22,12 @@ struct ClusterState {
   std::vector<std::size_t> diverged{};  // of the lost ones that have transactions which the master lacks
 };
 
+enum class MasterSource { none, allowed };  // a co-master has a source
+
 // Asks the master and every other server that runs and is not excused; one that does not answer within 2 s is a defect.
 [[nodiscard]] ClusterState look_at(DatabaseCluster& cluster, const std::string& published,
-                                   const std::vector<LostServer>& lost, const std::set<std::string>& excused = {});
+                                   const std::vector<LostServer>& lost, const std::set<std::string>& excused = {},
+                                   MasterSource source = MasterSource::none);
 
 // The rows that clients have written to it.
 [[nodiscard]] std::set<std::uint64_t> rows_of(const sandbox::Server& server);

@@ -1,6 +1,7 @@
 // Kills or freezes the old master, the candidate or the leader at each step of a takeover, on real servers.
-// One fault: [takeover-mariadb] -c "mariadb semi-sync candidate frozen". One step of it: TAKEOVER_STEP=7.
-// TAKEOVER_SERVERS changes the size of the cluster; from 4 on, MySQL waits for two replicas.
+// One fault: [takeover-mariadb] -c "mariadb semi-sync candidate frozen". One step of it, with the logs:
+// TAKEOVER_STEP=7. TAKEOVER_SERVERS changes the size of the cluster; from 4 on, MySQL waits for two replicas. With
+// TAKEOVER_CO_MASTERS set, the old master also replicates from the candidate.
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
@@ -27,6 +28,10 @@ std::size_t server_count() {
   return chosen == nullptr ? 3 : std::stoul(chosen);
 }
 
+bool has_co_masters() {
+  return std::getenv("TAKEOVER_CO_MASTERS") != nullptr;
+}
+
 struct Fault {
   Flavour flavour;
   SemiSync semi_sync;
@@ -51,6 +56,9 @@ class Trial {
               {"/usr/bin/env", "LD_PRELOAD=" STATEMENT_GATE_LIBRARY, "STATEMENT_GATE=" + gate_,
                "ASAN_OPTIONS=verify_asan_link_order=0"}),
         first_leader_(shop_.server()) {
+    if (has_co_masters()) {
+      REQUIRE_THAT(shop_.order("make-co-master", {candidate}), Catch::StartsWith(R"({"Code":"OK")"));
+    }
     clients_.emplace_back(shop_.consul, "shop", e2e::ClientOptions{.pause_between_rows = 10ms});
     for (std::size_t number = 0; number < shop_.cluster().size(); ++number) {
       if (fault.semi_sync == SemiSync::on) {  // a timeout would acknowledge commits that no replica has
@@ -70,16 +78,15 @@ class Trial {
   // The statement at which the victim was struck; empty if the takeover has ended before that step.
   std::string strike_at(int step) {
     std::ofstream(gate_) << step << '\n';
-    const auto path =
-        "graceful-master-takeover-auto/shop/" + shop_[candidate].host() + "/" + std::to_string(shop_[candidate].port());
+    const auto path = "graceful-master-takeover-auto/shop/" + shop_[candidate].host() + "/" +
+                      std::to_string(shop_[candidate].port()) + "?report=true";
     answer_ = std::async(std::launch::async, [this, path] { return first_leader_.get(path).body; });
     const auto reached = [&] {
       std::string line;
       std::getline(std::ifstream(gate_ + ".reached"), line);
       return line;
     };
-    REQUIRE(support::wait_until([&] { return !reached().empty() || answer_.wait_for(0s) == std::future_status::ready; },
-                                30s, 1ms));
+    REQUIRE(support::wait_until([&] { return !reached().empty() || is_answered(); }, 30s, 1ms));
     if (reached().empty()) {
       CHECK_THAT(answer_.get(), Catch::StartsWith(R"({"Code":"OK")"));
       return {};
@@ -100,8 +107,12 @@ class Trial {
     return rightful_master_ == fault_.victim ? number != fault_.victim : number == rightful_master_;
   }
 
-  // A killed master starts writable, as its option file says.
+  // A killed master starts writable, as its option file says. Once the ring is closed again it is an ordinary
+  // co-master, which only its option file keeps read-only.
   void bring_victim_back() {
+    if (has_co_masters() && fault_.victim == old_master && has_succeeded()) {
+      shop_.cluster().set_role_at_start(old_master, e2e::DatabaseCluster::Role::replica);
+    }
     if (fault_.victim == leader) {
       fault_.freezes ? first_leader_.signal(SIGCONT) : first_leader_.start();
     } else {
@@ -124,7 +135,8 @@ class Trial {
         state.defects = {"an operation still runs, or the victim is published: " + master};
         return false;
       }
-      state = e2e::look_at(shop_.cluster(), master, excused, absent_);
+      state = e2e::look_at(shop_.cluster(), master, excused, absent_,
+                           has_co_masters() ? e2e::MasterSource::allowed : e2e::MasterSource::none);
       if (state.defects.empty() && !clients_.front().makes_progress(5, 3s)) {
         state.defects = {"no write succeeds: " + clients_.front().latest_trouble()};
       }
@@ -162,10 +174,13 @@ class Trial {
     for (std::size_t number = 0; number < shop_.group().size(); ++number) {
       text += sandbox::last_lines(shop_.group()[number].directory() / "log", 60) + "\n";
     }
-    return text;
+    return is_answered() ? text + answer_.get() + "\n" : text;
   }
 
  private:
+  [[nodiscard]] bool is_answered() const { return answer_.wait_for(0s) == std::future_status::ready; }
+  [[nodiscard]] bool has_succeeded() const { return is_answered() && answer_.get().starts_with(R"({"Code":"OK")"); }
+
   [[nodiscard]] std::string semi_sync_source() const {
     return fault_.flavour == Flavour::mysql ? "rpl_semi_sync_source" : "rpl_semi_sync_master";
   }
@@ -180,7 +195,7 @@ class Trial {
   Fault fault_;
   sandbox::TemporaryDirectory directory_;
   std::string gate_ = directory_.path() / "gate";
-  std::future<std::string> answer_;  // before the group, whose end ends the request
+  std::shared_future<std::string> answer_;  // before the group, whose end ends the request
   SupervisedCluster shop_;
   e2e::RunningServer& first_leader_;
   std::deque<e2e::Client> clients_;
@@ -211,13 +226,15 @@ bool try_step(const Fault& fault, int step) {
     }
     if (!faults.empty()) {
       FAIL_CHECK("step " << step << ", " << when << ":\n" << e2e::joined(faults));
-      std::cout << trial.logs();
     }
     return faults.empty();
   };
   if (judge("without the victim")) {
     trial.bring_victim_back();
     judge("after the victim's return");
+  }
+  if (!faults.empty() || std::getenv("TAKEOVER_STEP") != nullptr) {
+    std::cout << trial.logs();
   }
   std::cout << fault.name() << ", step " << step << (faults.empty() ? ": writes paused for " : " FAILED: paused for ")
             << trial.longest_pause().count() << " ms; " << statement.substr(0, 90) << '\n'

@@ -1,6 +1,7 @@
 // TCP listeners that behave badly, for tests of deadlines.
 #pragma once
 
+#include <atomic>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
 #include <cstdint>
@@ -30,6 +31,7 @@ class SilentServer {
   }
 
   [[nodiscard]] topology::InstanceKey key() const { return {"127.0.0.1", port_}; }
+  [[nodiscard]] std::size_t connections() const { return connections_; }
 
  private:
   using Tcp = boost::asio::ip::tcp;
@@ -47,6 +49,7 @@ class SilentServer {
       boost::system::error_code ignored;
       boost::asio::write(socket, boost::asio::buffer(greeting_), ignored);
       accepted_.push_back(std::move(socket));
+      ++connections_;
       accept();
     });
   }
@@ -56,6 +59,7 @@ class SilentServer {
   Tcp::acceptor acceptor_{context_, Tcp::endpoint(boost::asio::ip::make_address("127.0.0.1"), 0)};
   std::uint16_t port_ = acceptor_.local_endpoint().port();
   std::list<Tcp::socket> accepted_;
+  std::atomic<std::size_t> connections_{0};
   std::thread thread_;
 };
 

@@ -1,5 +1,5 @@
 # Planned operations: every fault at every change on the model, and each operation on real servers under writes.
-orchestrator_add_test(operation_faults_test LABELS unit SOURCES operation_faults_test.cpp run_all_test.cpp
+orchestrator_add_test(operation_faults_test LABELS unit SOURCES operation_faults_test.cpp run_all_test.cpp server_test.cpp
   DEPENDS topology::recovery TIMEOUT 240)
 target_include_directories(operation_faults_test PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/libtopology/src")
@@ -10,7 +10,8 @@ foreach(server IN ITEMS mariadb mysql)
     SOURCES takeover_test.cpp takeover_reports_test.cpp moves_test.cpp switches_test.cpp
     DEPENDS topology::recovery sandbox TIMEOUT 480)
   target_include_directories(${name} PRIVATE
-    "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/workflow")
+    "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/workflow"
+    "${PROJECT_SOURCE_DIR}/libtopology/src")
   orchestrator_add_long_test(operations_long_${server}
     "$<TARGET_FILE:$<TARGET_PROPERTY:${name},orchestrator_program>>" "[long]")
 endforeach()

@@ -1,6 +1,7 @@
 // The operations on one server, on real servers.
 #include <future>
 
+#include "engine/server.hpp"
 #include "half_transaction.hpp"
 #include "operated_cluster.hpp"
 #include "topology/recovery/fence.hpp"
@@ -185,43 +186,89 @@ TEST_CASE("A new semi-sync replica releases a commit that it had received before
 
 #ifndef TEST_WITH_MYSQL
 
-TEST_CASE("A fence acknowledges no commit of a client that comes while the sessions are being ended") {
-  auto& cluster = arranged("-0");
-  cluster[0].execute("SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_enabled = 1");
-  std::vector<std::future<bool>> commits;
-  const auto write = [&] {
-    const auto statement = "INSERT INTO app.t VALUES (-" + std::to_string(commits.size() + 1) + ")";
-    commits.push_back(std::async(std::launch::async,
-                                 [statement, session = cluster[0].connect(sandbox::application_account())]() mutable {
-                                   try {
-                                     session.execute(statement);
-                                     return true;
-                                   } catch (const sandbox::SqlError&) {
-                                     return false;
-                                   }
-                                 }));
+namespace {
+
+// Commits that wait for a semi-sync replica, each in a group of its own.
+class WaitingCommits {
+ public:
+  WaitingCommits(sandbox::Server& master, int count) : master_(master) {
+    master_.execute("SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_enabled = 1");
+    for (int group = 0; group < count; ++group) {
+      add();
+    }
+  }
+
+  [[nodiscard]] std::size_t size() const { return commits_.size(); }
+
+  void add() {
+    const auto statement = "INSERT INTO app.t VALUES (-" + std::to_string(size() + 1) + ")";
+    commits_.push_back(std::async(std::launch::async,
+                                  [statement, session = master_.connect(sandbox::application_account())]() mutable {
+                                    try {
+                                      session.execute(statement);
+                                      return true;
+                                    } catch (const sandbox::SqlError&) {
+                                      return false;
+                                    }
+                                  }));
     const auto waits =
         "SELECT 1 FROM information_schema.processlist WHERE TIME_MS > 100 AND INFO = '" + statement + "'";
-    CHECK(support::wait_until([&] { return !cluster[0].query(waits).empty(); }, 20s));
-  };
-  for (int group = 0; group < 3; ++group) {  // the first waits for a replica, and the third is open to other commits
-    write();
+    CHECK(support::wait_until([&] { return !master_.query(waits).empty(); }, 20s));
   }
+
+  // Ends the wait, and counts those that were acknowledged.
+  std::ptrdiff_t release() {
+    master_.execute("SET GLOBAL rpl_semi_sync_master_enabled = 0");
+    return std::ranges::count_if(commits_, [](auto& commit) { return commit.get(); });
+  }
+
+ private:
+  sandbox::Server& master_;
+  std::vector<std::future<bool>> commits_;
+};
+
+}  // namespace
+
+TEST_CASE("A question that waiting commits hold up does not keep an operation from its server") {
+  auto& cluster = arranged("-0");
+  cluster.options.statement_timeout = 1s;
+  topology::operations::Server master(cluster.loop.executor(), cluster.options.connect_options(cluster.key(0)),
+                                      cluster.options, topology::operations::Urgency::planned);
+  WaitingCommits commits(cluster[0], 2);  // the second holds the lock of the binary log
+  CHECK_FALSE(cluster.loop.run(master.ask(&topology::mysql::ServerControl::read_log_position)));
+  cluster.options.statement_timeout = 5s;
+  CHECK(cluster.loop.run(master.read()));
+  CHECK(commits.release() == 2);
+}
+
+TEST_CASE("A fence without a second connection releases a waiting commit and does not acknowledge it") {
+  auto& cluster = arranged("-0");
+  WaitingCommits commits(cluster[0], 1);
+  auto connect = cluster.options.connect_options(cluster.key(0));
+  const auto control =
+      cluster.loop.run(topology::mysql::ServerControl::connect(cluster.loop.executor(), connect, in(20s)));
+  REQUIRE(control);
+  connect.credentials.user = "refused";
+  CHECK(cluster.loop.run(topology::recovery::fence(**control, connect)));
+  CHECK(commits.release() == 0);
+  CHECK(cluster.probe(0)->read_only);
+}
+
+TEST_CASE("A fence acknowledges no commit of a client that comes while the sessions are being ended") {
+  auto& cluster = arranged("-0");
+  WaitingCommits commits(cluster[0], 3);  // the first waits for a replica, and the third is open to other commits
   auto connect = cluster.options.connect_options(cluster.key(0));
   connect.on_statement = [&](const topology::InstanceKey&, const std::string& text) {
     if (text.starts_with("KILL") && commits.size() == 3) {
-      write();
+      commits.add();
     }
   };
   const auto control =
       cluster.loop.run(topology::mysql::ServerControl::connect(cluster.loop.executor(), connect, in(20s)));
   REQUIRE(control);
   CHECK(cluster.loop.run(topology::recovery::fence(**control, connect)));
-  cluster[0].execute("SET GLOBAL rpl_semi_sync_master_enabled = 0");
-  REQUIRE(commits.size() == 4);
-  for (auto& commit : commits) {
-    CHECK_FALSE(commit.get());
-  }
+  CHECK(commits.release() == 0);
+  CHECK(commits.size() == 4);
 }
 
 #endif

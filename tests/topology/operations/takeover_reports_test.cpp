@@ -50,6 +50,17 @@ TEST_CASE("Co-masters change roles and stay co-masters") {
   check_ring("200");
 }
 
+TEST_CASE("A takeover says in few words that the new master has frozen", "[.long]") {
+  auto& cluster = arranged("-0");
+  cluster.options.connect_timeout = cluster.options.statement_timeout = 3s;
+  cluster.at_hook(HookMoment::post_takeover_window, [&] {
+    cluster[1].freeze();
+    return topology::Result<bool>(true);
+  });
+  const auto report = cluster.expect(End::partial, cluster.request(takeover, 0, 1U), "timed out");
+  CHECK(report.errors.front().size() < 120);
+}
+
 TEST_CASE("Nothing changes before the hooks agree, and no hook runs for the master under another name") {
   auto& cluster = arranged("-00");
   cluster.enable_semi_sync(1);
