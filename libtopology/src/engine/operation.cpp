@@ -145,10 +145,10 @@ Done Operation::change(Server& server, mysql::Change change, Repetition repetiti
       !std::holds_alternative<mysql::KillQuery>(change) && !std::holds_alternative<mysql::FlushLogs>(change) &&
       !std::holds_alternative<mysql::CloneFrom>(change);
   auto done = co_await change_once(server, change, repetition, deadline);
-  const bool is_lost = !done && done.error().code == Errc::connection_lost && is_repeatable;
-  const bool is_restarted = !done && done.error().code == Errc::query_failed && done.error().number == 0 &&
-                            std::holds_alternative<mysql::StopThreads>(change);
-  if ((is_lost || is_restarted) && server.is_read() && !server.has_restarted()) {
+  const bool is_disconnected = !done && done.error().code == Errc::connection_lost && is_repeatable;
+  const bool is_still_running = !done && done.error().code == Errc::query_failed && done.error().number == 0 &&
+                                std::holds_alternative<mysql::StopThreads>(change);
+  if ((is_disconnected || is_still_running) && server.is_read() && !server.has_restarted()) {
     done = co_await change_once(server, std::move(change), repetition, deadline);
   }
   co_return done;
@@ -194,8 +194,8 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
     reasons += channel.last_io_error.empty() ? "" : ": " + channel.last_io_error;
     reasons += channel.last_sql_error.empty() ? "" : ": " + channel.last_sql_error;
   }
-  const auto is_its = [&](const auto& statement) { return statement.server == server.key(); };
-  const auto last = std::find_if(report.statements.rbegin(), report.statements.rend(), is_its);
+  const auto is_for_server = [&](const auto& statement) { return statement.server == server.key(); };
+  const auto last = std::find_if(report.statements.rbegin(), report.statements.rend(), is_for_server);
   const auto sent = last == report.statements.rend() ? "" : " (" + last->text + ")";
   co_return !done ? done
                   : make_error(Errc::query_failed, format("{} accepted a statement that has had no effect{}{}",

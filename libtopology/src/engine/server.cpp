@@ -60,7 +60,7 @@ Done Server::connect() {
   if (ended) {
     control_ = std::move(*connected);
     journaled.sessions.assign(1, control_->connection_id());
-    questioned_session_ = 0;
+    reading_session_ = 0;
   }
   co_return ended;
 }
@@ -85,8 +85,8 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
       continue;
     }
     const auto ended = co_await control.end_session(session, deadline);
-    auto is_there = ended ? Result<bool>(urgency_ == Urgency::planned && session != questioned_session_)
-                          : Result<bool>(ended.error());
+    auto is_there =
+        ended ? Result<bool>(urgency_ == Urgency::planned && session != reading_session_) : Result<bool>(ended.error());
     while (is_there && *is_there) {
       co_await pause_for(2ms);
       is_there = co_await control.has_session(session, deadline);

@@ -61,7 +61,7 @@ class Server {
     }
     const auto deadline = Clock::now() + options_.statement_timeout;
     auto answer = co_await (turn->get()->*question)(std::move(arguments)..., deadline);
-    questioned_session_ = is_connected() ? 0 : control_->connection_id();
+    reading_session_ = is_connected() ? 0 : control_->connection_id();
     co_return answer;
   }
 
@@ -86,9 +86,9 @@ class Server {
   std::unique_ptr<mysql::ServerControl> lock_;
   boost::asio::steady_timer turn_ended_;
   Clock::time_point silent_until_{};
-  // One that was lost during a question changes nothing, and is not waited for: on MariaDB it cannot be ended while
-  // commits that wait for a semi-sync replica hold it up (tried on 10.11), and the undo must bring that replica back.
-  std::uint64_t questioned_session_ = 0;
+  // The id of a session that was lost during a read, or 0. It is killed but not waited for: on MariaDB, commits that
+  // wait for a semi-sync replica block it even then (tried on 10.11), and the undo must bring that replica back.
+  std::uint64_t reading_session_ = 0;
   bool is_taken_ = false;
   bool is_stale_ = false;
   bool is_read_ = false;

@@ -11,7 +11,8 @@ target_sources(topology_recovery PRIVATE
   switches.cpp
   takeover.cpp
   takeover_checks.cpp
-  takeover_handover.cpp)
+  takeover_handover.cpp
+  takeover_outcome.cpp)
 orchestrator_add_headers(topology recovery operations/request.hpp operations/run.hpp recovery/pseudo_gtid.hpp)
 add_subdirectory(failover)
 add_subdirectory(rejoin)

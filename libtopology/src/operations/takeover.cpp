@@ -1,7 +1,6 @@
 // A takeover up to the moment at which the candidate takes writes. Every failure before that restores the old master.
 #include "operations/takeover.hpp"
 
-#include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
 #include "operations/checks.hpp"
@@ -284,96 +283,6 @@ Done Takeover::window() {
   co_return done;
 }
 
-// Rule 3: a replica of the candidate may hold writes that were acknowledged there, unless it refuses connections.
-Done check_unread_follower(Operation& operation, Server& replica, const Server& candidate) {
-  const auto followers = operation.replicas_of(candidate.key());
-  const bool may_follow = !replica.journaled.pending.empty() || std::ranges::count(followers, &replica) > 0;
-  if (replica.is_read() || !may_follow) {
-    co_return Result<void>();
-  }
-  const auto read = co_await replica.read();
-  if (!read && read.error().code == Errc::connection_failed) {
-    co_return Result<void>();
-  }
-  co_return refusal(
-      "{} was lost while it was made writable, and {} may have its writes and could not be read; {} stays read-only",
-      candidate.key(), replica.key(), operation.request.instance);
-}
-
-// The candidate may have been made writable, and is asked. If it is gone, the old master comes back only when no
-// replica has anything of the candidate's, and after the candidate is on the fence list: as in a failover to it.
-boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& master, Server& candidate) {
-  const auto& plan = *operation.takeover;
-  for (const auto deadline = Clock::now() + 3s;;) {
-    const auto read = co_await candidate.read();
-    if (read) {
-      co_return !candidate.state.read_only || !recovery::find_extra_transactions(candidate.state, master.state).empty();
-    }
-    // One that is lost to timeouts has been waited for already.
-    if (Clock::now() >= deadline || (candidate.is_lost() && read.error().code == Errc::timeout)) {
-      break;
-    }
-    co_await pause_for(250ms);
-  }
-  std::vector<Server*> replicas = operation.replicas_of(plan.candidate);
-  for (const auto& key : plan.siblings) {
-    replicas.push_back(&operation.server(key));
-  }
-  replicas.push_back(&master);
-  co_await operation.read_all(replicas);
-  const auto has_its_writes = [&](const Server* each) {
-    const auto* channel = channel_from(operation, *each, candidate);
-    return each->is_read() && channel != nullptr && channel->read_coordinates > plan.start_position;
-  };
-  if (std::ranges::any_of(replicas, has_its_writes)) {
-    co_return true;
-  }
-  for (auto* replica : replicas) {
-    const auto read = co_await check_unread_follower(operation, *replica, candidate);
-    if (!read) {
-      co_return read.error();
-    }
-  }
-  operation.report.may_be_writable.assign(1, plan.candidate);
-  Result<void> recorded =
-      refusal("{} does not answer and may be writable, so {} stays read-only", plan.candidate, master.key());
-  if (operation.ports.record) {
-    recorded = co_await operation.ports.record(operation.report);
-  }
-  co_return recorded ? Result<bool>(false) : Result<bool>(recorded.error());
-}
-
-// Decides between going on and undoing, once the plan is in the journal.
-Done conclude(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment,
-              Result<void> opened) {
-  auto& plan = *operation.takeover;
-  auto& candidate = operation.server(plan.candidate);
-  if (!opened && !plan.is_open && !operation.is_left) {
-    const auto is_open = co_await has_opened(operation, master, candidate);
-    operation.is_left = !is_open;
-    opened = !is_open ? Result<void>(is_open.error()) : *is_open ? Result<void>() : opened;
-    if (is_open && !*is_open && !candidate.is_read()) {
-      operation.keep(candidate);  // the fence list has it now
-      opened = refusal("{} was lost while it was made writable; it is fenced when it answers", plan.candidate);
-    }
-  }
-  if (operation.is_left) {
-    co_return opened;
-  }
-  // Once the undo has begun, the candidate's state no longer tells whether it was opened.
-  if (!opened && !plan.is_open) {
-    operation.takeover.reset();
-    const auto saved = co_await operation.save();
-    operation.is_left = !saved;
-    co_return opened;
-  }
-  if (!std::exchange(plan.is_open, true)) {
-    operation.keep_all();
-  }
-  const auto done = co_await hand_over(operation, master, std::move(attachment));
-  co_return done;
-}
-
 // The hooks are told as of a failover. What they may have changed is checked again.
 boost::asio::awaitable<Result<TakeoverSetup>> check_and_ask_hooks(Operation& operation, Server& master) {
   const auto begun = Clock::now();
@@ -457,45 +366,13 @@ Done take_over(Operation& operation, Server& master) {
       operation.step(Step::promote, begun, operation.takeover->candidate, "takes writes");
     }
     auto attachment = takeover.setup().has_account ? std::optional(takeover.setup().attachment) : std::nullopt;
-    done = co_await conclude(operation, master, std::move(attachment), done);
+    done = co_await conclude_takeover(operation, master, std::move(attachment), done);
   }
   if (!done && !operation.is_left) {
     co_await operation.settle_all();
     operation.report.errors.clear();  // the operation's end tries again, and reports what is left
     [[maybe_unused]] const auto released = co_await operation.run_hooks(HookMoment::post_takeover_window);
   }
-  co_return done;
-}
-
-// A replica that has been moved below the candidate stays there while the old master does not answer: a failover needs
-// it as a semi-sync replica, and would not find it below either server while it is on its way.
-Done check_way_back(Operation& operation, Server& replica) {
-  auto& master = operation.server(operation.request.instance);
-  const auto returns = [&](const mysql::Change& change) {
-    const auto* const back = std::get_if<mysql::SourceChange>(&change);
-    const auto* const now = back == nullptr ? nullptr : replica.state.channel(back->channel);
-    return now != nullptr && now->is_replicating() && operation.options.resolve(back->source) == master.key() &&
-           &operation.source_of(*now) != &master && !operation.source_of(*now).is_lost();
-  };
-  if (operation.takeover || std::ranges::none_of(replica.journaled.pending, returns)) {
-    co_return Result<void>();
-  }
-  const auto read = co_await master.read();
-  co_return read ? read : refusal("{} is not moved back while {} does not answer", replica.key(), master.key());
-}
-
-Done resume_takeover(Operation& operation, Server& master) {
-  operation.ports.handle->is_committed = true;
-  operation.report.successor = operation.takeover->candidate;
-  const auto read = co_await master.read();
-  if (!read) {
-    master.state.executed = operation.takeover->final_transactions;
-  }
-  if (operation.takeover->is_open) {
-    [[maybe_unused]] const auto answered = co_await operation.server(operation.takeover->candidate).read();
-  }
-  Result<void> interrupted = refusal("the takeover by {} was interrupted", operation.takeover->candidate);
-  const auto done = co_await conclude(operation, master, std::nullopt, std::move(interrupted));
   co_return done;
 }
 

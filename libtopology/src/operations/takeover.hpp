@@ -36,6 +36,9 @@ struct TakeoverSetup {
 // Once the old master is read-only and the candidate has all of its transactions.
 [[nodiscard]] Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling sibling,
                                     Clock::time_point deadline);
+// Finishes or undoes it, once the plan is in the journal. `opened` is the result of making the candidate writable.
+[[nodiscard]] Done conclude_takeover(Operation& operation, Server& master,
+                                     std::optional<mysql::SourceChange> attachment, Result<void> opened);
 // All that follows the candidate's becoming writable. Parts that fail are reported, and stop no other.
 [[nodiscard]] Done hand_over(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment);
 
