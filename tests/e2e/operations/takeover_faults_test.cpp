@@ -179,7 +179,7 @@ class Trial {
 
  private:
   [[nodiscard]] bool is_answered() const { return answer_.wait_for(0s) == std::future_status::ready; }
-  [[nodiscard]] bool has_succeeded() const { return is_answered() && answer_.get().starts_with(R"({"Code":"OK")"); }
+  [[nodiscard]] bool has_succeeded() const { return is_answered() && e2e::contains(answer_.get(), R"("End":"done")"); }
 
   [[nodiscard]] std::string semi_sync_source() const {
     return fault_.flavour == Flavour::mysql ? "rpl_semi_sync_source" : "rpl_semi_sync_master";

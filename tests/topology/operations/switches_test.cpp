@@ -229,7 +229,7 @@ class WaitingCommits {
 
 }  // namespace
 
-TEST_CASE("A question that waiting commits hold up does not keep an operation from its server") {
+TEST_CASE("A read that waiting commits block does not keep an operation from reconnecting") {
   auto& cluster = arranged("-0");
   cluster.options.statement_timeout = 1s;
   topology::operations::Server master(cluster.loop.executor(), cluster.options.connect_options(cluster.key(0)),
