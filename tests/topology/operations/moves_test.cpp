@@ -92,6 +92,15 @@ TEST_CASE("Pseudo-GTID moves a replica anywhere, also away from a dead master") 
   CHECK_THAT(cluster.must("last-pseudo-gtid", 2).lines.at(0), Catch::Contains("_asc:"));
   CHECK(cluster.must("find-binlog-entry", 2, std::string("_asc:")).lines.size() == 1);
   CHECK(cluster.must("last-executed-relay-entry", 1).lines.size() == 1);
+  // MariaDB logs a checkpoint some time after a flush. The log must end with a transaction instead.
+  const auto has_checkpoint = [&] {
+    const std::string file = cluster[0].query("SHOW MASTER STATUS").text("File");
+    return std::ranges::any_of(cluster[0].query("SHOW BINLOG EVENTS IN '" + file + "'").rows, [&](const auto& event) {
+      return event.at(2) == "Binlog_checkpoint" && event.back() == file;
+    });
+  };
+  REQUIRE((is_mysql || support::wait_until(has_checkpoint, generous_timeout)));
+  cluster.await_writes();
   cluster.check_data();
   CHECK(cluster.must("correlate-binlog-pos", 2, 0U).lines.at(0) == cluster.probe(0)->self_coordinates.to_string());
   cluster[4].kill();
