@@ -15,6 +15,18 @@ Task try_to_read(Server& server) {
   [[maybe_unused]] const auto done = co_await server.read();
 }
 
+// A stop waits this long for the rest of a transaction if the applier is parallel (MySQL) or has changed a
+// non-transactional table. KILL does not shorten it (SLAVE_WAIT_GROUP_DONE in the servers' source; tried on MySQL 9.7).
+constexpr std::chrono::seconds wait_for_rest{60};
+
+bool may_wait_for_rest(const mysql::Change& change, const ServerState& state) {
+  const auto* stop = std::get_if<mysql::StopThreads>(&change);
+  const auto* channel = stop == nullptr ? nullptr : state.channel(stop->channel);
+  return channel != nullptr && stop->threads != mysql::ReplicationThreads::receiver &&
+         channel->io_thread != ThreadState::running && is_started(channel->sql_thread) &&
+         channel->exec_coordinates != channel->read_coordinates;
+}
+
 }  // namespace
 
 std::string text_of(const Error& error) {
@@ -173,7 +185,12 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
       co_return done;
     }
     auto* const control = std::holds_alternative<mysql::LockCommits>(change) ? server.lock_session() : turn->get();
-    const auto limit = deadline.value_or(Clock::now() + options.statement_timeout);
+    auto limit = deadline.value_or(Clock::now() + options.statement_timeout);
+    if (!deadline && urgency_ == Urgency::planned && may_wait_for_rest(change, server.state)) {
+      limit += wait_for_rest;
+      step(recovery::Step::apply, Clock::now(), server.key(),
+           "is being stopped; this takes a minute if its relay log ends in the middle of a transaction");
+    }
     has_changed_ = true;
     done = co_await control->apply(change, limit);
   }

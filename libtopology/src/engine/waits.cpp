@@ -113,14 +113,22 @@ Done drain_relay_log(Operation& operation, Server& replica, std::string channel)
     if (!done || now == nullptr) {
       co_return done;
     }
-    const auto received = now->uses_gtid() ? Target(replica.state.received) : Target(channel, now->read_coordinates);
-    const auto limit = now->uses_gtid() ? deadline : std::min(deadline, Clock::now() + 500ms);
+    const bool by_gtid = now->uses_gtid();
+    const Target received(channel, now->read_coordinates);
+    if (by_gtid) {
+      Target whole(replica.state.received);
+      done = co_await wait_until_applied(operation, replica, std::move(whole), deadline);
+    }
+    if (!done || (by_gtid && (!was_receiving || received.coordinates.empty()))) {
+      co_return done;
+    }
+    const auto limit = std::min(deadline, Clock::now() + 500ms);
     done = co_await wait_until_applied(operation, replica, received, limit);
     if (done || Clock::now() < limit || Clock::now() >= deadline) {
       co_return done;
     }
     const bool is_partial = co_await ends_in_partial_transaction(operation, replica, channel);
-    if (is_partial && !was_receiving) {
+    if (is_partial ? !was_receiving : by_gtid) {
       co_return Result<void>();
     }
     if (is_partial) {

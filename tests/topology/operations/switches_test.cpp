@@ -9,6 +9,19 @@
 using namespace test;
 using namespace std::chrono_literals;
 
+namespace {
+
+// Until server 1 has received some rows of send_half_a_transaction().
+void await_fragment(OperatedCluster& cluster) {
+  const auto has_rows = [&] {
+    const auto channel = cluster.probe(1)->channels.at(0);
+    return channel.read_coordinates.position > channel.exec_coordinates.position + 60'000;
+  };
+  REQUIRE(support::wait_until(has_rows, generous_timeout));
+}
+
+}  // namespace
+
 TEST_CASE("The replication of one server is changed under writes") {
   const auto positioning = GENERATE(Positioning::gtid, Positioning::file_position);
   CAPTURE(positioning);
@@ -44,18 +57,16 @@ TEST_CASE("The replication of one server is changed under writes") {
 }
 
 TEST_CASE("A receiver that is stopped in the middle of a transaction fetches the rest before the applier stops") {
-  auto& cluster = arranged("-0", Positioning::file_position);
-  const auto position = [&] { return cluster.probe(1)->channels.at(0); };
+  const auto positioning = GENERATE(Positioning::gtid, Positioning::file_position);
+  CAPTURE(positioning);
+  auto& cluster = arranged("-0", positioning);
   int saves = 0;
   // The journal is written before the receiver is stopped, and before it is started again.
   cluster.ports.save = [&](std::string text) {
     cluster.journal = std::move(text);
     if (++saves == 1) {
       send_half_a_transaction(cluster[0], {&cluster[1]}, [&] { cluster[0].freeze(); });
-      const auto has_some = [&] {
-        return position().read_coordinates.position > position().exec_coordinates.position + 60'000;
-      };
-      REQUIRE(support::wait_until(has_some, generous_timeout));
+      await_fragment(cluster);
     } else {
       cluster[0].thaw();
     }
@@ -65,7 +76,32 @@ TEST_CASE("A receiver that is stopped in the middle of a transaction fetches the
     cluster.cleanups[&cluster[at]].emplace_back("DROP TABLE IF EXISTS app.big");
   }
   cluster.must("stop-replica-nice", 1);
-  CHECK(position().exec_coordinates == position().read_coordinates);
+  const auto channel = cluster.probe(1)->channels.at(0);
+  CHECK(channel.exec_coordinates == channel.read_coordinates);
+  CHECK(cluster[1].query("SELECT COUNT(*) FROM app.big").scalar() == "600");
+}
+
+// MySQL's parallel applier waits a minute for the rest, so each case takes that long.
+TEST_CASE("A replica whose receiver was left in the middle of a transaction is stopped or moved", "[.long]") {
+  const auto [operation, positioning] = GENERATE(table<std::string, Positioning>({
+      {"stop-replica-nice", Positioning::gtid},
+      {"restart-replica", Positioning::gtid},
+      {"relocate", Positioning::gtid},
+      {"repoint", Positioning::file_position},
+  }));
+  CAPTURE(operation, positioning);
+  auto& cluster = arranged("-00", positioning);
+  for (const std::size_t at : {0U, 1U, 2U}) {
+    cluster.cleanups[&cluster[at]].emplace_back("DROP TABLE IF EXISTS app.big");
+  }
+  send_half_a_transaction(cluster[0], {&cluster[1], &cluster[2]}, [&] { cluster[0].freeze(); });
+  await_fragment(cluster);
+  cluster[1].execute("STOP REPLICA IO_THREAD");
+  cluster[0].thaw();
+  cluster.expect(End::done,
+                 operation == "relocate" ? cluster.request(operation, 1, 2U) : cluster.request(operation, 1));
+  cluster.must("start-replica", 1);
+  cluster.check_data();
   CHECK(cluster[1].query("SELECT COUNT(*) FROM app.big").scalar() == "600");
 }
 
