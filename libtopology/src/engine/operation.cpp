@@ -132,8 +132,10 @@ Done Operation::check_relay_log(Server& server, const mysql::Change& change) {
   if (next != nullptr && next->source.is_valid() && (!unapplied.empty() || !next->coordinates.empty())) {
     holders.insert(holders.begin(), &this->server(options.resolve(next->source)));
   }
+  // Own writes count only for the source of the relay log: those of another server may merely have the same numbers.
   const auto has_them = [&](const Server* holder) {
-    return holder->is_read() && holder->state.received.contains(unapplied);
+    return holder->is_read() && (holder->state.received.contains(unapplied) ||
+                                 (holder == holders.back() && transactions_of(*holder).contains(unapplied)));
   };
   for (auto* holder : holders) {
     if (!has_them(holder) && holder != &server) {

@@ -123,4 +123,9 @@ Done Server::open_lock_session() {
   co_return Result<void>();
 }
 
+TransactionSet transactions_of(const Server& server) {
+  const auto& state = server.state;
+  return state.binlog_state.empty() ? state.executed : state.executed.united(TransactionSet(state.binlog_state));
+}
+
 }  // namespace topology::operations

@@ -95,4 +95,7 @@ class Server {
   bool has_restarted_ = false;
 };
 
+// What it has applied or written. ServerState::executed leaves out the writes of a MariaDB master that has a channel.
+[[nodiscard]] TransactionSet transactions_of(const Server& server);
+
 }  // namespace topology::operations

@@ -37,11 +37,6 @@ const ReplicationChannel* channel_from(Operation& operation, const Server& repli
   return found == channels.end() ? nullptr : &*found;
 }
 
-TransactionSet transactions_of(const Server& server) {
-  const auto& state = server.state;
-  return state.binlog_state.empty() ? state.executed : state.executed.united(TransactionSet(state.binlog_state));
-}
-
 bool can_use_gtid(const Server& server) {
   return server.state.version.is_mariadb() || server.instance == nullptr || server.instance->supports_mysql_gtid();
 }

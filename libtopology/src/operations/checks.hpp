@@ -11,9 +11,6 @@ namespace topology::operations {
 // The channel on which the replica has this source; null when there is none.
 [[nodiscard]] const ReplicationChannel* channel_from(Operation& operation, const Server& replica, const Server& source);
 
-// What it has applied or written. ServerState::executed leaves out the writes of a MariaDB master that has a channel.
-[[nodiscard]] TransactionSet transactions_of(const Server& server);
-
 [[nodiscard]] bool can_use_gtid(const Server& server);
 // On MariaDB, adds what it has purged to its state. Without an answer a gap shows when a replica is refused.
 [[nodiscard]] boost::asio::awaitable<void> read_purged(Server& server);

@@ -2,6 +2,7 @@
 #include <random>
 
 #include "operated_cluster.hpp"
+#include "wait_until.hpp"
 
 using namespace test;
 using namespace std::chrono_literals;
@@ -178,6 +179,22 @@ TEST_CASE("make-co-master closes the ring") {
   CHECK(cluster.shape() == "100");
   cluster.check_data();
   CHECK(replication_runs(cluster[0]));
+}
+
+// On MariaDB the start deletes the relay log, and the source's replication position does not name its own writes.
+TEST_CASE("A stopped co-master is started while its relay log holds writes of its partner") {
+  auto& cluster = arranged("-0", Positioning::gtid);
+  cluster.start_writes();
+  cluster.must("make-co-master", 1);
+  cluster[1].execute("STOP REPLICA SQL_THREAD");
+  const auto has_unapplied = [&] {
+    const auto channel = cluster.probe(1)->channels.at(0);
+    return channel.read_coordinates.position > channel.exec_coordinates.position + 2'000;
+  };
+  REQUIRE(support::wait_until(has_unapplied, generous_timeout));
+  cluster[1].execute("STOP REPLICA IO_THREAD");
+  cluster.must("start-replica", 1);
+  cluster.check_data();
 }
 
 TEST_CASE("Random operations end with equal data everywhere") {
