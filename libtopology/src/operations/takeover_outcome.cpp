@@ -81,7 +81,8 @@ Done conclude_takeover(Operation& operation, Server& master, std::optional<mysql
     opened = !is_open ? Result<void>(is_open.error()) : *is_open ? Result<void>() : opened;
     if (is_open && !*is_open && !candidate.is_read()) {
       operation.keep(candidate);  // the fence list has it now
-      opened = refusal("{} was lost while it was made writable; it is fenced when it answers", plan.candidate);
+      opened = refusal("{} was lost while it was made writable; it is fenced when it answers, and can then rejoin",
+                       plan.candidate);
     }
   }
   if (operation.is_left) {

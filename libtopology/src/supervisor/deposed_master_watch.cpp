@@ -289,13 +289,18 @@ bool DeposedMasterWatch::follows_its_cluster(const std::vector<ReplicationChanne
 }
 
 asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
-  const bool is_wanted = context_->rejoins && master_.is_replaced && !master_.is_demoted && may_change();
+  const auto topology = context_->discovery.topology();
+  // A candidate that was lost while it was made writable rejoins only a master that takes writes again.
+  const auto kept = topology->find(master_.successor);
+  const bool has_master =
+      master_.is_replaced || (kept && topology->writable_master(topology->cluster_of(topology->node(*kept))) == kept);
+  const bool is_wanted = context_->rejoins && has_master && !master_.is_demoted && may_change();
   if (!is_wanted || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key) ||
       steady_clock::now() < next_rejoin_) {
     co_return;
   }
   next_rejoin_ = steady_clock::now() + rejoin_interval;
-  auto request = rejoin_request(*context_->discovery.topology(), master_);
+  auto request = rejoin_request(*topology, master_);
   auto checked = options();
   const auto report = co_await recovery::rejoin(std::move(request), std::move(checked));
   const auto message = report ? report->message : report.error().message();

@@ -92,7 +92,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return refusal("{} is fenced because {} is the master; use rejoin, or --force to have two writable masters",
                       request.instance, found->successor);
   }
-  if (found == masters->end() || !found->is_replaced) {
+  if (found == masters->end() || (!found->is_replaced && found->is_settled)) {
     co_return refusal("no recovery that is on record has replaced {}, or it is a master again", request.instance);
   }
   if (request.accept_data_loss) {
