@@ -25,7 +25,11 @@ class Scope {
     LostMaster lost;
     lost.key = details_.finding.key;
     if (lost_) {
-      lost.instance = topology_.node(*lost_).observation->instance;
+      const auto& node = topology_.node(*lost_);
+      lost.instance = node.observation->instance;
+      if (const auto root = topology_.cluster_of(node).root; node.is_co_master && root != *lost_) {
+        lost.standby_of = topology_.node(root).key();
+      }
     }
     lost.last_seen = last_seen(lost.instance.get());
     lost.pings = details_.pings;

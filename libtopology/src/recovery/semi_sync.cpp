@@ -26,4 +26,10 @@ SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor
   return {plan, reason};
 }
 
+bool has_lost_only_its_standby(const LostMaster& lost, const ServerState& successor) {
+  // A takeover may have made the master read-only.
+  const bool was_master = !successor.read_only || lost.standby_of == successor.key;
+  return was_master && lost.instance != nullptr && lost.instance->read_only && !lost.instance->channels.empty();
+}
+
 }  // namespace topology::recovery

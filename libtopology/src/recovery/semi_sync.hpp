@@ -19,4 +19,7 @@ struct SemiSyncPlan {
 // would wait for the timeout. Pure.
 [[nodiscard]] SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor, std::uint32_t ackers);
 
+// The successor was the master already, and the lost server its read-only co-master. No plan is made for it. Pure.
+[[nodiscard]] bool has_lost_only_its_standby(const LostMaster& lost, const ServerState& successor);
+
 }  // namespace topology::recovery

@@ -51,8 +51,8 @@ class Trial {
  public:
   explicit Trial(const Fault& fault)
       : fault_(fault),
-        shop_({.flavour = fault.flavour, .servers = server_count(), .semi_sync = fault.semi_sync}, {},
-              SupervisedCluster::Nodes::three,
+        shop_({.flavour = fault.flavour, .servers = server_count(), .semi_sync = fault.semi_sync},
+              {{"AutoRejoinDeposedMaster", is_left_alone() ? "true" : "false"}}, SupervisedCluster::Nodes::three,
               {"/usr/bin/env", "LD_PRELOAD=" STATEMENT_GATE_LIBRARY, "STATEMENT_GATE=" + gate_,
                "ASAN_OPTIONS=verify_asan_link_order=0"}),
         first_leader_(shop_.server()) {
@@ -98,6 +98,7 @@ class Trial {
       fault_.freezes ? shop_[fault_.victim].freeze() : shop_[fault_.victim].kill();
       absent_ = {shop_[fault_.victim].endpoint()};
     }
+    is_struck_at_opening_ = e2e::contains(reached(), "SET GLOBAL read_only = 0");
     std::filesystem::remove(gate_);
     return reached();
   }
@@ -137,7 +138,8 @@ class Trial {
       }
       state = e2e::look_at(shop_.cluster(), master, excused, absent_,
                            has_co_masters() ? e2e::MasterSource::allowed : e2e::MasterSource::none);
-      if (state.defects.empty() && !clients_.front().makes_progress(5, 3s)) {
+      const bool may_wait = is_left_alone() && !must_fail_over() && (!is_victim_back_ || has_victim_diverged());
+      if (state.defects.empty() && !may_wait && !clients_.front().makes_progress(5, 3s)) {
         state.defects = {"no write succeeds: " + clients_.front().latest_trouble()};
       }
       return state.defects.empty();
@@ -161,6 +163,11 @@ class Trial {
     return lost;
   }
 
+  // A failover disables semi-sync on a new master that no replica could acknowledge.
+  [[nodiscard]] bool must_keep_semi_sync() const {
+    return fault_.semi_sync == SemiSync::on && !(is_left_alone() && must_fail_over());
+  }
+
   [[nodiscard]] bool has_only_semi_sync_commits(std::size_t master) {
     const auto count = shop_[master].query("SHOW GLOBAL STATUS LIKE '" + semi_sync_source() + "_no_tx'");
     return shop_.cluster().waits_for_replicas(master) && count.text("Value") == "0";
@@ -178,6 +185,16 @@ class Trial {
   }
 
  private:
+  // Without the victim, the other server has no replica to acknowledge its commits.
+  [[nodiscard]] bool is_left_alone() const {
+    return fault_.semi_sync == SemiSync::on && server_count() == 2 && fault_.victim != leader;
+  }
+  // While the candidate is being opened, the takeover itself settles on the survivor.
+  [[nodiscard]] bool must_fail_over() const { return rightful_master_ == fault_.victim && !is_struck_at_opening_; }
+  // An opened candidate can log a commit that is never acknowledged. It must then be rebuilt.
+  [[nodiscard]] bool has_victim_diverged() const {
+    return is_struck_at_opening_ && e2e::contains(first_leader_.log(), "then rebuild the server");
+  }
   [[nodiscard]] bool is_answered() const { return answer_.wait_for(0s) == std::future_status::ready; }
   [[nodiscard]] bool has_succeeded() const { return is_answered() && e2e::contains(answer_.get(), R"("End":"done")"); }
 
@@ -201,6 +218,7 @@ class Trial {
   std::deque<e2e::Client> clients_;
   std::set<std::string> absent_;
   std::size_t rightful_master_ = old_master;
+  bool is_struck_at_opening_ = false;
   bool is_victim_back_ = false;
 };
 
@@ -221,7 +239,7 @@ bool try_step(const Fault& fault, int step) {
     if (const auto lost = faults.empty() ? trial.lost_rows(state.master) : ""; !lost.empty()) {
       faults.push_back("acknowledged rows are missing: " + lost);
     }
-    if (faults.empty() && fault.semi_sync == SemiSync::on && !trial.has_only_semi_sync_commits(state.master)) {
+    if (faults.empty() && trial.must_keep_semi_sync() && !trial.has_only_semi_sync_commits(state.master)) {
       faults.emplace_back("the master has committed asynchronously");
     }
     if (!faults.empty()) {

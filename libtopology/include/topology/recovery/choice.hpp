@@ -32,6 +32,8 @@ struct LostMaster {
   std::vector<std::string> former_master_uuids = {};
   // FailureDetector::pings(): what its certificate is drawn from.
   MasterPings pings = {};
+  // Set if it was a co-master and its partner was the cluster's master.
+  std::optional<InstanceKey> standby_of = {};
 };
 
 // One server that might take its place, as it is after its receiver was stopped.

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/format.hpp"
 #include "core/pause.hpp"
 #include "operations/failover/succession.hpp"
 #include "recovery/following.hpp"
@@ -98,6 +99,10 @@ asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
   const auto own = successor_->contender().semi_sync_replicas;
   const bool is_serving = !promoted_.state.read_only && promoted_.state.semi_sync.master_status;
   ackers += is_serving ? own : std::min(own, promoted_.state.semi_sync.master_clients);
+  if (has_lost_only_its_standby(lost_, promoted_.state)) {
+    co_await keep_semi_sync(ackers);
+    co_return;
+  }
   const auto plan = plan_semi_sync(lost_, state, ackers);
   const auto earlier = std::exchange(ackers_, ackers);
   const auto before = plan_semi_sync(lost_, state, earlier.value_or(0)).wanted;
@@ -119,6 +124,23 @@ asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
                     "a semi-sync replica does not receive, so it " + plan.reason);
   } else {
     context_.done(Step::promote, begun, successor_->key(), plan.reason);
+  }
+}
+
+// As on any master that loses a replica, its own timeout decides when commits become asynchronous.
+asio::awaitable<void> Succession::keep_semi_sync(std::uint32_t ackers) {
+  const auto begun = steady_clock::now();
+  const auto& role = promoted_.state.semi_sync;
+  const auto needed = std::max(1U, role.master_wait_for_replica_count);
+  const bool is_reported = std::exchange(ackers_, ackers).value_or(needed) < needed;
+  const auto restored = co_await successor_->restore_semi_sync();
+  if (!restored) {
+    context_.failed(Step::promote, begun, successor_->key(), restored.error().message());
+  } else if (role.master_enabled && ackers < needed && !is_reported) {
+    context_.failed(Step::promote, begun, successor_->key(),
+                    format("has {} of {} semi-sync replicas; its commits wait until the others connect or the "
+                           "semi-sync timeout expires",
+                           ackers, needed));
   }
 }
 

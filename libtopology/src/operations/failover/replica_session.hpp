@@ -111,6 +111,8 @@ class ReplicaSession {
   [[nodiscard]] Done make_writable();
   [[nodiscard]] Done make_read_only();
   [[nodiscard]] Done set_semi_sync(mysql::SemiSyncSource source);
+  // Sets its role as a source back to what it was before the recovery.
+  [[nodiscard]] Done restore_semi_sync();
   [[nodiscard]] Done forget_source();
   // Changes the source, and reads back that the threads which ran before run again and that the source accepts it.
   // With coordinates by file and position; a replica that names the source already keeps its own.
@@ -144,7 +146,6 @@ class ReplicaSession {
   // A replica that is a semi-sync source, too, waits for acknowledgements of what it applies, and has nobody to give
   // them: its applier then stands still, and cannot be stopped, until the wait times out.
   [[nodiscard]] Done suspend_semi_sync();
-  [[nodiscard]] Done restore_semi_sync();
   [[nodiscard]] Done start_applier();
   [[nodiscard]] Done stop_receiver(std::chrono::milliseconds timeout);
   [[nodiscard]] mysql::Changes changes_to_undo() const;

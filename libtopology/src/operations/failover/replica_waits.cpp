@@ -133,7 +133,7 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
   // A writable co-master with nothing to apply keeps its clients' commits waiting until its replicas follow.
   const auto& state = contender_.state;
   auto done = Result<void>();
-  if (state.read_only || receives || !by_gtids || !state.executed.contains(state.received)) {
+  if (state.read_only || receives || !(by_gtids ? state.executed.contains(state.received) : has_applied_all(*now))) {
     done = co_await suspend_semi_sync();
   }
   if (done && !applies) {

@@ -71,6 +71,7 @@ class Succession {
   [[nodiscard]] Change stop_and_open(Attempt& attempt);
   [[nodiscard]] Change make_writable();
   Task set_semi_sync(std::uint32_t ackers);
+  Task keep_semi_sync(std::uint32_t ackers);
   Task confirm_read_only(ReplicaSession& server);
   Task wait_for(ReplicaSession& server);
   [[nodiscard]] Done replace_lost_successor();

@@ -1,0 +1,44 @@
+// Two co-masters with semi-sync and no further replica, of which one is lost.
+#include "catch.hpp"
+#include "operations/supervised_cluster.hpp"
+
+namespace {
+
+using namespace std::chrono_literals;
+using sandbox::Flavour;
+
+void lose_passive_partner(Flavour flavour) {
+  const std::string role = flavour == Flavour::mysql ? "rpl_semi_sync_source" : "rpl_semi_sync_master";
+  e2e::SupervisedCluster shop({.flavour = flavour, .servers = 2, .semi_sync = sandbox::SemiSync::on});
+  REQUIRE_THAT(shop.order("make-co-master", {1}), Catch::StartsWith(R"({"Code":"OK")"));
+  shop[0].execute("SET GLOBAL " + role + "_timeout = 3600000");
+  const e2e::Client client(shop.consul, "shop");
+  REQUIRE(client.makes_progress(5, 30s));
+
+  shop[1].kill();
+  const auto has_ended = [&] {
+    return e2e::contains(shop.server().get("audit-recovery").body, "DeadCoMaster") &&
+           shop.server().get("audit-recovery?activeOnly=true").body.starts_with("[]");
+  };
+  const bool is_recovered = support::wait_until(has_ended, 60s, 50ms);
+  INFO(shop.server().log());
+  REQUIRE(is_recovered);
+  CHECK(shop.is_writable(0));
+  CHECK(shop.cluster().waits_for_replicas(0));
+  CHECK_THAT(shop.server().log(), Catch::Contains("its commits wait"));
+
+  shop.cluster().start(1);
+  CHECK(client.makes_progress(5, 30s));
+  CHECK(shop.has_rows_of(client, 1));
+  CHECK(shop[0].query("SHOW GLOBAL STATUS LIKE '" + role + "_no_tx'").text("Value") == "0");
+}
+
+TEST_CASE("the writable co-master keeps semi-sync when its read-only partner is lost") {
+  lose_passive_partner(Flavour::mariadb);
+}
+
+TEST_CASE("the writable co-master keeps semi-sync on MySQL too", "[.takeover-mysql]") {
+  lose_passive_partner(Flavour::mysql);
+}
+
+}  // namespace
