@@ -69,6 +69,19 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
   co_return recorded ? Result<bool>(false) : Result<bool>(recorded.error());
 }
 
+// A co-master that replicated from the lost candidate again would acknowledge and apply a second writer's commits.
+void keep_ring_open(Operation& operation, Server& master) {
+  const auto& plan = *operation.takeover;
+  const auto starts = [&](const mysql::Change& change) {
+    const auto* const start = std::get_if<mysql::StartThreads>(&change);
+    return start != nullptr && start->channel == plan.channel;
+  };
+  if (plan.keeps_ring && std::erase_if(master.journaled.pending, starts) > 0) {
+    operation.report.warnings.push_back(format(
+        "the replication of {} stays stopped; use start-replica once {} has rejoined", master.key(), plan.candidate));
+  }
+}
+
 }  // namespace
 
 Done conclude_takeover(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment,
@@ -81,6 +94,7 @@ Done conclude_takeover(Operation& operation, Server& master, std::optional<mysql
     opened = !is_open ? Result<void>(is_open.error()) : *is_open ? Result<void>() : opened;
     if (is_open && !*is_open && !candidate.is_read()) {
       operation.keep(candidate);  // the fence list has it now
+      keep_ring_open(operation, master);
       opened = refusal("{} was lost while it was made writable; it is fenced when it answers, and can then rejoin",
                        plan.candidate);
     }

@@ -40,9 +40,7 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
   const auto old_name = old_master.key.to_string();
   const auto new_name = new_master.key.to_string();
   const auto* reverse = channel_from(new_master, old_master);
-  const bool is_standby =
-      old_master.read_only && !new_master.read_only && channel_from(old_master, new_master) != nullptr;
-  if (reverse != nullptr && is_started(reverse->io_thread) && !is_standby) {
+  if (reverse != nullptr && is_started(reverse->io_thread)) {
     return refused(new_name + " replicates from " + old_name + ", which is its master");
   }
   const bool is_mariadb = old_master.version.is_mariadb();
