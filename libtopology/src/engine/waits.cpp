@@ -189,4 +189,43 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
                                                   now->source, reason.empty() ? "no connection yet" : reason));
 }
 
+Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers) {
+  const auto& role = master.state.semi_sync;
+  if (!role.master_status || ackers < std::max(1U, role.master_wait_for_replica_count) || master.state.read_only ||
+      master.connect_options().model) {
+    co_return Result<void>();
+  }
+  const std::string question =
+      "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'Rpl_semi_sync_%_wait_sessions' AND Value <> '0'";
+  const auto begun = Clock::now();
+  const auto before = co_await master.ask(&mysql::ServerControl::read_log_position);
+  while (Clock::now() < begun + 200ms) {
+    const auto waiting = co_await master.ask(&mysql::ServerControl::select, question, question);
+    const auto now = co_await master.ask(&mysql::ServerControl::read_log_position);
+    if (!waiting || waiting->empty() || !before || !now || *now != *before) {
+      co_return Result<void>();
+    }
+    co_await pause_for(5ms);
+  }
+  const auto done = co_await operation.attempt(master, mysql::RequestAcknowledgement(), Clock::now() + 3s);
+  if (!done) {
+    co_return refusal("commits on {} wait for acknowledgements that do not come; check its semi-sync replicas: {}",
+                      master.key(), text_of(done.error()));
+  }
+  operation.step(recovery::Step::apply, begun, master.key(), "has got an acknowledgement that was missing");
+  co_return done;
+}
+
+boost::asio::awaitable<void> release_source(Operation& operation, const Server& replica, Server& source) {
+  if (!replica.state.semi_sync.replica_status) {
+    co_return;
+  }
+  const auto read = co_await source.read();
+  const auto done =
+      co_await release_stalled_commits(operation, source, read ? source.state.semi_sync.master_clients : 0);
+  if (!done) {
+    operation.report.warnings.push_back(text_of(done.error()));
+  }
+}
+
 }  // namespace topology::operations

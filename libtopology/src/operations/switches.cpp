@@ -95,6 +95,8 @@ Done start_threads(Operation& operation, Server& replica, ReplicationChannel cha
   }
   if (done && locked) {
     co_await unlock_source(operation, replica, *locked);
+  } else if (done && !channel.source.is_detached()) {
+    co_await release_source(operation, replica, operation.source_of(channel));
   }
   co_return done;
 }

@@ -1,5 +1,6 @@
 // What a takeover finds out while the master still takes writes.
 #include "core/pause.hpp"
+#include "engine/waits.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/moves.hpp"
@@ -152,36 +153,6 @@ Result<void> check_master(Operation& operation, const Server& master, const Serv
   return {};
 }
 
-// After a lost acknowledgement a commit waits for that of the next transaction, and read-only waits for the commit.
-Done release_stalled_commits(Operation& operation, Server& master, std::vector<Server*> replicas) {
-  using namespace std::chrono_literals;
-  const auto& role = master.state.semi_sync;
-  std::erase_if(replicas, [](const Server* each) { return !each->is_read() || !each->state.semi_sync.replica_status; });
-  if (!role.master_status || replicas.size() < std::max(1U, role.master_wait_for_replica_count) ||
-      master.state.read_only || master.connect_options().model) {
-    co_return Result<void>();
-  }
-  const std::string question =
-      "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'Rpl_semi_sync_%_wait_sessions' AND Value <> '0'";
-  const auto begun = Clock::now();
-  const auto before = co_await master.ask(&ServerControl::read_log_position);
-  while (Clock::now() < begun + 200ms) {
-    const auto waiting = co_await master.ask(&ServerControl::select, question, question);
-    const auto now = co_await master.ask(&ServerControl::read_log_position);
-    if (!waiting || waiting->empty() || !before || !now || *now != *before) {
-      co_return Result<void>();
-    }
-    co_await pause_for(5ms);
-  }
-  const auto done = co_await operation.attempt(master, mysql::RequestAcknowledgement(), Clock::now() + 3s);
-  if (!done) {
-    co_return refusal("commits on {} wait for acknowledgements that do not come; check its semi-sync replicas: {}",
-                      master.key(), text_of(done.error()));
-  }
-  operation.step(recovery::Step::apply, begun, master.key(), "has got an acknowledgement that was missing");
-  co_return done;
-}
-
 // MySQL sends a transaction to its replicas before it commits it; until then the GTID is in gtid_owned and not in
 // gtid_executed (tried on 8.4.2). What is still missing after a read that found no owner is errant.
 Done check_errant(Operation& operation, Server& master, const Server& candidate) {
@@ -254,7 +225,12 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   co_await read_purged(**candidate);
   done = check_master(operation, master, **candidate, plan);
   if (done) {
-    done = co_await release_stalled_commits(operation, master, replicas);
+    // Read-only would wait for these commits.
+    const auto acknowledges = [](const Server* each) {
+      return each->is_read() && each->state.semi_sync.replica_status;
+    };
+    const auto ackers = static_cast<std::size_t>(std::ranges::count_if(replicas, acknowledges));
+    done = co_await release_stalled_commits(operation, master, ackers);
   }
   if (done) {
     done = co_await check_errant(operation, master, **candidate);

@@ -90,7 +90,9 @@ TEST_CASE("A takeover is undone when a lock holds up the candidate's applier") {
   cluster.check_data();
 }
 
-TEST_CASE("A takeover releases a commit whose acknowledgement was lost") {
+TEST_CASE("A takeover, a start and a rejoin release a commit whose acknowledgement was lost") {
+  const auto operation = GENERATE(as<std::string_view>(), takeover, "start-replica", "rejoin");
+  CAPTURE(operation);
   auto& cluster = arranged("-0");
   const std::string source = is_mysql ? "SET GLOBAL rpl_semi_sync_source_" : "SET GLOBAL rpl_semi_sync_master_";
   cluster[0].execute(source + "wait_point = AFTER_SYNC");
@@ -101,10 +103,19 @@ TEST_CASE("A takeover releases a commit whose acknowledgement was lost") {
       });
   CHECK(support::wait_until([&] { return !cluster[1].query("SELECT id FROM app.t WHERE id < 0").empty(); }, 20s));
   cluster.enable_semi_sync(1);  // the replica does not acknowledge what it has already
-  const auto report = cluster.run(cluster.request(takeover, 0, 1U));
-  cluster[0].execute(source + "enabled = 0");
-  commit.get();
+  auto request = cluster.request(takeover, 0, 1U);
+  if (operation != takeover) {
+    stop_replication(cluster[1]);
+    request = operation == "rejoin" ? cluster.request(operation, 1, 0U) : cluster.request(operation, 1);
+  }
+  if (is_mysql && operation == "rejoin") {  // the waiting commit is not in the master's gtid_executed yet
+    CHECK(cluster.run(request).end == End::refused);
+    request = cluster.request("start-replica", 1);
+  }
+  const auto report = cluster.run(request);
   INFO(described(report));
+  CHECK_NOTHROW(commit.get());  // the client gives up long before the master does
+  cluster[0].execute(source + "enabled = 0");
   REQUIRE(report.end == End::done);
   cluster.check_data();
 }

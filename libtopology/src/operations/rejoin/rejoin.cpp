@@ -141,6 +141,9 @@ Done rejoin(Operation& operation, Server& old_master) {
     co_return done;
   }
   done = co_await attach(operation, old_master, new_master, std::move(*attachment));
+  if (done) {
+    co_await release_source(operation, old_master, new_master);
+  }
   // The binary log, and with it the GTIDs, may know of commits that a crashed server's tables have lost.
   const auto flushing = co_await old_master.ask(&ServerControl::read_variable, "innodb_flush_log_at_trx_commit");
   report.message = format("{} {} from {}", old_master.key(),
