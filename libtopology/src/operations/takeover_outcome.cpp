@@ -26,6 +26,32 @@ Done check_unread_follower(Operation& operation, Server& replica, const Server& 
       candidate.key(), replica.key(), operation.request.instance);
 }
 
+// A candidate that only seems lost may take writes at any moment. Once the semi-sync replicas that the takeover has
+// given it are stopped, what they have is final, and they acknowledge nothing that the undo would discard.
+Done stop_ackers(Operation& operation, const std::vector<Server*>& replicas, const Server& candidate) {
+  Phase phase;
+  for (auto* each : replicas) {
+    const auto* channel = channel_from(operation, *each, candidate);
+    if (each->is_read() && channel != nullptr && !each->journaled.pending.empty()) {
+      phase.emplace_back(each, Changes{mysql::StopThreads{channel->name, mysql::ReplicationThreads::receiver}});
+    }
+  }
+  return operation.apply(std::move(phase));
+}
+
+// Takes the inverse of stop_ackers() out of a replica's journal. After a resume it may be there more than once.
+Changes take_restart(Server& replica) {
+  const auto starts_receiver = [](const mysql::Change& change) {
+    const auto* const start = std::get_if<mysql::StartThreads>(&change);
+    return start != nullptr && start->threads == mysql::ReplicationThreads::receiver;
+  };
+  auto& pending = replica.journaled.pending;
+  const auto end = std::ranges::find_if_not(pending, starts_receiver);
+  Changes restart(pending.begin(), end);
+  pending.erase(pending.begin(), end);
+  return restart;
+}
+
 // The candidate may have been made writable, and is asked. If it is gone, the old master comes back only when no
 // replica has anything of the candidate's, and after the candidate is on the fence list: as in a failover to it.
 boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& master, Server& candidate) {
@@ -59,6 +85,13 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
     if (!read) {
       co_return read.error();
     }
+  }
+  const auto stopped = co_await stop_ackers(operation, replicas, candidate);
+  if (!stopped) {
+    co_return stopped.error();
+  }
+  if (std::ranges::any_of(replicas, has_its_writes)) {  // it has just been alive, so the resume will reach it
+    co_return refusal("{} has taken writes without answering, so {} stays read-only", plan.candidate, master.key());
   }
   operation.report.may_be_writable.assign(1, plan.candidate);
   Result<void> recorded =
@@ -104,13 +137,24 @@ Done conclude_takeover(Operation& operation, Server& master, std::optional<mysql
   }
   // Once the undo has begun, the candidate's state no longer tells whether it was opened.
   if (!opened && !plan.is_open) {
+    take_restart(master);
+    for (const auto& key : plan.siblings) {
+      take_restart(operation.server(key));
+    }
     operation.takeover.reset();
     const auto saved = co_await operation.save();
     operation.is_left = !saved;
     co_return opened;
   }
   if (!std::exchange(plan.is_open, true)) {
+    Phase restarts;
+    for (const auto& key : plan.siblings) {
+      restarts.emplace_back(&operation.server(key), take_restart(operation.server(key)));
+    }
     operation.keep_all();
+    for (auto& [sibling, restart] : restarts) {
+      sibling->journaled.pending = std::move(restart);
+    }
   }
   const auto done = co_await hand_over(operation, master, std::move(attachment));
   co_return done;

@@ -32,20 +32,10 @@ struct Variation {
 class Modeled {
  public:
   explicit Modeled(const Variation& variation) : variation_(variation) {
-    TopologyInputs inputs;
     for (int number = 0; number < variation.servers; ++number) {
-      auto server = make_server(number);
-      Instance instance;
-      instance.key = db(number);
-      instance.version = server.state.version;
-      instance.gtid_mode = "ON";
-      instance.channels = server.state.channels;
-      instance.read_only = server.state.read_only;
-      inputs.observations.push_back(std::make_shared<const Observation>(
-          Observation{db(number), std::make_shared<const Instance>(std::move(instance)), {}, {}}));
-      model->add(std::move(server));
+      model->add(make_server(number));
     }
-    topology_ = std::make_shared<const Topology>(Topology::build(inputs));
+    discover();
     options_.connect_options = [this](const InstanceKey& key) {
       mysql::ConnectOptions connect;
       connect.server = key;
@@ -66,6 +56,21 @@ class Modeled {
       CHECK(writable().size() <= 1);
       return changes++ == faulty_change ? fault(key, change) : Fault::none;
     };
+  }
+
+  void discover() {
+    TopologyInputs inputs;
+    for (const auto& [key, server] : model->servers) {
+      Instance instance;
+      instance.key = key;
+      instance.version = server.state.version;
+      instance.gtid_mode = "ON";
+      instance.channels = server.state.channels;
+      instance.read_only = server.state.read_only;
+      inputs.observations.push_back(std::make_shared<const Observation>(
+          Observation{key, std::make_shared<const Instance>(std::move(instance)), {}, {}}));
+    }
+    topology_ = std::make_shared<const Topology>(Topology::build(inputs));
   }
 
   Report run(const Request& request) { return loop_.run(operations::run(request, topology_, options_, ports)); }
@@ -251,6 +256,54 @@ TEST_CASE("The old master stays read-only while a replica of the lost candidate 
   cluster.model->servers.at(db(0)).state.uptime = 1h;
   CHECK(cluster.resume().end != End::unfinished);
   CHECK_FALSE(cluster.model->servers.at(db(0)).state.read_only);
+}
+
+TEST_CASE("The semi-sync replicas of a lost candidate are stopped before its writes are ruled out") {
+  const bool is_mariadb = GENERATE(false, true);
+  const int servers = GENERATE(2, 3);
+  const bool has_written = GENERATE(false, true);
+  const bool is_resumed = GENERATE(false, true);
+  CAPTURE(is_mariadb, servers, has_written, is_resumed);
+  Modeled cluster({.is_mariadb = is_mariadb, .semi_sync = true, .servers = servers});
+  const auto acker = db(servers == 2 ? 0 : 2);
+  auto& candidate = cluster.model->servers.at(db(1));
+  auto& channels = cluster.model->servers.at(acker).state.channels;
+  const auto acknowledges = [&] {
+    return !channels.empty() && channels.front().source == db(1) && is_started(channels.front().io_thread);
+  };
+  bool is_recorded = false;
+  cluster.ports.record = [&](const Report&) {
+    is_recorded = true;
+    return answer(Result<void>());
+  };
+  cluster.model->before_change = [&](const InstanceKey& key, const mysql::Change& change) {
+    CHECK_FALSE((is_recorded && acknowledges()));
+    if (key == db(1) && opens(change)) {
+      cluster.model->apply(candidate, change);
+      candidate.is_dead = true;
+    } else if (has_written && candidate.is_dead && acknowledges()) {
+      channels.front().read_coordinates = {"db1.000001", 1000};
+    }
+    return Fault::none;
+  };
+  if (is_resumed) {
+    cluster.ports.may_act = [&] { return answer(!candidate.is_dead); };
+    REQUIRE(cluster.run(takeover).end == End::unfinished);
+    cluster.ports.may_act = {};
+    cluster.model->servers.at(db(0)).state.uptime = 1h;  // it has not restarted
+    cluster.discover();
+  }
+  const auto report = is_resumed ? cluster.resume() : cluster.run(takeover);
+  INFO(report.message);
+  CHECK(report.end == (has_written ? End::unfinished : End::partial));
+  if (has_written) {
+    REQUIRE(cluster.writable() == std::vector{db(1)});
+    candidate.is_dead = false;
+    cluster.model->before_change = {};
+    CHECK(cluster.resume().end == End::done);
+  }
+  CHECK(acknowledges() == has_written);
+  CHECK(cluster.model->servers.at(db(0)).state.read_only == has_written);
 }
 
 TEST_CASE("A takeover whose undo has begun is never finished") {

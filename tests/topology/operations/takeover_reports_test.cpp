@@ -61,6 +61,35 @@ TEST_CASE("A takeover says in few words that the new master has frozen", "[.long
   CHECK(report.errors.front().size() < 120);
 }
 
+TEST_CASE("A row that a lost candidate acknowledges at the last moment is kept", "[.long]") {
+  const auto positioning = GENERATE(Positioning::gtid, Positioning::file_position);
+  const auto [before, after] = GENERATE(table<std::string, std::string>({{"-0", "1-"}, {"-00", "1-1"}}));
+  CAPTURE(positioning, before);
+  auto& cluster = arranged(before, positioning);
+  cluster.enable_semi_sync(1);
+  cluster.options.connect_timeout = cluster.options.statement_timeout = 3s;
+  cluster.ports.record = [](const Report&) { return OperatedCluster::succeed(); };
+  enum class Candidate { replica, frozen, written } candidate = Candidate::replica;
+  cluster.before_statement([&](const topology::InstanceKey& server, const std::string& text) {
+    if (candidate == Candidate::replica && server == cluster.key(1) && text.find("read_only") != std::string::npos) {
+      cluster[1].freeze();
+      candidate = Candidate::frozen;
+    } else if (candidate == Candidate::frozen && text.starts_with("STOP")) {
+      cluster[1].thaw();
+      CHECK(support::wait_until([&] { return cluster[1].query("SELECT @@read_only + 0").scalar() == "0"; }, 20s));
+      cluster[1].connect(sandbox::application_account()).execute("INSERT INTO app.t VALUES (-1)");
+      candidate = Candidate::written;
+    }
+  });
+  cluster.expect(End::unfinished, cluster.request(takeover, 0, 1U), "has taken writes");
+  const auto report = cluster.loop.run(
+      topology::operations::resume(cluster.journal, cluster.snapshot(), cluster.options, cluster.ports));
+  INFO(described(report));
+  CHECK(report.end == End::done);
+  REQUIRE(cluster.shape() == after);
+  cluster.check_data();
+}
+
 TEST_CASE("Nothing changes before the hooks agree, and no hook runs for the master under another name") {
   auto& cluster = arranged("-00");
   cluster.enable_semi_sync(1);
