@@ -44,6 +44,8 @@ struct ServerState {
   // MySQL: the sessions that have begun a transaction with a GTID and not ended it (@@gtid_owned).
   std::vector<std::uint64_t> gtid_owners{};
   bool event_scheduler = false;
+  // MySQL: its own transactions that are logged, and may have reached replicas, but are not in `executed` yet.
+  TransactionSet committing{};
 
   // Null when there is none of that name.
   [[nodiscard]] const ReplicationChannel* channel(std::string_view name) const noexcept {

@@ -57,6 +57,21 @@ std::vector<std::uint64_t> owners_in(std::string_view owned) {
   return sessions;
 }
 
+// No separator stands between the entries of two UUIDs (Owned_gtids::to_string in MySQL's source). A GTID of another
+// server belongs to an applier, which may still roll back.
+TransactionSet own_gtids_in(std::string_view owned, const std::string& uuid) {
+  auto text = uuid;
+  const auto start = owned.find(uuid);
+  auto rest = start == std::string_view::npos ? "" : owned.substr(start + uuid.size());
+  while (rest.starts_with(':') && rest.find('#') != std::string_view::npos) {
+    const auto session = rest.find('#');
+    text += rest.substr(0, session);
+    rest.remove_prefix(std::min(rest.find_first_not_of("0123456789", session + 1), rest.size()));
+  }
+  const auto set = TransactionSet::parse(Flavour::mysql, text == uuid ? "" : text);
+  return set ? *set : TransactionSet();
+}
+
 ServerState without_sets(const InstanceKey& key, const ServerVersion& version, const StateRows& rows) {
   const auto variables = rows.variables.row(0);
   const auto server = decode_server(variables);
@@ -72,6 +87,9 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   state.log_replica_updates = server.log_replica_updates;
   state.channels = decode_channels(rows.channels);
   state.gtid_owners = owners_in(variables.text("gtid_owned"));
+  if (!state.gtid_owners.empty()) {
+    state.committing = own_gtids_in(variables.text("gtid_owned"), state.server_uuid);
+  }
   state.event_scheduler = variables.flag("event_scheduler");
   state.semi_sync = decode_semi_sync(rows.variables, rows.status);
   state.semi_sync_waits_without_replicas =

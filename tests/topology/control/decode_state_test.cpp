@@ -51,6 +51,21 @@ TEST_CASE("a MariaDB primary has executed what it wrote") {
   CHECK(demoted.executed.to_string() == "0-2-120");
 }
 
+TEST_CASE("a MySQL server is committing only the owned GTIDs that have its UUID") {
+  const std::string own = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+  const std::string other = "51111111-71ca-11e1-9e33-c80aa9429562";
+  const auto committing = [&](const std::string& owned) {
+    ResultSet variables{"server_uuid", "gtid_owned"};
+    variables.add_row({own, owned});
+    return state_of(mysql, variables, {}).committing.to_string();
+  };
+  CHECK(committing(own + ":7#12:6#13") == own + ":6-7");
+  CHECK(committing(own + ":6#12" + other + ":9#13") == own + ":6");
+  CHECK(committing(other + ":9#13" + own + ":6#12") == own + ":6");
+  CHECK(committing(other + ":9#13").empty());
+  CHECK(committing(own + ":x#13").empty());
+}
+
 TEST_CASE("a MySQL replica has received what it executed and what it retrieved") {
   constexpr auto uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
   const auto set = [&](std::string_view intervals) { return std::string(uuid) + ":" + std::string(intervals); };

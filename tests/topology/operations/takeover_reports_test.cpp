@@ -137,10 +137,6 @@ TEST_CASE("A takeover, a start and a rejoin release a commit whose acknowledgeme
     stop_replication(cluster[1]);
     request = operation == "rejoin" ? cluster.request(operation, 1, 0U) : cluster.request(operation, 1);
   }
-  if (is_mysql && operation == "rejoin") {  // the waiting commit is not in the master's gtid_executed yet
-    CHECK(cluster.run(request).end == End::refused);
-    request = cluster.request("start-replica", 1);
-  }
   const auto report = cluster.run(request);
   INFO(described(report));
   CHECK_NOTHROW(commit.get());  // the client gives up long before the master does

@@ -75,6 +75,8 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
   if (!done) {
     co_return done;
   }
+  // A commit that waits for a semi-sync acknowledgement may wait for this very server.
+  new_master.state.executed = new_master.state.executed.united(new_master.state.committing);
   const auto older_replicas =
       operation.request.force ? recovery::OlderReplicas::allowed : operation.options.older_replicas;
   if (auto obstacle = recovery::find_obstacle(old_master.state, new_master.state, older_replicas)) {
