@@ -189,6 +189,12 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
                                                   now->source, reason.empty() ? "no connection yet" : reason));
 }
 
+bool lacks_one_acker(const ServerState& source) {
+  const auto& role = source.semi_sync;
+  return !source.read_only && role.master_status &&
+         role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count);
+}
+
 Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers) {
   const auto& role = master.state.semi_sync;
   if (!role.master_status || ackers < std::max(1U, role.master_wait_for_replica_count) || master.state.read_only ||
@@ -217,12 +223,17 @@ Done release_stalled_commits(Operation& operation, Server& master, std::size_t a
 }
 
 boost::asio::awaitable<void> release_source(Operation& operation, const Server& replica, Server& source) {
-  if (!replica.state.semi_sync.replica_status) {
+  if (!replica.state.semi_sync.replica_status || source.connect_options().model) {
     co_return;
   }
   const auto read = co_await source.read();
-  const auto done =
-      co_await release_stalled_commits(operation, source, read ? source.state.semi_sync.master_clients : 0);
+  // A restarted MariaDB receiver shows itself as connected before its source counts it (tried on 10.11).
+  if (read) {
+    const std::function<bool(const ServerState&)> is_counted = std::not_fn(lacks_one_acker);
+    [[maybe_unused]] const auto counted = co_await await_state(operation, source, is_counted, Clock::now() + 1s);
+  }
+  const auto ackers = source.is_read() ? source.state.semi_sync.master_clients : 0;
+  const auto done = co_await release_stalled_commits(operation, source, ackers);
   if (!done) {
     operation.report.warnings.push_back(text_of(done.error()));
   }

@@ -53,9 +53,7 @@ boost::asio::awaitable<std::optional<ReplicationChannel>> find_locked_source(Ope
     }
     auto& source = operation.source_of(channel);
     const auto read = co_await source.read();
-    const auto& role = source.state.semi_sync;
-    if (read && !source.state.read_only && role.master_status &&
-        role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count)) {
+    if (read && lacks_one_acker(source.state)) {
       co_return channel;
     }
   }

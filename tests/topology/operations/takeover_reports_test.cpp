@@ -131,10 +131,14 @@ TEST_CASE("A takeover, a start and a rejoin release a commit whose acknowledgeme
         session.execute("INSERT INTO app.t VALUES (-1)");
       });
   CHECK(support::wait_until([&] { return !cluster[1].query("SELECT id FROM app.t WHERE id < 0").empty(); }, 20s));
-  cluster.enable_semi_sync(1);  // the replica does not acknowledge what it has already
+  // The replica does not acknowledge what it has already.
   auto request = cluster.request(takeover, 0, 1U);
-  if (operation != takeover) {
+  if (operation == takeover) {
+    cluster.enable_semi_sync(1);
+  } else {
     stop_replication(cluster[1]);
+    cluster[1].execute(is_mysql ? "SET GLOBAL rpl_semi_sync_replica_enabled = 1"
+                                : "SET GLOBAL rpl_semi_sync_slave_enabled = 1");
     request = operation == "rejoin" ? cluster.request(operation, 1, 0U) : cluster.request(operation, 1);
   }
   const auto report = cluster.run(request);
