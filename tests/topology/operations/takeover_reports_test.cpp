@@ -2,6 +2,8 @@
 #include <future>
 
 #include "operated_cluster.hpp"
+#include "skip.hpp"
+#include "slow_logins.hpp"
 
 using namespace test;
 using namespace std::chrono_literals;
@@ -87,6 +89,30 @@ TEST_CASE("A row that a lost candidate acknowledges at the last moment is kept",
   INFO(described(report));
   CHECK(report.end == End::done);
   REQUIRE(cluster.shape() == after);
+  cluster.check_data();
+}
+
+TEST_CASE("A takeover succeeds with slow logins, and is refused when they time out", "[.long]") {
+  const auto [shape, slow_server] =
+      GENERATE(table<std::string, std::size_t>({{"-0", 0}, {"-0", 1}, {"-00", 0}, {"-00", 1}, {"-00", 2}}));
+  const auto delay = GENERATE(500ms, 2500ms);
+  CAPTURE(shape, slow_server, delay);
+  auto& cluster = arranged(shape);
+  cluster.enable_semi_sync(1);
+  cluster.start_writes();
+  const topology::operations::Options defaults;
+  cluster.options.connect_timeout = defaults.connect_timeout;
+  cluster.options.window_timeout = defaults.window_timeout;
+  const auto snapshot = cluster.snapshot();
+  std::optional<support::SlowLogins> slow(std::in_place, cluster[slow_server].pid(), delay);
+  if (!support::wait_until([&] { return slow->has_begun(); }, 20s)) {
+    support::skip_test("this process may not trace its children");
+  }
+  const auto report = cluster.loop.run(
+      topology::operations::run(cluster.request(takeover, 0, 1U), snapshot, cluster.options, cluster.ports));
+  slow.reset();
+  INFO(described(report));
+  CHECK(report.end == (delay < defaults.connect_timeout ? End::done : End::refused));
   cluster.check_data();
 }
 
