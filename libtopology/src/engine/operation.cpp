@@ -1,7 +1,6 @@
 // The journal holds, for each server, the changes that an interruption would leave to be made.
 #include "engine/operation.hpp"
 
-#include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "topology/recovery/fence.hpp"
 
@@ -50,10 +49,11 @@ Operation::Operation(const boost::asio::any_io_executor& executor, Request asked
       ports(std::move(from)),
       saved_(executor, Clock::time_point::max()) {}
 
-Operation::Operation(const boost::asio::any_io_executor& executor, Options with,
+Operation::Operation(const boost::asio::any_io_executor& executor, Options with, recovery::Journal& journal,
                      std::function<boost::asio::awaitable<bool>()> may_act)
     : Operation(executor, {}, std::make_shared<const Topology>(), std::move(with), {.may_act = std::move(may_act)}) {
   urgency_ = Urgency::recovery;
+  recovery_journal_ = &journal;
 }
 
 // ---- Servers -------------------------------------------------------------------------------------------------------
@@ -178,8 +178,13 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   }
   auto done = co_await check_relay_log(server, change);
   if (done) {
+    const auto begun = Clock::now();
     const auto turn = co_await server.take_turn();
     done = turn ? Result<void>() : Result<void>(turn.error());
+    if (done && urgency_ == Urgency::recovery) {
+      done = co_await check_journaled(server);
+      deadline = deadline ? std::optional(*deadline + (Clock::now() - begun)) : std::nullopt;
+    }
     if (done) {
       done = co_await check_lease();
     }
@@ -194,6 +199,7 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
            "is being stopped; this takes a minute if its relay log ends in the middle of a transaction");
     }
     has_changed_ = true;
+    server.touched.add(change);
     done = co_await control->apply(change, limit);
   }
   const bool is_silent = !done && done.error().code == Errc::timeout && urgency_ == Urgency::recovery;
@@ -357,13 +363,29 @@ Done Operation::settle(Server& server) {
   co_return outcome;
 }
 
-Task Operation::settle_and_report(Server& server) {
-  const auto begun = Clock::now();
+Done Operation::settle_or_retry(Server& server) {
   auto settled = co_await settle(server);
-  // Once more, over a new session.
   if (!settled && settled.error().code == Errc::connection_lost && !server.journaled.pending.empty()) {
     settled = co_await settle(server);
   }
+  co_return settled;
+}
+
+Done Operation::restore(Server& server) {
+  auto done = co_await server.read();
+  if (!done && done.error().code == Errc::connection_lost) {
+    done = co_await server.read();
+  }
+  if (done) {
+    server.journaled.pending = changes_to_restore(server.prior, server.touched, server.state);
+    done = co_await settle_or_retry(server);
+  }
+  co_return done;
+}
+
+Task Operation::settle_and_report(Server& server) {
+  const auto begun = Clock::now();
+  const auto settled = co_await settle_or_retry(server);
   if (!settled) {
     failed(recovery::Step::thaw, begun, server.key(), settled.error());
   }
@@ -375,44 +397,6 @@ Task Operation::settle_all() {
     tasks.push_back(settle_and_report(each));
   }
   return recovery::run_all(std::move(tasks));
-}
-
-void Operation::load(OperationJournal journal) {
-  takeover = std::move(journal.takeover);
-  for (auto& journaled : journal.servers) {
-    server(journaled.key).journaled = std::move(journaled);
-  }
-  journal_ = "loaded";
-  has_changed_ = true;
-}
-
-// Coroutines that wait for one write share the next.
-Done Operation::save() {
-  while (is_saving_) {
-    co_await wait_on(saved_);
-  }
-  // The journal of an operation that is left belongs to whoever resumes it.
-  if (!ports.save || is_left) {
-    co_return Result<void>();
-  }
-  OperationJournal journal{request, {}, takeover};
-  for (const auto& [key, each] : servers_) {
-    if (!each.journaled.pending.empty() || (takeover && !each.journaled.sessions.empty()) ||
-        each.lock_session() != nullptr) {
-      journal.servers.push_back(each.journaled);
-    }
-  }
-  auto text = journal.servers.empty() && !takeover ? std::string() : encode(journal);
-  auto done = Result<void>();
-  if (text != journal_) {
-    is_saving_ = true;
-    journal_ = "unknown";
-    done = co_await ports.save(text);
-    journal_ = done ? std::move(text) : journal_;
-    is_saving_ = false;
-    saved_.cancel();
-  }
-  co_return done ? done : Error{done.error().code, "the journal cannot be written: " + done.error().context};
 }
 
 boost::asio::awaitable<Report> Operation::end(Result<void> outcome) {

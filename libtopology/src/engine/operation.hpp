@@ -25,9 +25,8 @@ class Operation {
  public:
   Operation(const boost::asio::any_io_executor& executor, Request asked, std::shared_ptr<const Topology> fleet,
             Options with, Ports from);
-  // For a recovery, which journals the prior state of its servers as steps of its record, where nodes of earlier
-  // releases look for it. It uses attempt(), and settle() with the changes that restore that state.
-  Operation(const boost::asio::any_io_executor& executor, Options with,
+  // For a recovery. Its journal is the steps of its record, where nodes of earlier releases look for it too.
+  Operation(const boost::asio::any_io_executor& executor, Options with, recovery::Journal& journal,
             std::function<boost::asio::awaitable<bool>()> may_act);
 
   // Not read yet unless is_read(). Lives as long as the operation.
@@ -44,7 +43,8 @@ class Operation {
   // The point of no return for this server: its earlier changes stay, and these are finished even after a crash. If the
   // server refuses the first one, nothing is committed.
   [[nodiscard]] Done commit(Server& server, Changes changes);
-  // Journals, then makes one change without recording an inverse; what can be undone stays so.
+  // Journals, then makes one change without recording an inverse; what can be undone stays so. In a recovery, restore()
+  // undoes it, and the deadline is extended by the time that a login and the journal take.
   [[nodiscard]] Done attempt(Server& server, mysql::Change change,
                              std::optional<Clock::time_point> deadline = std::nullopt);
   // See recovery::fence().
@@ -55,7 +55,11 @@ class Operation {
   void keep_all();
   // Undoes the changes of one server, or finishes those that are committed.
   [[nodiscard]] Done settle(Server& server);
+  // The same, and once more if the session is lost.
+  [[nodiscard]] Done settle_or_retry(Server& server);
   [[nodiscard]] boost::asio::awaitable<void> settle_all();
+  // Returns a replica of a recovery to Server::prior.
+  [[nodiscard]] Done restore(Server& server);
 
   // An error when the operation is to be given up.
   [[nodiscard]] Result<void> check_canceled() const;
@@ -67,6 +71,9 @@ class Operation {
   // Takes over the servers of an interrupted operation.
   void load(OperationJournal journal);
   [[nodiscard]] Done save();
+  // The same for a recovery. The entry gets the prior state and the session of each of the replicas.
+  void load(recovery::JournaledReplica prior);
+  [[nodiscard]] Done record(recovery::JournalEntry entry, std::vector<Server*> replicas);
   // Keeps the changes of an operation that succeeded in all parts, else settles them, and ends the journal if nothing
   // is left.
   [[nodiscard]] boost::asio::awaitable<Report> end(Result<void> outcome);
@@ -90,6 +97,7 @@ class Operation {
                                  std::optional<Clock::time_point> deadline);
   [[nodiscard]] Done check_relay_log(Server& server, const mysql::Change& change);
   [[nodiscard]] Done check_lease();
+  [[nodiscard]] Done check_journaled(Server& server);
   [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,
                                                         std::optional<Clock::time_point> deadline,
                                                         Result<void>& outcome);
@@ -100,6 +108,8 @@ class Operation {
   boost::asio::steady_timer saved_;
   Clock::time_point start_ = Clock::now();
   std::string journal_;  // as it was last saved
+  recovery::Journal* recovery_journal_ = nullptr;
+  std::map<InstanceKey, std::vector<std::uint64_t>> recorded_;  // the replicas that it has, with their sessions
   bool is_saving_ = false;
   bool has_changed_ = false;
   bool has_committed_ = false;

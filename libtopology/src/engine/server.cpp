@@ -15,7 +15,7 @@ Server::Server(const boost::asio::any_io_executor& executor, mysql::ConnectOptio
       options_(options),
       urgency_(urgency),
       turn_ended_(executor, Clock::time_point::max()) {
-  state.key = journaled.key = connect_.server;
+  state.key = journaled.key = prior.key = connect_.server;
   journaled.identity = connect_.expected_identity;
 }
 
@@ -101,15 +101,20 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
 
 Done Server::read() {
   auto now = co_await ask(&mysql::ServerControl::read_state);
-  is_read_ = now.has_value();
   if (!now) {
+    is_read_ = false;
     co_return now.error();
   }
-  state = std::move(*now);
+  set_state(std::move(*now));
+  co_return Result<void>();
+}
+
+void Server::set_state(ServerState now) {
+  is_read_ = true;
+  state = std::move(now);
   if (journaled.started == std::chrono::sys_seconds()) {
     journaled.started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - state.uptime;
   }
-  co_return Result<void>();
 }
 
 Done Server::open_lock_session() {

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "engine/operation_journal.hpp"
+#include "engine/prior_state.hpp"
 #include "topology/instance.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/operations/run.hpp"
@@ -37,6 +38,8 @@ class Server {
   [[nodiscard]] bool is_lost() const noexcept { return !is_read_ && state.server_id != 0; }
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
   [[nodiscard]] Done read();
+  // For a caller that has read it during a turn.
+  void set_state(ServerState now);
   [[nodiscard]] bool is_connected() const noexcept { return control_ != nullptr && control_->is_alive(); }
   // The next call opens a new session: a firewall may have dropped an idle one.
   void renew_session() noexcept { is_stale_ = true; }
@@ -73,6 +76,8 @@ class Server {
   ServerState state;
   std::shared_ptr<const Instance> instance;  // from the topology; null when it has none
   JournaledServer journaled;
+  recovery::JournaledReplica prior;  // in a recovery; its source is invalid until it has been read
+  Touched touched;
   std::chrono::milliseconds login_timeout;
 
  private:

@@ -1,5 +1,6 @@
 # Planned operations: every fault at every change on the model, and each operation on real servers under writes.
-orchestrator_add_test(operation_faults_test LABELS unit SOURCES operation_faults_test.cpp run_all_test.cpp server_test.cpp
+orchestrator_add_test(operation_faults_test LABELS unit
+  SOURCES failover_faults_test.cpp operation_faults_test.cpp run_all_test.cpp server_test.cpp
   DEPENDS topology::recovery TIMEOUT 240)
 target_include_directories(operation_faults_test PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/libtopology/src")

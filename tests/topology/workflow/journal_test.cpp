@@ -12,7 +12,9 @@ const JournaledReplica running{.key = {"db2", 3306},
                                .channel = "east",
                                .source = {"fd00::1", 3306},
                                .io_thread = ThreadState::running,
-                               .sql_thread = ThreadState::stopped};
+                               .sql_thread = ThreadState::stopped,
+                               .semi_sync_source = true,
+                               .semi_sync_wait_count = 2};
 
 JournalEntry evidence(const JournaledReplica& replica) {
   return {.step = Step::save_evidence, .facts = journal_facts(replica)};
@@ -40,6 +42,14 @@ TEST_CASE("The sessions of all programs count, and the latest server that was be
   CHECK(recovery.replicas.front().sessions == std::vector<std::uint64_t>{17, 23});
   CHECK(recovery.has_begun);
   CHECK(recovery.promoted == std::vector<InstanceKey>{{"db3", 3306}, {"db2", 3306}});
+}
+
+TEST_CASE("Sessions from before a restart of the replica do not count") {
+  auto restarted = running;
+  restarted.sessions = {9};
+  restarted.started += std::chrono::minutes(1);
+  const std::vector<JournalEntry> entries{evidence(running), evidence(restarted)};
+  CHECK(read_journal(entries).replicas == std::vector{restarted});
 }
 
 TEST_CASE("Facts that are not understood are left out") {

@@ -27,6 +27,7 @@ struct JournaledReplica {
   std::optional<ServerIdentity> identity{};
   std::optional<ReplicationTls> tls{};     // of that channel
   std::optional<bool> semi_sync_source{};  // whether the role was enabled
+  std::optional<std::uint32_t> semi_sync_wait_count{};
 
   friend bool operator==(const JournaledReplica&, const JournaledReplica&) = default;
 };

@@ -25,6 +25,15 @@ using Task = asio::awaitable<void>;
 
 constexpr auto keep_waiting = ReplicaSession::OnStall::keep_waiting;
 
+// The replicas that an interrupted recovery has moved look like siblings of the failed server by now.
+IntermediateMasterFailure without_moved_replicas(IntermediateMasterFailure failure) {
+  const auto key_of = [](const Contender& server) { return server.instance->key; };
+  std::erase_if(failure.servers, [&](const Contender& server) {
+    return std::ranges::count(failure.replicas, key_of(server), key_of) > 0;
+  });
+  return failure;
+}
+
 class IntermediateMasterRecovery {
  public:
   IntermediateMasterRecovery(const asio::any_io_executor& executor, IntermediateMasterFailure failure,
@@ -65,7 +74,7 @@ class IntermediateMasterRecovery {
 IntermediateMasterRecovery::IntermediateMasterRecovery(const asio::any_io_executor& executor,
                                                        IntermediateMasterFailure failure, RecoveryOptions options,
                                                        Ports ports)
-    : failure_(std::move(failure)),
+    : failure_(without_moved_replicas(std::move(failure))),
       options_(std::move(options)),
       interrupted_(read_journal(failure_.journal)),
       context_(executor, ports, options_),
@@ -93,11 +102,8 @@ asio::awaitable<bool> IntermediateMasterRecovery::save_evidence() {
   if (replicas_.refuse_interference()) {
     co_return false;
   }
-  JournalEntry entry{.step = Step::save_evidence,
-                     .instance = failure_.lost.key,
-                     .message = failure_.evidence,
-                     .facts = replicas_.facts()};
-  const bool saved = co_await context_.begin(std::move(entry));
+  JournalEntry entry{.step = Step::save_evidence, .instance = failure_.lost.key, .message = failure_.evidence};
+  const bool saved = co_await replicas_.save_evidence(std::move(entry));
   co_return saved;
 }
 

@@ -67,6 +67,9 @@ asio::awaitable<bool> LivingMaster::close() {
   }
   const auto deadline = steady_clock::now() + options_.statement_timeout;
   const auto before = co_await (*control)->read_state(deadline);
+  if (before) {
+    server_.set_state(*before);
+  }
   if (before && refuses_writes(*before)) {
     end_ = ended_master(*before, std::chrono::system_clock::now());
     context_.done(Step::fence, begun, key_, "takes no writes");
@@ -119,13 +122,11 @@ asio::awaitable<void> LivingMaster::reopen() {
     co_return;
   }
   prepare_login();
-  mysql::Change writable = mysql::SetWriteAccess{mysql::WriteAccess::writable};
-  auto opened = co_await context_.engine.attempt(server_, std::move(writable));
-  if (opened) {
-    mysql::Change persist = mysql::PersistRole();
-    opened = co_await context_.engine.attempt(server_, std::move(persist));
-  }
-  if (opened) {
+  server_.journaled.pending = {mysql::SetWriteAccess{mysql::WriteAccess::writable}, mysql::PersistRole()};
+  const auto opened = co_await context_.engine.settle_or_retry(server_);
+  if (opened && server_.state.read_only) {
+    context_.failed(Step::thaw, begun, key_, "is left read-only: it has restarted, and may have lost commits");
+  } else if (opened) {
     context_.done(Step::thaw, begun, key_, "takes writes again");
   } else {
     context_.failed(Step::thaw, begun, key_, "may be left read-only: " + opened.error().message());

@@ -112,7 +112,6 @@ JournalEntry MasterRecovery::evidence() const {
   const auto& policy = failure_.policy;
   const JournaledRequest request{policy.requested, policy.accept_any_loss, policy.force, failure_.may_live};
   std::ranges::move(journal_facts(request), std::back_inserter(facts));
-  std::ranges::move(replicas_.facts(), std::back_inserter(facts));
   return entry;
 }
 
@@ -121,7 +120,7 @@ asio::awaitable<bool> MasterRecovery::prepare() {
     co_return false;
   }
   auto entry = evidence();
-  const bool saved = co_await context_.begin(std::move(entry));
+  const bool saved = co_await replicas_.save_evidence(std::move(entry));
   if (!saved || interrupted_.has_begun) {
     co_return saved;
   }
@@ -146,7 +145,7 @@ asio::awaitable<bool> MasterRecovery::ask_hooks() {
       co_return false;
     }
     auto entry = evidence();  // with the new sessions
-    const bool saved = co_await context_.begin(std::move(entry));
+    const bool saved = co_await replicas_.save_evidence(std::move(entry));
     if (!saved) {
       co_return false;
     }

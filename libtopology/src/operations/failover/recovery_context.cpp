@@ -27,7 +27,7 @@ operations::Options engine_options(const RecoveryOptions& recovery) {
 }  // namespace
 
 RecoveryContext::RecoveryContext(const asio::any_io_executor& executor, Ports ports, const RecoveryOptions& options)
-    : engine(executor, engine_options(options), [this] { return may_act(); }),
+    : engine(executor, engine_options(options), ports.journal, [this] { return may_act(); }),
       ports_(ports),
       look_timeout_(options.look_timeout) {}
 
@@ -57,11 +57,11 @@ asio::awaitable<void> RecoveryContext::claim_cluster() {
   report.end = epoch.error().code == Errc::canceled ? RecoveryEnd::refused : RecoveryEnd::unfinished;
 }
 
-asio::awaitable<bool> RecoveryContext::begin(JournalEntry entry) {
+asio::awaitable<bool> RecoveryContext::begin(JournalEntry entry, std::vector<operations::Server*> replicas) {
   const auto step = entry.step;
   const auto instance = entry.instance;
   const auto begun = Clock::now();
-  const auto recorded = co_await ports_.journal.record(std::move(entry));
+  const auto recorded = co_await engine.record(std::move(entry), std::move(replicas));
   if (!recorded) {
     failed(step, begun, instance, "cannot be recorded: " + recorded.error().message());
     co_return false;

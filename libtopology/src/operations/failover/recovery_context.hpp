@@ -35,7 +35,9 @@ class RecoveryContext {
   [[nodiscard]] boost::asio::awaitable<bool> claim(Start start, Open open);
   // Journals a step before its effect. False, with the reason in the report, when the step must not be taken: nothing
   // could be recorded, or this program may not act any more.
-  [[nodiscard]] boost::asio::awaitable<bool> begin(JournalEntry entry);
+  [[nodiscard]] boost::asio::awaitable<bool> begin(JournalEntry entry) { return begin(std::move(entry), {}); }
+  // For Step::save_evidence: with the prior state of these replicas.
+  [[nodiscard]] boost::asio::awaitable<bool> begin(JournalEntry entry, std::vector<operations::Server*> replicas);
   // Asked before each change. False for good once another program acts for the cluster.
   [[nodiscard]] boost::asio::awaitable<bool> may_act();
   [[nodiscard]] bool is_left() const noexcept { return is_left_; }
@@ -63,7 +65,7 @@ class RecoveryContext {
   void failed(Step step, Clock::time_point begun, const InstanceKey& instance, std::string message);
 
   RecoveryReport report;
-  operations::Operation engine;  // has the sessions, and makes every change
+  operations::Operation engine;  // has the sessions, and journals, makes and undoes every change
 
  private:
   [[nodiscard]] boost::asio::awaitable<void> claim_cluster();

@@ -38,7 +38,6 @@ boost::asio::awaitable<void> ReplicaSession::check_locks() {
 }
 
 ReplicaSession::Done ReplicaSession::set_semi_sync(mysql::SemiSyncSource source) {
-  semi_sync_changed_ = true;  // also when the answer does not come
   return change(source);
 }
 
@@ -47,22 +46,22 @@ ReplicaSession::Done ReplicaSession::suspend_semi_sync() {
   // The clients of a writable co-master would get asynchronous commits, and its own replicas keep its applier going.
   const bool is_serving =
       !contender_.state.read_only && contender_.semi_sync_replicas >= std::max(1U, role.master_wait_for_replica_count);
-  if (semi_sync_changed_ || !role.master_enabled || !role.master_status || is_serving) {
+  if (touched_.semi_sync || !role.master_enabled || !role.master_status || is_serving) {
     co_return Result<void>();
   }
   const mysql::SemiSyncSource off{.enabled = false, .wait_for_replica_count = 0};
   const auto done = co_await set_semi_sync(off);
-  semi_sync_changed_ = done || is_outcome_unknown(done.error());
+  touched_.semi_sync = touched_.semi_sync && (done || is_outcome_unknown(done.error()));
   co_return done;
 }
 
 ReplicaSession::Done ReplicaSession::restore_semi_sync() {
-  const mysql::SemiSyncSource as_before{before_.semi_sync_source.value_or(false), wait_count_before_};
+  const auto as_before = operations::semi_sync_of(before_);
   auto done = Result<void>();
-  if (semi_sync_changed_) {
+  if (touched_.semi_sync) {
     done = co_await set_semi_sync(as_before);
   }
-  semi_sync_changed_ = !done;
+  touched_.semi_sync = !done;
   co_return done;
 }
 
@@ -144,8 +143,7 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<Bi
     has_rolled_back_ = rolled_back.has_value();
   }
   partial_end_.reset();
-  moved_ = true;
-  auto next = change_to(source);
+  auto next = operations::change_of_source(before_, source);
   if (coordinates) {
     next.positioning = mysql::Positioning::coordinates;
     next.coordinates = *coordinates;
@@ -153,9 +151,11 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<Bi
   auto step = coordinates && names_source(source) ? mysql::Change(mysql::StartThreads{before_.channel})
                                                   : mysql::Change(std::move(next));
   auto done = co_await change(std::move(step));
-  // MySQL changes the source while the applier runs, which somebody had stopped before the recovery.
-  if (done && applier_ == Applier::started && !contender_.state.version.is_mariadb()) {
-    done = co_await stop_applier();
+  // MySQL changes the source while the applier runs, which was stopped before the recovery.
+  if (done && touched_.applier && before_.sql_thread != ThreadState::running &&
+      !contender_.state.version.is_mariadb()) {
+    auto stopping = change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::applier});
+    done = co_await std::move(stopping);
   }
   // Whether or not it gets its role as a source back, it follows.
   const auto restored = co_await restore_semi_sync();
@@ -171,7 +171,7 @@ ReplicaSession::Done ReplicaSession::detach() {
   if (!is_usable() || now == nullptr || now->source.is_detached()) {
     co_return Result<void>();
   }
-  auto nowhere = change_to({"//" + now->source.hostname, now->source.port});
+  auto nowhere = operations::change_of_source(before_, {"//" + now->source.hostname, now->source.port});
   nowhere.threads = mysql::ThreadsAfterChange::none;
   const auto received = contender_.state.received;
   const bool is_drained = contender_.state.executed.contains(received);

@@ -11,19 +11,6 @@ namespace topology::recovery {
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
 
-namespace {
-
-mysql::ThreadsAfterChange running_threads(const JournaledReplica& before) noexcept {
-  using Threads = mysql::ThreadsAfterChange;
-  const bool applies = before.sql_thread == ThreadState::running;
-  if (is_started(before.io_thread)) {
-    return applies ? Threads::both : Threads::receiver;
-  }
-  return applies ? Threads::applier : Threads::none;
-}
-
-}  // namespace
-
 ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contender, const LostMaster& lost,
                                const RecoveryOptions& options, RecoveryContext& context)
     : executor_(std::move(executor)),
@@ -32,22 +19,14 @@ ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contend
       options_(options),
       context_(context),
       server_(context.engine.server(key())) {
-  before_.key = key();
   if (contender_.instance->server_id != 0) {
-    before_.identity = identity_of(*contender_.instance);
-    server_.expect(*before_.identity);
+    server_.expect(identity_of(*contender_.instance));
   }
   contender_.state.key = key();
 }
 
 void ReplicaSession::resume(JournaledReplica before) {
-  before.identity = before.identity ? before.identity : before_.identity;
-  before_ = std::move(before);
-  if (before_.identity) {
-    server_.expect(*before_.identity);
-  }
-  server_.journaled.sessions = before_.sessions;
-  server_.journaled.started = before_.started;
+  context_.engine.load(std::move(before));
   is_resumed_ = before_.source.is_valid();
   contender_.is_silent = contender_.is_silent || !is_resumed_;  // the other program has waited for it in vain
 }
@@ -86,27 +65,11 @@ const ReplicationChannel* ReplicaSession::channel() const noexcept {
   return contender_.state.channel(before_.channel);
 }
 
-mysql::SourceChange ReplicaSession::change_to(InstanceKey source) const {
-  mysql::SourceChange change;
-  change.channel = before_.channel;
-  change.source = std::move(source);
-  change.threads = running_threads(before_);
-  return change;
-}
-
 // ---- Session and state ---------------------------------------------------------------------------------------------
 
 ReplicaSession::Done ReplicaSession::change(mysql::Change change, std::optional<std::chrono::milliseconds> timeout) {
-  // A slow login must not use up the time of the statement.
-  if (!server_.is_connected()) {
-    const auto turn = co_await server_.take_turn();
-    if (!turn) {
-      co_return turn.error();
-    }
-  }
   const auto deadline = steady_clock::now() + timeout.value_or(options_.statement_timeout);
-  const auto done = co_await context_.engine.attempt(server_, std::move(change), deadline);
-  co_return done;
+  return context_.engine.attempt(server_, std::move(change), deadline);
 }
 
 asio::awaitable<void> ReplicaSession::refresh() {
@@ -126,9 +89,10 @@ asio::awaitable<void> ReplicaSession::refresh() {
 void ReplicaSession::take_state() {
   contender_.state = server_.state;
   contender_.state.purged = contender_.state.purged.united(purged_);
-  if (semi_sync_changed_) {
-    contender_.state.semi_sync.master_enabled = before_.semi_sync_source.value_or(false);
-    contender_.state.semi_sync.master_wait_for_replica_count = wait_count_before_;
+  if (touched_.semi_sync) {
+    const auto prior = operations::semi_sync_of(before_);
+    contender_.state.semi_sync.master_enabled = prior.enabled;
+    contender_.state.semi_sync.master_wait_for_replica_count = prior.wait_for_replica_count;
   }
   for (auto& each : contender_.state.channels) {
     if (each.name == before_.channel && each.read_coordinates == partial_end_ && !is_started(each.io_thread)) {
@@ -198,7 +162,7 @@ void ReplicaSession::remember_state() {
     before_.io_thread = ThreadState::other;
   }
   before_.semi_sync_source = contender_.state.semi_sync.master_enabled;
-  wait_count_before_ = contender_.state.semi_sync.master_wait_for_replica_count;
+  before_.semi_sync_wait_count = contender_.state.semi_sync.master_wait_for_replica_count;
   other_source_ = is_from_lost ? std::nullopt : find_other_source();
 }
 
@@ -217,21 +181,14 @@ std::optional<InstanceKey> ReplicaSession::find_other_source() const {
   return is_other_number || is_other_uuid ? std::optional(now->source) : std::nullopt;
 }
 
-// What the replica was at first, compared with what it is now.
+// Journals of earlier releases lack the semi-sync role.
 void ReplicaSession::find_changes() {
-  const auto* now = channel();
-  const bool applies_now = now != nullptr && now->sql_thread == ThreadState::running;
-  const bool applied = before_.sql_thread == ThreadState::running;
-  frozen_ = is_started(before_.io_thread) && !(now != nullptr && is_started(now->io_thread));
-  applier_ = applied == applies_now ? Applier::as_before : applied ? Applier::stopped : Applier::started;
-  moved_ = now == nullptr || now->source != before_.source;
-  auto& role = contender_.state.semi_sync;
-  if (!semi_sync_changed_) {
-    before_.semi_sync_source = before_.semi_sync_source.value_or(role.master_enabled);
-    wait_count_before_ = role.master_wait_for_replica_count;
-    semi_sync_changed_ = role.master_enabled != *before_.semi_sync_source;
-    role.master_enabled = *before_.semi_sync_source;
-  }
+  const auto& role = server_.state.semi_sync;
+  before_.semi_sync_source = before_.semi_sync_source.value_or(role.master_enabled);
+  before_.semi_sync_wait_count = before_.semi_sync_wait_count.value_or(role.master_wait_for_replica_count);
+  touched_ = operations::differences(before_, server_.state);
+  frozen_ = touched_.receiver;
+  take_state();
 }
 
 bool ReplicaSession::names_source(const InstanceKey& source) const noexcept {
@@ -241,7 +198,7 @@ bool ReplicaSession::names_source(const InstanceKey& source) const noexcept {
 
 std::optional<InstanceKey> ReplicaSession::given_source() const {
   const auto* now = channel();
-  return moved_ && now != nullptr ? std::optional(now->source) : std::nullopt;
+  return touched_.source && now != nullptr ? std::optional(now->source) : std::nullopt;
 }
 
 bool ReplicaSession::is_applying() const noexcept {
@@ -255,15 +212,12 @@ bool ReplicaSession::is_opened() const noexcept {
   return is_usable() && !contender_.state.read_only && !replicates;
 }
 
-std::vector<std::pair<std::string, std::string>> ReplicaSession::facts() const {
-  auto journaled = before_;
-  journaled.sessions = server_.journaled.sessions;
-  journaled.started = server_.journaled.started;
-  auto facts = journal_facts(journaled);
+void ReplicaSession::add_evidence(JournalEntry& entry) const {
+  auto& facts = entry.facts;
   const auto name = key().to_string();
   if (!is_usable()) {
     facts.emplace_back(name + "/trouble", contender_.trouble);
-    return facts;
+    return;
   }
   facts.emplace_back(name + "/read_only", contender_.state.read_only ? "1" : "0");
   facts.emplace_back(name + "/received", contender_.state.received.to_string());
@@ -272,7 +226,6 @@ std::vector<std::pair<std::string, std::string>> ReplicaSession::facts() const {
     facts.emplace_back(name + "/relay_log", now->relay_coordinates.to_string());
     facts.emplace_back(name + "/using_gtid", now->auto_position ? "auto_position" : now->mariadb_using_gtid);
   }
-  return facts;
 }
 
 }  // namespace topology::recovery

@@ -1,4 +1,4 @@
-// One replica of a lost master during a recovery: its session, its state, and what has to be undone.
+// One replica of a lost master during a recovery: its state, and the steps that a recovery takes with it.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
@@ -18,7 +18,8 @@
 
 namespace topology::recovery {
 
-// Confined to one executor; one call at a time. The engine has the session, and makes every change.
+// Confined to one executor; one call at a time. The engine has the session, and journals, makes and undoes every
+// change.
 class ReplicaSession {
  public:
   using Done = boost::asio::awaitable<Result<void>>;
@@ -48,9 +49,7 @@ class ReplicaSession {
   [[nodiscard]] std::chrono::sys_seconds server_start() const;
 
   [[nodiscard]] bool is_frozen() const noexcept { return frozen_; }
-  [[nodiscard]] bool is_changed() const noexcept {
-    return frozen_ || applier_ != Applier::as_before || moved_ || semi_sync_changed_;
-  }
+  [[nodiscard]] bool is_changed() const noexcept { return touched_.any(); }
   // Whom it replicates from, when that is neither the lost master nor who it was when the replica was measured.
   // Somebody else has moved it since; the key is empty when it replicates from nowhere.
   [[nodiscard]] const std::optional<InstanceKey>& other_source() const noexcept { return other_source_; }
@@ -124,31 +123,26 @@ class ReplicaSession {
   // Names a source that does not exist. Not before it has applied what it received, which the change would delete.
   [[nodiscard]] Done detach();
 
-  // For the journal: what an abort must restore.
-  [[nodiscard]] std::vector<std::pair<std::string, std::string>> facts() const;
+  // Adds what an operator may want to know later to an entry of Step::save_evidence.
+  void add_evidence(JournalEntry& entry) const;
+  [[nodiscard]] operations::Server& server() noexcept { return server_; }
 
  private:
-  enum class Applier { as_before, started, stopped };
-
   using Condition = std::function<bool(const ReplicationChannel&)>;
 
   [[nodiscard]] mysql::Deadline statement_deadline() const;
   [[nodiscard]] std::chrono::milliseconds stop_timeout() const;
   [[nodiscard]] Done change(mysql::Change change, std::optional<std::chrono::milliseconds> timeout = std::nullopt);
 
-  [[nodiscard]] Done stop_applier();
   // Reads the state until the condition holds or the limit has passed; says whether it holds.
   [[nodiscard]] boost::asio::awaitable<bool> await_channel(const Condition& condition, std::chrono::milliseconds limit);
   [[nodiscard]] Done verify_following(const InstanceKey& source);
   [[nodiscard]] Done wait(std::optional<TransactionSet> transactions, OnStall on_stall);
   boost::asio::awaitable<void> find_partial_transaction();
-  [[nodiscard]] mysql::SourceChange change_to(InstanceKey source) const;
   // A replica that is a semi-sync source, too, waits for acknowledgements of what it applies, and has nobody to give
   // them: its applier then stands still, and cannot be stopped, until the wait times out.
   [[nodiscard]] Done suspend_semi_sync();
-  [[nodiscard]] Done start_applier();
   [[nodiscard]] Done stop_receiver(std::chrono::milliseconds timeout);
-  [[nodiscard]] mysql::Changes changes_to_undo() const;
   void take_state();
   void set_trouble(const Error& error);
   void end_stall() noexcept;
@@ -162,7 +156,9 @@ class ReplicaSession {
   const RecoveryOptions& options_;
   RecoveryContext& context_;
   operations::Server& server_;
-  JournaledReplica before_;  // the recovery
+  JournaledReplica& before_ = server_.prior;
+  // While its semi-sync role is touched, the state goes on showing the one from before.
+  operations::Touched& touched_ = server_.touched;
   bool is_resumed_ = false;
   bool is_following_ = false;
   bool has_rolled_back_ = false;
@@ -176,12 +172,8 @@ class ReplicaSession {
   std::optional<BinlogCoordinates> partial_end_;
   bool is_waiting_ = true;
   std::optional<InstanceKey> other_source_;
-  bool frozen_ = false;             // the receiver, which ran, is stopped
-  bool semi_sync_changed_ = false;  // its role as a source; the state goes on showing the one from before
-  std::uint32_t wait_count_before_ = 0;
+  bool frozen_ = false;  // the receiver, which ran, is stopped
   std::string semi_sync_trouble_;
-  Applier applier_ = Applier::as_before;
-  bool moved_ = false;  // replicates from another source than the lost master
 };
 
 }  // namespace topology::recovery

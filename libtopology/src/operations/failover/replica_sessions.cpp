@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <iterator>
 
 #include "core/format.hpp"
 #include "core/pause.hpp"
@@ -50,12 +49,13 @@ std::vector<Contender> ReplicaSessions::contenders() const {
   return contenders;
 }
 
-std::vector<std::pair<std::string, std::string>> ReplicaSessions::facts() const {
-  std::vector<std::pair<std::string, std::string>> facts;
+asio::awaitable<bool> ReplicaSessions::save_evidence(JournalEntry entry) {
+  std::vector<operations::Server*> servers;
   for (const auto& replica : all_) {
-    std::ranges::move(replica->facts(), std::back_inserter(facts));
+    replica->add_evidence(entry);
+    servers.push_back(&replica->server());
   }
-  return facts;
+  return context_.begin(std::move(entry), std::move(servers));
 }
 
 bool ReplicaSessions::refuse_interference() {

@@ -45,7 +45,8 @@ class ReplicaSessions {
   [[nodiscard]] ReplicaSession* find(const std::optional<InstanceKey>& key) const;
   [[nodiscard]] std::vector<Contender> contenders() const;
   // For the journal.
-  [[nodiscard]] std::vector<std::pair<std::string, std::string>> facts() const;
+  // See RecoveryContext::begin(). The entry gets the state of each replica.
+  [[nodiscard]] boost::asio::awaitable<bool> save_evidence(JournalEntry entry);
   // When somebody else has moved a replica: the picture that this recovery was started on is old, or people are at
   // work, and it would make a second master. The report says so then.
   [[nodiscard]] bool refuse_interference();

@@ -7,19 +7,6 @@
 
 namespace topology::recovery {
 
-ReplicaSession::Done ReplicaSession::start_applier() {
-  auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::applier});
-  const auto done = co_await std::move(starting);
-  if (done) {
-    applier_ = before_.sql_thread == ThreadState::running ? Applier::as_before : Applier::started;
-  }
-  co_return done;
-}
-
-ReplicaSession::Done ReplicaSession::stop_applier() {
-  return change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::applier});
-}
-
 ReplicaSession::Done ReplicaSession::stop_receiver(std::chrono::milliseconds timeout) {
   frozen_ = will_receive();  // also when the answer does not come: the server may have stopped it
   auto stopping = change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::receiver}, timeout);
@@ -36,6 +23,7 @@ boost::asio::awaitable<void> ReplicaSession::freeze(std::function<bool()> is_nee
   }
   if (!is_started(channel()->io_thread)) {
     frozen_ = will_receive();
+    touched_.receiver = touched_.receiver || frozen_;  // an undo starts a receiver that had given up
     co_await find_partial_transaction();
     co_return;
   }
@@ -59,38 +47,8 @@ boost::asio::awaitable<void> ReplicaSession::freeze(std::function<bool()> is_nee
   }
 }
 
-// The applier starts first and stops last, so that MariaDB keeps the relay log.
-mysql::Changes ReplicaSession::changes_to_undo() const {
-  using Threads = mysql::ReplicationThreads;
-  const bool applied = before_.sql_thread == ThreadState::running;
-  const bool has_switched_applier = moved_ || applier_ != Applier::as_before;
-  mysql::Changes changes;
-  if (semi_sync_changed_) {
-    changes.emplace_back(mysql::SemiSyncSource{before_.semi_sync_source.value_or(false), wait_count_before_});
-  }
-  if (moved_ && !names_source(before_.source)) {
-    changes.emplace_back(change_to(before_.source));
-  }
-  if (has_switched_applier && applied) {
-    changes.emplace_back(mysql::StartThreads{before_.channel, Threads::applier});
-  }
-  if (frozen_ || (moved_ && will_receive())) {
-    changes.emplace_back(mysql::StartThreads{before_.channel, Threads::receiver});
-  }
-  if (has_switched_applier && !applied) {
-    changes.emplace_back(mysql::StopThreads{before_.channel, Threads::applier});
-  }
-  return changes;
-}
-
 ReplicaSession::Done ReplicaSession::thaw() {
-  auto done = co_await server_.read();
-  if (done) {
-    take_state();
-    server_.journaled.pending = changes_to_undo();
-    done = co_await context_.engine.settle(server_);
-  }
-  co_return done;
+  return context_.engine.restore(server_);
 }
 
 // An applier that has nothing whole left and does not stop waits for the rest of a transaction. It can commit nothing
@@ -105,7 +63,6 @@ ReplicaSession::Done ReplicaSession::stop_replication() {
   const bool is_drained = now != nullptr && !is_started(now->io_thread) && state.executed.contains(state.received) &&
                           (now->auto_position || now->uses_mariadb_gtid() || partial_end_);
   frozen_ = will_receive();
-  applier_ = before_.sql_thread == ThreadState::running ? Applier::stopped : Applier::as_before;
   auto stopping = change(mysql::StopThreads{before_.channel},
                          is_drained ? std::min(drained_limit, stop_timeout()) : stop_timeout());
   const auto stopped = co_await std::move(stopping);
@@ -137,7 +94,6 @@ boost::asio::awaitable<bool> ReplicaSession::has_partial_transaction() {
 // changed a non-transactional table. Killing the applier takes SYSTEM_USER on MySQL 8. Without it, any new connection
 // of the receiver does: the source's first event makes the applier roll back (tried on 8.0.33 and 8.4.2).
 ReplicaSession::Done ReplicaSession::roll_back_partial_transaction(InstanceKey helper) {
-  applier_ = before_.sql_thread == ThreadState::running ? Applier::stopped : applier_;
   auto killing = change(mysql::KillApplier());
   auto done = co_await std::move(killing);
   const auto* now = channel();
@@ -158,9 +114,8 @@ ReplicaSession::Done ReplicaSession::roll_back_partial_transaction(InstanceKey h
   if (now == nullptr || !now->auto_position) {
     co_return done;
   }
-  moved_ = true;
   if (helper.is_valid()) {
-    auto detour = change_to(std::move(helper));
+    auto detour = operations::change_of_source(before_, std::move(helper));
     detour.threads = mysql::ThreadsAfterChange::receiver;
     const auto changed = co_await change(std::move(detour));
     const auto limit = changed ? options_.connect_timeout : std::chrono::milliseconds(0);
@@ -170,7 +125,8 @@ ReplicaSession::Done ReplicaSession::roll_back_partial_transaction(InstanceKey h
     }
   }
   // While the applier lingers the server must not follow the lost master, nor be taken for its replica.
-  auto nowhere = change_to({"//" + before_.source.reattached().hostname, before_.source.port});
+  auto nowhere =
+      operations::change_of_source(before_, {"//" + before_.source.reattached().hostname, before_.source.port});
   nowhere.threads = mysql::ThreadsAfterChange::none;
   const auto detached = co_await change(std::move(nowhere));
   co_await refresh();

@@ -137,7 +137,8 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
     done = co_await suspend_semi_sync();
   }
   if (done && !applies) {
-    done = co_await start_applier();
+    auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::applier});
+    done = co_await std::move(starting);
   }
   if (done && receives) {
     done = co_await stop_receiver(stop_timeout());
@@ -152,10 +153,10 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
 }
 
 ReplicaSession::Done ReplicaSession::catch_up(InstanceKey source, TransactionSet transactions) {
-  if (!std::exchange(moved_, true)) {
+  if (!touched_.source) {
     apply_deadline_.reset();
   }
-  auto next = change_to(std::move(source));
+  auto next = operations::change_of_source(before_, std::move(source));
   next.threads = mysql::ThreadsAfterChange::both;
   auto done = co_await suspend_semi_sync();
   if (done) {

@@ -25,8 +25,9 @@ boost::asio::awaitable<void> Succession::read_slow_replica(ReplicaSession& repli
     co_return;
   }
   JournalEntry entry{.step = Step::save_evidence, .instance = replica.key(), .message = "its login was slow"};
-  entry.facts = replica.facts();
-  const bool recorded = co_await context_.begin(std::move(entry));
+  replica.add_evidence(entry);
+  std::vector<operations::Server*> servers{&replica.server()};
+  const bool recorded = co_await context_.begin(std::move(entry), std::move(servers));
   if (recorded) {
     co_await replicas_.freeze(replica, policy_);
   }

@@ -1,7 +1,5 @@
 // Facts about a replica are named KEY/NAME. Sessions of all entries count; of all else the latest, in which whoever
 // resumed has repeated how the replica was at first.
-#include "topology/recovery/journal.hpp"
-
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -9,6 +7,8 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+
+#include "topology/recovery/journal.hpp"
 
 namespace topology::recovery {
 namespace {
@@ -20,6 +20,7 @@ constexpr std::string_view source = "source";
 constexpr std::string_view io_thread = "io_thread";
 constexpr std::string_view sql_thread = "sql_thread";
 constexpr std::string_view semi_sync_source = "semi_sync_source";
+constexpr std::string_view semi_sync_wait_count = "semi_sync_wait_count";
 
 constexpr std::array<std::pair<ThreadState, std::string_view>, 4> thread_states{{
     {ThreadState::none, "none"},
@@ -135,13 +136,22 @@ void note_in(std::optional<Record>& record, std::string_view name, const std::st
   });
 }
 
+// An entry names the session first. After a restart, the numbers of earlier sessions belong to other clients.
+void note_start(JournaledReplica& replica, std::chrono::sys_seconds at) {
+  constexpr std::chrono::seconds tolerance{5};
+  const auto before = std::exchange(replica.started, at);
+  if (before != std::chrono::sys_seconds() && at > before + tolerance && !replica.sessions.empty()) {
+    replica.sessions = {replica.sessions.back()};
+  }
+}
+
 void note(JournaledReplica& replica, std::string_view name, const std::string& value) {
   if (name == session) {
     if (const auto number = number_in(value)) {
       replica.sessions.push_back(*number);
     }
   } else if (name == started) {
-    replica.started = std::chrono::sys_seconds(std::chrono::seconds(number_in(value).value_or(0)));
+    note_start(replica, std::chrono::sys_seconds(std::chrono::seconds(number_in(value).value_or(0))));
   } else if (name == channel) {
     replica.channel = value;
   } else if (name == source) {
@@ -154,6 +164,8 @@ void note(JournaledReplica& replica, std::string_view name, const std::string& v
     replica.sql_thread = thread_state_of(value);
   } else if (name == semi_sync_source) {
     read_fact(value, replica.semi_sync_source);
+  } else if (name == semi_sync_wait_count) {
+    read_fact(value, replica.semi_sync_wait_count);
   } else {
     note_in(replica.identity, name, value);
     note_in(replica.tls, name, value);
@@ -205,6 +217,9 @@ std::vector<std::pair<std::string, std::string>> journal_facts(const JournaledRe
   }
   if (replica.semi_sync_source) {
     add(semi_sync_source, fact_text(replica.semi_sync_source));
+  }
+  if (replica.semi_sync_wait_count) {
+    add(semi_sync_wait_count, fact_text(replica.semi_sync_wait_count));
   }
   for (const auto& more :
        {replica.identity ? facts_of(*replica.identity) : Facts(), replica.tls ? facts_of(*replica.tls) : Facts()}) {

@@ -1,0 +1,228 @@
+// A refusal, a lost request, a lost reply and a crash at every change of a failover, on the model.
+#include "modeled_cluster.hpp"
+#include "topology/recovery/journal.hpp"
+#include "topology/recovery/master_recovery.hpp"
+
+namespace topology::operations::modeled {
+namespace {
+
+using boost::asio::awaitable;
+using recovery::RecoveryEnd;
+using recovery::RecoveryReport;
+using recovery::Step;
+
+constexpr int never = 1000;
+
+struct Scene {
+  bool is_mariadb = false;
+  bool must_catch_up = false;
+  bool is_forced = false;  // the master lives
+};
+
+// db0 waits for two of its three replicas. db1 is preferred, and the applier of db3 is stopped.
+class Failover final : recovery::Journal, recovery::Publication, recovery::Hooks, recovery::Witness {
+ public:
+  explicit Failover(const Scene& scene) : cluster({.is_mariadb = scene.is_mariadb, .semi_sync = true, .servers = 4}) {
+    auto& model = *cluster.model;
+    auto& master = model.servers.at(db(0));
+    master.state.semi_sync.master_wait_for_replica_count = scene.is_mariadb ? 1 : 2;
+    model.apply(model.servers.at(db(3)), mysql::StopThreads{"", mysql::ReplicationThreads::applier});
+    cluster.discover();
+    if (scene.must_catch_up) {
+      auto& favourite = model.servers.at(db(1)).state;
+      favourite.executed = favourite.received =
+          TransactionSet::parse(favourite.version.flavour,
+                                scene.is_mariadb ? "0-1-8" : "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-8")
+              .value();
+      favourite.channels.front().retrieved_gtid_set.clear();
+      favourite.channels.front().io_thread = ThreadState::other;
+    }
+    master.is_dead = !scene.is_forced;
+    failure_.lost.key = db(0);
+    failure_.lost.instance = cluster.measured(0);
+    failure_.may_live = scene.is_forced;
+    for (int number = 1; number <= 3; ++number) {
+      failure_.replicas.emplace_back().instance = cluster.measured(number);
+    }
+    failure_.replicas.front().rule = PromotionRule::prefer;
+    model.before_change = [this](const InstanceKey& key, const mysql::Change& change) {
+      CHECK(writers().size() <= 1);
+      if (key != db(0) && !std::holds_alternative<mysql::EndSession>(change) && !is_full) {
+        check_sessions_are_journaled(key);
+      }
+      return changes++ == faulty_change ? fault : Fault::none;
+    };
+  }
+
+  // Resumes the journal, if there is one.
+  RecoveryReport run() {
+    auto failure = failure_;
+    failure.journal = entries_;
+    recovery::RecoveryOptions options;
+    options.connect_options = cluster.connect_options();
+    options.statement_timeout = options.apply_timeout = 500ms;
+    const recovery::Ports ports{*this, *this, *this, *this};
+    return loop_.run(recovery::recover_master(std::move(failure), std::move(options), ports));
+  }
+
+  [[nodiscard]] std::vector<InstanceKey> writers() const {
+    auto keys = cluster.writable();
+    std::erase_if(keys, [this](const InstanceKey& key) { return cluster.model->servers.at(key).is_dead; });
+    return keys;
+  }
+
+  // With the master alive, so that each receiver that is started is connected.
+  [[nodiscard]] std::string settings() {
+    cluster.model->servers.at(db(0)).is_dead = false;
+    cluster.model->replicate();
+    return cluster.settings();
+  }
+
+  Modeled cluster;
+  InstanceKey published = db(0);
+  int changes = 0;
+  int faulty_change = never;
+  Fault fault = Fault::none;
+  int crash_after = never;  // changes
+  bool is_master_back = false;
+  int full_after = never;  // changes; the journal then takes no more entries
+  bool is_full = false;
+
+ private:
+  // The next leader can end only the sessions that it knows.
+  void check_sessions_are_journaled(const InstanceKey& key) const {
+    const auto replicas = read_journal(entries_).replicas;
+    const auto replica = std::ranges::find(replicas, key, &recovery::JournaledReplica::key);
+    REQUIRE(replica != replicas.end());
+    CHECK(replica->source == db(0));
+    CHECK_THAT(replica->sessions, Catch::VectorContains(*cluster.model->servers.at(key).sessions.rbegin()));
+  }
+
+  awaitable<Result<std::uint64_t>> claim() override { return answer(Result<std::uint64_t>(1U)); }
+  awaitable<Result<void>> record(recovery::JournalEntry entry) override {
+    is_full = changes >= full_after;
+    if (is_full) {
+      return answer(Result<void>(make_error(Errc::canceled, "no space left")));
+    }
+    entries_.push_back(std::move(entry));
+    return answer(Result<void>());
+  }
+  awaitable<bool> may_act() override { return answer(changes < crash_after); }
+  awaitable<Result<void>> finish(const RecoveryReport& /*report*/) override { return answer(Result<void>()); }
+  awaitable<Result<void>> publish(InstanceKey successor, std::uint64_t /*epoch*/) override {
+    published = std::move(successor);
+    return answer(Result<void>());
+  }
+  awaitable<Result<bool>> run(Step /*step*/, const RecoveryReport& /*report*/) override {
+    return answer(Result<bool>(false));
+  }
+  awaitable<Judgement> look(std::chrono::steady_clock::time_point /*deadline*/) override {
+    return answer(Judgement{is_master_back ? FailureVerdict::alive : FailureVerdict::dead, "", {}});
+  }
+
+  recovery::MasterFailure failure_;
+  std::vector<recovery::JournalEntry> entries_;
+  test::EventLoop loop_;
+};
+
+Scene any_scene() {
+  const bool is_mariadb = GENERATE(false, true);
+  auto scene = GENERATE(Scene(), Scene{.must_catch_up = true}, Scene{.is_forced = true});
+  scene.is_mariadb = is_mariadb;
+  return scene;
+}
+
+int changes_of(const Scene& scene) {
+  Failover failover(scene);
+  const auto report = failover.run();
+  CAPTURE(report.errors);
+  REQUIRE(report.successor == db(1));
+  REQUIRE(report.errors.empty());
+  REQUIRE(report.choice.catch_up_from.has_value() == scene.must_catch_up);
+  return failover.changes;
+}
+
+}  // namespace
+
+TEST_CASE("A failover leaves one writable server whichever change fails") {
+  const auto scene = any_scene();
+  Failover undisturbed(scene);
+  undisturbed.run();
+  const auto after = undisturbed.settings();
+  for (int at = changes_of(scene); at-- > 0;) {
+    // Fault::none stands for a crash.
+    for (const auto fault : {Fault::refused, Fault::not_arrived, Fault::reply_lost, Fault::none}) {
+      CAPTURE(scene.is_mariadb, scene.must_catch_up, scene.is_forced, at, fault);
+      Failover failover(scene);
+      failover.faulty_change = at;
+      failover.fault = fault;
+      failover.crash_after = fault == Fault::none ? at : never;
+      auto report = failover.run();
+      if (report.end == RecoveryEnd::unfinished) {
+        failover.crash_after = never;
+        report = failover.run();
+      }
+      CAPTURE(to_string(report.end), report.errors);
+      CHECK(failover.writers() == std::vector{failover.published});
+      CHECK((report.successful() || scene.is_forced));
+      if (report.errors.empty()) {
+        CHECK(failover.settings() == after);
+      }
+    }
+  }
+}
+
+TEST_CASE("A failover that is resumed after the master is back restores all settings, unless it has promoted") {
+  const auto scene = any_scene();
+  const auto before = Failover(scene).settings();
+  for (int at = changes_of(scene); at-- > 0;) {
+    CAPTURE(scene.is_mariadb, scene.must_catch_up, scene.is_forced, at);
+    Failover failover(scene);
+    failover.crash_after = at;
+    failover.run();
+    const auto writers = failover.writers();
+    failover.crash_after = never;
+    failover.is_master_back = true;
+    const auto report = failover.run();
+    CAPTURE(to_string(report.end), report.errors);
+    CHECK(report.successful() == (writers == std::vector{db(1)}));
+    if (!report.successful()) {
+      CHECK(failover.settings() == before);
+    }
+  }
+}
+
+TEST_CASE("A failover whose journal is full is undone or finished, also over a new session") {
+  const auto scene = any_scene();
+  const auto before = Failover(scene).settings();
+  for (int at = changes_of(scene); at-- > 0;) {
+    CAPTURE(scene.is_mariadb, scene.must_catch_up, scene.is_forced, at);
+    Failover failover(scene);
+    failover.full_after = failover.faulty_change = at;
+    failover.fault = Fault::not_arrived;
+    const auto report = failover.run();
+    CAPTURE(to_string(report.end), report.errors);
+    if (report.successful()) {
+      CHECK(report.lost.empty());
+      CHECK(failover.writers() == std::vector{failover.published});
+    } else {
+      CHECK(failover.settings() == before);
+    }
+  }
+}
+
+TEST_CASE("A forced failover that is undone does not open a master that has restarted meanwhile") {
+  Failover failover({.is_forced = true});
+  auto& master = failover.cluster.model->servers.at(db(0));
+  master.state.uptime = 1h;
+  failover.is_master_back = true;
+  failover.cluster.model->before_change = [&](const InstanceKey& key, const mysql::Change&) {
+    master.state.uptime = key == db(0) ? master.state.uptime : 0s;
+    return Fault::none;
+  };
+  const auto report = failover.run();
+  CHECK(failover.writers().empty());
+  CHECK_THAT(report.errors.back(), Catch::Contains("it has restarted"));
+}
+
+}  // namespace topology::operations::modeled
