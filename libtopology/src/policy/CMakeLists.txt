@@ -4,6 +4,7 @@ target_sources(topology_supervisor PRIVATE
   commit_watch.cpp
   contenders.cpp
   deposed_master.cpp
+  deposed_rival.cpp
   failure_scope.cpp
   fleet_evidence.cpp
   obstacles.cpp
@@ -18,5 +19,4 @@ target_sources(topology_supervisor PRIVATE
   recovery_order.cpp
   recovery_pace.cpp
   repair_rules.cpp
-  replaced_masters.cpp
   step_remarks.cpp)

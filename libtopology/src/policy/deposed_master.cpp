@@ -98,9 +98,11 @@ std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vecto
     master.successor = recovery.successor;
     master.successor_identity = std::move(successor.identity);
     master.successor_tls = std::move(successor.tls);
+    master.rival_since = recovery.ended_at;
     servers.push_back(master);
   }
   master.was_master = false;
+  master.rival_since.reset();
   for (const auto& candidate : may_be_writable) {
     if (candidate != master.successor) {
       master.key = candidate;

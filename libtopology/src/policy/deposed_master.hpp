@@ -1,6 +1,7 @@
-// Which servers have lost their place as master, as the record of recoveries tells it.
+// The fence list: the servers that have lost their place as master, according to the stored recoveries.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <optional>
@@ -19,6 +20,10 @@ namespace topology::supervisor {
 
 // How many of the latest recoveries are searched for old masters.
 inline constexpr std::uint64_t most_recoveries = 1000;
+
+// For this long, whatever takes writes at an old master's address counts as that master: a rebuilt, empty server must
+// not be published either.
+inline constexpr std::chrono::hours address_reserved_for{24};
 
 using KnownIdentities = std::map<InstanceKey, ServerIdentity>;
 
@@ -44,6 +49,11 @@ struct DeposedMaster {
   bool is_replaced = true;  // else the recovery failed, and `successor` is the master that it was to replace
   bool is_settled = false;
   bool is_demoted = false;  // by a takeover, which has left its replication stopped on purpose
+  // When it was replaced; empty once it cannot be mistaken for the master. An old master that comes back takes writes
+  // until it is fenced, and a replica that the recovery could not reach follows it: the two look like a healthy
+  // cluster.
+  std::optional<SystemTime> rival_since{};
+  std::optional<SystemTime> serves_alone_since{};
 
   // Of this server and the successor.
   [[nodiscard]] KnownIdentities identities() const;
@@ -51,8 +61,14 @@ struct DeposedMaster {
   [[nodiscard]] bool has_same_successor(const Topology& topology) const;
   // Takes what concerns the cluster from a later recovery.
   void follow(const DeposedMaster& latest);
+  // It is no rival once it is seen read-only or as a replica, or has been made the master again: others replicate from
+  // it, and its successor does so too, or has not served for ten seconds.
+  void update_rivalry(const Topology& topology);
 
   friend bool operator==(const DeposedMaster&, const DeposedMaster&) = default;
+
+ private:
+  [[nodiscard]] bool is_still_rival(const Topology& topology);
 };
 
 // Whom one recovery of a master leaves to be fenced: the failed master if it was replaced, and the candidates that may

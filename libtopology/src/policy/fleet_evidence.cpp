@@ -106,7 +106,8 @@ ServerState observed_state(const Instance& instance) {
   return state;
 }
 
-std::vector<InstanceKey> found_again(const FleetView& view, const ReplacedMasters& replaced) {
+std::vector<InstanceKey> found_again(const FleetView& view,
+                                     const std::function<bool(const InstanceKey&)>& is_replaced) {
   const auto& topology = *view.topology;
   const auto& downtimes = view.annotations->downtimes;
   const auto replicates_since = [&](NodeIndex index, SystemTime since) {
@@ -117,7 +118,7 @@ std::vector<InstanceKey> found_again(const FleetView& view, const ReplacedMaster
   const auto is_master_again = [&](NodeIndex index, SystemTime since) {
     const auto& node = topology.node(index);
     const bool takes_writes = node.instance() != nullptr && node.observation->check.is_seen_since(since) &&
-                              !node.instance()->read_only && !replaced.contains(node.key());
+                              !node.instance()->read_only && !is_replaced(node.key());
     return takes_writes &&
            std::ranges::any_of(node.replicas, [&](auto replica) { return replicates_since(replica, since); });
   };

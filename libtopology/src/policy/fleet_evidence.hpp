@@ -1,12 +1,12 @@
 // Prepares what the analysis and the detector want to know of the fleet.
 #pragma once
 
+#include <functional>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
 #include "policy/failure_scope.hpp"
-#include "policy/replaced_masters.hpp"
 #include "topology/analysis.hpp"
 #include "topology/master_watch.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -26,7 +26,8 @@ namespace topology::supervisor {
 [[nodiscard]] ServerState observed_state(const Instance& instance);
 // Instances that a recovery gave up and that replicate from a living master again, or are one: their downtime may end.
 // A replica that has come back with the old master still has no place. Pure.
-[[nodiscard]] std::vector<InstanceKey> found_again(const FleetView& view, const ReplacedMasters& replaced);
+[[nodiscard]] std::vector<InstanceKey> found_again(const FleetView& view,
+                                                   const std::function<bool(const InstanceKey&)>& is_replaced);
 
 inline constexpr const char* lost_in_recovery = "lost-in-recovery";
 

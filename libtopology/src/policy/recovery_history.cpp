@@ -64,40 +64,6 @@ std::optional<UnfinishedRecovery> unfinished(const Recovery& recovery, const std
   return recovery.is_running() || hooks_are_left ? std::optional(std::move(result)) : std::nullopt;
 }
 
-Result<RecoveryHistory> read_history(StoreView& view) {
-  const auto since = std::chrono::time_point_cast<Time::duration>(std::chrono::system_clock::now() - remembered);
-  const auto recoveries = view.recoveries({});
-  if (!recoveries) {
-    return recoveries.error();
-  }
-  const auto journals = view.journals();
-  if (!journals) {
-    return journals.error();
-  }
-  RecoveryHistory history;
-  std::set<InstanceKey> masters_since;  // the newest recovery comes first
-  for (const auto& recovery : *recoveries) {
-    if (recovery.started_at < since && !recovery.is_running()) {
-      continue;
-    }
-    if (recovery.successful && recovery.type == "MasterRecovery") {
-      if (!masters_since.contains(recovery.key)) {
-        history.replaced.try_emplace(recovery.key, Replacement{recovery.ended_at, recovery.successor});
-      }
-      masters_since.insert(recovery.successor);
-    }
-    const auto steps = view.steps(recovery.uid);
-    if (!steps) {
-      return steps.error();
-    }
-    const bool has_own_journal = recovery.is_running() && journals->contains(recovery.uid);
-    if (auto left = unfinished(recovery, *steps); left && !has_own_journal) {
-      history.unfinished.push_back(std::move(*left));
-    }
-  }
-  return history;
-}
-
 }  // namespace
 
 std::vector<JournalEntry> journal_of(const std::vector<RecoveryStep>& steps) {
@@ -111,8 +77,31 @@ std::vector<JournalEntry> journal_of(const std::vector<RecoveryStep>& steps) {
   return journal;
 }
 
-asio::awaitable<Result<RecoveryHistory>> load_recovery_history(OperationStore& store) {
-  return store.ask(read_history);
+Result<std::vector<UnfinishedRecovery>> read_unfinished_recoveries(StoreView& view) {
+  const auto since = std::chrono::time_point_cast<Time::duration>(std::chrono::system_clock::now() - remembered);
+  const auto recoveries = view.recoveries({});
+  if (!recoveries) {
+    return recoveries.error();
+  }
+  const auto journals = view.journals();
+  if (!journals) {
+    return journals.error();
+  }
+  std::vector<UnfinishedRecovery> found;
+  for (const auto& recovery : *recoveries) {
+    if (recovery.started_at < since && !recovery.is_running()) {
+      continue;
+    }
+    const auto steps = view.steps(recovery.uid);
+    if (!steps) {
+      return steps.error();
+    }
+    const bool has_own_journal = recovery.is_running() && journals->contains(recovery.uid);
+    if (auto left = unfinished(recovery, *steps); left && !has_own_journal) {
+      found.push_back(std::move(*left));
+    }
+  }
+  return found;
 }
 
 asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::string cluster_id,

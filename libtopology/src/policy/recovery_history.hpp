@@ -1,15 +1,13 @@
-// What the state tells a new leader of recoveries: which were not finished, and whose place has been taken.
+// What the state tells a new leader of earlier recoveries.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
-#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "policy/recovery_order.hpp"
-#include "policy/replaced_masters.hpp"
 #include "topology/observation.hpp"
 #include "topology/recovery/ports.hpp"
 #include "topology/supervisor/readiness.hpp"
@@ -29,14 +27,8 @@ struct UnfinishedRecovery {
   [[nodiscard]] bool has_ended() const { return !recovery.is_running(); }
 };
 
-struct RecoveryHistory {
-  std::vector<UnfinishedRecovery> unfinished{};
-  // Masters whose place another server has taken; without those that have become master again.
-  std::map<InstanceKey, Replacement> replaced{};
-};
-
-// Of the last day.
-[[nodiscard]] boost::asio::awaitable<Result<RecoveryHistory>> load_recovery_history(OperationStore& store);
+// Those that are running, and those of the last day whose hooks have not ended.
+[[nodiscard]] Result<std::vector<UnfinishedRecovery>> read_unfinished_recoveries(StoreView& view);
 
 // How the journal of a recovery stands in the state, and back. Remarks are left out.
 [[nodiscard]] std::vector<recovery::JournalEntry> journal_of(const std::vector<RecoveryStep>& steps);

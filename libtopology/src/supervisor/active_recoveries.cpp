@@ -70,19 +70,14 @@ asio::awaitable<void> ActiveRecoveries::learn_history() {
   if (!knows_deposed) {
     co_return;
   }
-  const auto history = co_await load_recovery_history(parts_.store);
+  const auto history = co_await parts_.store.ask(read_unfinished_recoveries);
   if (!history) {
     parts_.log.warning({}, "nothing is recovered yet: earlier recoveries cannot be read: {}",
                        history.error().message());
     co_return;
   }
   knows_history_ = true;
-  for (const auto& [instance, replacement] : history->replaced) {
-    if (!replaced_.contains(instance)) {
-      replaced_.add(instance, replacement);
-    }
-  }
-  for (const auto& unfinished : history->unfinished) {
+  for (const auto& unfinished : *history) {
     if (unfinished.has_ended()) {
       spawn(finish_hooks_of(shared_from_this(), std::make_shared<const UnfinishedRecovery>(unfinished)));
     } else if (!is_busy(unfinished.recovery.cluster_id)) {
@@ -113,17 +108,15 @@ bool ActiveRecoveries::has_just_recovered() const noexcept {
   return steady_clock::now() < latest_success_ + a_while;
 }
 
-void ActiveRecoveries::note_takeover(const InstanceKey& master, const InstanceKey& successor) {
-  const auto now = std::chrono::system_clock::now();
-  promoted_[successor] = now;
-  replaced_.add(master, {now, successor});
-  replaced_.remove(successor);
+void ActiveRecoveries::note_takeover(const Finding& master, const InstanceKey& successor) {
+  promoted_[successor] = std::chrono::system_clock::now();
+  deposed_masters_->add_demoted(master.cluster.id, master.key, successor);
   latest_success_ = steady_clock::now();
   on_ended_();
 }
 
 void ActiveRecoveries::look_at_roles(const Topology& topology) {
-  replaced_.look_at(topology);
+  deposed_masters_->update_rivals(topology);
   std::erase_if(promoted_, [&](const auto& promoted) {
     const auto index = topology.find(promoted.first);
     return index && topology.node(*index).instance() != nullptr &&
@@ -134,7 +127,8 @@ void ActiveRecoveries::look_at_roles(const Topology& topology) {
 // ---- The present ---------------------------------------------------------------------------------------------------
 
 bool ActiveRecoveries::may_be_deposed(const InstanceKey& instance) const {
-  return replaced_.contains(instance) || deposed_masters_->may_contain(instance) || parts_.pending_successor(instance);
+  return recovering_.contains(instance) || deposed_masters_->may_contain(instance) ||
+         parts_.pending_successor(instance);
 }
 
 std::string ActiveRecoveries::reason_not_to_replace(const InstanceKey& master) const {
@@ -235,7 +229,7 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
   self->parts_.events.on_recovery_begun(finding);
   if (kind_of(finding) != RecoveredKind::read_only_master) {
     // Until it has ended nobody begins another one for the same server, whatever cluster the picture puts it into.
-    self->replaced_.add(finding.key, {.at = SystemTime::max()});
+    self->recovering_.insert(finding.key);
   }
   bool is_noted = false;
   recovery.on_deposed = [self](const std::vector<DeposedMaster>& servers) { self->deposed_masters_->add(servers); };
@@ -274,13 +268,9 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
     promoted_[*report.successor] = std::chrono::system_clock::now();
   }
   if (report.successful() && kind_of(finding) == RecoveredKind::master) {
-    const auto at = std::chrono::system_clock::now();
-    replaced_.add(finding.key, {at, *report.successor});
-    replaced_.remove(*report.successor);
     parts_.discovery.note_successor(finding.cluster.id, *report.successor);
-  } else if (kind_of(finding) != RecoveredKind::read_only_master) {
-    replaced_.remove(finding.key);
   }
+  recovering_.erase(finding.key);
   if (report.successful()) {
     latest_success_ = steady_clock::now();
     pace_.reset(paced(finding));

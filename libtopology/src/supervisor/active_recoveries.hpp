@@ -11,7 +11,6 @@
 #include <string>
 
 #include "policy/recovery_pace.hpp"
-#include "policy/replaced_masters.hpp"
 #include "supervisor/deposed_masters.hpp"
 #include "supervisor/recovery_run.hpp"
 
@@ -31,8 +30,10 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   [[nodiscard]] bool knows_history() const noexcept { return knows_history_; }
 
   [[nodiscard]] bool is_busy(const std::string& cluster) const { return busy_.contains(cluster); }
-  // Whose place another server has taken, or is taking.
-  [[nodiscard]] const ReplacedMasters& replaced() const noexcept { return replaced_; }
+  // Another server is taking its place, or has done so and it could still be mistaken for the master.
+  [[nodiscard]] bool is_replaced(const InstanceKey& instance) const {
+    return recovering_.contains(instance) || deposed_masters_->is_rival(instance);
+  }
   // It has been opened for writes, and the picture may still show it as a replica, or read-only.
   [[nodiscard]] bool is_new_master(const InstanceKey& instance) const { return promoted_.contains(instance); }
   // The picture may not yet show who follows the new master.
@@ -60,7 +61,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   [[nodiscard]] const LiveSteps& live_steps() const noexcept { return live_steps_; }
   [[nodiscard]] DeposedMasters& deposed() noexcept { return *deposed_masters_; }
   // A takeover has opened the successor: the picture is older than that.
-  void note_takeover(const InstanceKey& master, const InstanceKey& successor);
+  void note_takeover(const Finding& master, const InstanceKey& successor);
 
   void reconfigure();
   // Old masters are kept from taking writes from here on.
@@ -92,7 +93,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   std::set<std::string> busy_;  // clusters, by id
   // Clusters that back off, by id: the uid of the attempt that failed, or "" when another recovery blocked it.
   std::map<std::string, std::string> backoffs_;
-  ReplacedMasters replaced_;
+  std::set<InstanceKey> recovering_;            // failed servers whose recovery is running
   std::map<InstanceKey, SystemTime> promoted_;  // and when that ended
   std::chrono::steady_clock::time_point latest_success_{};
   bool knows_history_ = false;

@@ -44,7 +44,7 @@ DeposedMasterWatch::DeposedMasterWatch(std::shared_ptr<FencingContext> context, 
       timer_(context_->executor),
       certificate_(std::make_shared<CertificateSettlement>(context_->executor, context_->store, context_->log,
                                                            master_.recovery_uid, watched)) {
-  if (!master_.was_master) {
+  if (!master_.was_master || over_) {
     certificate_->stop();
   }
 }
@@ -66,7 +66,7 @@ void DeposedMasterWatch::retire() {
 }
 
 bool DeposedMasterWatch::is_finished() const {
-  return over_ && !running_ && !certificate_->is_writing() &&
+  return over_ && !running_ && !master_.rival_since && !certificate_->is_writing() &&
          (context_->stopped || !context_->is_recovering(master_.cluster_id));
 }
 

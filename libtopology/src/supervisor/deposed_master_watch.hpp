@@ -45,9 +45,10 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   [[nodiscard]] bool is_due() const { return !running_ && may_watch(); }
   [[nodiscard]] bool is_running() const noexcept { return running_; }
   [[nodiscard]] bool is_over() const noexcept { return over_; }
-  // It is over, and neither its recovery nor its certificate needs it any more.
+  // It is over, the server is no rival, and neither its recovery nor its certificate needs it any more.
   [[nodiscard]] bool is_finished() const;
   [[nodiscard]] const DeposedMaster& master() const noexcept { return master_; }
+  [[nodiscard]] DeposedMaster& master() noexcept { return master_; }
   // Another server answered at its address last time.
   [[nodiscard]] bool has_lost_address() const noexcept { return has_lost_address_; }
   // The cluster has got another master, or the recovery has ended.
@@ -88,7 +89,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   std::string last_rejoin_error_;  // likewise
   std::chrono::steady_clock::time_point next_rejoin_{};
   bool running_ = false;
-  bool over_ = false;
+  bool over_ = master_.is_settled;
   bool has_lost_address_ = false;
 };
 

@@ -50,8 +50,9 @@ asio::awaitable<bool> DeposedMasters::load() {
     co_return false;
   }
   loaded_ = true;
+  const auto recently = std::chrono::system_clock::now() - address_reserved_for;
   for (const auto& master : *masters) {
-    if (!master.is_settled && watch_of(master.key) == nullptr) {
+    if ((!master.is_settled || master.rival_since > recently) && watch_of(master.key) == nullptr) {
       watches_.push_back(std::make_shared<DeposedMasterWatch>(context_, master, CertificateSettlement::Watched::later));
     }
   }
@@ -86,20 +87,53 @@ void DeposedMasters::start_watches() {
 void DeposedMasters::add_one(const DeposedMaster& server) {
   if (server.is_replaced) {
     remove(server.successor);
-    for (const auto& watch : watches_) {
-      if (watch->master().cluster_id == server.cluster_id) {
-        watch->follow(server);
-      }
+  }
+  if (server.rival_since) {
+    end_rivalry(server.key);
+    end_rivalry(server.successor);
+  }
+  bool is_known = false;
+  for (const auto& watch : watches_) {
+    auto& known = watch->master();
+    if (server.is_replaced && known.cluster_id == server.cluster_id) {
+      watch->follow(server);
+    }
+    if (known.key == server.key && known.recovery_uid == server.recovery_uid) {
+      known.rival_since = server.rival_since;
+      is_known = true;
     }
   }
-  const bool is_known = std::ranges::any_of(watches_, [&](const Watch& watch) {
-    return watch->master().key == server.key && watch->master().recovery_uid == server.recovery_uid;
-  });
   if (!is_known) {
     remove(server.key);
     const auto watched = CertificateSettlement::Watched::since_promotion;
     watches_.insert(watches_.begin(), std::make_shared<DeposedMasterWatch>(context_, server, watched));
     start_watches();
+  }
+}
+
+void DeposedMasters::add_demoted(const ClusterId& cluster, const InstanceKey& master, const InstanceKey& successor) {
+  end_rivalry(successor);
+  DeposedMaster demoted{.key = master, .cluster_id = cluster, .successor = successor, .is_settled = true};
+  demoted.rival_since = std::chrono::system_clock::now();
+  watches_.push_back(std::make_shared<DeposedMasterWatch>(context_, demoted, CertificateSettlement::Watched::later));
+}
+
+void DeposedMasters::end_rivalry(const InstanceKey& instance) {
+  for (const auto& watch : watches_) {
+    if (watch->master().key == instance) {
+      watch->master().rival_since.reset();
+    }
+  }
+}
+
+bool DeposedMasters::is_rival(const InstanceKey& instance) const {
+  return std::ranges::any_of(
+      watches_, [&](const Watch& watch) { return watch->master().rival_since && watch->master().key == instance; });
+}
+
+void DeposedMasters::update_rivals(const Topology& topology) {
+  for (const auto& watch : watches_) {
+    watch->master().update_rivalry(topology);
   }
 }
 
@@ -157,7 +191,7 @@ std::unordered_set<InstanceKey> DeposedMasters::successors(const Topology& topol
 
 bool DeposedMasters::may_contain(const InstanceKey& instance) const {
   const auto* const watch = watch_of(instance);
-  return !loaded_ || (watch != nullptr && !watch->has_lost_address());
+  return !loaded_ || is_rival(instance) || (watch != nullptr && !watch->has_lost_address());
 }
 
 }  // namespace topology::supervisor

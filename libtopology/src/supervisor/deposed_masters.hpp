@@ -37,15 +37,20 @@ class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
   void reconfigure(const SupervisorPolicy& policy);
   // What deposed_by() says of a recovery, at its promotion and again at its end. They are looked after at once.
   void add(const std::vector<DeposedMaster>& servers);
-  // A recovery has given it a place in its cluster.
+  // A master whose takeover is not recorded yet. It is a rival, but the takeover keeps it read-only until then.
+  void add_demoted(const ClusterId& cluster, const InstanceKey& master, const InstanceKey& successor);
+  // A recovery has given it a place in its cluster, so it is not fenced any more.
   void remove(const InstanceKey& instance);
+  // See DeposedMaster::rival_since. This may end before the fence does, or after it.
+  [[nodiscard]] bool is_rival(const InstanceKey& instance) const;
+  void update_rivals(const Topology& topology);
   // Null unless it is kept from writing; valid until the next suspension.
   [[nodiscard]] const DeposedMaster* find(const InstanceKey& instance) const;
   // Who has taken its place; nothing unless it is kept from writing.
   [[nodiscard]] std::optional<InstanceKey> successor_of(const InstanceKey& instance) const;
   // The successors of all that are kept from writing.
   [[nodiscard]] std::unordered_set<InstanceKey> successors(const Topology& topology) const;
-  // True also until it is known who was replaced.
+  // It is fenced or a rival. True also until the list has been loaded.
   [[nodiscard]] bool may_contain(const InstanceKey& instance) const;
 
  private:
@@ -55,6 +60,7 @@ class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
   boost::asio::awaitable<void> look_at_switch();
   void start_watches();
   void add_one(const DeposedMaster& server);
+  void end_rivalry(const InstanceKey& instance);
   [[nodiscard]] DeposedMasterWatch* watch_of(const InstanceKey& key) const;
 
   std::shared_ptr<FencingContext> context_;

@@ -140,6 +140,7 @@ void tell_deposed(const RecoveryRun& run, const StoredJournal& journal, const Re
   if (recovery.type != type_name(RecoveredKind::master)) {
     return;
   }
+  recovery.ended_at = stored_now();
   recovery.successful = report.successful();
   recovery.successor = report.successor.value_or(InstanceKey{});
   recovery.participants = report.followers;

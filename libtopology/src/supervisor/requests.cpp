@@ -145,7 +145,7 @@ std::vector<Finding> Supervisor::findings(Healthy healthy) const {
 }
 
 bool Supervisor::is_replaced(const InstanceKey& instance) const {
-  return impl_->active_->replaced().contains(instance);
+  return impl_->active_->is_replaced(instance);
 }
 
 std::optional<InstanceKey> Supervisor::successor_of(const InstanceKey& instance) const {

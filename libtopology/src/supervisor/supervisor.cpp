@@ -144,7 +144,7 @@ void Supervisor::Impl::reconnect_replicas(const InstanceKey& master) {
   const auto topology = watched_ ? watched_ : parts_.discovery.topology();
   const auto index = topology->find(master);
   const auto cluster = index ? topology->cluster_of(topology->node(*index)).id : ClusterId();
-  if (index && !active_->is_busy(cluster) && !operations_->holds(cluster) && !active_->replaced().contains(master)) {
+  if (index && !active_->is_busy(cluster) && !operations_->holds(cluster) && !active_->is_replaced(master)) {
     parts_.monitor.detector().reconnect_replicas(master);
   }
 }
@@ -161,7 +161,7 @@ void Supervisor::Impl::look() {
   inspection_->watch(*now.topology);
   active_->look_at_roles(*now.topology);
   lost_replicas_->look_at(now);
-  auto found = found_again(now, active_->replaced());
+  auto found = found_again(now, [this](const InstanceKey& key) { return active_->is_replaced(key); });
   std::erase_if(found, [this](const InstanceKey& key) { return lost_replicas_->is_pending(key); });
   end_lost_downtimes(executor_, parts_, found);
   const auto lost_here = parts_.monitor.lost_only_here(isolation_limit);
@@ -302,7 +302,7 @@ bool Supervisor::Impl::may_begin(const Finding& finding) {
 
 void Supervisor::Impl::consider(const Finding& finding) {
   const bool is_handled = finding.recovery == RecoveryKind::none || active_->is_busy(finding.cluster.id) ||
-                          active_->replaced().contains(finding.key) || considered_.contains(finding.key);
+                          active_->is_replaced(finding.key) || considered_.contains(finding.key);
   // Stopped replicas and a read-only master are what a planned operation looks like.
   const bool is_planned = !can_replace(finding) && operations_->holds(finding.cluster.id);
   if (is_handled || is_planned || is_being_judged(finding)) {

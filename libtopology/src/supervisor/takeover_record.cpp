@@ -119,7 +119,7 @@ asio::awaitable<Result<void>> TakeoverRecord::release(InstanceKey candidate) {
 }
 
 asio::awaitable<Result<void>> TakeoverRecord::publish(InstanceKey successor) {
-  active_.note_takeover(finding_.key, successor);
+  active_.note_takeover(finding_, successor);
   auto published = Result<void>();
   if (tools_.parts.publish) {
     published = co_await tools_.parts.publish(finding_.cluster.alias, successor);

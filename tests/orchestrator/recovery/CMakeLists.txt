@@ -4,6 +4,7 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   certificate_settlement_test.cpp
   cluster_filter_test.cpp
   deposed_master_test.cpp
+  deposed_rival_test.cpp
   failure_scope_test.cpp
   live_steps_test.cpp
   obstacles_test.cpp
@@ -13,7 +14,6 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   recovery_history_test.cpp
   recovery_pace_test.cpp
   repair_rules_test.cpp
-  replaced_masters_test.cpp
   two_writers_test.cpp
   DEPENDS orchestrator_recovery)
 target_include_directories(recovery_decisions_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology"
@@ -21,3 +21,7 @@ target_include_directories(recovery_decisions_test PRIVATE "${PROJECT_SOURCE_DIR
 
 orchestrator_add_test(store_contract_test LABELS integration SOURCES store_contract_test.cpp
   DEPENDS orchestrator_server sandbox)
+
+orchestrator_add_test(fence_list_test LABELS integration SOURCES fence_list_test.cpp DEPENDS topology::supervisor sandbox)
+target_include_directories(fence_list_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql"
+  "${PROJECT_SOURCE_DIR}/libtopology/src")

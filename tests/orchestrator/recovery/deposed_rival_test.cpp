@@ -1,8 +1,7 @@
 // How long an old master counts as replaced.
-#include "policy/replaced_masters.hpp"
-
 #include "catch.hpp"
 #include "fleet.hpp"
+#include "policy/deposed_master.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -18,11 +17,13 @@ Fleet after_recovery() {
   return fleet;
 }
 
-bool is_replaced(Fleet& fleet) {
-  ReplacedMasters replaced;
-  replaced.add(key("db1"), {.at = topology_test::now - std::chrono::hours(1), .successor = key("db2")});
-  replaced.look_at(fleet.build());
-  return replaced.contains(key("db1"));
+DeposedMaster replaced_ago(std::chrono::hours age) {
+  return {.key = key("db1"), .successor = key("db2"), .rival_since = topology_test::now - age};
+}
+
+bool is_replaced(Fleet& fleet, DeposedMaster master = replaced_ago(std::chrono::hours(1))) {
+  master.update_rivalry(fleet.build());
+  return master.rival_since.has_value();
 }
 
 }  // namespace
@@ -45,12 +46,11 @@ TEST_CASE("Somebody has made the old master the master again when its successor 
 
 TEST_CASE("An old master counts again only when it has served alone for ten seconds without a break") {
   auto fleet = after_recovery();
-  ReplacedMasters replaced;
-  replaced.add(key("db1"), {.at = topology_test::now - std::chrono::hours(1), .successor = key("db2")});
+  auto master = replaced_ago(std::chrono::hours(1));
   const auto is_replaced_after = [&](int seconds) {
     fleet.check("db1").last_seen += std::chrono::seconds(seconds);
-    replaced.look_at(fleet.build());
-    return replaced.contains(key("db1"));
+    master.update_rivalry(fleet.build());
+    return master.rival_since.has_value();
   };
   fleet.check("db2").last_check_valid = false;
   CHECK(is_replaced_after(0));
@@ -82,13 +82,15 @@ TEST_CASE("An old master that takes no writes is nobody's rival any more") {
   CHECK_FALSE(is_replaced(fleet));
 }
 
-TEST_CASE("While the recovery runs the old master is being replaced, whatever it looks like") {
+TEST_CASE("Another server at the address of an old master counts as that master for a day") {
+  const auto age = std::chrono::hours(GENERATE(23, 25));
   auto fleet = after_recovery();
-  fleet["db1"].read_only = true;
-  ReplacedMasters replaced;
-  replaced.add(key("db1"), {.at = topology::SystemTime::max()});
-  replaced.look_at(fleet.build());
-  CHECK(replaced.contains(key("db1")));
+  auto master = replaced_ago(age);
+  master.identity = identity_of(fleet["db1"]);
+  CHECK(is_replaced(fleet, master));
+  fleet["db1"].server_id += 100;
+  fleet["db1"].server_uuid = "rebuilt";
+  CHECK(is_replaced(fleet, master) == (age < std::chrono::hours(24)));
 }
 
 }  // namespace topology::supervisor

@@ -1,10 +1,8 @@
-// Judges only by what was seen after the recovery.
-#include "policy/replaced_masters.hpp"
-
+// How long an old master can be mistaken for the master. Judges only by what was seen after the recovery.
 #include <algorithm>
 #include <utility>
 
-#include "topology/topology.hpp"
+#include "policy/deposed_master.hpp"
 
 namespace topology::supervisor {
 
@@ -33,8 +31,8 @@ bool has_receiving_replica(const Topology& topology, const Node& master, SystemT
 }
 
 // The successor, or the master above it if it has been replaced in turn; null when it is forgotten.
-const Node* master_of_successor(const Topology& topology, const Replacement& replacement) {
-  const auto index = topology.find(replacement.successor);
+const Node* master_of_successor(const Topology& topology, const InstanceKey& successor) {
+  const auto index = topology.find(successor);
   return index ? &topology.node(topology.cluster_of(topology.node(*index)).root) : nullptr;
 }
 
@@ -46,37 +44,35 @@ bool may_serve(const Node& master, SystemTime since) {
 
 }  // namespace
 
-void ReplacedMasters::add(const InstanceKey& master, Replacement replacement) {
-  entries_.insert_or_assign(master, Entry{std::move(replacement)});
-}
-
-bool ReplacedMasters::Entry::is_over(const Topology& topology, const InstanceKey& master) {
+bool DeposedMaster::is_still_rival(const Topology& topology) {
   const auto before = std::exchange(serves_alone_since, std::nullopt);
-  const auto* node = seen_since(topology, master, replacement.at);
+  const auto since = rival_since.value();
+  const auto* node = seen_since(topology, key, since);
   if (node == nullptr) {
-    return false;
-  }
-  if (!serves(*node->instance())) {
     return true;
-  }
-  if (!has_receiving_replica(topology, *node, replacement.at)) {
-    return false;
-  }
-  const auto* rival = master_of_successor(topology, replacement);
-  if (rival == nullptr || (rival == node && seen_since(topology, replacement.successor, replacement.at) != nullptr)) {
-    return true;
-  }
-  if (rival != node && may_serve(*rival, replacement.at)) {
-    return false;
   }
   const auto now = node->observation->check.last_seen;
+  const bool is_other_server = identity && !is_same_server(*identity, identity_of(*node->instance()));
+  if (!serves(*node->instance()) || (is_other_server && now - since > address_reserved_for)) {
+    return false;
+  }
+  if (!has_receiving_replica(topology, *node, since)) {
+    return true;
+  }
+  const auto* master = master_of_successor(topology, successor);
+  if (master == nullptr || (master == node && seen_since(topology, successor, since) != nullptr)) {
+    return false;
+  }
+  if (master != node && may_serve(*master, since)) {
+    return true;
+  }
   serves_alone_since = before.value_or(now);
-  return now - *serves_alone_since >= longest_fencing;
+  return now - *serves_alone_since < longest_fencing;
 }
 
-void ReplacedMasters::look_at(const Topology& topology) {
-  for (auto entry = entries_.begin(); entry != entries_.end();) {
-    entry = entry->second.is_over(topology, entry->first) ? entries_.erase(entry) : std::next(entry);
+void DeposedMaster::update_rivalry(const Topology& topology) {
+  if (rival_since && !is_still_rival(topology)) {
+    rival_since.reset();
   }
 }
 
