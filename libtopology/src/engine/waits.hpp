@@ -28,13 +28,4 @@ struct Target {
 // Until the source has accepted the receiver's position, and no thread reports an error. Errc::query_failed otherwise.
 [[nodiscard]] Done verify_receiving(Operation& operation, Server& replica, std::string channel);
 
-// It takes writes and has exactly one semi-sync replica fewer than it waits for.
-[[nodiscard]] bool lacks_one_acker(const ServerState& source);
-
-// A replica that uses GTIDs does not acknowledge what it has already, so after a lost acknowledgement a commit waits
-// for that of the next transaction. Logs one if commits are stalled although there are enough semi-sync replicas.
-[[nodiscard]] Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers);
-// The same after the replica's receiver has been started. A failure is a warning.
-[[nodiscard]] boost::asio::awaitable<void> release_source(Operation& operation, const Server& replica, Server& source);
-
 }  // namespace topology::operations

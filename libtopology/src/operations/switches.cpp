@@ -1,6 +1,7 @@
 // The operations that change one server and leave it in its place.
 #include <charconv>
 
+#include "engine/acknowledgements.hpp"
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
@@ -34,49 +35,6 @@ bool has_semi_sync_priority(const Server& server) {
   return server.instance != nullptr && server.instance->semi_sync.priority > 0 && server.state.semi_sync.available;
 }
 
-// The channel whose source lacks exactly one semi-sync replica, if the changes make this replica one.
-boost::asio::awaitable<std::optional<ReplicationChannel>> find_locked_source(Operation& operation, Server& replica,
-                                                                             const Changes& changes) {
-  const auto enables = [](const mysql::Change& change) {
-    const auto* const role = std::get_if<mysql::SemiSyncReplica>(&change);
-    return role != nullptr && role->enabled;
-  };
-  const auto channels =
-      std::ranges::any_of(changes, enables) ? replica.state.channels : std::vector<ReplicationChannel>();
-  for (const auto& channel : channels) {
-    const auto starts = [&](const mysql::Change& change) {
-      const auto* const start = std::get_if<StartThreads>(&change);
-      return start != nullptr && start->channel == channel.name;
-    };
-    if (!channel.uses_gtid() || channel.source.is_detached() || std::ranges::none_of(changes, starts)) {
-      continue;
-    }
-    auto& source = operation.source_of(channel);
-    const auto read = co_await source.read();
-    if (read && lacks_one_acker(source.state)) {
-      co_return channel;
-    }
-  }
-  co_return std::nullopt;
-}
-
-// With GTIDs a replica never acknowledges what it received before it became semi-synchronous, so those commits wait
-// until a later one is acknowledged (tried on MariaDB 10.11, MySQL 8.0.33 and 8.4.2). There may be no later one.
-boost::asio::awaitable<void> unlock_source(Operation& operation, Server& replica, ReplicationChannel channel) {
-  auto& source = operation.source_of(channel);
-  auto done = co_await verify_receiving(operation, replica, channel.name);
-  if (done) {
-    done = co_await source.read();
-  }
-  if (done && !source.state.read_only) {  // the statement is logged, which on a replica would be an errant GTID
-    done = co_await operation.attempt(source, mysql::RequestAcknowledgement());
-  }
-  if (!done) {
-    operation.report.warnings.push_back(
-        format("commits on {} may wait until its next transaction: {}", source.key(), text_of(done.error())));
-  }
-}
-
 Done start_threads(Operation& operation, Server& replica, ReplicationChannel channel) {
   Changes start{StartThreads{channel.name}};
   if (has_semi_sync_priority(replica) && !is_started(channel.io_thread)) {
@@ -86,14 +44,11 @@ Done start_threads(Operation& operation, Server& replica, ReplicationChannel cha
       start.insert(start.begin(), mysql::SemiSyncSource());  // it would stall the applier
     }
   }
-  const auto locked = co_await find_locked_source(operation, replica, start);
   auto done = co_await operation.commit(replica, std::move(start));
   if (done && !channel.source.is_detached()) {
     done = co_await verify_receiving(operation, replica, channel.name);
   }
-  if (done && locked) {
-    co_await unlock_source(operation, replica, *locked);
-  } else if (done && !channel.source.is_detached()) {
+  if (done && !channel.source.is_detached()) {
     co_await release_source(operation, replica, operation.source_of(channel));
   }
   co_return done;
@@ -242,10 +197,9 @@ Done change_role(Operation& operation, Server& server) {
       }
     }
   }
-  const auto locked = co_await find_locked_source(operation, server, changes);
-  auto done = co_await operation.apply(server, std::move(changes));
-  if (done && locked) {
-    co_await unlock_source(operation, server, *locked);
+  auto done = co_await operation.apply(server, changes);
+  if (done) {
+    co_await release_sources(operation, server, changes);
   }
   if (done && kind == Kind::read_only) {
     const auto persisted = co_await operation.attempt(server, mysql::PersistRole());
@@ -263,7 +217,6 @@ Done repair(Operation& operation, Server& server) {
   if (changes.empty()) {
     co_return refusal("{} needs no repair that can be made now; see failover-readiness", server.key());
   }
-  const auto locked = co_await find_locked_source(operation, server, changes);
   auto done = Result<void>();
   for (std::size_t at = 0; done && at < changes.size(); ++at) {
     Changes one{changes[at]};
@@ -277,8 +230,8 @@ Done repair(Operation& operation, Server& server) {
       done = co_await verify_receiving(operation, server, start->channel);
     }
   }
-  if (done && locked) {
-    co_await unlock_source(operation, server, *locked);
+  if (done) {
+    co_await release_sources(operation, server, changes);
   }
   co_return done;
 }

@@ -1,5 +1,6 @@
 // What a takeover finds out while the master still takes writes.
 #include "core/pause.hpp"
+#include "engine/acknowledgements.hpp"
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"

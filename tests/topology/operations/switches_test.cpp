@@ -217,6 +217,11 @@ TEST_CASE("A new semi-sync replica releases a commit that it had received before
   CHECK(support::wait_until([&] { return cluster.probe(1)->channels.at(0).read_coordinates > before; }, 20s));
   CHECK(cluster.must("enable-semi-sync-replica", 1).warnings.empty());
   CHECK(commit.wait_for(5s) == std::future_status::ready);
+
+  // Nothing is logged when no commit waits.
+  cluster.must("disable-semi-sync-replica", 1);
+  CHECK(support::wait_until([&] { return cluster.probe(0)->semi_sync.master_clients == 0; }, 20s));
+  CHECK_THAT(described(cluster.must("enable-semi-sync-replica", 1)), !Catch::Contains("FLUSH"));
   cluster.must("disable-semi-sync-master", 0);
 }
 

@@ -1,6 +1,7 @@
 // Compares both masters, then changes the old one.
 #include "topology/recovery/rejoin.hpp"
 
+#include "engine/acknowledgements.hpp"
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
 #include "operations/functions.hpp"

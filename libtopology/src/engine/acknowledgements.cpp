@@ -1,0 +1,90 @@
+// The statement is logged, so it is sent only to a writable server: on a replica it would be an errant GTID.
+#include "engine/acknowledgements.hpp"
+
+#include "core/pause.hpp"
+#include "engine/waits.hpp"
+
+namespace topology::operations {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+bool waits_for_replicas(const ServerState& source) {
+  return !source.read_only && source.semi_sync.master_status;
+}
+
+bool lacks_one_acker(const ServerState& source) {
+  const auto& role = source.semi_sync;
+  return waits_for_replicas(source) && role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count);
+}
+
+}  // namespace
+
+Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers) {
+  const auto& role = master.state.semi_sync;
+  if (!waits_for_replicas(master.state) || ackers < std::max(1U, role.master_wait_for_replica_count) ||
+      master.connect_options().model) {
+    co_return Result<void>();
+  }
+  const std::string question =
+      "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'Rpl_semi_sync_%_wait_sessions' AND Value <> '0'";
+  const auto begun = Clock::now();
+  const auto before = co_await master.ask(&mysql::ServerControl::read_log_position);
+  while (Clock::now() < begun + 200ms) {
+    const auto waiting = co_await master.ask(&mysql::ServerControl::select, question, question);
+    const auto now = co_await master.ask(&mysql::ServerControl::read_log_position);
+    if (!waiting || waiting->empty() || !before || !now || *now != *before) {
+      co_return Result<void>();
+    }
+    co_await pause_for(5ms);
+  }
+  const auto done = co_await operation.attempt(master, mysql::RequestAcknowledgement(), Clock::now() + 3s);
+  if (!done) {
+    co_return refusal("commits on {} wait for acknowledgements that do not come; check its semi-sync replicas: {}",
+                      master.key(), text_of(done.error()));
+  }
+  operation.step(recovery::Step::apply, begun, master.key(), "has got an acknowledgement that was missing");
+  co_return done;
+}
+
+boost::asio::awaitable<void> release_source(Operation& operation, const Server& replica, Server& source) {
+  if (!replica.state.semi_sync.replica_status || source.connect_options().model) {
+    co_return;
+  }
+  const auto read = co_await source.read();
+  // A restarted MariaDB receiver shows itself as connected before its source counts it (tried on 10.11).
+  if (read) {
+    const std::function<bool(const ServerState&)> is_counted = std::not_fn(lacks_one_acker);
+    [[maybe_unused]] const auto counted = co_await await_state(operation, source, is_counted, Clock::now() + 1s);
+  }
+  const auto ackers = source.is_read() ? source.state.semi_sync.master_clients : 0;
+  const auto done = co_await release_stalled_commits(operation, source, ackers);
+  if (!done) {
+    operation.report.warnings.push_back(text_of(done.error()));
+  }
+}
+
+boost::asio::awaitable<void> release_sources(Operation& operation, Server& replica, Changes made) {
+  for (const auto& change : made) {
+    const auto* const start = std::get_if<mysql::StartThreads>(&change);
+    const auto* const channel = start == nullptr ? nullptr : replica.state.channel(start->channel);
+    if (channel == nullptr || channel->source.is_detached() || !replica.state.semi_sync.replica_enabled) {
+      continue;
+    }
+    auto& source = operation.source_of(*channel);
+    const auto read = co_await source.read();
+    if (!read || !waits_for_replicas(source.state)) {
+      continue;
+    }
+    const auto receives = co_await verify_receiving(operation, replica, start->channel);
+    if (receives) {
+      co_await release_source(operation, replica, source);
+    } else {
+      operation.report.warnings.push_back(
+          format("commits on {} may wait for this replica: {}", source.key(), text_of(receives.error())));
+    }
+  }
+}
+
+}  // namespace topology::operations
