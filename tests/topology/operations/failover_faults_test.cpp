@@ -1,5 +1,6 @@
 // A refusal, a lost request, a lost reply and a crash at every change of a failover, on the model.
 #include "modeled_cluster.hpp"
+#include "topology/recovery/intermediate_master_recovery.hpp"
 #include "topology/recovery/journal.hpp"
 #include "topology/recovery/master_recovery.hpp"
 
@@ -58,11 +59,28 @@ class Failover final : recovery::Journal, recovery::Publication, recovery::Hooks
   RecoveryReport run() {
     auto failure = failure_;
     failure.journal = entries_;
-    recovery::RecoveryOptions options;
-    options.connect_options = cluster.connect_options();
-    options.statement_timeout = options.apply_timeout = 500ms;
-    const recovery::Ports ports{*this, *this, *this, *this};
-    return loop_.run(recovery::recover_master(std::move(failure), std::move(options), ports));
+    return loop_.run(recovery::recover_master(std::move(failure), options(), {*this, *this, *this, *this}));
+  }
+
+  // As if db0 were a replica of db1. Replicas that have been moved are offered as sources, as discovery would.
+  RecoveryReport run_for_intermediate_master() {
+    cluster.model->servers.at(db(1)).state.channels.clear();
+    cluster.discover();
+    recovery::IntermediateMasterFailure failure;
+    failure.lost = failure_.lost;
+    failure.journal = entries_;
+    for (int number = 1; number <= 3; ++number) {
+      recovery::Contender server;
+      server.instance = cluster.measured(number);
+      if (number > 1) {
+        failure.replicas.push_back(server);
+      }
+      if (number == 1 || server.instance->channels.front().source == db(1)) {
+        failure.servers.push_back(server);
+      }
+    }
+    return loop_.run(
+        recovery::recover_intermediate_master(std::move(failure), options(), {*this, *this, *this, *this}));
   }
 
   [[nodiscard]] std::vector<InstanceKey> writers() const {
@@ -89,6 +107,13 @@ class Failover final : recovery::Journal, recovery::Publication, recovery::Hooks
   bool is_full = false;
 
  private:
+  [[nodiscard]] recovery::RecoveryOptions options() const {
+    recovery::RecoveryOptions all;
+    all.connect_options = cluster.connect_options();
+    all.statement_timeout = all.apply_timeout = 500ms;
+    return all;
+  }
+
   // The next leader can end only the sessions that it knows.
   void check_sessions_are_journaled(const InstanceKey& key) const {
     const auto replicas = read_journal(entries_).replicas;
@@ -208,6 +233,23 @@ TEST_CASE("A failover whose journal is full is undone or finished, also over a n
     } else {
       CHECK(failover.settings() == before);
     }
+  }
+}
+
+TEST_CASE("The recovery of an intermediate master is finished wherever it is interrupted") {
+  const Scene scene{.is_mariadb = GENERATE(false, true)};
+  Failover undisturbed(scene);
+  REQUIRE(undisturbed.run_for_intermediate_master().followers == std::vector{db(2), db(3)});
+  for (int at = undisturbed.changes; at-- > 0;) {
+    CAPTURE(scene.is_mariadb, at);
+    Failover failover(scene);
+    failover.crash_after = at;
+    REQUIRE(failover.run_for_intermediate_master().end == RecoveryEnd::unfinished);
+    failover.crash_after = never;
+    const auto report = failover.run_for_intermediate_master();
+    CAPTURE(report.errors);
+    CHECK(report.successful());
+    CHECK(failover.settings() == undisturbed.settings());
   }
 }
 
