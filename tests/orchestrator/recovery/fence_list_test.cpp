@@ -25,7 +25,7 @@ struct Supervised {
     return settings;
   }
 
-  void apply(Command command) { REQUIRE(loop.run(store->apply({std::move(command)}))); }
+  void apply(const Command& command) { REQUIRE(loop.run(store->apply({command}))); }
 
   void lead() {
     supervisor.emplace(loop.executor(), discovery, SupervisorPolicy(account()), ports).lead();
