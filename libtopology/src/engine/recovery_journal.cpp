@@ -1,5 +1,5 @@
-// Facts about a replica are named KEY/NAME. Sessions of all entries count; of all else the latest, in which whoever
-// resumed has repeated how the replica was at first.
+// The stored form of a recovery's journal. Facts about a replica are named KEY/NAME. All sessions since its last start
+// count; of any other fact the latest counts, because every entry repeats the prior state.
 #include <algorithm>
 #include <array>
 #include <charconv>

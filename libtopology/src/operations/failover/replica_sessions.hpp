@@ -44,7 +44,6 @@ class ReplicaSessions {
   [[nodiscard]] const std::vector<std::unique_ptr<ReplicaSession>>& all() const noexcept { return all_; }
   [[nodiscard]] ReplicaSession* find(const std::optional<InstanceKey>& key) const;
   [[nodiscard]] std::vector<Contender> contenders() const;
-  // For the journal.
   // See RecoveryContext::begin(). The entry gets the state of each replica.
   [[nodiscard]] boost::asio::awaitable<bool> save_evidence(JournalEntry entry);
   // When somebody else has moved a replica: the picture that this recovery was started on is old, or people are at
