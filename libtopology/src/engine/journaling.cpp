@@ -23,7 +23,7 @@ Done Operation::save() {
   while (is_saving_) {
     co_await wait_on(saved_);
   }
-  // The journal of an operation that is left belongs to whoever resumes it.
+  // The journal of an unfinished operation is next written when the operation is resumed.
   if (!ports.save || is_left) {
     co_return Result<void>();
   }
@@ -89,7 +89,7 @@ Done Operation::record(recovery::JournalEntry entry, std::vector<Server*> replic
 }
 
 // A replica is changed only when the journal has its prior state. A new session is journaled too, so that the next
-// leader can end it; but a journal that is full must not prevent the undo, or the closing of a candidate.
+// leader can end it; but a full journal must not prevent the undo, or keep a candidate from being made read-only.
 Done Operation::check_journaled(Server& server) {
   const auto known = recorded_.find(server.key());
   const bool has_prior_state = known != recorded_.end();

@@ -372,10 +372,7 @@ Done Operation::settle_or_retry(Server& server) {
 }
 
 Done Operation::restore(Server& server) {
-  auto done = co_await server.read();
-  if (!done && done.error().code == Errc::connection_lost) {
-    done = co_await server.read();
-  }
+  auto done = co_await server.read_or_retry();
   if (done) {
     server.journaled.pending = changes_to_restore(server.prior, server.touched, server.state);
     done = co_await settle_or_retry(server);

@@ -55,8 +55,6 @@ class Operation {
   void keep_all();
   // Undoes the changes of one server, or finishes those that are committed.
   [[nodiscard]] Done settle(Server& server);
-  // The same, and once more if the session is lost.
-  [[nodiscard]] Done settle_or_retry(Server& server);
   [[nodiscard]] boost::asio::awaitable<void> settle_all();
   // Returns a replica of a recovery to Server::prior.
   [[nodiscard]] Done restore(Server& server);
@@ -101,6 +99,7 @@ class Operation {
   [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,
                                                         std::optional<Clock::time_point> deadline,
                                                         Result<void>& outcome);
+  [[nodiscard]] Done settle_or_retry(Server& server);
   [[nodiscard]] boost::asio::awaitable<void> settle_and_report(Server& server);
 
   std::map<InstanceKey, Server> servers_;

@@ -109,6 +109,14 @@ Done Server::read() {
   co_return Result<void>();
 }
 
+Done Server::read_or_retry() {
+  auto done = co_await read();
+  if (!done && done.error().code == Errc::connection_lost) {
+    done = co_await read();
+  }
+  co_return done;
+}
+
 void Server::set_state(ServerState now) {
   is_read_ = true;
   state = std::move(now);

@@ -38,6 +38,8 @@ class Server {
   [[nodiscard]] bool is_lost() const noexcept { return !is_read_ && state.server_id != 0; }
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
   [[nodiscard]] Done read();
+  // The same, and once more if the session is lost.
+  [[nodiscard]] Done read_or_retry();
   // For a caller that has read it during a turn.
   void set_state(ServerState now);
   [[nodiscard]] bool is_connected() const noexcept { return control_ != nullptr && control_->is_alive(); }

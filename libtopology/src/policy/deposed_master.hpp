@@ -1,4 +1,4 @@
-// The fence list: the servers that have lost their place as master, according to the stored recoveries.
+// The fence list: the masters that have been replaced, according to the stored recoveries.
 #pragma once
 
 #include <chrono>

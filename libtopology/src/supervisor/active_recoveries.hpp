@@ -30,7 +30,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   [[nodiscard]] bool knows_history() const noexcept { return knows_history_; }
 
   [[nodiscard]] bool is_busy(const std::string& cluster) const { return busy_.contains(cluster); }
-  // Another server is taking its place, or has done so and it could still be mistaken for the master.
+  // Its recovery is running, or it has been replaced and could still be mistaken for the master.
   [[nodiscard]] bool is_replaced(const InstanceKey& instance) const {
     return recovering_.contains(instance) || deposed_masters_->is_rival(instance);
   }

@@ -253,7 +253,21 @@ TEST_CASE("The recovery of an intermediate master is finished wherever it is int
   }
 }
 
-TEST_CASE("A forced failover that is undone does not open a master that has restarted meanwhile") {
+// A SET read_only that has waited for a lock can take effect after the master was read.
+TEST_CASE("A master whose fence has failed is made writable even if it seems to be so") {
+  Failover failover({.is_mariadb = GENERATE(false, true), .is_forced = true});
+  bool is_sent = false;
+  failover.cluster.model->before_change = [&](const InstanceKey& /*key*/, const mysql::Change& change) {
+    const auto* set = std::get_if<mysql::SetWriteAccess>(&change);
+    const bool is_fence = set != nullptr && set->access != mysql::WriteAccess::writable;
+    is_sent = set == nullptr ? is_sent : !is_fence;
+    return is_fence ? Fault::refused : Fault::none;
+  };
+  REQUIRE_FALSE(failover.run().successful());
+  CHECK(is_sent);
+}
+
+TEST_CASE("A forced failover that is undone leaves a restarted master read-only") {
   Failover failover({.is_forced = true});
   auto& master = failover.cluster.model->servers.at(db(0));
   master.state.uptime = 1h;

@@ -122,11 +122,21 @@ asio::awaitable<void> LivingMaster::reopen() {
     co_return;
   }
   prepare_login();
-  server_.journaled.pending = {mysql::SetWriteAccess{mysql::WriteAccess::writable}, mysql::PersistRole()};
-  const auto opened = co_await context_.engine.settle_or_retry(server_);
-  if (opened && server_.state.read_only) {
+  auto opened = co_await server_.read_or_retry();
+  if (opened && server_.has_restarted() && server_.state.read_only) {
     context_.failed(Step::thaw, begun, key_, "is left read-only: it has restarted, and may have lost commits");
-  } else if (opened) {
+    co_return;
+  }
+  // Sent even if it seems writable: a SET read_only that has waited for a lock may still take effect.
+  if (opened) {
+    mysql::Change writable = mysql::SetWriteAccess{mysql::WriteAccess::writable};
+    opened = co_await context_.engine.attempt(server_, std::move(writable));
+  }
+  if (opened) {
+    mysql::Change persist = mysql::PersistRole();
+    opened = co_await context_.engine.attempt(server_, std::move(persist));
+  }
+  if (opened) {
     context_.done(Step::thaw, begun, key_, "takes writes again");
   } else {
     context_.failed(Step::thaw, begun, key_, "may be left read-only: " + opened.error().message());
