@@ -1,5 +1,6 @@
 // Gives the analysis and the recoveries a cluster in which some servers are dead, and a model of the others.
 #include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
 
 #include "engine/run_all.hpp"
 #include "policy/fleet_evidence.hpp"
