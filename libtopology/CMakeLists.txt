@@ -50,6 +50,7 @@ orchestrator_add_component(topology core
     topology/operations/table.hpp
     topology/problems.hpp
     topology/promotion_rule.hpp
+    topology/refusal.hpp
     topology/replication_channel.hpp
     topology/search.hpp
     topology/semi_sync.hpp

@@ -63,7 +63,7 @@ void each_field(Is<topology::ReplicationTls> auto& value, auto&& visit) {
 void each_field(Is<topology::ReplicationChannel> auto& value, auto&& visit) {
   auto& [name, source, source_uuid, source_server_id, user, io_thread, sql_thread, read_coordinates, exec_coordinates,
          relay_coordinates, last_io_errno, last_io_error, last_sql_errno, last_sql_error, behind_source, sql_delay,
-         auto_position, mariadb_using_gtid, retrieved_gtid_set, has_filters, tls, filters] = value;
+         auto_position, mariadb_using_gtid, retrieved_gtid_set, has_filters, tls, filters, has_until_condition] = value;
   visit("name", name);
   visit("source", source);
   visit("source_uuid", source_uuid);
@@ -86,6 +86,7 @@ void each_field(Is<topology::ReplicationChannel> auto& value, auto&& visit) {
   visit("has_filters", has_filters);
   visit("tls", tls);
   visit("filters", filters);
+  visit("has_until_condition", has_until_condition);
 }
 
 void each_field(Is<topology::SemiSync> auto& value, auto&& visit) {
@@ -134,8 +135,8 @@ void each_field(Is<topology::Instance> auto& value, auto&& visit) {
   auto& [key, version, server_uuid, server_id, hostname, report_host, report_port, uptime, read_only, super_read_only,
          log_bin, log_replica_updates, binlog_format, binlog_row_image, self_coordinates, gtid_mode, executed_gtid_set,
          purged_gtid_set, gtid_binlog_state, channels, replicas, lag, replication_credentials_available,
-         has_replication_credentials, semi_sync, group, attributes, data_directory, replication_filters,
-         binlog_filters] = value;
+         has_replication_credentials, semi_sync, group, attributes, data_directory, replication_filters, binlog_filters,
+         is_galera_node] = value;
   visit("key", key);
   visit("version", version);
   visit("server_uuid", server_uuid);
@@ -166,6 +167,7 @@ void each_field(Is<topology::Instance> auto& value, auto&& visit) {
   visit("data_directory", data_directory);
   visit("replication_filters", replication_filters);
   visit("binlog_filters", binlog_filters);
+  visit("is_galera_node", is_galera_node);
 }
 
 void each_field(Is<topology::ProbeWarning> auto& value, auto&& visit) {

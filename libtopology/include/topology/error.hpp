@@ -4,6 +4,7 @@
 #include <boost/system/result.hpp>
 #include <ostream>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -33,6 +34,8 @@ struct Error {
   std::string context;
   // The number that the server or the client library gave the error (1045, 2002 …); 0: it came from neither.
   unsigned number = 0;
+  // Of a refusal: its name in topology/refusal.hpp, which has static storage. "" otherwise.
+  std::string_view refusal{};
 
   // "context: meaning of the code", for people.
   [[nodiscard]] std::string message() const;

@@ -87,6 +87,7 @@ struct Instance {
   // which shows them only with a channel.
   std::optional<std::string> replication_filters{};
   std::string binlog_filters{};  // "binlog_do_db=a,b; binlog_ignore_db=c"; "" without any
+  bool is_galera_node = false;
 
   // The channel that decides the instance's place in the tree: the default one, else the first that has a valid or
   // detached source. Null when the instance replicates from nowhere.

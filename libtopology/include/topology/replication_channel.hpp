@@ -64,6 +64,7 @@ struct ReplicationChannel {
   ReplicationTls tls;
   // "replicate_do_db=a,b; replicate_ignore_table=c.d", sorted, so that equal filters are equal texts; "" without any.
   std::string filters{};
+  bool has_until_condition = false;  // the applier runs, and was started with UNTIL
 
   [[nodiscard]] bool uses_mariadb_gtid() const noexcept {
     return !mariadb_using_gtid.empty() && mariadb_using_gtid != "No";

@@ -46,6 +46,10 @@ struct ServerState {
   bool event_scheduler = false;
   // MySQL: its own transactions that are logged, and may have reached replicas, but are not in `executed` yet.
   TransactionSet committing{};
+  // MySQL has a plugin for each semi-sync role, and SemiSync::available means either of them.
+  bool lacks_semi_sync_source = false;
+  bool lacks_semi_sync_replica = false;
+  bool offline_mode = false;  // MySQL: only administrators can connect
 
   // Null when there is none of that name.
   [[nodiscard]] const ReplicationChannel* channel(std::string_view name) const noexcept {

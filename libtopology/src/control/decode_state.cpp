@@ -92,6 +92,12 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   }
   state.event_scheduler = variables.flag("event_scheduler");
   state.semi_sync = decode_semi_sync(rows.variables, rows.status);
+  const auto lacks = [&](std::string_view name, std::string_view old_name) {
+    return state.semi_sync.available && !variables.get(name) && !variables.get(old_name);
+  };
+  state.lacks_semi_sync_source = lacks("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled");
+  state.lacks_semi_sync_replica = lacks("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled");
+  state.offline_mode = variables.flag("offline_mode");
   state.semi_sync_waits_without_replicas =
       variables.flag("rpl_semi_sync_master_wait_no_slave") || variables.flag("rpl_semi_sync_source_wait_no_replica");
   return state;

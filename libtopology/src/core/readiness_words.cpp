@@ -111,6 +111,12 @@ std::string_view to_string(Kind kind) noexcept {
       return "replication-timers";
     case Kind::crash_safety:
       return "crash-safety";
+    case Kind::not_receiving:
+      return "not-receiving";
+    case Kind::login_refused:
+      return "login-refused";
+    case Kind::galera:
+      return "galera";
   }
   return "";
 }

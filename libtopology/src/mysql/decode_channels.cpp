@@ -101,6 +101,7 @@ ReplicationTls decode_tls(const ChannelRow& row) {
 
 ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
   auto filters = decode_filters(raw);
+  const auto applier = thread_state(row.get({"Replica_SQL_Running", "Slave_SQL_Running"}).value_or(""));
   return {
       .name = std::string(either(raw, "Channel_Name", "Connection_name")),
       .source = {row.text({"Source_Host", "Master_Host"}), row.number<std::uint16_t>({"Source_Port", "Master_Port"})},
@@ -108,7 +109,7 @@ ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
       .source_server_id = row.number<std::uint32_t>({"Source_Server_Id", "Master_Server_Id"}),
       .user = row.text({"Source_User", "Master_User"}),
       .io_thread = thread_state(row.get({"Replica_IO_Running", "Slave_IO_Running"}).value_or("")),
-      .sql_thread = thread_state(row.get({"Replica_SQL_Running", "Slave_SQL_Running"}).value_or("")),
+      .sql_thread = applier,
       .read_coordinates = {row.text({"Source_Log_File", "Master_Log_File"}),
                            row.number<std::uint64_t>({"Read_Source_Log_Pos", "Read_Master_Log_Pos"}), LogType::binary},
       .exec_coordinates = {row.text({"Relay_Source_Log_File", "Relay_Master_Log_File"}),
@@ -127,6 +128,7 @@ ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
       .has_filters = !filters.empty(),
       .tls = decode_tls(row),
       .filters = std::move(filters),
+      .has_until_condition = is_started(applier) && raw.get("Until_Condition").value_or("None") != "None",
   };
 }
 

@@ -57,6 +57,10 @@ Instance decode_server(const Row& variables) {
   instance.purged_gtid_set = without_newlines(variables.text("gtid_purged"));
   instance.gtid_binlog_state = variables.text("gtid_binlog_state");
   instance.data_directory = variables.text("datadir");
+  // MariaDB Knowledge Base, "Galera Cluster System Variables". Not every vendor has a global wsrep_on.
+  const auto provider = variables.text("wsrep_provider");
+  instance.is_galera_node =
+      !provider.empty() && provider != "none" && (!variables.get("wsrep_on") || variables.flag("wsrep_on"));
   if (variables.get("gtid_binlog_state")) {
     instance.replication_filters = decode_filters(variables);
   }

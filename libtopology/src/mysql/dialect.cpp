@@ -155,8 +155,8 @@ constexpr std::array variable_names{
     "replicate_wild_ignore_table", "replicate_rewrite_db",
     // Whether there is a list of threads in it
     "performance_schema",
-    // Group replication
-    "group_replication_group_name", "group_replication_single_primary_mode"};
+    // Group replication and Galera
+    "group_replication_group_name", "group_replication_single_primary_mode", "wsrep_on", "wsrep_provider"};
 
 constexpr std::array status_names{"Uptime",
                                   "Rpl_semi_sync_master_status",

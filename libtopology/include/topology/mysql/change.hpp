@@ -27,6 +27,18 @@ enum class Positioning {
 // Which threads run once a replica has its new source: a backup or a person may have stopped one on purpose.
 enum class ThreadsAfterChange { both, receiver, applier, none };
 
+// The settings that a new channel takes from a working one. An empty member keeps the server's default.
+struct ChannelOptions {
+  std::optional<std::chrono::seconds> connect_retry{};
+  std::optional<std::chrono::milliseconds> heartbeat_period{};
+  // MySQL only.
+  std::optional<std::uint64_t> retry_count{};
+  std::string compression_algorithms{};
+  std::optional<std::uint32_t> zstd_compression_level{};
+  std::string privilege_checks_user{};  // "user@host"
+  bool requires_row_format = false;
+};
+
 // What a replica is told of its new source. What is not said stays as the server has it, the password included.
 struct SourceChange {
   std::string channel;  // "" is the default one
@@ -37,6 +49,7 @@ struct SourceChange {
   std::optional<ReplicationTls> tls = std::nullopt;
   ThreadsAfterChange threads = ThreadsAfterChange::both;
   BinlogCoordinates coordinates{};  // in the new source's binary log
+  ChannelOptions options{};
 };
 
 // What braces become in a call: see topology/views.hpp.
@@ -88,7 +101,7 @@ struct ForgetSource {
   std::string channel;
 };
 
-// Both threads must be stopped.
+// The applier must be stopped; on MariaDB the receiver too.
 struct SetDelay {
   std::string channel;
   std::chrono::seconds delay{0};
@@ -131,7 +144,8 @@ struct ScheduledEvent {
   friend bool operator==(const ScheduledEvent&, const ScheduledEvent&) = default;
 };
 
-// An event that is not enabled is disabled as on a replica. It keeps its definer.
+// An event that is not enabled is disabled as on a replica. It keeps its definer and character set. The change is not
+// logged, except on a writable server whose account may not set sql_log_bin.
 struct SetEvent {
   ScheduledEvent event;
   bool enabled = false;

@@ -27,6 +27,12 @@ namespace topology::mysql {
 
 class ControlBackend;
 
+struct EventCatalog {
+  std::vector<ScheduledEvent> events{};  // that the account may see, whatever their status
+  bool may_skip_binary_log = false;      // the account may set sql_log_bin
+  bool has_scheduled = false;            // the scheduler has an event to run; known without the EVENT privilege
+};
+
 struct WaitingCommit {
   std::uint64_t session = 0;
   bool lacks_space = false;  // MariaDB says that the disk is full; MySQL does not tell
@@ -101,8 +107,8 @@ class ServerControl {
   [[nodiscard]] boost::asio::awaitable<Result<void>> make_writable(Deadline deadline);
   // Gives up after the limit on the server's side, too, since the statement waits for commits that are under way.
   [[nodiscard]] boost::asio::awaitable<Result<void>> make_read_only(Deadline deadline);
-  // MySQL 8: makes the present role outlast a restart where roles are kept with SET PERSIST, and where a read-only
-  // server is known to come back writable. Does nothing elsewhere.
+  // MySQL 8: makes the present role outlast a restart where the operator persists read_only. Elsewhere it persists only
+  // super_read_only = ON, and removes that from a writable server, so that the option file applies again.
   [[nodiscard]] boost::asio::awaitable<Result<void>> persist_role(Deadline deadline);
   // The server's semi-sync role as a source, and as a replica; the latter counts when the receiver starts next. Does
   // nothing where semi-sync is not there.
@@ -133,6 +139,18 @@ class ServerControl {
   // What would hold up read-only, for people: long writes, tables locked by idle sessions, prepared XA transactions.
   // Only what the account may see.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> find_write_blockers(Deadline deadline);
+  // Statements of clients that have run for a second, for people. On MySQL each holds up LockCommits.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> find_long_statements(Deadline deadline);
+  // The client sessions that wait for a row lock. InnoDB renews its list only when it was not read for 100 ms.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::uint64_t>>> read_row_lock_waits(Deadline deadline);
+  // The client sessions that are executing a SELECT.
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::uint64_t>>> read_running_selects(Deadline deadline);
+  // Those that the account may read.
+  [[nodiscard]] boost::asio::awaitable<Result<ChannelOptions>> read_channel_options(std::string channel,
+                                                                                    Deadline deadline);
+  // The transactions that were logged before this binary log began.
+  [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> read_logged_before(std::string file, Deadline deadline);
+  [[nodiscard]] boost::asio::awaitable<Result<EventCatalog>> read_event_catalog(Deadline deadline);
   // Whether a client has prepared an XA transaction since the server started.
   [[nodiscard]] boost::asio::awaitable<Result<bool>> uses_xa(Deadline deadline);
   // Errc::access_denied without the EVENT privilege, with which a server would show none and no error.

@@ -27,6 +27,10 @@ class ServerModel {
     std::map<std::string, ResultSet> answers{};  // unless it is real: the rows of statements; others give none
     std::set<std::uint64_t> sessions{};
     std::uint64_t lock_holder = 0;  // the session of LockCommits
+    // The channels of a real server that could not connect when it was read, and in the model cannot either.
+    std::map<std::string, ReplicationChannel> disconnected{};
+    // The channel whose applier was behind when the real server was read. It stays there until that one has caught up.
+    std::optional<ReplicationChannel> backlog{};
   };
 
   enum class Fault {
@@ -38,6 +42,7 @@ class ServerModel {
 
   std::map<InstanceKey, Server> servers;
   std::set<InstanceKey> assumed_dead;  // real servers that count as dead once they have been read
+  bool awaits_backlogs = false;        // see Server::backlog; else every running applier catches up at once
   // Asked before each change. May be empty.
   std::function<Fault(const InstanceKey&, const Change&)> before_change;
 

@@ -11,6 +11,7 @@
 #include "topology/binlog_coordinates.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/recovery/report.hpp"
+#include "topology/refusal.hpp"
 #include "topology/server_identity.hpp"
 
 namespace topology::operations {
@@ -36,6 +37,10 @@ struct Request {
   std::optional<ReplicationTls> tls;
   // Of a repair, which Supervisor fills in: what the server needs, given its state just before.
   std::function<mysql::Changes(const ServerState&)> repair;
+  std::vector<std::string> allow;  // the names of single refusals to override: see topology/refusal.hpp
+
+  [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }
+  [[nodiscard]] bool allows(Refusal refusal) const noexcept { return overrides().allows(refusal); }
 };
 
 enum class End {
@@ -65,7 +70,7 @@ struct ReplicaResult {
 struct Report {
   End end = End::refused;
   std::string message{};  // for people
-  Error error{};          // why it failed; empty for End::done
+  Error error{};          // why it failed; empty for End::done. After End::refused it has Error::refusal
   // Who was promoted or chosen; of a rejoin or a move of replicas, their new source.
   std::optional<InstanceKey> successor{};
   BinlogCoordinates coordinates{};  // of a takeover: the successor's, before its first write

@@ -4,6 +4,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,6 +34,12 @@ struct Options : recovery::RejoinOptions {
   std::function<InstanceKey(const InstanceKey&)> unresolve = std::identity();
   // Fills in what operators have said of a server: promotion rule, veto, second choice.
   std::function<void(recovery::Contender&)> describe = [](recovery::Contender&) {};
+  // Who has the server in maintenance, and why; "" when it is not.
+  std::function<std::string(const InstanceKey&)> maintenance = [](const InstanceKey&) { return std::string(); };
+  // The replaced masters that have not rejoined, each with the present master of its cluster.
+  std::map<InstanceKey, InstanceKey> fenced{};
+  // The replicas that a recovery has lost, likewise.
+  std::map<InstanceKey, InstanceKey> lost_replicas{};
 };
 
 // Shared between an operation and whoever started it, on one executor.

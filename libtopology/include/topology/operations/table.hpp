@@ -113,6 +113,8 @@ inline constexpr std::array table{
                  "The same; chooses the replica unless -d is given, and starts the old master's replication"},
     OperationRow{"rejoin", "", Kind::rejoin, Variant::plain, Given::none, Given::none, Value::none, Scope::instance, Answer::source_key, "{} replicates from {}",
                  "Make a former master a replica of the current one, unless it has transactions of its own"},
+    OperationRow{"attach-replica", "", Kind::rejoin, Variant::on, Given::required, Given::none, Value::none, Scope::instance, Answer::source_key, "{} replicates from {}",
+                 "Make a read-only server without a source, such as a restored copy, a replica of -d"},
     OperationRow{"rebuild", "", Kind::rebuild, Variant::plain, Given::optional, Given::none, Value::none, Scope::instance, Answer::source_key, "{} was rebuilt from {} and replicates from it",
                  "Replace a server's data with a copy of its master (or -d); lists the transactions that this would destroy"},
     OperationRow{"repair", "", Kind::repair, Variant::plain, Given::none, Given::none, Value::none, Scope::instance, Answer::instance, "Repaired {}",

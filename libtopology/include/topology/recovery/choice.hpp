@@ -11,6 +11,7 @@
 
 #include "topology/master_watch.hpp"
 #include "topology/promotion_rule.hpp"
+#include "topology/refusal.hpp"
 #include "topology/server_state.hpp"
 #include "topology/transaction_set.hpp"
 
@@ -87,6 +88,9 @@ struct ChoicePolicy {
   std::uint64_t catch_up_limit = 1000;
   // An operator's explicit override ("force") of vetoes that lose no transaction, a failed fence included.
   bool force = false;
+  std::vector<std::string> allow = {};  // the same for single vetoes, by their names in topology/refusal.hpp
+
+  [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_any_loss, allow}; }
 };
 
 enum class Verdict {

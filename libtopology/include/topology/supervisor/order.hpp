@@ -13,10 +13,13 @@ namespace topology::supervisor {
 struct RecoveryOrder {
   std::string command{};  // "recover", "force-master-failover" …; "" for an automatic one
   std::optional<InstanceKey> candidate{};
-  bool may_live = false;          // the master is replaced whether it is dead or not
-  bool without_hooks = false;     // recover-lite
-  bool accept_data_loss = false;  // see recovery::ChoicePolicy::accept_any_loss
-  bool force = false;             // see recovery::ChoicePolicy::force
+  bool may_live = false;             // the master is replaced whether it is dead or not
+  bool without_hooks = false;        // recover-lite
+  bool accept_data_loss = false;     // see recovery::ChoicePolicy::accept_any_loss
+  bool force = false;                // see recovery::ChoicePolicy::force
+  std::vector<std::string> allow{};  // see recovery::ChoicePolicy::allow
+
+  [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }
 
   [[nodiscard]] bool is_automatic() const noexcept { return command.empty(); }
   // The record of a planned operation, which has a journal of its own.

@@ -77,6 +77,9 @@ struct ReadinessPoint {
     receiver_gave_up,
     replication_timers,  // the heartbeat period is not below the network timeout
     crash_safety,        // a crash would lose commits or the replication position
+    not_receiving,       // the replica gets no transactions from its source
+    login_refused,       // a recovery could not log in
+    galera,              // the master is a Galera node
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
