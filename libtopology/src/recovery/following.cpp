@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "safety/rules.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
 
@@ -47,11 +48,6 @@ const TransactionSet& position_at_move(const Contender& replica, const LostMaste
   const bool applies = channel != nullptr && channel->sql_thread == ThreadState::running;
   return applies && (channel->auto_position || why_cannot_apply(replica, lost).empty()) ? state.received
                                                                                         : state.executed;
-}
-
-// MySQL stops with error 1666 at a row event that it would have to log as a statement; MariaDB logs it as it came.
-bool rejects_row_events(const Contender& replica, const Contender& source) {
-  return !replica.state.version.is_mariadb() && format_rank(replica) == 1 && !can_log_format(replica, source);
 }
 
 }  // namespace
@@ -94,29 +90,17 @@ Contender caught_up(Contender server, const TransactionSet& transactions) {
 }
 
 std::string why_cannot_follow(const Contender& replica, const Contender& source, const LostMaster& lost) {
-  const auto name = source.state.key.to_string();
-  const auto& version = source.state.version;
-  // What it could read of the lost master it can read of a server that is no newer.
-  const bool is_no_newer = lost.instance != nullptr && can_read_version(lost.instance->version, version);
-  if (!is_no_newer && !can_read_version(replica.state.version, version)) {
-    return "is " + name_of(replica.state.version) + " and cannot replicate from " + name + ", which is " +
-           name_of(version);
-  }
-  if (!source.state.log_bin) {
-    return "log_bin is off on " + name;
-  }
-  if (lacks_gtids(replica) || lacks_gtids(source)) {
-    return "cannot find its position in the binary log of " + name +
+  const bool by_gtid = !lacks_gtids(replica) && !lacks_gtids(source);
+  auto veto = first_veto(
+      safety::may_replicate(replica, source,
+                            {.role = safety::SourceRole::future_master,
+                             .former_source = lost.instance.get(),
+                             .position = by_gtid ? std::optional(position_at_move(replica, lost)) : std::nullopt}));
+  if (veto.empty() && !by_gtid) {
+    return "cannot find its position in the binary log of " + source.state.key.to_string() +
            " without gtid_mode=ON, unless it is at exactly the same position or there are Pseudo-GTID markers";
   }
-  if (rejects_row_events(replica, source)) {
-    return "its binlog_format is STATEMENT, that of " + name + " is " + source.instance->binlog_format;
-  }
-  if (const auto filters = own_binlog_filters(source, lost); !filters.empty()) {
-    return "would miss writes, because " + name + " has " + filters;
-  }
-  const auto gap = find_gap_in_log(source.state, position_at_move(replica, lost));
-  return gap.empty() ? "" : name + " cannot continue its replication: it " + gap;
+  return veto;
 }
 
 std::string name_of(const ServerVersion& version) {
@@ -183,6 +167,9 @@ std::string why_cannot_apply(const Contender& replica, const LostMaster& lost) {
   }
   if (channel->sql_delay.count() > 0) {
     return "it is delayed by " + std::to_string(channel->sql_delay.count()) + " s on purpose";
+  }
+  if (channel->has_until_condition) {
+    return "its SQL thread has an UNTIL condition";
   }
   if (channel->uses_mariadb_gtid() && !applies && !is_started(channel->io_thread)) {
     return "both replication threads are stopped, and starting one would delete its relay log";

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "following.hpp"
+#include "safety/rules.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
 
@@ -20,37 +21,6 @@ std::string is_unusable(const Contender& contender, const Situation& /*situation
     return "its state could not be read: " + contender.trouble;
   }
   return contender.state.version.is_binlog_server() ? "is a binlog server without data of its own" : "";
-}
-
-std::string forbidden(const Contender& contender, const Situation& /*situation*/) {
-  if (!contender.veto.empty()) {
-    return contender.veto;
-  }
-  if (contender.rule == PromotionRule::must_not) {
-    return "its promotion rule is must_not";
-  }
-  return contender.state.log_bin ? "" : "log_bin is off";
-}
-
-// MySQL does not show the filters of a server without a source. They are taken to be those that all its replicas share,
-// unless a single replica keeps only some schemas or tables.
-bool has_filters_of_master(const std::string& filters, const Situation& situation) {
-  const auto* master = situation.lost.instance.get();
-  if (master != nullptr && master->replication_filters) {
-    return filters == *master->replication_filters;
-  }
-  const bool is_shared = std::ranges::all_of(
-      situation.servers, [&](const Contender* other) { return filters_of(other->state, situation.lost) == filters; });
-  const bool only_ignores = filters.find("ignore_") != std::string::npos && filters.find("do_") == std::string::npos &&
-                            filters.find("rewrite_") == std::string::npos;
-  return is_shared && (situation.servers.size() > 1 || only_ignores);
-}
-
-std::string lacks_filtered_data(const Contender& contender, const Situation& situation) {
-  const auto filters = filters_of(contender.state, situation.lost);
-  return filters.empty() || has_filters_of_master(filters, situation)
-             ? ""
-             : "has replication filters (" + filters + "), so it lacks data of " + situation.lost.key.to_string();
 }
 
 std::string has_no_transactions(const Contender& contender, const Situation& situation) {
@@ -108,33 +78,6 @@ std::string applier_is_behind(const Contender& contender, const Situation& situa
                    " left to apply and FailMasterPromotionIfSQLThreadNotUpToDate is on";
 }
 
-std::string elsewhere(const std::string& own, const std::string& masters, const std::string& kind,
-                      const Situation& situation, const std::string& option) {
-  if (masters.empty() || own == masters) {
-    return "";
-  }
-  return (own.empty() ? "its " + kind + " is not known" : "is in " + kind + " " + own) + "; " +
-         situation.lost.key.to_string() + " was in " + masters + " and " + option + " is on";
-}
-
-// Where the master was may be unknown, since it died in the middle of a probe; that forbids nothing.
-std::string is_in_forbidden_place(const Contender& contender, const Situation& situation) {
-  if (situation.lost.instance == nullptr || contender.instance == nullptr) {
-    return "";
-  }
-  const auto& own = contender.instance->attributes;
-  const auto& masters = situation.lost.instance->attributes;
-  std::string reason;
-  if (situation.policy.prevent_cross_data_center) {
-    reason = elsewhere(own.data_center, masters.data_center, "data center", situation,
-                       "PreventCrossDataCenterMasterFailover");
-  }
-  if (reason.empty() && situation.policy.prevent_cross_region) {
-    reason = elsewhere(own.region, masters.region, "region", situation, "PreventCrossRegionMasterFailover");
-  }
-  return reason;
-}
-
 std::string lags(const Contender& contender, const Situation& situation) {
   const auto limit = situation.policy.fail_on_lag;
   if (limit.count() == 0 || !contender.lag || *contender.lag < limit) {
@@ -169,11 +112,6 @@ std::string is_unfollowable(const Contender& contender, const Situation& situati
 }
 
 std::string is_second_choice(const Contender& contender, const Situation& situation) {
-  for (const auto& channel : contender.state.channels) {
-    if (channel.sql_delay.count() > 0) {
-      return "has an SQL delay of " + std::to_string(channel.sql_delay.count()) + " s";
-    }
-  }
   if (!contender.state.log_replica_updates) {
     return name_of_log_updates(contender.state.version) + " is off";
   }
@@ -186,75 +124,49 @@ std::string is_second_choice(const Contender& contender, const Situation& situat
   return contender.second_choice;
 }
 
-std::string has_another_purpose(const Contender& contender, const Situation& situation) {
-  if (const auto filters = own_binlog_filters(contender, situation.lost); !filters.empty()) {
-    return "would not log all writes: it has " + filters;
-  }
-  const auto sources =
-      std::ranges::count_if(contender.state.channels, [](const auto& channel) { return channel.source.is_valid(); });
-  return sources > 1 ? "replicates from " + count_of(static_cast<std::uint64_t>(sources), "source") : "";
-}
-
-enum class LiftedBy { nothing, force, accepted_loss, either };
-
-struct Veto {
-  Rule rule;
-  LiftedBy lifted_by;
-};
-
-constexpr std::array vetoes{
-    Veto{is_unusable, LiftedBy::nothing},        Veto{forbidden, LiftedBy::force},
-    Veto{lacks_filtered_data, LiftedBy::either}, Veto{has_no_transactions, LiftedBy::nothing},
-    Veto{applier_is_behind, LiftedBy::force},    Veto{is_in_forbidden_place, LiftedBy::force},
-    Veto{cannot_apply, LiftedBy::accepted_loss}, Veto{lags, LiftedBy::either},
-    Veto{may_be_stale, LiftedBy::accepted_loss},
-};
-
-constexpr std::array<std::pair<Rule, Standing>, 4> demotions{{
-    {has_errant_transactions, Standing::last_resort},
-    {has_another_purpose, Standing::last_resort},
-    {is_unfollowable, Standing::unfollowable},
-    {is_second_choice, Standing::second_choice},
+// The vetoes that only a failover has, because its master cannot be asked.
+constexpr std::array<std::pair<Rule, Refusal>, 5> failover_vetoes{{
+    {has_no_transactions, Refusal::precondition},
+    {applier_is_behind, Refusal::applier_behind},
+    {cannot_apply, Refusal::data_loss},
+    {lags, Refusal::lag},
+    {may_be_stale, Refusal::data_loss},
 }};
 
-// The option that is still needed; "" when none lifts the veto, and nothing when it is lifted.
-std::optional<std::string_view> missing_option(LiftedBy lifted_by, const ChoicePolicy& policy) {
-  switch (lifted_by) {
-    case LiftedBy::nothing:
-      return "";
-    case LiftedBy::force:
-      return policy.force ? std::nullopt : std::optional("--force");
-    case LiftedBy::accepted_loss:
-      return policy.accept_any_loss ? std::nullopt : std::optional("--accept-data-loss");
-    case LiftedBy::either:
-      return policy.accept_any_loss || policy.force ? std::nullopt : std::optional("--accept-data-loss");
+safety::Objections objections_to(const Contender& contender, const Situation& situation) {
+  auto found = safety::may_take_writes(contender, {.master = &situation.lost,
+                                                   .replicas = situation.servers,
+                                                   .policy = &situation.policy,
+                                                   .errant = has_errant_transactions(contender, situation)});
+  for (const auto& [rule, refusal] : failover_vetoes) {
+    if (auto reason = rule(contender, situation); !reason.empty()) {
+      found.push_back({refusal, std::move(reason)});
+    }
   }
-  return "";
+  return found;
 }
 
 }  // namespace
 
 Assessment assess(const Contender& contender, const Situation& situation) {
-  Assessment overridden;
-  for (const auto& [rule, lifted_by] : vetoes) {
-    auto reason = rule(contender, situation);
-    if (reason.empty()) {
-      continue;
-    }
-    if (const auto option = missing_option(lifted_by, situation.policy)) {
-      return {.standing = Standing::excluded, .reason = std::move(reason), .option = *option};
-    }
-    overridden = {.standing = Standing::last_resort, .reason = std::move(reason)};
+  if (auto reason = is_unusable(contender, situation); !reason.empty()) {
+    return {.standing = Standing::excluded, .reason = std::move(reason)};
   }
-  if (!overridden.reason.empty()) {
-    return overridden;
-  }
-  for (const auto& [rule, standing] : demotions) {
-    if (auto reason = rule(contender, situation); !reason.empty()) {
-      return {.standing = standing, .reason = std::move(reason)};
+  Assessment worst;
+  const auto demote = [&worst](Standing standing, std::string reason) {
+    if (!reason.empty() && standing > worst.standing) {
+      worst = {.standing = standing, .reason = std::move(reason)};
     }
+  };
+  for (auto& [refusal, reason, weight] : objections_to(contender, situation)) {
+    if (weight == safety::Weight::veto && !situation.policy.overrides().allows(refusal)) {
+      return {.standing = Standing::excluded, .reason = std::move(reason), .option = safety::options_against(refusal)};
+    }
+    demote(refusal == Refusal::delay ? Standing::second_choice : Standing::last_resort, std::move(reason));
   }
-  return {};
+  demote(Standing::unfollowable, is_unfollowable(contender, situation));
+  demote(Standing::second_choice, is_second_choice(contender, situation));
+  return worst;
 }
 
 }  // namespace topology::recovery

@@ -21,8 +21,8 @@ enum class Standing {
 
 struct Assessment {
   Standing standing = Standing::candidate;
-  std::string reason{};       // why it is no plain candidate
-  std::string_view option{};  // of an excluded one: the option that lifts the veto; "" when none does
+  std::string reason{};  // why it is no plain candidate
+  std::string option{};  // of an excluded one: the options that lift the veto; "" when none does
 };
 
 // What one contender is judged by. Refers to the arguments of choose_successor().

@@ -58,7 +58,7 @@ TEST_CASE("A writer that may not take over is named before anything is changed")
   CHECK(
       choose(two_writers(), configuration).refusal ==
       "db2:3306 is the co-master that must be promoted and cannot be: db2:3306: is in data center ams; db1:3306 was in "
-      "fra and PreventCrossDataCenterMasterFailover is on (--force overrides that)");
+      "fra and PreventCrossDataCenterMasterFailover is on (--allow place or --force overrides that)");
 }
 
 }  // namespace topology::supervisor

@@ -152,7 +152,7 @@ TEST_CASE("A lag beyond the limit is refused, and the override named") {
   replicas.add(2, up_to(100), [](Contender& db) { db.lag = std::chrono::seconds(3600); });
   CHECK(replicas.choose().refusal ==
         "no replica can be promoted: db2:3306: was 3600 s behind db1:3306 and FailMasterPromotionOnLagMinutes allows "
-        "less than 60 s (--accept-data-loss overrides that)");
+        "less than 60 s (--allow lag or --accept-data-loss overrides that)");
   replicas.policy.accept_any_loss = true;
   CHECK(replicas.successor() == "db2");
   replicas.add(3, up_to(100));

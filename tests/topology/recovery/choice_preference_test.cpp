@@ -96,6 +96,7 @@ TEST_CASE("The other co-master is promoted or nobody, if the policy says so") {
   CHECK(replicas.successor() == "db3");
   replicas.contenders.back().state.log_bin = false;
   CHECK(replicas.choose().refusal ==
-        "db3:3306 is the co-master that must be promoted and cannot be: db3:3306: log_bin is off (--force overrides "
+        "db3:3306 is the co-master that must be promoted and cannot be: db3:3306: log_bin is off (--allow "
+        "no-binary-log or --force overrides "
         "that)");
 }

@@ -116,8 +116,14 @@ TEST_CASE("A refusal names the option that overrides the veto, if there is one")
     }
     veto.change(replicas.contenders.front());
     const auto refusal = replicas.choose().refusal;
-    const bool names_force = refusal.ends_with("(--force overrides that)");
-    const bool names_loss = refusal.ends_with("(--accept-data-loss overrides that)");
+    const bool names_force = refusal.ends_with("--force overrides that)");
+    const bool names_loss = refusal.ends_with("--accept-data-loss overrides that)");
+    for (const auto& row : topology::refusals) {
+      replicas.policy.allow = {std::string(row.name)};
+      const bool is_named = refusal.find("(--allow " + std::string(row.name) + " or ") != std::string::npos;
+      CHECK(replicas.successor() == (is_named ? "db2" : ""));
+    }
+    replicas.policy.allow.clear();
     replicas.policy.force = !names_loss;
     replicas.policy.accept_any_loss = !names_force;
     CHECK(replicas.successor() == (names_force || names_loss ? "db2" : ""));
@@ -233,8 +239,9 @@ TEST_CASE("Without any replica, and without any that may, the refusal says so") 
   replicas.add(2, all, [](Contender& db) { db.state.log_bin = false; });
   replicas.add(3, all, [](Contender& db) { db.veto = "is in maintenance"; });
   CHECK(replicas.choose().refusal ==
-        "no replica can be promoted: db2:3306: log_bin is off (--force overrides that); db3:3306: is in maintenance "
-        "(--force overrides that)");
+        "no replica can be promoted: db2:3306: log_bin is off (--allow no-binary-log or --force overrides that); "
+        "db3:3306: is in maintenance "
+        "(--allow promotion-rule or --force overrides that)");
   replicas.policy.requested = key("db9");
   CHECK(replicas.choose().refusal == "db9:3306 was requested and is not among the replicas of db1:3306");
 }

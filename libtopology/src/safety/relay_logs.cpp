@@ -1,0 +1,29 @@
+// May this relay log be deleted? Only if a server has its transactions in a binary log.
+#include <algorithm>
+
+#include "core/format.hpp"
+#include "safety/rules.hpp"
+
+namespace topology::safety {
+
+Objections may_delete_relay_log(const ServerState& replica, const ReplicationChannel& channel,
+                                std::span<const LogHolder> holders) {
+  const auto retrieved = TransactionSet::parse(replica.version.flavour, channel.retrieved_gtid_set);
+  const bool has_other_channels = retrieved && replica.channels.size() > 1;
+  const auto unapplied = (has_other_channels ? *retrieved : replica.received).subtracted(replica.executed);
+  const auto has_them = [&](const LogHolder& holder) { return holder.transactions.contains(unapplied); };
+  const auto can_send = [&](const LogHolder& holder) {
+    const bool has_logs = holder.continues_at.empty() ? replica.executed.contains(holder.state.purged)
+                                                      : holder.oldest_log.empty() ||
+                                                            holder.continues_at >= BinlogCoordinates{holder.oldest_log};
+    return has_them(holder) && has_logs;
+  };
+  if (std::ranges::any_of(holders, can_send)) {
+    return {};
+  }
+  return {{Refusal::relay_log,
+           format("{} would delete its relay log, whose transactions {} {}cannot send again", replica.key,
+                  channel.source.reattached(), std::ranges::any_of(holders, has_them) ? "has purged and " : "")}};
+}
+
+}  // namespace topology::safety

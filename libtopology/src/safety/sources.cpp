@@ -1,0 +1,226 @@
+// May this server replicate from that one?
+#include <algorithm>
+#include <set>
+
+#include "core/format.hpp"
+#include "recovery/following.hpp"
+#include "recovery/transactions.hpp"
+#include "safety/rules.hpp"
+#include "topology/instance.hpp"
+
+namespace topology::safety {
+
+namespace {
+
+using recovery::gtids_of;
+using recovery::mariadb_position;
+using recovery::mysql_set;
+
+// The transactions of some servers, including those that they have written since they were read.
+class History {
+ public:
+  void add(const Contender& server) {
+    const auto& state = server.state;
+    add_set(state.received);
+    add_set(TransactionSet(state.binlog_state));
+    add_writer(state.server_uuid, state.server_id);
+    if (const auto* seen = server.instance.get()) {
+      add_writer(seen->server_uuid, seen->server_id);
+      uuids_.push_back(seen->group.name);
+      for (const auto* text : {&seen->executed_gtid_set, &seen->gtid_binlog_state}) {
+        const auto set = TransactionSet::parse(seen->version.flavour, *text);
+        add_set(set ? *set : TransactionSet());
+      }
+    }
+    for (const auto& channel : state.channels) {
+      if (is_started(channel.io_thread)) {
+        add_writer(channel.source_uuid, channel.source_server_id);
+      }
+    }
+  }
+
+  [[nodiscard]] bool intersects(const TransactionSet& set) const {
+    return mysql_.intersects(mysql_set(set)) ||
+           std::ranges::any_of(gtids_of(mariadb_position(set)), [&](const auto& gtid) { return last_of(gtid) > 0; });
+  }
+
+  // MySQL sends every transaction that a replica lacks, and MariaDB what follows its position in each domain (MySQL
+  // Reference Manual, "GTID Auto-Positioning"; MariaDB Knowledge Base, "Global Transaction ID").
+  [[nodiscard]] TransactionSet foreign_in(const ServerState& source, const TransactionSet& position) const {
+    if (!source.version.is_mariadb()) {
+      return TransactionSet(mysql_set(source.received).subtracted(mysql_).without_uuids(uuids_));
+    }
+    MariadbGtidPosition foreign;
+    for (const auto& gtid : gtids_of(source.binlog_state)) {
+      const auto reached = mariadb_position(position).domain(gtid.domain);
+      if (!server_ids_.contains(gtid.server_id) && last_of(gtid) < gtid.sequence &&
+          (!reached || reached->sequence < gtid.sequence)) {
+        foreign.add(gtid);
+      }
+    }
+    return TransactionSet(foreign);
+  }
+
+ private:
+  [[nodiscard]] std::uint64_t last_of(const MariadbGtid& gtid) const {
+    return recovery::sequence_of(mariadb_, gtid.domain, gtid.server_id);
+  }
+  void add_set(const TransactionSet& set) {
+    mysql_ = mysql_.united(mysql_set(set));
+    for (const auto& gtid : gtids_of(mariadb_position(set))) {
+      mariadb_.add(gtid);
+    }
+  }
+  void add_writer(const std::string& uuid, std::uint32_t server_id) {
+    uuids_.push_back(uuid);
+    server_ids_.insert(server_id);
+  }
+
+  MysqlGtidSet mysql_;
+  MariadbGtidPosition mariadb_;
+  std::vector<std::string> uuids_;
+  std::set<std::uint32_t> server_ids_;
+};
+
+// A name that the topology does not know may be another name of a known server.
+bool is_among(const Contender& server, std::span<const Contender> others) {
+  return std::ranges::any_of(others, [&](const Contender& other) {
+    const bool may_be_alias = server.instance == nullptr || other.instance == nullptr;
+    return other.state.key == server.state.key ||
+           (may_be_alias && other.state.server_id != 0 && other.state.server_id == server.state.server_id &&
+            other.state.server_uuid == server.state.server_uuid);
+  });
+}
+
+// The members of a group share their history, although none replicates from another.
+bool is_sole_writer(const Contender& server) {
+  const auto* seen = server.instance.get();
+  return server.trouble.empty() && !server.state.read_only &&
+         (seen == nullptr || (!seen->is_galera_node && seen->group.name.empty()));
+}
+
+// A replica whose master is gone may join another tree that has the same history: that of the successor.
+void add_foreign_history(const Contender& replica, const Contender& source, const SourceFacts& facts,
+                         Objections& found) {
+  const auto above = *facts.above_replica;
+  History history;
+  history.add(replica);
+  std::ranges::for_each(above, [&](const Contender& each) { history.add(each); });
+  const auto is_shared = [&](const Contender& each) {
+    return is_among(each, above) || each.state.key == replica.state.key;
+  };
+  if (!is_shared(source) && std::ranges::none_of(facts.above_source, is_shared)) {
+    const auto& master = facts.above_source.empty() ? source : facts.above_source.back();
+    History other;
+    other.add(master);
+    if ((!above.empty() && is_sole_writer(above.back())) ||
+        !(facts.position->empty() || other.intersects(*facts.position))) {
+      found.push_back({Refusal::other_cluster,
+                       format("would replay the history of another cluster, that of {}", master.state.key)});
+    }
+    history.add(master);
+  }
+  if (const auto foreign = history.foreign_in(source.state, *facts.position); !foreign.empty()) {
+    found.push_back({Refusal::errant_transactions,
+                     format("would apply errant transactions of {}: {}", source.state.key, recovery::brief(foreign))});
+  }
+}
+
+void add_incompatibilities(const Contender& replica, const Contender& source, const SourceFacts& facts,
+                           Objections& found) {
+  using recovery::can_read_version;
+  using recovery::name_of;
+  const auto& own = replica.state;
+  const auto& other = source.state;
+  if ((own.server_id != 0 && own.server_id == other.server_id) ||
+      (!own.server_uuid.empty() && own.server_uuid == other.server_uuid)) {
+    found.push_back({Refusal::same_server_id, format("has the same server_id or server_uuid as {}", other.key)});
+  }
+  // What it could read of its former source it can read of a server that is no newer.
+  const bool is_no_newer =
+      facts.former_source != nullptr && can_read_version(facts.former_source->version, other.version);
+  if (!is_no_newer && !can_read_version(own.version, other.version)) {
+    found.push_back({Refusal::version, format("is {} and cannot replicate from {}, which is {}", name_of(own.version),
+                                              other.key, name_of(other.version))});
+  }
+  if (!other.log_bin) {
+    found.push_back({Refusal::source_not_logging, format("log_bin is off on {}", other.key)});
+  }
+  if (replica.instance != nullptr && replica.instance->group.member_role == "SECONDARY") {
+    found.push_back({Refusal::precondition, "is a secondary of a replication group"});
+  }
+  if (!can_log_format(replica, source)) {
+    // MySQL stops with error 1666 at a row event that it would have to log as a statement; MariaDB logs it as it came.
+    const auto& logs = replica.instance->binlog_format;
+    found.push_back(
+        {Refusal::binlog_format,
+         format("its binlog_format is {}, that of {} is {}", logs, other.key, source.instance->binlog_format),
+         !own.version.is_mariadb() && logs == "STATEMENT" ? Weight::veto : Weight::risk});
+  }
+}
+
+ReplicationChannel first_channel(const std::vector<ReplicationChannel>& channels) {
+  return channels.empty() ? ReplicationChannel() : channels.front();
+}
+
+// Whether the replica would get the same writes as before, as promptly.
+void add_changed_stream(const Contender& replica, const Contender& source, const SourceFacts& facts,
+                        Objections& found) {
+  const auto& name = source.state.key;
+  const auto* const former = facts.former_source;
+  const auto log_filters = [](const Instance* server) { return server == nullptr ? "" : server->binlog_filters; };
+  const bool is_promoted = facts.role == SourceRole::future_master;
+  const auto passed = first_channel(source.state.channels);
+  // A master may have a stopped channel from its time as a replica.
+  const bool relays =
+      !is_promoted && !source.state.channels.empty() && (source.state.read_only || is_started(passed.sql_thread));
+  if (const auto filters = log_filters(source.instance.get());
+      !filters.empty() && filters != log_filters(former) &&
+      (is_promoted || (relays && filters != log_filters(replica.instance.get())))) {
+    found.push_back({Refusal::binlog_filters, format("would miss writes, because {} has {}", name, filters)});
+  }
+  if (is_promoted) {
+    return;
+  }
+  if (relays && source.state.log_bin && !source.state.log_replica_updates) {
+    found.push_back({Refusal::source_not_logging,
+                     format("{} is off on {}", recovery::name_of_log_updates(source.state.version), name)});
+  }
+  const auto own = first_channel(replica.state.channels);
+  const auto before = former == nullptr || !former->read_only ? ReplicationChannel() : first_channel(former->channels);
+  if (relays && !passed.filters.empty() && passed.filters != own.filters && passed.filters != before.filters) {
+    found.push_back(
+        {Refusal::replication_filters, format("would miss writes, because {} has {}", name, passed.filters)});
+  } else if (!before.filters.empty() && before.filters != own.filters && before.filters != passed.filters) {
+    found.push_back(
+        {Refusal::replication_filters,
+         format("would get writes to tables that it lacks, because only {} has {}", former->key, before.filters)});
+  }
+  if (relays && passed.sql_delay >
+                    std::max<std::chrono::milliseconds>({own.sql_delay, before.sql_delay, facts.tolerated_delay})) {
+    found.push_back({Refusal::delay, format("{} is delayed by {} s", name, passed.sql_delay.count()), Weight::risk});
+  }
+}
+
+}  // namespace
+
+Objections may_replicate(const Contender& replica, const Contender& source, const SourceFacts& facts) {
+  Objections found;
+  add_incompatibilities(replica, source, facts, found);
+  add_changed_stream(replica, source, facts, found);
+  if (source.state.offline_mode) {
+    found.push_back({Refusal::locked, format("offline_mode is on on {}", source.state.key), Weight::risk});
+  }
+  if (!facts.position) {
+    return found;
+  }
+  if (facts.above_replica) {
+    add_foreign_history(replica, source, facts, found);
+  }
+  if (const auto gap = recovery::find_gap_in_log(source.state, *facts.position); !gap.empty()) {
+    found.push_back({Refusal::purged_logs, format("{} cannot continue its replication: it {}", source.state.key, gap)});
+  }
+  return found;
+}
+
+}  // namespace topology::safety

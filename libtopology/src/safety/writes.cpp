@@ -1,0 +1,126 @@
+// May this server take writes?
+#include <algorithm>
+
+#include "core/format.hpp"
+#include "recovery/following.hpp"
+#include "recovery/transactions.hpp"
+#include "safety/rules.hpp"
+#include "topology/instance.hpp"
+
+namespace topology::safety {
+
+namespace {
+
+// MySQL does not show the filters of a server without a source. They are taken to be those that all its replicas share,
+// unless a single replica keeps only some schemas or tables.
+bool has_filters_of_master(const std::string& filters, const WriteFacts& facts) {
+  const auto* master = facts.master->instance.get();
+  if (master != nullptr && master->is_replica() && master->primary_channel()->filters == filters) {
+    return true;
+  }
+  if (master != nullptr && master->replication_filters) {
+    return filters == *master->replication_filters;
+  }
+  const bool is_shared = std::ranges::all_of(
+      facts.replicas, [&](const Contender* other) { return filters_of(other->state, *facts.master) == filters; });
+  const bool only_ignores = filters.find("ignore_") != std::string::npos && filters.find("do_") == std::string::npos &&
+                            filters.find("rewrite_") == std::string::npos;
+  return is_shared && facts.replicas.size() > (only_ignores ? 0U : 1U);
+}
+
+// The master's place may be unknown, since it died in the middle of a probe; that forbids nothing.
+void add_forbidden_places(const Contender& server, const WriteFacts& facts, Objections& found) {
+  if (facts.policy == nullptr || facts.master->instance == nullptr || server.instance == nullptr) {
+    return;
+  }
+  const auto compare = [&](std::string InstanceAttributes::* place, std::string_view kind, std::string_view option) {
+    const auto& own = server.instance->attributes.*place;
+    const auto& wanted = facts.master->instance->attributes.*place;
+    if (!wanted.empty() && own != wanted) {
+      found.push_back({Refusal::place, format(own.empty() ? "its {} is not known" : "is in {} {}", kind, own) +
+                                           format("; {} was in {} and {} is on", facts.master->key, wanted, option)});
+    }
+  };
+  if (facts.policy->prevent_cross_data_center) {
+    compare(&InstanceAttributes::data_center, "data center", "PreventCrossDataCenterMasterFailover");
+  }
+  if (facts.policy->prevent_cross_region) {
+    compare(&InstanceAttributes::region, "region", "PreventCrossRegionMasterFailover");
+  }
+}
+
+// The worst first.
+void add_risks(const Contender& server, const WriteFacts& facts, Objections& found) {
+  const auto add = [&](Refusal refusal, std::string reason) {
+    found.push_back({refusal, std::move(reason), Weight::risk});
+  };
+  const auto& state = server.state;
+  const auto* const own = source_channel(state, *facts.master);
+  if (!facts.errant.empty()) {
+    add(Refusal::errant_transactions, facts.errant);
+  }
+  if (const auto filters = own_binlog_filters(server, *facts.master); !filters.empty()) {
+    add(Refusal::binlog_filters, "would not log all writes: it has " + filters);
+  }
+  const auto sources = std::ranges::count_if(state.channels, [&](const ReplicationChannel& channel) {
+    // A recovery may have stopped the receiver itself.
+    return channel.source.is_valid() && (&channel == own || !facts.replicas.empty() || is_started(channel.io_thread));
+  });
+  if (sources > 1) {
+    add(Refusal::outside_channel, format("replicates from {} sources", sources));
+  }
+  if (state.offline_mode) {
+    add(Refusal::locked, "offline_mode is on, so clients and replicas could not connect");
+  }
+  if (own != nullptr && own->has_until_condition) {
+    add(Refusal::until_condition, "its applier runs with an UNTIL condition");
+  }
+  if (own != nullptr && own->sql_delay.count() > 0) {
+    add(Refusal::delay, format("has an SQL delay of {} s", own->sql_delay.count()));
+  }
+}
+
+}  // namespace
+
+Objections may_any_take_writes(const WriteFacts& facts) {
+  Objections found;
+  if (facts.replaced_by) {
+    found.push_back(
+        {Refusal::fenced, format("{} is fenced because {} is the master, and there would be two; use rejoin",
+                                 facts.master == nullptr ? "it" : facts.master->key.to_string(), *facts.replaced_by)});
+  }
+  if (!facts.other_writers.empty()) {
+    found.push_back({Refusal::second_writer,
+                     format("{} takes writes too; use set-read-only there first", join(facts.other_writers, ", "))});
+  }
+  const auto* const master = facts.master == nullptr ? nullptr : facts.master->instance.get();
+  if (master != nullptr && (master->is_galera_node || !master->group.name.empty())) {
+    found.push_back({Refusal::group_member,
+                     format("{} belongs to a {}, whose other members may go on taking writes", facts.master->key,
+                            master->is_galera_node ? "Galera cluster" : "replication group")});
+  }
+  return found;
+}
+
+Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
+  auto found = may_any_take_writes(facts);
+  if (facts.master == nullptr) {
+    return found;
+  }
+  if (!server.veto.empty() || server.rule == PromotionRule::must_not) {
+    found.push_back({Refusal::promotion_rule, server.veto.empty() ? "its promotion rule is must_not" : server.veto});
+  }
+  if (!server.state.log_bin) {
+    found.push_back({Refusal::no_binary_log, "log_bin is off"});
+  }
+  if (const auto filters = filters_of(server.state, *facts.master);
+      !filters.empty() && !has_filters_of_master(filters, facts)) {
+    found.push_back({Refusal::replication_filters,
+                     format("has replication filters ({}), so it lacks data of {}", filters, facts.master->key)});
+  }
+  add_forbidden_places(server, facts, found);
+  add_risks(server, facts, found);
+  return found;
+}
+
+}  // namespace topology::safety
