@@ -27,6 +27,7 @@ orchestrator_add_component(topology core
     src/core/mysql_gtid_set.cpp
     src/core/mysql_gtid_text.cpp
     src/core/problems.cpp
+    src/core/refusal.cpp
     src/core/search.cpp
     src/core/server_identity.cpp
     src/core/server_version.cpp
@@ -69,6 +70,8 @@ orchestrator_add_component(topology core
 
 orchestrator_add_component(topology mysql
   SOURCES
+    src/control/channel_options.cpp
+    src/control/events.cpp
     src/mysql/answer_pace.cpp
     src/mysql/blocking_calls.cpp
     src/mysql/connection.cpp

@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "topology/error.hpp"
+
 namespace topology {
 
 enum class Refusal {
@@ -154,6 +156,9 @@ inline constexpr std::array refusals{
 [[nodiscard]] constexpr const RefusalRow& info(Refusal refusal) noexcept {
   return *std::ranges::find(refusals, refusal, &RefusalRow::refusal);
 }
+
+// Errc::invalid_argument, with the valid names, for one that is unknown or cannot be allowed.
+[[nodiscard]] Result<void> check_refusal_names(std::span<const std::string> names);
 
 // What an operator has overridden. Refers to the request that it was made from.
 struct Overrides {

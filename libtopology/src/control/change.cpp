@@ -121,52 +121,55 @@ std::optional<Changes> inverse(const Change& change, const ServerState& before) 
   using Undo = std::optional<Changes>;
   const auto& semi_sync = before.semi_sync;
   return std::visit(
-      Overloaded{
-          [&](const StartThreads& start) -> Undo {
-            return switch_back<StopThreads>(before.channel(start.channel), start.threads, true);
-          },
-          [&](const StopThreads& stop) -> Undo {
-            return switch_back<StartThreads>(before.channel(stop.channel), stop.threads, false);
-          },
-          [](const ApplyUntil& until) -> Undo { return Changes{StopThreads{until.channel, Threads::applier}}; },
-          [&](const SourceChange& source) -> Undo {
-            return previous_source(before.channel(source.channel), source.channel);
-          },
-          [&](const SetDelay& set) -> Undo {
-            const auto* channel = before.channel(set.channel);
-            return channel == nullptr ? Changes()
-                                      : Changes{StopThreads{set.channel}, SetDelay{set.channel, channel->sql_delay}};
-          },
-          [&](const SetWriteAccess&) -> Undo { return Changes{SetWriteAccess{access_of(before)}}; },
-          [&](const SemiSyncSource& source) -> Undo {
-            return Changes{SemiSyncSource{semi_sync.master_enabled, semi_sync.master_wait_for_replica_count,
-                                          source.timeout.count() == 0 ? source.timeout : semi_sync.master_timeout,
-                                          source.wait_point.empty() ? "" : semi_sync.wait_point}};
-          },
-          [&](const SemiSyncReplica&) -> Undo { return Changes{SemiSyncReplica{semi_sync.replica_enabled}}; },
-          [](const SetEvent& set) -> Undo { return Changes{SetEvent{set.event, !set.enabled}}; },
-          [&](const SetEventScheduler&) -> Undo { return Changes{SetEventScheduler{before.event_scheduler}}; },
-          [](const LockCommits&) -> Undo { return Changes(); }, [](const auto&) { return Undo(); }},
+      Overloaded{[&](const StartThreads& start) -> Undo {
+                   return switch_back<StopThreads>(before.channel(start.channel), start.threads, true);
+                 },
+                 [&](const StopThreads& stop) -> Undo {
+                   return switch_back<StartThreads>(before.channel(stop.channel), stop.threads, false);
+                 },
+                 [](const ApplyUntil& until) -> Undo { return Changes{StopThreads{until.channel, Threads::applier}}; },
+                 [&](const SourceChange& source) -> Undo {
+                   return previous_source(before.channel(source.channel), source.channel);
+                 },
+                 [&](const SetDelay& set) -> Undo {
+                   const auto* channel = before.channel(set.channel);
+                   const StopThreads stop{set.channel, before.version.is_mariadb() ? Threads::both : Threads::applier};
+                   return channel == nullptr ? Changes() : Changes{stop, SetDelay{set.channel, channel->sql_delay}};
+                 },
+                 [&](const SetWriteAccess&) -> Undo { return Changes{SetWriteAccess{access_of(before)}}; },
+                 [&](const SemiSyncSource& source) -> Undo {
+                   return Changes{
+                       SemiSyncSource{semi_sync.master_enabled, semi_sync.master_wait_for_replica_count,
+                                      source.timeout.count() == 0 ? source.timeout : semi_sync.master_timeout,
+                                      source.wait_point.empty() ? "" : semi_sync.wait_point}};
+                 },
+                 [&](const SemiSyncReplica&) -> Undo { return Changes{SemiSyncReplica{semi_sync.replica_enabled}}; },
+                 [](const SetEvent& set) -> Undo { return Changes{SetEvent{set.event, !set.enabled}}; },
+                 [&](const SetEventScheduler&) -> Undo { return Changes{SetEventScheduler{before.event_scheduler}}; },
+                 [](const LockCommits&) -> Undo { return Changes(); }, [](const auto&) { return Undo(); }},
       change);
 }
 
 // Tried on MariaDB 10.11, MySQL 8.0.33 and 8.4.2: see docs/explanation/failover.md.
 const ReplicationChannel* discarded_relay_log(const Change& change, const ServerState& state) {
-  const auto* channel =
-      std::visit(Overloaded{[&](const StartThreads& start) {
-                              const auto* now = state.channel(start.channel);
-                              const bool refetches =
-                                  now != nullptr && now->uses_mariadb_gtid() && threads_are(*now, Threads::both, false);
-                              return refetches ? now : nullptr;
-                            },
-                            [&](const SourceChange& source) {
-                              const auto* now = state.channel(source.channel);
-                              return now == nullptr || keeps_applier(state.version, *now, source) ? nullptr : now;
-                            },
-                            [&](const ForgetSource& forget) { return state.channel(forget.channel); },
-                            [&](const SetDelay& set) { return state.channel(set.channel); },
-                            [](const auto&) -> const ReplicationChannel* { return nullptr; }},
-                 change);
+  const auto* channel = std::visit(
+      Overloaded{[&](const StartThreads& start) {
+                   const auto* now = state.channel(start.channel);
+                   const bool refetches =
+                       now != nullptr && now->uses_mariadb_gtid() && threads_are(*now, Threads::both, false);
+                   return refetches ? now : nullptr;
+                 },
+                 [&](const SourceChange& source) {
+                   const auto* now = state.channel(source.channel);
+                   return now == nullptr || keeps_applier(state.version, *now, source) ? nullptr : now;
+                 },
+                 [&](const ForgetSource& forget) { return state.channel(forget.channel); },
+                 [&](const SetDelay& set) {
+                   const auto* now = state.channel(set.channel);
+                   return now != nullptr && !state.version.is_mariadb() && is_started(now->io_thread) ? nullptr : now;
+                 },
+                 [](const auto&) -> const ReplicationChannel* { return nullptr; }},
+      change);
   if (channel == nullptr) {
     return nullptr;
   }

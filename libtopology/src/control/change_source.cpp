@@ -78,8 +78,11 @@ void add_source(ChangeOptions& options, const SourceChange& change, const Replic
                 std::string_view heartbeat) {
   options.add("HOST", quoted(change.source.hostname));
   options.add("PORT", std::to_string(change.source.port));
-  if (!heartbeat.empty()) {
-    options.add("HEARTBEAT_PERIOD", std::string(heartbeat));
+  if (const auto& period = change.options.heartbeat_period; period || !heartbeat.empty()) {
+    options.add("HEARTBEAT_PERIOD", period ? seconds_text(*period) : std::string(heartbeat));
+  }
+  if (change.options.connect_retry) {
+    options.add("CONNECT_RETRY", std::to_string(change.options.connect_retry->count()));
   }
   if (change.positioning == Positioning::coordinates) {
     options.add("LOG_FILE", quoted(change.coordinates.file));
@@ -123,12 +126,34 @@ ControlStatement mariadb_change(const ServerVersion& version, const SourceChange
   return std::move(options).statement("CHANGE MASTER" + mariadb_connection(change.channel) + " TO ", "");
 }
 
+void add_mysql_options(ChangeOptions& options, const ChannelOptions& wanted, const ServerVersion& version) {
+  if (wanted.retry_count) {
+    options.add("RETRY_COUNT", std::to_string(*wanted.retry_count));
+  }
+  if (version.number < VersionNumber{8, 0, 19}) {
+    return;
+  }
+  if (!wanted.compression_algorithms.empty()) {
+    options.add("COMPRESSION_ALGORITHMS", mysql::quoted(wanted.compression_algorithms));
+  }
+  if (wanted.zstd_compression_level) {
+    options.add("ZSTD_COMPRESSION_LEVEL", std::to_string(*wanted.zstd_compression_level));
+  }
+  if (!wanted.privilege_checks_user.empty()) {
+    options.add_bare("PRIVILEGE_CHECKS_USER = " + account_name(wanted.privilege_checks_user));
+  }
+  if (wanted.requires_row_format) {
+    options.add_bare("REQUIRE_ROW_FORMAT = 1");
+  }
+}
+
 ControlStatement mysql_change(const ServerVersion& version, const SourceChange& change,
                               const ReplicationChannel* before, std::string_view heartbeat) {
   constexpr VersionNumber first_with_public_key{8, 0, 4};
   const bool new_words = version.has_replica_words();
   ChangeOptions options(new_words ? "SOURCE_" : "MASTER_");
   add_source(options, change, before, heartbeat);
+  add_mysql_options(options, change.options, version);
   if (change.positioning == Positioning::coordinates) {
     options.add("AUTO_POSITION", "0");
   } else if (before == nullptr || !keeps_applier(version, *before, change)) {

@@ -2,6 +2,7 @@
 // Transactions"; MariaDB Knowledge Base, "Replication Statements", "ALTER EVENT", "SET GLOBAL SQL_SLAVE_SKIP_COUNTER".
 #include "control/change_statements.hpp"
 
+#include "control/events.hpp"
 #include "control/failover_settings.hpp"
 #include "core/format.hpp"
 #include "core/overloaded.hpp"
@@ -11,14 +12,6 @@ namespace topology::mysql {
 namespace {
 
 using Planned = ControlBackend::Answer<ControlStatements>;
-
-std::string identifier(std::string_view name) {
-  std::string text = "`";
-  for (const char letter : name) {
-    text.append(letter == '`' ? 2 : 1, letter);
-  }
-  return text + "`";
-}
 
 bool is_one_line(std::string_view text) noexcept {
   return text.find_first_of(std::string_view("\0\r\n", 3)) == std::string_view::npos;
@@ -105,8 +98,8 @@ Planned persist_statements(ControlBackend& backend, Deadline deadline) {
   if (!origins) {
     co_return origins.error();
   }
-  if (!must_persist_role(origins->front())) {
-    co_return ControlStatements();
+  if (!are_roles_persisted(origins->front())) {
+    co_return persist_fence_statements(origins->front());
   }
   const auto state = co_await backend.read_state(deadline);
   if (!state) {
@@ -171,19 +164,6 @@ ControlStatements skip_statements(const ServerVersion& version, const std::strin
        .need = Need::variables});
   statements.push_back(start_statements(version, channel, ReplicationThreads::applier).front());
   return statements;
-}
-
-// Without DEFINER the account that alters an event becomes its definer.
-std::string event_text(const ServerVersion& version, const SetEvent& set) {
-  const std::string_view definer = set.event.definer;
-  const auto at = std::min(definer.rfind('@'), definer.size());
-  const auto host = definer.substr(std::min(at + 1, definer.size()));
-  const bool new_words = !version.is_mariadb() && version.number >= VersionNumber{8, 2, 0};
-  return format("ALTER DEFINER = {}{} EVENT {}.{} {}", identifier(definer.substr(0, at)),
-                host.empty() ? "" : "@" + identifier(host), identifier(set.event.schema), identifier(set.event.name),
-                set.enabled ? "ENABLE"
-                : new_words ? "DISABLE ON REPLICA"
-                            : "DISABLE ON SLAVE");
 }
 
 ControlStatements inject_statements(const MysqlGtidSet& gtids) {
@@ -263,7 +243,7 @@ Planned statements_for(ControlBackend& backend, const Change& change, Deadline d
           [](const EndClientSessions&) { return at_once({}); },  // see ServerControl::end_client_sessions()
           [&](const KillApplier&) { return kill_applier_statements(backend, deadline); },
           [](const KillQuery& kill) { return one(format("KILL QUERY {}", kill.id), Need::end_sessions); },
-          [&](const SetEvent& set) { return one(event_text(version, set), Need::events); },
+          [&](const SetEvent& set) { return event_statements(backend, set, deadline); },
           [](const SetEventScheduler& set) {
             return one(format("SET GLOBAL event_scheduler = {}", set.enabled ? "ON" : "OFF"), Need::variables);
           },

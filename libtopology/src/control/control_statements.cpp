@@ -79,6 +79,20 @@ std::string quoted(std::string_view text) {
   return result + "'";
 }
 
+std::string identifier(std::string_view name) {
+  std::string text = "`";
+  for (const char letter : name) {
+    text.append(letter == '`' ? 2 : 1, letter);
+  }
+  return text + "`";
+}
+
+std::string account_name(std::string_view account) {
+  const auto at = std::min(account.rfind('@'), account.size());
+  const auto host = account.substr(std::min(at + 1, account.size()));
+  return identifier(account.substr(0, at)) + (host.empty() ? "" : "@" + identifier(host));
+}
+
 std::string mariadb_connection(std::string_view channel) {
   return channel.empty() ? "" : " " + quoted(channel);
 }

@@ -39,6 +39,9 @@ using ControlStatements = std::vector<ControlStatement>;
 
 // A string literal; the session's sql_mode must be empty and its character set utf8mb4.
 [[nodiscard]] std::string quoted(std::string_view text);
+[[nodiscard]] std::string identifier(std::string_view name);
+// "user@host" as statements take it. A MariaDB role has no host.
+[[nodiscard]] std::string account_name(std::string_view account);
 // MariaDB takes a connection's name after the verb in every version; FOR CHANNEL only from 10.7. "" for the default
 // one.
 [[nodiscard]] std::string mariadb_connection(std::string_view channel);

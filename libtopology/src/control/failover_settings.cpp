@@ -13,7 +13,8 @@
 namespace topology::mysql {
 namespace {
 
-// Rows of VARIABLE_NAME, SOURCE, VALUE and PERSISTED. MySQL takes super_read_only for read_only, too.
+// Rows of VARIABLE_NAME, SOURCE, VALUE, PERSISTED and, on MySQL, IS_OURS: this account has set it last. MySQL takes
+// super_read_only for read_only, too.
 std::string_view read_only_statement(const ServerVersion& version) noexcept {
   if (version.is_mariadb()) {
     return "SELECT VARIABLE_NAME, GLOBAL_VALUE_ORIGIN AS SOURCE, GLOBAL_VALUE AS VALUE, NULL AS PERSISTED "
@@ -25,6 +26,7 @@ std::string_view read_only_statement(const ServerVersion& version) noexcept {
   }
   return "SELECT info.VARIABLE_NAME, info.VARIABLE_SOURCE AS SOURCE, "
          "IF(info.VARIABLE_NAME = 'read_only', @@GLOBAL.read_only, @@GLOBAL.super_read_only) AS VALUE, "
+         "info.SET_USER = LEFT(USER(), CHAR_LENGTH(USER()) - LOCATE('@', REVERSE(USER()))) AS IS_OURS, "
          "persisted.VARIABLE_VALUE AS PERSISTED FROM performance_schema.variables_info AS info "
          "LEFT JOIN performance_schema.persisted_variables AS persisted USING (VARIABLE_NAME) "
          "WHERE info.VARIABLE_NAME IN ('read_only', 'super_read_only')";
@@ -117,16 +119,34 @@ ControlStatements role_origin_statements(const ServerVersion& version) {
   return text.empty() ? ControlStatements() : ControlStatements{{.text = std::string(text)}};
 }
 
-// Persisting read_only = 0 lets a dead master come back writable, so it is done only where roles are persisted already.
-// Setting super_read_only leaves the source of read_only as it was.
-bool must_persist_role(const ResultSet& origins) {
+// Persisting read_only = 0 lets a dead master come back writable, so it is done only where the operator persists roles.
+bool are_roles_persisted(const ResultSet& origins) {
   for (std::size_t i = 0; i < origins.size(); ++i) {
     const auto row = origins.row(i);
-    if (row.text("VARIABLE_NAME") == "read_only" && row.flag("VALUE") && row.text("SOURCE") == "COMPILED") {
+    const bool is_fence =
+        row.text("VARIABLE_NAME") == "super_read_only" && row.flag("PERSISTED") && row.flag("IS_OURS");
+    if (row.get("PERSISTED") && !is_fence) {
       return true;
     }
   }
-  return is_any_persisted(origins);
+  return false;
+}
+
+// Setting super_read_only leaves the source of read_only as it was.
+ControlStatements persist_fence_statements(const ResultSet& origins) {
+  for (std::size_t i = 0; i < origins.size(); ++i) {
+    const auto row = origins.row(i);
+    if (row.text("VARIABLE_NAME") != "read_only") {
+      continue;
+    }
+    if (!row.flag("VALUE") && is_any_persisted(origins)) {
+      return {{.text = "RESET PERSIST IF EXISTS super_read_only", .need = Need::read_only}};
+    }
+    if (row.flag("VALUE") && row.text("SOURCE") == "COMPILED" && any_after_restart(origins) != true) {
+      return {{.text = "SET PERSIST super_read_only = 1", .need = Need::read_only}};
+    }
+  }
+  return {};
 }
 
 FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers, const ServerVersion& version,

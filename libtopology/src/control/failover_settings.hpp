@@ -17,7 +17,8 @@ namespace topology::mysql {
 // Where read_only and super_read_only come from; none for a server without SET PERSIST.
 [[nodiscard]] ControlStatements role_origin_statements(const ServerVersion& version);
 // origins: the answer to that. See ServerControl::persist_role().
-[[nodiscard]] bool must_persist_role(const ResultSet& origins);
+[[nodiscard]] bool are_roles_persisted(const ResultSet& origins);
+[[nodiscard]] ControlStatements persist_fence_statements(const ResultSet& origins);
 
 // answers: one for each of these statements. account: CURRENT_USER()'s, "name@host".
 [[nodiscard]] FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers,

@@ -49,6 +49,8 @@ Privileges privileges_of(Need need, const ServerVersion& version) noexcept {
       return {super, "SYSTEM_VARIABLES_ADMIN", super};
     case Need::purge_logs:
       return {"BINLOG ADMIN", "BINLOG_ADMIN", super};
+    case Need::skip_binary_log:
+      return {"BINLOG ADMIN", "SYSTEM_VARIABLES_ADMIN", super};
     case Need::read_logs:
       return {"BINLOG MONITOR", "REPLICATION SLAVE", "REPLICATION SLAVE"};
     case Need::events:

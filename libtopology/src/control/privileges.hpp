@@ -28,6 +28,7 @@ enum class Need {
   purge_logs,
   read_logs,
   events,
+  skip_binary_log,
 };
 
 // The name of the least privilege, as GRANT takes it; "" for nothing.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "control/control_backend.hpp"
+#include "control/events.hpp"
 #include "control/failover_settings.hpp"
 #include "core/ascii.hpp"
 #include "core/format.hpp"
@@ -46,17 +47,30 @@ std::string describe_session(const Row& row) {
                 row.text("COMMAND"), row.text("TIME"));
 }
 
+// On MySQL the second event of a binary log has the set of all earlier ones.
+Answer<TransactionSet> logged_before(ControlBackend& backend, std::string file, Deadline deadline) {
+  const auto& version = backend.server.version;
+  auto question = log_start_statement(file);
+  if (!version.is_mariadb()) {
+    question = {.text = format("SHOW BINLOG EVENTS IN {} LIMIT 1, 1", mysql::quoted(file)), .need = Need::read_logs};
+  }
+  const auto rows = co_await ask_one(backend, std::move(question), deadline);
+  if (!rows || rows->empty()) {
+    co_return rows ? Result<TransactionSet>() : Result<TransactionSet>(rows.error());
+  }
+  co_return TransactionSet::parse(version.flavour,
+                                  version.is_mariadb() ? rows->row(0).text(std::size_t{0}) : rows->row(0).text("Info"));
+}
+
 Answer<TransactionSet> purged_of(ControlBackend& backend, Deadline deadline) {
   auto question = binary_logs_statement();
-  auto rows = co_await ask_one(backend, std::move(question), deadline);
-  if (rows && !rows->empty()) {
-    question = log_start_statement(rows->row(0).text(std::size_t{0}));
-    rows = co_await ask_one(backend, std::move(question), deadline);
+  const auto rows = co_await ask_one(backend, std::move(question), deadline);
+  if (!rows || rows->empty()) {
+    co_return rows ? Result<TransactionSet>() : Result<TransactionSet>(rows.error());
   }
-  if (!rows) {
-    co_return rows.error();
-  }
-  co_return TransactionSet::parse(Flavour::mariadb, rows->empty() ? "" : rows->row(0).text(std::size_t{0}));
+  std::string oldest(rows->row(0).text(std::size_t{0}));
+  auto purged = co_await logged_before(backend, std::move(oldest), deadline);
+  co_return purged;
 }
 
 Answer<void> wait_for_applier(ControlBackend& backend, Applied wanted, Deadline deadline) {
@@ -115,6 +129,11 @@ Answer<FailoverSettings> failover_settings_of(ControlBackend& backend, Deadline 
     const std::string seconds(periods->row(i).text("Slave_heartbeat_period"));
     settings.heartbeat_periods.emplace_back(std::llround(std::strtod(seconds.c_str(), nullptr) * 1000));
   }
+  if (server.version.is_mariadb()) {
+    auto question = busy_scheduler_statement();
+    const auto scheduler = co_await ask_one(backend, std::move(question), deadline);
+    settings.runs_events = scheduler && !scheduler->empty();
+  }
   co_return settings;
 }
 
@@ -154,28 +173,6 @@ Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
   co_return blockers;
 }
 
-Answer<std::vector<ScheduledEvent>> enabled_events(ControlBackend& backend, Deadline deadline) {
-  ControlStatements statements;
-  statements.push_back({.text = "SHOW GRANTS"});
-  statements.push_back(
-      {.text = "SELECT EVENT_SCHEMA, EVENT_NAME, DEFINER FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"});
-  const auto answers = co_await backend.ask(std::move(statements), deadline);
-  if (!answers) {
-    co_return answers.error();
-  }
-  const auto& rows = answers->back();
-  if (rows.empty() && !has_privilege(answers->front(), "EVENT") && !has_privilege(answers->front(), "ALL PRIVILEGES")) {
-    co_return make_error(Errc::access_denied,
-                         grant_text(privilege_for(Need::events, backend.server.version), backend.server.account));
-  }
-  std::vector<ScheduledEvent> events;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    const auto column = [row = rows.row(i)](std::size_t index) { return std::string(row.text(index)); };
-    events.push_back({column(0), column(1), column(2)});
-  }
-  co_return events;
-}
-
 // States: MySQL Reference Manual and MariaDB Knowledge Base, "General Thread States"; seen with a full and with a
 // frozen file system. DDL may spend long in the same states, for example while it deletes a large file.
 bool is_in_commit(const Row& session) {
@@ -193,14 +190,42 @@ bool is_in_commit(const Row& session) {
          (state == "starting" && verb == "commit");
 }
 
-std::vector<WaitingCommit> decode_waiting_commits(const ResultSet& rows) {
+// MariaDB would put information_schema.processlist into a temporary table, on a disk that may be full. On MySQL "query
+// end" is also the state of a rollback, which only InnoDB tells apart (seen on 8.4.2).
+Answer<std::vector<WaitingCommit>> waiting_commits(ControlBackend& backend, Deadline deadline) {
+  ControlStatement question{.text = "SHOW PROCESSLIST", .need = Need::see_sessions};
+  const auto rows = co_await ask_one(backend, std::move(question), deadline);
+  if (!rows) {
+    co_return rows.error();
+  }
   std::vector<WaitingCommit> commits;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (const auto row = rows.row(i); row.number<std::int64_t>("Time") > 0 && is_in_commit(row)) {
+  bool may_roll_back = false;
+  for (std::size_t i = 0; i < rows->size(); ++i) {
+    if (const auto row = rows->row(i); row.number<std::int64_t>("Time") > 0 && is_in_commit(row)) {
       commits.push_back({row.number<std::uint64_t>("Id").value_or(0), row.text("State").ends_with("free space")});
+      may_roll_back = may_roll_back || row.text("State") == "query end";
     }
   }
-  return commits;
+  if (may_roll_back) {
+    question = {
+        .text = "SELECT trx_mysql_thread_id AS ID FROM information_schema.INNODB_TRX WHERE trx_state = 'ROLLING BACK'"};
+    const auto rollbacks = co_await ask_one(backend, std::move(question), deadline);
+    for (const auto id : rollbacks ? session_ids(*rollbacks) : std::vector<std::uint64_t>()) {
+      std::erase_if(commits, [id](const WaitingCommit& commit) { return commit.session == id; });
+    }
+  }
+  co_return commits;
+}
+
+// Sessions of clients that are executing a statement.
+ControlStatement running_statements(std::string_view condition) {
+  return {
+      .text = format(
+          "SELECT ID, USER, HOST, COMMAND, TIME FROM information_schema.processlist WHERE COMMAND IN ('Query', "
+          "'Execute') "
+          "AND USER NOT IN ('system user', LEFT(USER(), CHAR_LENGTH(USER()) - LOCATE('@', REVERSE(USER())))) AND {}",
+          condition),
+      .need = Need::see_sessions};
 }
 
 std::vector<LogEvent> decode_events(const ResultSet& rows) {
@@ -286,9 +311,6 @@ Answer<FailoverSettings> ServerControl::read_failover_settings(Deadline deadline
 Answer<Texts> ServerControl::find_write_blockers(Deadline deadline) {
   return without_throwing(write_blockers(*backend_, deadline));
 }
-Answer<std::vector<ScheduledEvent>> ServerControl::read_enabled_events(Deadline deadline) {
-  return without_throwing(enabled_events(*backend_, deadline));
-}
 
 Answer<Texts> ServerControl::missing_grants(Deadline deadline) {
   return decoded<Texts>(*backend_, {.text = "SHOW GRANTS"}, deadline, [this](const ResultSet& rows) {
@@ -312,10 +334,36 @@ Answer<bool> ServerControl::uses_xa(Deadline deadline) {
       deadline, has_rows);
 }
 
-// MariaDB would put information_schema.processlist into a temporary table, on a disk that may be full.
 Answer<std::vector<WaitingCommit>> ServerControl::read_waiting_commits(Deadline deadline) {
-  return decoded<std::vector<WaitingCommit>>(*backend_, {.text = "SHOW PROCESSLIST", .need = Need::see_sessions},
-                                             deadline, decode_waiting_commits);
+  return without_throwing(waiting_commits(*backend_, deadline));
+}
+
+Answer<Texts> ServerControl::find_long_statements(Deadline deadline) {
+  return decoded<Texts>(*backend_, running_statements("TIME >= 1 AND INFO LIKE '%FROM%'"), deadline,
+                        [](const ResultSet& rows) {
+                          Texts statements;
+                          for (std::size_t i = 0; i < rows.size(); ++i) {
+                            statements.push_back("a long statement in " + describe_session(rows.row(i)));
+                          }
+                          return statements;
+                        });
+}
+
+Answer<std::vector<std::uint64_t>> ServerControl::read_row_lock_waits(Deadline deadline) {
+  return decoded<std::vector<std::uint64_t>>(
+      *backend_,
+      running_statements(
+          "ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT')"),
+      deadline, session_ids);
+}
+
+Answer<std::vector<std::uint64_t>> ServerControl::read_running_selects(Deadline deadline) {
+  return decoded<std::vector<std::uint64_t>>(*backend_, running_statements("INFO LIKE '%SELECT%'"), deadline,
+                                             session_ids);
+}
+
+Answer<TransactionSet> ServerControl::read_logged_before(std::string file, Deadline deadline) {
+  return without_throwing(logged_before(*backend_, std::move(file), deadline));
 }
 
 Answer<Texts> ServerControl::read_binary_logs(Deadline deadline) {

@@ -25,7 +25,7 @@ constexpr std::array<std::uint32_t, 4> farewells{
     4031,  // ER_CLIENT_INTERACTION_TIMEOUT, MySQL
 };
 
-constexpr std::array<std::uint32_t, 14> refusals{
+constexpr std::array<std::uint32_t, 14> login_refusals{
     1040,  // ER_CON_COUNT_ERROR: too many connections
     1044,  // ER_DBACCESS_DENIED_ERROR
     1045,  // ER_ACCESS_DENIED_ERROR
@@ -53,7 +53,7 @@ bool is_connection_failure(std::uint32_t io_errno) noexcept {
 }
 
 bool is_connection_refusal(std::uint32_t io_errno) noexcept {
-  return contains(refusals, io_errno);
+  return contains(login_refusals, io_errno);
 }
 
 }  // namespace topology

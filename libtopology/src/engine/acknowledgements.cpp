@@ -2,6 +2,7 @@
 #include "engine/acknowledgements.hpp"
 
 #include "core/pause.hpp"
+#include "engine/guards.hpp"
 #include "engine/waits.hpp"
 
 namespace topology::operations {
@@ -19,9 +20,52 @@ bool lacks_one_acker(const ServerState& source) {
   return waits_for_replicas(source) && role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count);
 }
 
+// With AFTER_SYNC a second waiting commit holds MariaDB's binary log, so nothing more can be logged. A receiver that
+// connects by file and position acknowledges all before that position (both tried on 10.11).
+Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationChannel channel) {
+  const auto earlier = replica.journaled.pending;
+  Changes changes{mysql::StopThreads{channel.name}};
+  auto done = co_await operation.apply(replica, changes);
+  mysql::SourceChange same;
+  same.channel = channel.name;
+  same.source = channel.source;
+  same.threads = mysql::ThreadsAfterChange::receiver;
+  if (const auto* stopped = replica.state.channel(channel.name); done && stopped != nullptr) {
+    auto by_position = same;
+    by_position.positioning = mysql::Positioning::coordinates;
+    by_position.coordinates = stopped->exec_coordinates;
+    changes.assign(1, by_position);
+    done = co_await operation.apply(replica, changes);
+  }
+  if (done) {
+    done = co_await verify_receiving(operation, replica, channel.name);
+  }
+  if (done) {
+    same.threads = mysql::ThreadsAfterChange::both;
+    done = co_await operation.attempt(replica, same);
+  }
+  if (!done) {
+    [[maybe_unused]] const auto undone = co_await operation.settle(replica);
+    co_return done;
+  }
+  replica.journaled.pending = earlier;
+  done = co_await verify_receiving(operation, replica, channel.name);
+  co_return done;
+}
+
+// Changes with each commit that is logged. MariaDB shows no coordinates while its binary log is held.
+boost::asio::awaitable<Result<std::string>> read_progress(Server& master) {
+  if (master.state.version.is_mariadb()) {
+    auto position = co_await master.ask(&mysql::ServerControl::read_variable, "gtid_binlog_pos");
+    co_return position;
+  }
+  const auto position = co_await master.ask(&mysql::ServerControl::read_log_position);
+  co_return position ? Result<std::string>(position->to_string()) : Result<std::string>(position.error());
+}
+
 }  // namespace
 
-Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers) {
+Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers, Server& acker) {
   const auto& role = master.state.semi_sync;
   if (!waits_for_replicas(master.state) || ackers < std::max(1U, role.master_wait_for_replica_count) ||
       master.connect_options().model) {
@@ -30,16 +74,21 @@ Done release_stalled_commits(Operation& operation, Server& master, std::size_t a
   const std::string question =
       "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'Rpl_semi_sync_%_wait_sessions' AND Value <> '0'";
   const auto begun = Clock::now();
-  const auto before = co_await master.ask(&mysql::ServerControl::read_log_position);
+  const auto before = co_await read_progress(master);
   while (Clock::now() < begun + 200ms) {
     const auto waiting = co_await master.ask(&mysql::ServerControl::select, question, question);
-    const auto now = co_await master.ask(&mysql::ServerControl::read_log_position);
+    const auto now = co_await read_progress(master);
     if (!waiting || waiting->empty() || !before || !now || *now != *before) {
       co_return Result<void>();
     }
     co_await pause_for(5ms);
   }
-  const auto done = co_await operation.attempt(master, mysql::RequestAcknowledgement(), Clock::now() + 3s);
+  const auto* const channel = channel_from(operation, acker, master);
+  const bool reconnects = role.wait_point == "AFTER_SYNC" && channel != nullptr &&
+                          channel->mariadb_using_gtid == "Slave_Pos" && channel->is_replicating();
+  auto release = reconnects ? acknowledge_by_position(operation, acker, *channel)
+                            : operation.attempt(master, mysql::RequestAcknowledgement(), Clock::now() + 3s);
+  const auto done = co_await std::move(release);
   if (!done) {
     co_return refusal("commits on {} wait for acknowledgements that do not come; check its semi-sync replicas: {}",
                       master.key(), text_of(done.error()));
@@ -48,7 +97,7 @@ Done release_stalled_commits(Operation& operation, Server& master, std::size_t a
   co_return done;
 }
 
-boost::asio::awaitable<void> release_source(Operation& operation, const Server& replica, Server& source) {
+boost::asio::awaitable<void> release_source(Operation& operation, Server& replica, Server& source) {
   if (!replica.state.semi_sync.replica_status || source.connect_options().model) {
     co_return;
   }
@@ -59,7 +108,7 @@ boost::asio::awaitable<void> release_source(Operation& operation, const Server& 
     [[maybe_unused]] const auto counted = co_await await_state(operation, source, is_counted, Clock::now() + 1s);
   }
   const auto ackers = source.is_read() ? source.state.semi_sync.master_clients : 0;
-  const auto done = co_await release_stalled_commits(operation, source, ackers);
+  const auto done = co_await release_stalled_commits(operation, source, ackers, replica);
   if (!done) {
     operation.report.warnings.push_back(text_of(done.error()));
   }

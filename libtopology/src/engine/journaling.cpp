@@ -11,6 +11,7 @@ namespace topology::operations {
 
 void Operation::load(OperationJournal journal) {
   takeover = std::move(journal.takeover);
+  peers_ = std::move(journal.peers);
   for (auto& journaled : journal.servers) {
     server(journaled.key).journaled = std::move(journaled);
   }
@@ -27,12 +28,17 @@ Done Operation::save() {
   if (!ports.save || is_left) {
     co_return Result<void>();
   }
-  OperationJournal journal{request, {}, takeover};
+  OperationJournal journal{request, {}, takeover, peers_};
   for (const auto& [key, each] : servers_) {
     if (!each.journaled.pending.empty() || (takeover && !each.journaled.sessions.empty()) ||
         each.lock_session() != nullptr) {
       journal.servers.push_back(each.journaled);
     }
+  }
+  // What a finished takeover leaves on a replica must not hold up the whole cluster.
+  if (report.is_promoted && !takeover && !journal.servers.empty()) {
+    journal.request = Request("restart-replica", journal.servers.front().key);
+    journal.peers.clear();
   }
   auto text = journal.servers.empty() && !takeover ? std::string() : encode(journal);
   auto done = Result<void>();

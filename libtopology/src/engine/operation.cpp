@@ -1,6 +1,8 @@
 // The journal holds, for each server, the changes that an interruption would leave to be made.
 #include "engine/operation.hpp"
 
+#include "engine/guards.hpp"
+#include "engine/lock_waits.hpp"
 #include "engine/run_all.hpp"
 #include "topology/recovery/fence.hpp"
 
@@ -33,6 +35,18 @@ std::string text_of(const Error& error) {
                         error.code == Errc::canceled || error.code == Errc::query_failed ||
                         error.code == Errc::access_denied;
   return says_all ? error.context : error.message();
+}
+
+Error named(Error error) {
+  const bool is_unreachable = error.code != Errc::unsupported && error.code != Errc::invalid_argument &&
+                              error.code != Errc::parse_error && error.code != Errc::query_failed;
+  if (error.refusal.empty()) {
+    error.refusal = info(error.code == Errc::canceled ? Refusal::busy
+                         : is_unreachable             ? Refusal::unreachable
+                                                      : Refusal::precondition)
+                        .name;
+  }
+  return error;
 }
 
 std::string_view to_string(End end) noexcept {
@@ -119,35 +133,35 @@ Done Operation::check_lease() {
                     : Result<void>();
 }
 
-// Rule 3: a relay log is deleted only if the old or the new source can send it again.
-Done Operation::check_relay_log(Server& server, const mysql::Change& change) {
-  const auto* discarded = discarded_relay_log(change, server.state);
-  const bool is_compared = urgency_ == Urgency::recovery && !std::holds_alternative<mysql::StartThreads>(change);
-  if (discarded == nullptr || request.accept_data_loss || is_compared) {
-    co_return Result<void>();
-  }
-  const auto unapplied = server.state.received.subtracted(server.state.executed);
-  std::vector<Server*> holders{&this->server(options.resolve(discarded->source.reattached()))};
-  const auto* next = std::get_if<mysql::SourceChange>(&change);
-  if (next != nullptr && next->source.is_valid() && (!unapplied.empty() || !next->coordinates.empty())) {
-    holders.insert(holders.begin(), &this->server(options.resolve(next->source)));
-  }
-  // Own writes count only for the source of the relay log: those of another server may merely have the same numbers.
-  const auto has_them = [&](const Server* holder) {
-    return holder->is_read() && (holder->state.received.contains(unapplied) ||
-                                 (holder == holders.back() && transactions_of(*holder).contains(unapplied)));
-  };
-  for (auto* holder : holders) {
-    if (!has_them(holder) && holder != &server) {
-      [[maybe_unused]] const auto read = co_await holder->read();
+// A recovery has asked the same rules in its choice.
+Done Operation::admit(Server& server, const Changes& changes) {
+  for (std::size_t at = 0; row != nullptr && at < changes.size(); ++at) {
+    const auto allowed = co_await guard(*this, server, changes[at]);
+    if (!allowed) {
+      co_return allowed;
     }
-    if (has_them(holder)) {
-      co_return Result<void>();
-    }
+    note_expected(server, changes[at]);
   }
-  co_return refusal("{} would delete its relay log, whose transactions {} cannot send again{}", server.key(),
-                    holders.back()->key(),
-                    urgency_ == Urgency::planned ? "; let it apply them first, or use --accept-data-loss" : "");
+  co_return Result<void>();
+}
+
+Done Operation::send(Server& server, mysql::ServerControl& control, mysql::Change change,
+                     std::optional<Clock::time_point> deadline) {
+  auto limit = deadline.value_or(Clock::now() + options.statement_timeout);
+  if (!deadline && urgency_ == Urgency::planned && may_wait_for_rest(change, server.state)) {
+    limit += wait_for_rest;
+    step(recovery::Step::apply, Clock::now(), server.key(),
+         "is being stopped; this takes a minute if its relay log ends in the middle of a transaction");
+  }
+  has_changed_ = true;
+  server.touched.add(change);
+  if (std::holds_alternative<mysql::LockCommits>(change)) {
+    return apply_despite_lock_waits(server, *server.lock_session(), std::move(change), limit);
+  }
+  const bool stops_writes =
+      std::holds_alternative<mysql::SetWriteAccess>(change) && !server.state.read_only && urgency_ == Urgency::planned;
+  return stops_writes ? apply_despite_lock_waits(server, control, std::move(change), limit)
+                      : control.apply(std::move(change), limit);
 }
 
 // After a lost connection it is sent once more, unless a repetition could have another effect. So is a STOP
@@ -176,7 +190,10 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   if (is_comparable && is_current && is_in_effect(change, server.state) == true) {
     co_return Result<void>();
   }
-  auto done = co_await check_relay_log(server, change);
+  auto done = Result<void>();
+  if (urgency_ == Urgency::planned || std::holds_alternative<mysql::StartThreads>(change)) {
+    done = co_await check_relay_log(*this, server, change);
+  }
   if (done) {
     const auto begun = Clock::now();
     const auto turn = co_await server.take_turn();
@@ -191,16 +208,7 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
     if (!done) {
       co_return done;
     }
-    auto* const control = std::holds_alternative<mysql::LockCommits>(change) ? server.lock_session() : turn->get();
-    auto limit = deadline.value_or(Clock::now() + options.statement_timeout);
-    if (!deadline && urgency_ == Urgency::planned && may_wait_for_rest(change, server.state)) {
-      limit += wait_for_rest;
-      step(recovery::Step::apply, Clock::now(), server.key(),
-           "is being stopped; this takes a minute if its relay log ends in the middle of a transaction");
-    }
-    has_changed_ = true;
-    server.touched.add(change);
-    done = co_await control->apply(change, limit);
+    done = co_await send(server, **turn, change, deadline);
   }
   const bool is_silent = !done && done.error().code == Errc::timeout && urgency_ == Urgency::recovery;
   if ((!done && !is_outcome_unknown(done.error())) || is_silent || !is_in_effect(change, server.state)) {
@@ -243,6 +251,9 @@ Task Operation::change_all(Server& server, Changes changes, std::optional<Clock:
 Done Operation::apply(Phase phase, std::optional<Clock::time_point> deadline) {
   auto outcome = check_canceled();
   std::erase_if(phase, [](const auto& part) { return part.second.empty(); });
+  for (std::size_t at = 0; outcome && at < phase.size(); ++at) {
+    outcome = co_await admit(*phase[at].first, phase[at].second);
+  }
   if (!outcome || phase.empty()) {
     co_return outcome;
   }
@@ -270,6 +281,9 @@ Done Operation::apply(Server& server, Changes changes, std::optional<Clock::time
 
 Done Operation::commit(Server& server, Changes changes) {
   auto done = check_canceled();
+  if (done) {
+    done = co_await admit(server, changes);
+  }
   if (!done) {
     co_return done;
   }
@@ -293,7 +307,11 @@ Done Operation::commit(Server& server, Changes changes) {
 }
 
 Done Operation::attempt(Server& server, mysql::Change change, std::optional<Clock::time_point> deadline) {
-  auto done = co_await save();
+  const Changes one{change};
+  auto done = co_await admit(server, one);
+  if (done) {
+    done = co_await save();
+  }
   if (done) {
     done = co_await this->change(server, std::move(change), Repetition::first, deadline);
   }
@@ -342,6 +360,7 @@ Done Operation::settle(Server& server) {
   if (!outcome) {
     co_return outcome;
   }
+  outcome = drop_outdated(server);
   while (!pending.empty() && server.is_read()) {
     // A master that has restarted may have lost commits: whether it takes writes is for a recovery to decide.
     const auto* access = std::get_if<mysql::SetWriteAccess>(&pending.front());
@@ -400,6 +419,9 @@ boost::asio::awaitable<Report> Operation::end(Result<void> outcome) {
   if (outcome && report.errors.empty()) {
     keep_all();
   }
+  if (const auto is_ours = outcome || is_left ? Result<void>() : yield_to_other_writer(); !is_ours) {
+    outcome = is_ours;
+  }
   const auto failed_parts = report.errors.size();
   if (!is_left) {
     co_await settle_all();
@@ -417,7 +439,7 @@ boost::asio::awaitable<Report> Operation::end(Result<void> outcome) {
                : has_changed_                                          ? End::undone
                                                                        : End::refused;
   if (!outcome) {
-    report.error = outcome.error();
+    report.error = report.end == End::refused ? named(outcome.error()) : outcome.error();
     report.message = text_of(outcome.error()) + (report.end == End::undone ? "; all changes were undone" : "");
   }
   report.message += report.errors.empty() ? "" : ", with errors: " + join(report.errors, "; ");

@@ -5,6 +5,7 @@
 
 #include "core/format.hpp"
 #include "engine/server.hpp"
+#include "safety/rules.hpp"
 
 namespace topology::operations {
 
@@ -18,6 +19,22 @@ template <class... Values>
 [[nodiscard]] Error refusal(std::string_view pattern, const Values&... values) {
   return make_error(Errc::unsupported, topology::format(pattern, values...));
 }
+// The same with a name, and the options that override it.
+template <class... Values>
+[[nodiscard]] Error refusal(Refusal name, std::string_view pattern, const Values&... values) {
+  return safety::refused(name, topology::format(pattern, values...));
+}
+[[nodiscard]] inline bool is_refused_as(const Result<void>& result, Refusal name) noexcept {
+  return !result && result.error().refusal == info(name).name;
+}
+// Puts what could not be done before the reason.
+template <class... Values>
+[[nodiscard]] Error explained(Error reason, std::string_view pattern, const Values&... values) {
+  reason.context = topology::format(pattern, values...) + ": " + reason.context;
+  return reason;
+}
+// Gives an error without a name that of its kind.
+[[nodiscard]] Error named(Error error);
 [[nodiscard]] std::string text_of(const Error& error);
 
 // Confined to one executor. Its calls may run side by side for different servers.
@@ -59,6 +76,11 @@ class Operation {
   // Returns a replica of a recovery to Server::prior.
   [[nodiscard]] Done restore(Server& server);
 
+  // The refusal, unless the request overrides it.
+  template <class... Values>
+  [[nodiscard]] Result<void> refuse(Refusal name, std::string_view pattern, const Values&... values) const {
+    return request.allows(name) ? Result<void>() : Result<void>(refusal(name, pattern, values...));
+  }
   // An error when the operation is to be given up.
   [[nodiscard]] Result<void> check_canceled() const;
   // Adds a step that began at that time to the report.
@@ -69,7 +91,12 @@ class Operation {
   // Takes over the servers of an interrupted operation.
   void load(OperationJournal journal);
   [[nodiscard]] Done save();
-  // The same for a recovery. The entry gets the prior state and the session of each of the replicas.
+  // Reads the servers that an operator might have made the master in the meantime.
+  [[nodiscard]] boost::asio::awaitable<void> read_peers();
+  // If the last readings show such a server, nothing is undone or finished any more, and the error says so.
+  [[nodiscard]] Result<void> yield_to_other_writer();
+  [[nodiscard]] Error yield_to(InstanceKey writer);
+  // load() and save() for a recovery. The entry gets the prior state and the session of each of the replicas.
   void load(recovery::JournaledReplica prior);
   [[nodiscard]] Done record(recovery::JournalEntry entry, std::vector<Server*> replicas);
   // Keeps the changes of an operation that succeeded in all parts, else settles them, and ends the journal if nothing
@@ -93,7 +120,13 @@ class Operation {
                             std::optional<Clock::time_point> deadline);
   [[nodiscard]] Done change_once(Server& server, mysql::Change change, Repetition repetition,
                                  std::optional<Clock::time_point> deadline);
-  [[nodiscard]] Done check_relay_log(Server& server, const mysql::Change& change);
+  [[nodiscard]] Done admit(Server& server, const Changes& changes);
+  [[nodiscard]] Done send(Server& server, mysql::ServerControl& control, mysql::Change change,
+                          std::optional<Clock::time_point> deadline);
+  void note_expected(Server& server, const mysql::Change& change);
+  [[nodiscard]] Result<void> drop_outdated(Server& server);
+  [[nodiscard]] bool can_make_second_writer() const noexcept;
+  void note_peers();
   [[nodiscard]] Done check_lease();
   [[nodiscard]] Done check_journaled(Server& server);
   [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,
@@ -103,6 +136,7 @@ class Operation {
   [[nodiscard]] boost::asio::awaitable<void> settle_and_report(Server& server);
 
   std::map<InstanceKey, Server> servers_;
+  std::vector<JournaledPeer> peers_;
   Urgency urgency_ = Urgency::planned;
   boost::asio::steady_timer saved_;
   Clock::time_point start_ = Clock::now();

@@ -7,7 +7,11 @@ namespace topology::mysql {
 BOOST_DESCRIBE_STRUCT(StartThreads, (), (channel, threads))
 BOOST_DESCRIBE_STRUCT(StopThreads, (), (channel, threads))
 BOOST_DESCRIBE_STRUCT(ApplyUntil, (), (channel, coordinates))
-BOOST_DESCRIBE_STRUCT(SourceChange, (), (channel, source, positioning, tls, threads, coordinates))  // no credentials
+BOOST_DESCRIBE_STRUCT(ChannelOptions, (),
+                      (connect_retry, heartbeat_period, retry_count, compression_algorithms, zstd_compression_level,
+                       privilege_checks_user, requires_row_format))
+// Without credentials.
+BOOST_DESCRIBE_STRUCT(SourceChange, (), (channel, source, positioning, tls, threads, coordinates, options))
 BOOST_DESCRIBE_STRUCT(ForgetSource, (), (channel))
 BOOST_DESCRIBE_STRUCT(SetDelay, (), (channel, delay))
 BOOST_DESCRIBE_STRUCT(SkipTransaction, (), (channel, stopped_at))
@@ -27,12 +31,14 @@ BOOST_DESCRIBE_STRUCT(CloneFrom, (), (donor))
 
 namespace topology::operations {
 
-BOOST_DESCRIBE_STRUCT(Request, (), (operation, instance, destination, value, channel, force, accept_data_loss))
-BOOST_DESCRIBE_STRUCT(JournaledServer, (), (key, identity, sessions, started, pending))
+BOOST_DESCRIBE_STRUCT(Request, (), (operation, instance, destination, value, channel, force, accept_data_loss, allow))
+BOOST_DESCRIBE_STRUCT(JournaledServer, (), (key, identity, sessions, started, pending, expected))
+BOOST_DESCRIBE_STRUCT(JournaledPeer, (), (key, was_read_only, seen_at))
 BOOST_DESCRIBE_STRUCT(TakeoverPlan, (),
                       (candidate, channel, tls, by_gtid, siblings, final_transactions, final_position, start_position,
-                       events, wait_count, moves_scheduler, starts_old_master, keeps_ring, is_open))
-BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover))
+                       events, wait_count, moves_scheduler, starts_old_master, keeps_ring, is_open,
+                       logged_transactions))
+BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover, peers))
 
 std::string encode(const OperationJournal& journal) {
   return stored::to_text(journal);

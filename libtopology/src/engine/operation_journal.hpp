@@ -18,6 +18,15 @@ struct JournaledServer {
   std::chrono::sys_seconds started{};  // the server; after a restart the session numbers belong to others
   // In order. Before a commit these are the inverses of its changes; after it, the changes that are left.
   mysql::Changes pending{};
+  // The sources and delays that its channels had or were given. Any other value is an operator's.
+  mysql::Changes expected{};
+};
+
+// A replica that an operator might make the master while the operation is interrupted.
+struct JournaledPeer {
+  InstanceKey key{};
+  bool was_read_only = false;
+  std::chrono::sys_seconds seen_at{};
 };
 
 // Journaled when the candidate is about to be made writable.
@@ -37,12 +46,15 @@ struct TakeoverPlan {
   bool starts_old_master = false;
   bool keeps_ring = false;  // the two are co-masters, and stay so
   bool is_open = false;     // the candidate has been seen writable
+  // What the old master can send of final_transactions: MariaDB's position may have a domain that is in no binary log.
+  std::optional<TransactionSet> logged_transactions{};
 };
 
 struct OperationJournal {
   Request request{};
   std::vector<JournaledServer> servers{};
   std::optional<TakeoverPlan> takeover{};
+  std::vector<JournaledPeer> peers{};
 };
 
 // Passwords are left out.

@@ -100,11 +100,14 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
 }
 
 Done Server::read() {
+  const auto begun = Clock::now();
   auto now = co_await ask(&mysql::ServerControl::read_state);
   if (!now) {
     is_read_ = false;
+    has_failed_ = true;
     co_return now.error();
   }
+  round_trip_ = std::min(Clock::now() - begun, is_read_ ? round_trip_ : Clock::duration::max());
   set_state(std::move(*now));
   co_return Result<void>();
 }
@@ -119,10 +122,45 @@ Done Server::read_or_retry() {
 
 void Server::set_state(ServerState now) {
   is_read_ = true;
+  has_failed_ = false;
+  was_writable_ = state.server_id == 0 ? !now.read_only : was_writable_;
   state = std::move(now);
+  if (purged_) {
+    state.purged = *purged_;
+  }
   if (journaled.started == std::chrono::sys_seconds()) {
     journaled.started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - state.uptime;
   }
+}
+
+// MariaDB does not list its binary logs while two commits wait for a semi-sync replica (tried on 10.11).
+boost::asio::awaitable<void> Server::read_log_start() {
+  const bool is_mariadb = state.version.is_mariadb();
+  const auto& role = state.semi_sync;
+  if (knows_log_start_ || (is_mariadb && !state.read_only && role.master_status && role.master_clients == 0)) {
+    co_return;
+  }
+  const auto files = co_await ask(&mysql::ServerControl::read_binary_logs);
+  oldest_log_ = files && !files->empty() ? files->front() : "";
+  if (is_mariadb && !oldest_log_.empty()) {
+    const auto purged = co_await ask(&mysql::ServerControl::read_logged_before, oldest_log_);
+    purged_ = state.purged = purged ? *purged : TransactionSet();
+  }
+  knows_log_start_ = true;
+}
+
+boost::asio::awaitable<void> Server::read_lock() {
+  const auto is_blocked = co_await ask(&mysql::ServerControl::is_commit_blocked);
+  is_locked = is_blocked && *is_blocked;
+}
+
+boost::asio::awaitable<mysql::ServerControl*> Server::spare_session() {
+  if (spare_ == nullptr) {
+    const auto deadline = Clock::now() + login_timeout;
+    auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
+    spare_ = connected ? std::move(*connected) : nullptr;
+  }
+  co_return spare_.get();
 }
 
 Done Server::open_lock_session() {

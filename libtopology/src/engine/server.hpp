@@ -36,10 +36,21 @@ class Server {
   [[nodiscard]] bool is_read() const noexcept { return is_read_; }
   // An earlier attempt succeeded, and the latest one did not.
   [[nodiscard]] bool is_lost() const noexcept { return !is_read_ && state.server_id != 0; }
+  // The latest attempt to read it failed.
+  [[nodiscard]] bool has_failed() const noexcept { return has_failed_; }
+  // When it was first read.
+  [[nodiscard]] bool was_writable() const noexcept { return was_writable_; }
+  // The time of its quickest reading.
+  [[nodiscard]] Clock::duration round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
   [[nodiscard]] Done read();
   // The same, and once more if the session is lost.
   [[nodiscard]] Done read_or_retry();
+  // Reads oldest_log() and, on MariaDB, ServerState::purged, once. Without an answer they stay empty.
+  [[nodiscard]] boost::asio::awaitable<void> read_log_start();
+  [[nodiscard]] const std::string& oldest_log() const noexcept { return oldest_log_; }
+  // Sets is_locked; to false without an answer.
+  [[nodiscard]] boost::asio::awaitable<void> read_lock();
   // For a caller that has read it during a turn.
   void set_state(ServerState now);
   [[nodiscard]] bool is_connected() const noexcept { return control_ != nullptr && control_->is_alive(); }
@@ -73,7 +84,12 @@ class Server {
   // LockCommits gets a session of its own, so that the server can be changed while it is held.
   [[nodiscard]] Done open_lock_session();
   [[nodiscard]] mysql::ServerControl* lock_session() const noexcept { return lock_.get(); }
-  void unlock() noexcept { lock_.reset(); }
+  // For KILL QUERY while a change waits; opened at the first call. Null when the server has no connection to spare.
+  [[nodiscard]] boost::asio::awaitable<mysql::ServerControl*> spare_session();
+  void unlock() noexcept {
+    lock_.reset();
+    spare_.reset();
+  }
 
   ServerState state;
   std::shared_ptr<const Instance> instance;  // from the topology; null when it has none
@@ -81,6 +97,12 @@ class Server {
   recovery::JournaledReplica prior;  // in a recovery; its source is invalid until it has been read
   Touched touched;
   std::chrono::milliseconds login_timeout;
+
+  // What engine/guards.hpp has found out.
+  Server* approved_source = nullptr;
+  std::optional<bool> is_locked;  // a global read lock holds up its commits
+  bool is_departing = false;      // its source can do without its acknowledgements
+  bool applies_until = false;     // an UNTIL condition is the operation's own
 
  private:
   [[nodiscard]] Done connect();
@@ -91,6 +113,10 @@ class Server {
   const Urgency urgency_;
   std::unique_ptr<mysql::ServerControl> control_;
   std::unique_ptr<mysql::ServerControl> lock_;
+  std::unique_ptr<mysql::ServerControl> spare_;
+  std::string oldest_log_;
+  std::optional<TransactionSet> purged_;  // MariaDB
+  Clock::duration round_trip_{};
   boost::asio::steady_timer turn_ended_;
   Clock::time_point silent_until_{};
   // The id of a session that was lost during a read, or 0. It is killed but not waited for: on MariaDB, commits that
@@ -99,6 +125,9 @@ class Server {
   bool is_taken_ = false;
   bool is_stale_ = false;
   bool is_read_ = false;
+  bool has_failed_ = false;
+  bool was_writable_ = false;
+  bool knows_log_start_ = false;
   bool has_restarted_ = false;
 };
 

@@ -124,6 +124,15 @@ ModelSession::Answer<bool> ModelSession::wait(Applied wanted, Deadline deadline)
   if (!is_alive()) {
     co_return lost();
   }
+  if (real_ && modeled_.backlog) {
+    Applied received{.channel = modeled_.backlog->name, .coordinates = modeled_.backlog->read_coordinates};
+    const auto applied = co_await real_->wait(std::move(received), deadline);
+    if (!applied || !*applied) {
+      co_return applied;
+    }
+    modeled_.backlog.reset();
+    model_->replicate();
+  }
   const auto* channel = modeled_.state.channel(wanted.channel);
   if (wanted.coordinates.empty() ? modeled_.state.executed.contains(wanted.transactions)
                                  : channel != nullptr && channel->exec_coordinates >= wanted.coordinates) {

@@ -2,6 +2,7 @@
 #include "topology/mysql/server_model.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "control/change_source.hpp"
 #include "core/overloaded.hpp"
@@ -28,6 +29,13 @@ void add_executed(ServerState& state, const TransactionSet& transactions) {
       state.binlog_state = std::move(*both);
     }
   }
+}
+
+// A refused login follows the replica to another source, unless it gets an account. Other errors concern one source.
+bool stays_disconnected(const ReplicationChannel& seen, const SourceChange& change) {
+  constexpr std::uint32_t access_denied = 1045;
+  return seen.last_io_errno == access_denied ? !change.credentials
+                                             : seen.source == change.source && change.coordinates.empty();
 }
 
 void discard_relay_log(ServerState& state, ReplicationChannel& channel) {
@@ -104,7 +112,13 @@ void ServerModel::apply(Server& server, const Change& change) {
                    }
                  },
                  [&](const ApplyUntil& until) { named(until.channel).exec_coordinates = until.coordinates; },
-                 [&](const SourceChange& source) { change_source(state, named(source.channel), source); },
+                 [&](const SourceChange& source) {
+                   std::erase_if(server.disconnected, [&](const auto& each) {
+                     return each.first == source.channel && !stays_disconnected(each.second, source);
+                   });
+                   server.backlog.reset();
+                   change_source(state, named(source.channel), source);
+                 },
                  [&](const ForgetSource& forget) {
                    std::erase_if(state.channels, [&](const auto& each) { return each.name == forget.channel; });
                  },
@@ -147,10 +161,14 @@ void ServerModel::apply(Server& server, const Change& change) {
 void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
   auto& state = replica.state;
   auto* const source = is_started(channel.io_thread) ? source_of(channel) : nullptr;
-  if (source != nullptr && source->is_dead && channel.io_thread != ThreadState::running) {
+  if (const auto seen = replica.disconnected.find(channel.name);
+      seen != replica.disconnected.end() && is_started(channel.io_thread)) {
+    channel.last_io_errno = seen->second.last_io_errno;
+    channel.last_io_error = seen->second.last_io_error;
+  } else if (source != nullptr && source->is_dead && channel.io_thread != ThreadState::running) {
     channel.last_io_errno = cannot_connect;
   } else if (source != nullptr) {
-    const auto& sent = source->state.executed;
+    const auto& sent = source->backlog ? source->state.received : source->state.executed;
     channel.io_thread = ThreadState::running;
     channel.source_server_id = source->state.server_id;
     channel.source_uuid = source->state.server_uuid;
@@ -162,7 +180,7 @@ void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
   } else if (!is_started(channel.io_thread)) {
     state.semi_sync.replica_status = false;
   }
-  if (channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0) {
+  if (channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0 && !replica.backlog) {
     channel.exec_coordinates = channel.read_coordinates;
     add_executed(state, TransactionSet(state.received));
   }
@@ -188,6 +206,17 @@ void ServerModel::replicate() {
 // What a replica has retrieved, its sources have by now, although they were read earlier.
 void ServerModel::add(Server server) {
   const auto key = server.state.key;
+  for (const auto& channel : server.is_real ? server.state.channels : std::vector<ReplicationChannel>()) {
+    constexpr std::array<std::uint32_t, 2> position_refused{1236, 13114};
+    if ((channel.io_thread == ThreadState::other && channel.last_io_errno != 0) ||
+        std::ranges::count(position_refused, channel.last_io_errno) > 0) {
+      server.disconnected.emplace(channel.name, channel);
+    }
+    if (awaits_backlogs && channel.is_replicating() && channel.sql_delay.count() == 0 &&
+        channel.exec_coordinates < channel.read_coordinates) {
+      server.backlog = channel;
+    }
+  }
   const auto& added = servers.insert_or_assign(key, std::move(server)).first->second.state;
   for (const auto& channel : added.channels) {
     const auto retrieved = retrieved_by(added, channel);

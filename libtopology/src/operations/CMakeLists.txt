@@ -1,8 +1,10 @@
 # What changes servers: a part of topology::recovery.
 target_sources(topology_recovery PRIVATE
   accounts.cpp
+  binary_logs.cpp
   checks.cpp
   errant_gtids.cpp
+  events.cpp
   moves.cpp
   placements.cpp
   pseudo_gtid.cpp

@@ -3,9 +3,12 @@
 #include "operations/accounts.hpp"
 
 #include <array>
+#include <boost/asio/this_coro.hpp>
 #include <utility>
 
+#include "control/privileges.hpp"
 #include "operations/rejoin/comparison.hpp"
+#include "topology/mysql/server_model.hpp"
 
 namespace topology::operations {
 
@@ -103,6 +106,43 @@ Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& 
   co_return Result<void>();
 }
 
+Done try_account(Operation& operation, const Server& server, mysql::Credentials account) {
+  auto connect = server.connect_options();
+  if (const auto model = std::exchange(connect.model, nullptr);
+      model && model->servers.contains(server.key()) && !model->servers.at(server.key()).is_real) {
+    co_return Result<void>();
+  }
+  connect.credentials = std::move(account);
+  const auto executor = co_await boost::asio::this_coro::executor;
+  const auto deadline = Clock::now() + server.login_timeout + operation.options.connect_timeout;
+  const auto session = co_await ServerControl::connect(executor, connect, deadline);
+  if (!session) {
+    co_return session.error();
+  }
+  const std::string question = "SHOW GRANTS";
+  const auto grants = co_await (*session)->select(question, question, deadline);
+  if (grants && !has_privilege(*grants, "REPLICATION SLAVE") && !has_privilege(*grants, "ALL PRIVILEGES")) {
+    co_return make_error(Errc::access_denied,
+                         format("{}: {} lacks REPLICATION SLAVE", server.key(), connect.credentials.user));
+  }
+  co_return Result<void>();
+}
+
+boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const Server& present, const Server& next,
+                                                   mysql::Credentials account) {
+  const auto accepted = co_await try_account(operation, next, account);
+  if (accepted || present.has_failed() ||
+      (accepted.error().code != Errc::access_denied && !is_from_server(accepted.error()))) {
+    co_return accepted.has_value();
+  }
+  const auto compared = co_await try_account(operation, present, account);
+  if (!compared || operation.request.allows(Refusal::replication_account)) {
+    co_return false;
+  }
+  co_return refusal(Refusal::replication_account, "{} does not accept the replication account, which {} does ({})",
+                    next.key(), present.key(), text_of(accepted.error()));
+}
+
 Done find_account(Operation& operation, Server& server, Server& source, Server* example, mysql::SourceChange& change) {
   const auto* working = example == nullptr ? nullptr : example->state.channel(change.channel);
   const auto* own = server.state.channel(change.channel);
@@ -132,6 +172,10 @@ Done find_account(Operation& operation, Server& server, Server& source, Server* 
   }
   if (change.tls && change.tls->allowed && has_table) {
     co_await add_ciphersuites(*example, change);
+  }
+  if (working != nullptr && own == nullptr) {
+    const auto options = co_await example->ask(&ServerControl::read_channel_options, change.channel);
+    change.options = options ? *options : change.options;
   }
   if (change.credentials || is_own_known_to_work) {
     co_return Result<void>();

@@ -9,10 +9,16 @@ namespace topology::operations {
 // password, so errors give the server's number, never its text.
 [[nodiscard]] Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& change);
 
-// Fills in credentials and TLS of a change that gives `server` this source. `change.tls` may hold settings to fall back
-// on. The account comes from the query; else it is the server's own, if `example` uses the same; else on MySQL what the
-// example has stored. The example, which may be null, is a replica whose channel of the same name works.
+// Fills in credentials, TLS and options of a change that gives `server` this source. `change.tls` may hold settings to
+// fall back on. The account comes from the query; else it is the server's own, if `example` uses the same; else on
+// MySQL what the example has stored. The example, which may be null, is a replica whose channel of the same name works.
 [[nodiscard]] Done find_account(Operation& operation, Server& server, Server& source, Server* example,
                                 mysql::SourceChange& change);
+
+// Logs in at the server from here. An account may be limited to other hosts, so a refusal alone proves nothing.
+[[nodiscard]] Done try_account(Operation& operation, const Server& server, mysql::Credentials account);
+// Refuses a new source that turns the account away although the present source accepts it. False when neither does.
+[[nodiscard]] boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const Server& present,
+                                                                 const Server& next, mysql::Credentials account);
 
 }  // namespace topology::operations

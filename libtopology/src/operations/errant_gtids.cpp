@@ -105,6 +105,17 @@ Done inject_errant_gtids(Operation& operation, Server& replica) {
   operation.report.message =
       format("Have injected {} transactions on cluster master {}", errant->count(), master.key());
   done = co_await operation.commit(master, std::move(changes));
+  if (done) {
+    const auto read = co_await replica.read();
+    const auto later = co_await read_errant(operation, replica);
+    auto& warnings = operation.report.warnings;
+    warnings.push_back(format("only the GTIDs are repaired: the rows of {} may still differ from those of {}",
+                              replica.key(), master.key()));
+    if (read && later && !errant->contains(*later)) {
+      warnings.push_back(format("{} is still written to: it has got {} meanwhile; turn super_read_only on",
+                                replica.key(), later->subtracted(*errant)));
+    }
+  }
   co_return done;
 }
 
@@ -122,10 +133,7 @@ Done locate_errant_gtids(Operation& operation, Server& replica) {
   for (std::size_t at = 0; at < files->size() && !left.empty(); ++at) {
     auto logged = replica.state.executed;
     if (at + 1 < files->size()) {
-      const mysql::LogRange start{{(*files)[at + 1], 4}, "", 2};
-      const auto events = co_await replica.ask(&ServerControl::read_log_events, start);
-      const auto previous = !events ? Result<TransactionSet>(events.error())
-                                    : TransactionSet::parse(Flavour::mysql, events->empty() ? "" : events->back().info);
+      const auto previous = co_await replica.ask(&ServerControl::read_logged_before, (*files)[at + 1]);
       if (!previous) {
         co_return previous.error();
       }

@@ -30,9 +30,11 @@ Done make_co_master(Operation& operation, Server& replica);
 Done change_replication(Operation& operation, Server& replica);
 Done change_role(Operation& operation, Server& server);
 Done repair(Operation& operation, Server& server);
+Done kill_query(Operation& operation, Server& server);
+
+// binary_logs.cpp
 Done flush_logs(Operation& operation, Server& server);
 Done purge_logs(Operation& operation, Server& server);
-Done kill_query(Operation& operation, Server& server);
 
 // errant_gtids.cpp
 Done reset_errant_gtids(Operation& operation, Server& replica);

@@ -4,6 +4,7 @@
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
+#include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 
 namespace topology::operations {
@@ -47,12 +48,14 @@ class Mover {
 
   [[nodiscard]] bool is_below(const Server& replica);
   Done plan(Move& move, Server* master);
+  Done check_login();
   boost::asio::awaitable<Result<Method>> choose_method(const Move& move);
   Task sample_for(Method method);
   Done by_position(Move& move);
   Done by_pseudo_gtid(Move& move);
   Task finish(Move& move);
   Task work();
+  Result<void> report_moves();
 
   [[nodiscard]] Clock::time_point catch_up_deadline() const {
     return Clock::now() + operation_.options.catch_up_timeout;
@@ -140,14 +143,30 @@ Done Mover::plan(Move& move, Server* master) {
     co_return channel.error();
   }
   move.channel = *channel;
-  auto reason = why_cannot_replicate(operation_, replica, target_);
-  if (reason.empty()) {
-    const auto method = co_await choose_method(move);
-    move.method = method ? *method : Method::gtid;
-    reason = !method ? method.error().context : *method == Method::gtid ? why_cannot_continue(replica, target_) : "";
+  const auto method = co_await choose_method(move);
+  move.method = method ? *method : Method::same_coordinates;
+  SourceUse use{.channel = move.channel.name, .by_gtid = move.method == Method::gtid};
+  const auto allowed = co_await check_move(operation_, replica, target_, std::move(use));
+  co_return !allowed || method ? allowed
+                               : explained(method.error(), "{} cannot be moved below {}", replica.key(), target_.key());
+}
+
+// One login serves all replicas that have the account of ReplicationCredentialsQuery.
+Done Mover::check_login() {
+  mysql::SourceChange known;
+  if (!operation_.options.credentials_query.empty()) {
+    [[maybe_unused]] const auto found = co_await ask_for_account(operation_, target_, known);
   }
-  co_return reason.empty() ? Result<void>()
-                           : refusal("{} cannot be moved below {}: {}", replica.key(), target_.key(), reason);
+  const auto move = std::ranges::find_if(moves_, [&](const Move& each) {
+    return each.outcome && known.credentials && each.channel.user == known.credentials->user &&
+           each.channel.io_thread == ThreadState::running;
+  });
+  if (move == moves_.end()) {
+    co_return Result<void>();
+  }
+  const auto accepted =
+      co_await check_account(operation_, operation_.source_of(move->channel), target_, *known.credentials);
+  co_return accepted ? Result<void>() : Result<void>(accepted.error());
 }
 
 // One sample serves all replicas, which are stopped first so that none of them is beyond it.
@@ -313,13 +332,18 @@ Done Mover::run(std::vector<Server*> replicas, Server* master) {
   if (!read) {
     co_return read;
   }
-  co_await read_purged(target_);
+
   for (auto* replica : replicas) {
     if (is_below(*replica)) {
-      co_return refusal("{} is a descendant of {}: the move would form a cycle", target_.key(), replica->key());
+      co_return refusal(Refusal::cycle, "{} is a descendant of {}: the move would form a cycle", target_.key(),
+                        replica->key());
     }
     auto& move = moves_.emplace_back(Move{replica});
     move.outcome = co_await plan(move, master);
+  }
+  const auto accepted = co_await check_login();
+  if (!accepted) {
+    co_return accepted;
   }
   co_await sample_for(Method::via_sibling);
   co_await sample_for(Method::via_master);
@@ -328,7 +352,10 @@ Done Mover::run(std::vector<Server*> replicas, Server* master) {
     workers.push_back(work());
   }
   co_await recovery::run_all(std::move(workers));
+  co_return report_moves();
+}
 
+Result<void> Mover::report_moves() {
   auto& report = operation_.report;
   std::vector<std::string> errors;
   for (const auto& move : moves_) {
@@ -344,10 +371,12 @@ Done Mover::run(std::vector<Server*> replicas, Server* master) {
     }
   }
   if (!errors.empty() && errors.size() == moves_.size()) {
-    co_return refusal("{}", join(errors, "; "));
+    auto error = refusal("{}", join(errors, "; "));
+    error.refusal = named(moves_.front().outcome.error()).refusal;
+    return error;
   }
   std::ranges::move(errors, std::back_inserter(report.errors));
-  co_return Result<void>();
+  return {};
 }
 
 }  // namespace
@@ -423,6 +452,20 @@ Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel chan
     done = co_await switch_source(operation, replica, std::move(change), std::move(channel));
   }
   co_return done;
+}
+
+Done check_move(Operation& operation, Server& replica, Server& target, SourceUse use) {
+  auto done = Result<void>();
+  if (const auto maintenance = operation.options.maintenance(replica.key()); !maintenance.empty()) {
+    done = operation.refuse(Refusal::maintenance, "it is in maintenance by {}", maintenance);
+  }
+  if (done) {
+    done = co_await check_source(operation, replica, target, use);
+  }
+  if (done && channel_from(operation, replica, target) == nullptr) {
+    done = co_await check_departure(operation, replica, use.channel);
+  }
+  co_return done ? done : explained(done.error(), "{} cannot be moved below {}", replica.key(), target.key());
 }
 
 Done move_below(Operation& operation, std::vector<Server*> replicas, Server& target, Server* master) {

@@ -1,7 +1,7 @@
 // Gives replicas another source: by GTID, by coordinates that are known to match, or by Pseudo-GTID.
 #pragma once
 
-#include "engine/operation.hpp"
+#include "engine/guards.hpp"
 
 namespace topology::operations {
 
@@ -24,6 +24,9 @@ struct Sample {
                                  ReplicationChannel before);
 // The same by GTID, for a replica whose threads are as they were.
 [[nodiscard]] Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel channel, Server& target);
+
+// What move_below() asks before it changes a replica, for an operation that makes several moves.
+[[nodiscard]] Done check_move(Operation& operation, Server& replica, Server& target, SourceUse use);
 
 // Replica by replica, in parallel: each is moved or stays as it was, and has its line in Report::replicas. With
 // `master` the channel from that server is meant. An error means that none was moved.

@@ -46,6 +46,54 @@ Done move_alone(Operation& operation, Server& replica, Server& target) {
   co_return done;
 }
 
+// The second of two moves is checked before the first is made.
+Done check_later_move(Operation& operation, Server& replica, Server& target) {
+  const auto channel = channel_of(operation, replica);
+  if (!channel) {
+    co_return channel.error();
+  }
+  SourceUse use{.channel = channel->name, .by_gtid = channel->uses_gtid()};
+  const auto done = co_await check_move(operation, replica, target, std::move(use));
+  co_return done;
+}
+
+// A partner that takes no writes can be replaced. The master first applies what it has received from there.
+Done leave_co_master(Operation& operation, Server& master, ReplicationChannel own) {
+  auto& partner = operation.source_of(own);
+  const auto read = co_await partner.read();
+  const auto above = servers_above(operation, partner);
+  if (std::ranges::count(above, &master) == 0) {
+    co_return refusal("it replicates from {}", own.source);
+  }
+  if (read ? !partner.state.read_only : is_from_server(read.error()) || own.io_thread == ThreadState::running) {
+    co_return refusal("its co-master {} {} writable; use set-read-only there first", partner.key(),
+                      read ? "is" : "may be");
+  }
+  auto done = Result<void>();
+  if (is_started(own.sql_thread)) {
+    done = co_await drain_relay_log(operation, master, own.name);
+  }
+  if (done) {
+    Changes stop{mysql::StopThreads{own.name}};
+    done = co_await operation.apply(master, std::move(stop));
+  }
+  co_return done;
+}
+
+Done prepare_co_master(Operation& operation, Server& master, Server& replica, ReplicationChannel channel) {
+  if (!replica.state.read_only || !channel.is_replicating()) {
+    co_return refusal(replica.state.read_only ? "that one's replication is not running"
+                                              : "that one is writable; use set-read-only first");
+  }
+  SourceUse use{.channel = channel.name, .by_gtid = channel.uses_gtid()};
+  auto done = co_await check_source(operation, master, replica, std::move(use));
+  if (const auto* own = master.state.channel(channel.name);
+      done && own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread))) {
+    done = co_await leave_co_master(operation, master, *own);
+  }
+  co_return done;
+}
+
 // The master is read if it answers.
 boost::asio::awaitable<Result<Server*>> read_master(Operation& operation, Server& replica) {
   const auto master = master_of(operation, replica);
@@ -98,14 +146,17 @@ Done regroup(Operation& operation, Server& master) {
   auto& report = operation.report;
   const auto replicas = selected_replicas(operation, master);
   co_await operation.read_all(replicas);
-  const auto candidate = choose_candidate(operation, replicas, master, SourceRole::as_it_is);
-  if (!candidate) {
-    co_return candidate.error();
+  if (master.is_read()) {  // after its replicas, so that none seems to have more
+    [[maybe_unused]] const auto read = co_await master.read();
   }
-  report.successor = (*candidate)->key();
+  const auto candidates = rank_candidates(operation, replicas, master, SourceRole::as_it_is);
+  if (!candidates) {
+    co_return candidates.error();
+  }
+  report.successor = candidates->front()->key();
   auto done = Result<void>();
   if (operation.row->kind == Kind::regroup) {
-    done = co_await move_below(operation, replicas, **candidate, &master);
+    done = co_await move_below(operation, replicas, *candidates->front(), &master);
   }
   const auto moved = std::ranges::count(report.replicas, "", &ReplicaResult::error);
   const auto matched = std::ranges::count(report.replicas, "by Pseudo-GTID", &ReplicaResult::method);
@@ -131,7 +182,10 @@ Done make_local_master(Operation& operation, Server& replica) {
   if (!target) {
     co_return target.error();
   }
-  auto done = co_await move_below(operation, selected_replicas(operation, **master), replica, *master);
+  auto done = co_await check_later_move(operation, replica, **target);
+  if (done) {
+    done = co_await move_below(operation, selected_replicas(operation, **master), replica, *master);
+  }
   if (done) {
     done = co_await move_alone(operation, replica, **target);
   }
@@ -147,12 +201,21 @@ Done take_master(Operation& operation, Server& replica) {
   if (channel_from(operation, **master, replica) != nullptr) {
     co_return refusal("{} and {} are co-masters", replica.key(), (*master)->key());
   }
-  if (const auto reason = why_cannot_replicate(operation, **master, replica); !reason.empty()) {
-    co_return refusal("{} cannot be moved below {}: {}", (*master)->key(), replica.key(), reason);
+  if (std::ranges::count(servers_above(operation, **target), *master) > 0) {
+    co_return refusal(
+        Refusal::cycle,
+        "{} is a co-master, so the move would form a cycle; use make-co-master or graceful-master-takeover",
+        (*master)->key());
   }
-  auto done = co_await move_alone(operation, replica, **target);
+  (*master)->is_departing = replica.state.semi_sync.replica_enabled;  // the replica acknowledges in its place
+  auto done = co_await check_later_move(operation, **master, replica);
+  if (done) {
+    done = co_await move_alone(operation, replica, **target);
+  }
   if (done) {
     done = co_await move_alone(operation, **master, replica);
+    done =
+        done ? done : explained(done.error(), "{} was moved below {} and stays there", replica.key(), (*target)->key());
   }
   if (done) {
     operation.report.successor = replica.key();
@@ -175,19 +238,13 @@ Done make_co_master(Operation& operation, Server& replica) {
   if (!done) {
     co_return done;
   }
-  auto reason = why_cannot_replicate(operation, master, replica);
-  if (const auto* own = master.state.channel(channel->name);
+  if (const auto* own = channel_from(operation, master, replica);
       own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread))) {
-    if (&operation.source_of(*own) == &replica) {
-      co_return refusal("instance {} is already co master of {}", replica.key(), master.key());
-    }
-    reason = "it replicates from " + own->source.to_string();
-  } else if (!replica.state.read_only || !channel->is_replicating()) {
-    reason = replica.state.read_only ? "that one's replication is not running"
-                                     : "that one is writable; use set-read-only first";
+    co_return refusal("instance {} is already co master of {}", replica.key(), master.key());
   }
-  if (!reason.empty()) {
-    co_return refusal("{} cannot become a replica of {}: {}", master.key(), replica.key(), reason);
+  done = co_await prepare_co_master(operation, master, replica, *channel);
+  if (!done) {
+    co_return explained(done.error(), "{} cannot become a replica of {}", master.key(), replica.key());
   }
   const auto logged = co_await replica.ask(&mysql::ServerControl::read_log_position);
   if (!logged) {

@@ -40,12 +40,12 @@ Done can_replicate(Operation& operation, Server& replica) {
   if (!read) {
     co_return read;
   }
-  auto reason = why_cannot_replicate(operation, replica, source);
-  if (reason.empty() && operation.row->variant == Variant::gtid) {
-    co_await read_purged(source);
-    reason = can_use_gtid(replica) && can_use_gtid(source) ? why_cannot_continue(replica, source)
-                                                           : "gtid_mode is not ON on both";
-  }
+  const auto channel = channel_of(operation, replica);
+  const SourceUse use{.channel = channel ? channel->name : "", .by_gtid = operation.row->variant == Variant::gtid};
+  const auto allowed = co_await check_source(operation, replica, source, use);
+  std::string reason = !allowed                                                          ? text_of(allowed.error())
+                       : use.by_gtid && !(can_use_gtid(replica) && can_use_gtid(source)) ? "gtid_mode is not ON on both"
+                                                                                         : "";
   operation.report.message = reason.empty() ? "true" : "false";
   operation.report.successor = source.key();
   if (!reason.empty()) {

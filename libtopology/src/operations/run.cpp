@@ -104,7 +104,7 @@ Result<void> check_arguments(const Request& request, const OperationRow* row) {
   if (row->value == (request.value.empty() ? Given::required : Given::none)) {
     return refusal("{} {} value", row->name, request.value.empty() ? "needs a" : "takes no");
   }
-  return {};
+  return check_refusal_names(request.allow);
 }
 
 Done perform(Operation& operation) {
@@ -119,6 +119,14 @@ Done perform(Operation& operation) {
   done = co_await server.read();
   if (done || !function.needs_instance) {
     done = co_await function.call(operation, server);
+  }
+  constexpr std::array<unsigned, 3> too_many_connections{1040, 1203, 1226};
+  if (!done && operation.row->kind == Kind::takeover &&
+      std::ranges::count(too_many_connections, done.error().number) > 0) {
+    co_return refusal(
+        Refusal::unreachable,
+        "{}; free some connections, or use force-master-takeover, which needs only one and ends the clients' sessions",
+        text_of(done.error()));
   }
   if (auto& report = operation.report; done && report.message.empty()) {
     report.message = format(operation.row->done, request.instance,
@@ -157,9 +165,9 @@ asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology>
     connect.model = model;
     return connect;
   };
-  // In the model, what has not happened at once never will.
-  options.catch_up_timeout = std::min(options.catch_up_timeout, std::chrono::milliseconds(500));
-  options.start_timeout = options.catch_up_timeout;
+  model->awaits_backlogs = true;
+  // In the model, a receiver that has not connected at once never will.
+  options.start_timeout = std::min(options.start_timeout, std::chrono::milliseconds(500));
   Ports none;
   auto report = co_await run(std::move(request), topology, std::move(options), std::move(none));
   report.tree = modeled_tree(*topology, member, *model);
@@ -177,7 +185,10 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
   Result<void> done = loaded
                           ? refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance)
                           : loaded.error();
-  if (operation.takeover) {
+  co_await operation.read_peers();
+  if (const auto is_ours = operation.yield_to_other_writer(); !is_ours) {
+    done = is_ours;
+  } else if (operation.takeover) {
     done = co_await resume_takeover(operation, operation.server(operation.request.instance));
   }
   auto report = co_await operation.end(std::move(done));

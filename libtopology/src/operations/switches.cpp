@@ -5,6 +5,7 @@
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
+#include "operations/events.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
 
@@ -37,7 +38,7 @@ bool has_semi_sync_priority(const Server& server) {
 
 Done start_threads(Operation& operation, Server& replica, ReplicationChannel channel) {
   Changes start{StartThreads{channel.name}};
-  if (has_semi_sync_priority(replica) && !is_started(channel.io_thread)) {
+  if (has_semi_sync_priority(replica) && !replica.state.lacks_semi_sync_replica && !is_started(channel.io_thread)) {
     const bool acknowledges = described(operation, replica).rule != PromotionRule::must_not;
     start.insert(start.begin(), mysql::SemiSyncReplica{acknowledges});
     if (replica.state.read_only && replica.state.semi_sync.master_clients == 0) {
@@ -58,6 +59,30 @@ Done stop_threads(Operation& operation, Server& replica, std::string channel) {
   return operation.apply(replica, {StopThreads{std::move(channel)}});
 }
 
+// MariaDB does not show a password, so a working account cannot be put back once it is replaced.
+Done read_new_account(Operation& operation, Server& replica, const ReplicationChannel& channel,
+                      mysql::SourceChange& change) {
+  if (operation.options.credentials_query.empty()) {
+    co_return refusal("ReplicationCredentialsQuery is not set");
+  }
+  change.tls = channel.tls;
+  auto done = co_await ask_for_account(operation, replica, change);
+  if (!done || channel.last_io_errno != 0 || channel.source.is_detached() ||
+      operation.request.allows(Refusal::replication_account)) {
+    co_return done;
+  }
+  auto& source = operation.source_of(channel);
+  const auto read = co_await source.read();
+  if (read) {
+    done = co_await try_account(operation, source, *change.credentials);
+  }
+  co_return done
+      ? done
+      : refusal(Refusal::replication_account,
+                "the new account cannot log in from here ({}), and the present one of {} could not be restored",
+                text_of(done.error()), replica.key());
+}
+
 // Sets the same position in another way, or with another name or account.
 Done set_source_again(Operation& operation, Server& replica, ReplicationChannel channel) {
   const auto kind = operation.row->kind;
@@ -75,11 +100,7 @@ Done set_source_again(Operation& operation, Server& replica, ReplicationChannel 
     channel.io_thread = is_on(operation) ? channel.io_thread : ThreadState::running;
     channel.sql_thread = is_on(operation) ? channel.sql_thread : ThreadState::running;
   } else if (kind == Kind::credentials) {
-    if (operation.options.credentials_query.empty()) {
-      co_return refusal("ReplicationCredentialsQuery is not set");
-    }
-    change.tls = channel.tls;
-    done = co_await ask_for_account(operation, replica, change);
+    done = co_await read_new_account(operation, replica, channel, change);
   } else if (by_gtid == channel.uses_gtid()) {
     co_return done;
   } else if (by_gtid && !can_use_gtid(replica)) {
@@ -99,6 +120,11 @@ Done set_source_again(Operation& operation, Server& replica, ReplicationChannel 
     change.coordinates = replica.state.channel(channel.name)->exec_coordinates;
   }
   done = co_await switch_source(operation, replica, std::move(change), std::move(channel));
+  if (!done && kind == Kind::credentials && done.error().code == Errc::query_failed && done.error().number == 0) {
+    [[maybe_unused]] const auto restarted = co_await operation.settle(replica);
+    operation.keep(replica);
+    co_return refusal("{}; it keeps the new account", text_of(done.error()));
+  }
   co_return done;
 }
 
@@ -127,11 +153,21 @@ Done set_delay(Operation& operation, Server& replica, ReplicationChannel channel
   if (!seconds) {
     co_return seconds.error();
   }
-  auto done = co_await stop_threads(operation, replica, channel.name);
+  if (channel.sql_delay == std::chrono::seconds(*seconds)) {
+    co_return Result<void>();
+  }
+  // MySQL keeps the relay log while the receiver runs (MySQL Reference Manual, "CHANGE REPLICATION SOURCE TO
+  // Statement").
+  Changes stop{StopThreads{
+      channel.name, replica.state.version.is_mariadb() ? ReplicationThreads::both : ReplicationThreads::applier}};
+  auto done = co_await operation.apply(replica, std::move(stop));
   auto changes = mysql::start_as_before(channel);
   changes.insert(changes.begin(), mysql::SetDelay{channel.name, std::chrono::seconds(*seconds)});
   if (done) {
     done = co_await operation.apply(replica, std::move(changes));
+  }
+  if (done && channel.is_replicating() && replica.state.version.is_mariadb()) {
+    done = co_await verify_receiving(operation, replica, channel.name);
   }
   co_return done;
 }
@@ -180,11 +216,13 @@ Done change_role(Operation& operation, Server& server) {
     const auto fenced = operation.options.use_super_read_only || state.super_read_only ? WriteAccess::super_read_only
                                                                                        : WriteAccess::read_only;
     changes.emplace_back(mysql::SetWriteAccess{is_on(operation) ? fenced : WriteAccess::writable});
-    if (has_semi_sync_priority(server)) {  // no commit is made without it
+    if (has_semi_sync_priority(server) && !state.lacks_semi_sync_source) {  // no commit is made without it
       changes.insert(is_on(operation) ? changes.end() : changes.begin(), mysql::SemiSyncSource{!is_on(operation), 0});
     }
-  } else if (!state.semi_sync.available) {
-    co_return refusal("{} has no semi-sync plugin", server.key());
+  } else if (!state.semi_sync.available ||
+             (is_on(operation) &&
+              (kind == Kind::semi_sync_source ? state.lacks_semi_sync_source : state.lacks_semi_sync_replica))) {
+    co_return refusal("{} has no semi-sync plugin for this role", server.key());
   } else if (kind == Kind::semi_sync_source) {
     changes.emplace_back(mysql::SemiSyncSource{is_on(operation), 0});
   } else if (state.semi_sync.replica_enabled != is_on(operation) ||
@@ -201,6 +239,10 @@ Done change_role(Operation& operation, Server& server) {
   if (done) {
     co_await release_sources(operation, server, changes);
   }
+  if (done && kind != Kind::semi_sync_replica) {  // the replicas' roles may be enabled next
+    std::ranges::transform(safety::still_commits(state, state.semi_sync.master_clients),
+                           std::back_inserter(operation.report.warnings), &safety::Objection::reason);
+  }
   if (done && kind == Kind::read_only) {
     const auto persisted = co_await operation.attempt(server, mysql::PersistRole());
     if (!persisted) {
@@ -212,18 +254,18 @@ Done change_role(Operation& operation, Server& server) {
 
 // An event that is enabled and a receiver that is started stay so, even if a later change fails.
 Done repair(Operation& operation, Server& server) {
-  constexpr unsigned unknown_event = 1539;
   const auto changes = operation.request.repair ? operation.request.repair(server.state) : Changes();
   if (changes.empty()) {
     co_return refusal("{} needs no repair that can be made now; see failover-readiness", server.key());
   }
   auto done = Result<void>();
+  Events events;
   for (std::size_t at = 0; done && at < changes.size(); ++at) {
-    Changes one{changes[at]};
-    done = co_await operation.apply(server, std::move(one));
-    if (std::holds_alternative<mysql::SetEvent>(changes[at])) {
-      done = !done && done.error().number == unknown_event ? Result<void>() : done;  // it has been dropped
-      operation.keep(server);
+    if (const auto* set = std::get_if<mysql::SetEvent>(&changes[at]); set != nullptr && set->enabled) {
+      events.push_back(set->event);
+    } else if (events.empty() || !std::holds_alternative<mysql::SetEventScheduler>(changes[at])) {
+      Changes one{changes[at]};
+      done = co_await operation.apply(server, std::move(one));
     }
     if (const auto* start = std::get_if<StartThreads>(&changes[at]); done && start != nullptr) {
       operation.keep(server);
@@ -233,53 +275,9 @@ Done repair(Operation& operation, Server& server) {
   if (done) {
     co_await release_sources(operation, server, changes);
   }
-  co_return done;
-}
-
-Done flush_logs(Operation& operation, Server& server) {
-  constexpr int most_rotations = 1000;
-  const BinlogCoordinates wanted{operation.request.value};
-  for (int rotations = 0; rotations < most_rotations; ++rotations) {
-    const auto now = co_await server.ask(&mysql::ServerControl::read_log_position);
-    if (!now || now->empty()) {
-      co_return !now ? now.error() : refusal("log_bin is off on {}", server.key());
-    }
-    if (!wanted.empty() && now->file == wanted.file) {
-      co_return Result<void>();
-    }
-    if (!wanted.empty() && !(*now < wanted)) {
-      co_return refusal("{} writes to {}, so it will never reach {}", server.key(), now->file, wanted.file);
-    }
-    const auto done = co_await operation.attempt(server, mysql::FlushLogs());
-    if (!done || wanted.empty() || server.connect_options().model) {
-      co_return done;
-    }
+  if (done && !events.empty()) {
+    done = co_await start_events(operation, server, std::move(events), Scheduler::running);
   }
-  co_return refusal("{} has not reached {} after {} rotations", server.key(), wanted.file, most_rotations);
-}
-
-Done purge_logs(Operation& operation, Server& server) {
-  const auto files = co_await server.ask(&mysql::ServerControl::read_binary_logs);
-  if (!files) {
-    co_return files.error();
-  }
-  const auto& value = operation.request.value;
-  const BinlogCoordinates first_kept{value == "latest" && !files->empty() ? files->back() : value};
-  if (std::ranges::count(*files, first_kept.file) == 0) {
-    co_return refusal("{} has no binary log {}", server.key(), value);
-  }
-  const auto replicas = operation.request.force ? std::vector<Server*>() : operation.replicas_of(server.key());
-  co_await operation.read_all(replicas);
-  for (const auto* replica : replicas) {
-    const auto* channel = channel_from(operation, *replica, server);
-    if (!replica->is_read() || (channel != nullptr && !(channel->exec_coordinates >= first_kept))) {
-      co_return refusal("{} {} the binary logs before {}; --force purges them all the same", replica->key(),
-                        replica->is_read() ? "has not applied" : "does not answer, and may still need",
-                        first_kept.file);
-    }
-  }
-  Changes purge{mysql::PurgeLogs{first_kept.file}};
-  const auto done = co_await operation.commit(server, std::move(purge));
   co_return done;
 }
 

@@ -54,15 +54,15 @@ class Takeover {
   Done open_ring();
   Done read_position();
   Done close();
-  Done attach_as_acker(BinlogCoordinates start);
+  Done connect_old_master(BinlogCoordinates start);
   [[nodiscard]] bool connects_before_lock() const {
-    return setup_.old_master_acknowledges && !plan_.by_gtid && master_.state.version.is_mariadb() &&
+    return setup_.old_master_connects && !plan_.by_gtid && master_.state.version.is_mariadb() &&
            master_.state.channels.size() <= (master_.state.channel(plan_.channel) == nullptr ? 0U : 1U);
   }
   Done await_ackers();
   Done confirm_closed();
   [[nodiscard]] Target position() const {
-    return plan_.by_gtid ? Target(plan_.final_transactions) : Target(plan_.channel, plan_.final_position);
+    return plan_.by_gtid ? Target(*plan_.logged_transactions) : Target(plan_.channel, plan_.final_position);
   }
 
   Operation& operation_;
@@ -74,24 +74,32 @@ class Takeover {
 };
 
 // A replica that is a semi-sync source has given up waiting, and would start so as the master: its role is switched on
-// anew in the window.
+// again in the window, if the master has it.
 Done Takeover::prepare() {
   Phase phase{{&master_, {}}, {&candidate_, {}}};
   for (const auto& event : plan_.events) {
     phase.front().second.emplace_back(mysql::SetEvent{event, false});
   }
-  if (setup_.old_master_acknowledges) {
+  // The role takes effect when the receiver connects.
+  if (setup_.old_master_connects && master_.state.semi_sync.master_enabled && !master_.state.lacks_semi_sync_replica) {
     phase.front().second.emplace_back(mysql::SemiSyncReplica{true});
   }
-  if ((plan_.wait_count > 0 || plan_.keeps_ring) && candidate_.state.semi_sync.master_enabled) {
+  if (candidate_.state.semi_sync.master_enabled) {
     phase.back().second.emplace_back(mysql::SemiSyncSource());
   }
-  auto done = co_await operation_.apply(std::move(phase));
+  auto done = Result<void>();
+  if (setup_.needs_lock) {
+    done = co_await master_.open_lock_session();
+  }
+  if (done) {
+    co_await master_.spare_session();
+    done = co_await operation_.apply(std::move(phase));
+  }
   if (done && plan_.keeps_ring) {
     done = co_await open_ring();
   }
-  if (done && setup_.needs_lock) {
-    done = co_await master_.open_lock_session();
+  if (done && setup_.trial) {
+    done = co_await move_by_gtid(operation_, *setup_.trial->server, setup_.trial->channel, candidate_);
   }
   std::vector<Done> moves;
   for (const auto& acker : done ? setup_.early_ackers : std::vector<Sibling>()) {
@@ -127,6 +135,8 @@ Done Takeover::read_position() {
   const auto read = co_await master_.read();
   plan_.final_position = position ? *position : BinlogCoordinates();
   plan_.final_transactions = transactions_of(master_);
+  const auto& logged = master_.state.binlog_state;
+  plan_.logged_transactions = logged.empty() ? plan_.final_transactions : TransactionSet(logged.united({}));
   co_return position ? read : position.error();
 }
 
@@ -157,7 +167,7 @@ Done Takeover::catch_up() {
 Done Takeover::close() {
   const auto begun = Clock::now();
   const auto limit = std::min(deadline_, begun + std::max(1200ms, operation_.options.window_timeout / 4));
-  const bool attaches = setup_.old_master_acknowledges && plan_.by_gtid;
+  const bool attaches = setup_.old_master_connects && plan_.by_gtid;
   Changes changes{SetWriteAccess{WriteAccess::super_read_only}};
   if (attaches) {
     changes.emplace_back(setup_.attachment);
@@ -167,7 +177,7 @@ Done Takeover::close() {
     const auto start = co_await candidate_.ask(&ServerControl::read_log_position);
     done = start ? done : start.error();
     if (done) {
-      done = co_await attach_as_acker(*start);
+      done = co_await connect_old_master(*start);
     }
   }
   if (done && setup_.needs_lock) {
@@ -185,7 +195,7 @@ Done Takeover::close() {
 }
 
 // Only the receiver: the applier would wait for acknowledgements of its own.
-Done Takeover::attach_as_acker(BinlogCoordinates start) {
+Done Takeover::connect_old_master(BinlogCoordinates start) {
   Changes changes{mysql::StartThreads{plan_.channel, ReplicationThreads::receiver}};
   if (!plan_.by_gtid) {
     setup_.attachment.coordinates = std::move(start);
@@ -214,7 +224,11 @@ Done Takeover::await_ackers() {
   if (!is_ready) {
     co_return is_ready.error();
   }
-  Changes role{mysql::SemiSyncSource{true, plan_.wait_count}};
+  const auto& wanted = master_.state.semi_sync;
+  const auto& present = candidate_.state.semi_sync;
+  Changes role{mysql::SemiSyncSource{
+      true, plan_.wait_count, wanted.master_timeout > present.master_timeout ? wanted.master_timeout : 0ms,
+      wanted.wait_point == "AFTER_SYNC" && present.wait_point != wanted.wait_point ? wanted.wait_point : ""}};
   const auto done = co_await operation_.apply(candidate_, std::move(role), deadline_);
   if (!done) {
     co_return done;
@@ -270,8 +284,8 @@ Done Takeover::window() {
     acker.channel.sql_thread = acker.channel.uses_gtid() ? acker.channel.sql_thread : ThreadState::stopped;
     ackers.push_back(follow_candidate(operation_, plan_, std::move(acker), deadline_));
   }
-  if (setup_.old_master_acknowledges && !connects_before_lock()) {
-    ackers.push_back(attach_as_acker(plan_.start_position));
+  if (setup_.old_master_connects && !connects_before_lock()) {
+    ackers.push_back(connect_old_master(plan_.start_position));
   }
   done = co_await all_of(std::move(ackers));
   if (done && plan_.wait_count > 0) {
@@ -319,7 +333,8 @@ Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling si
   const bool by_gtid = sibling.channel.uses_gtid();
   auto done = Result<void>();
   if (!by_gtid || !candidate.state.log_replica_updates) {
-    auto end = by_gtid ? Target(plan.final_transactions) : Target(sibling.channel.name, plan.final_position);
+    auto end = by_gtid ? Target(plan.logged_transactions.value_or(plan.final_transactions))
+                       : Target(sibling.channel.name, plan.final_position);
     done = co_await wait_until_applied(operation, replica, std::move(end), deadline);
   }
   if (done && !by_gtid) {
@@ -340,7 +355,7 @@ Done take_over(Operation& operation, Server& master) {
     co_return setup.error();
   }
   Takeover takeover(operation, master, std::move(*setup));
-  auto done = co_await check_blockers(operation, master);
+  auto done = co_await check_blockers(operation, master, takeover.setup());
   if (done) {
     done = co_await takeover.prepare();
   }
@@ -369,6 +384,10 @@ Done take_over(Operation& operation, Server& master) {
     done = co_await conclude_takeover(operation, master, std::move(attachment), done);
   }
   if (!done && !operation.is_left) {
+    if (const auto is_ours = operation.yield_to_other_writer(); !is_ours) {
+      done = is_ours;
+      operation.report.error = is_ours.error();
+    }
     co_await operation.settle_all();
     operation.report.errors.clear();  // the operation's end tries again, and reports what is left
     [[maybe_unused]] const auto released = co_await operation.run_hooks(HookMoment::post_takeover_window);

@@ -20,15 +20,19 @@ struct TakeoverSetup {
   std::vector<Sibling> siblings{};
   bool needs_lock = false;
 
+  // Without semi-sync: the sibling that is moved first, to show that the candidate can be replicated from.
+  std::optional<Sibling> trial{};
   std::vector<Sibling> early_ackers{};  // moved while the old master still takes writes
   std::vector<Sibling> late_ackers{};   // moved in the window
   bool old_master_acknowledges = false;
+  bool old_master_connects =
+      false;  // in the window: to acknowledge, or because no other server has tried the candidate
 };
 
 // Reads the cluster, chooses the candidate, and refuses what would fail later. Changes no setting or data.
 [[nodiscard]] boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operation, Server& master);
 // Waits a moment for what would hold up read-only, then refuses.
-[[nodiscard]] Done check_blockers(Operation& operation, Server& master);
+[[nodiscard]] Done check_blockers(Operation& operation, Server& master, const TakeoverSetup& setup);
 
 // The change that makes the old master a replica, without an account.
 [[nodiscard]] mysql::SourceChange attachment_for(const Operation& operation, const TakeoverPlan& plan,

@@ -1,9 +1,11 @@
 // What a takeover finds out while the master still takes writes.
 #include "core/pause.hpp"
 #include "engine/acknowledgements.hpp"
+#include "engine/run_all.hpp"
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
+#include "operations/events.hpp"
 #include "operations/moves.hpp"
 #include "operations/takeover.hpp"
 
@@ -14,7 +16,8 @@ namespace {
 using mysql::ServerControl;
 
 // Scripts written for the Go program look for the first words of some refusals.
-Result<Server*> find_candidate(Operation& operation, const Server& master, const std::vector<Server*>& replicas) {
+Result<std::vector<Server*>> find_candidates(Operation& operation, const Server& master,
+                                             const std::vector<Server*>& replicas) {
   const auto& named = operation.request.destination;
   if (!named && replicas.size() > 1 && operation.row->variant != Variant::on) {
     return refusal(
@@ -27,8 +30,8 @@ Result<Server*> find_candidate(Operation& operation, const Server& master, const
       const auto* const back = channel_from(operation, master, *each);
       return back != nullptr && back->is_replicating();
     });
-    return choose_candidate(operation, partner == replicas.end() ? replicas : std::vector{*partner}, master,
-                            SourceRole::future_master);
+    return rank_candidates(operation, partner == replicas.end() ? replicas : std::vector{*partner}, master,
+                           SourceRole::future_master);
   }
   auto& candidate = operation.server(*named);
   if (&candidate == &master || (candidate.is_read() && candidate.state.server_id == master.state.server_id)) {
@@ -37,66 +40,85 @@ Result<Server*> find_candidate(Operation& operation, const Server& master, const
   if (candidate.is_read() && channel_from(operation, candidate, master) == nullptr) {
     return refusal("{} must be directly replicating from the master {}; relocate it first", *named, master.key());
   }
-  const auto reason = why_not_candidate(operation, candidate, master, SourceRole::future_master);
-  return reason.empty() ? Result<Server*>(&candidate)
-                        : Result<Server*>(refusal("{} cannot take over: {}", *named, reason));
+  if (const auto allowed = check_candidate(operation, candidate, master, SourceRole::future_master); !allowed) {
+    return explained(allowed.error(), "{} cannot take over", *named);
+  }
+  return std::vector{&candidate};
 }
 
-// "" when the replica can be moved below the candidate.
-std::string why_left_behind(Operation& operation, const Server& replica, const Server& master,
-                            const Server& candidate) {
-  if (!replica.is_read()) {
-    return "it does not answer";
+Done check_sibling(Operation& operation, Server& replica, const Server& master, Server& candidate) {
+  const auto* const found = channel_from(operation, replica, master);
+  if (!replica.is_read() || found == nullptr) {
+    co_return refusal("it does not answer");
   }
-  const auto& channel = *channel_from(operation, replica, master);
-  if (auto reason = why_cannot_replicate(operation, replica, candidate, SourceRole::future_master); !reason.empty()) {
-    return reason;
+  const auto channel = *found;
+  const SourceUse use{channel.name, SourceRole::future_master,
+                      channel.uses_gtid() && candidate.state.log_replica_updates};
+  auto done = co_await check_source(operation, replica, candidate, use);
+  if (done && channel.has_until_condition) {
+    done = refusal("its applier runs with an UNTIL condition");
   }
-  if (channel.uses_gtid() && candidate.state.log_replica_updates) {
-    return why_cannot_continue(replica, candidate);
+  if (done && !use.by_gtid && (!channel.is_replicating() || channel.sql_delay.count() > 0)) {
+    done = refusal("it is stopped or delayed, and would have to apply all of the master's transactions first");
   }
-  return channel.is_replicating() && channel.sql_delay.count() == 0
-             ? ""
-             : "it is stopped or delayed, and would have to apply all of the master's transactions first";
+  co_return done;
 }
 
-Result<void> find_siblings(Operation& operation, const Server& master, const std::vector<Server*>& replicas,
-                           TakeoverSetup& setup) {
+Done find_siblings(Operation& operation, const Server& master, const std::vector<Server*>& replicas,
+                   TakeoverSetup& setup) {
   for (auto* replica : replicas) {
     if (replica == setup.candidate) {
       continue;
     }
-    const auto reason = why_left_behind(operation, *replica, master, *setup.candidate);
-    if (reason.empty()) {
+    const bool is_reserved =
+        !operation.options.maintenance(replica->key()).empty() && !operation.request.allows(Refusal::maintenance);
+    Result<void> follows = refusal("it is in maintenance");
+    if (!is_reserved) {
+      follows = co_await check_sibling(operation, *replica, master, *setup.candidate);
+    }
+    const auto reason = follows ? "" : text_of(follows.error());
+    if (follows) {
       setup.siblings.push_back({replica, *channel_from(operation, *replica, master)});
       setup.plan.siblings.push_back(replica->key());
-    } else if (operation.request.force || !described(operation, *replica).second_choice.empty()) {
+    } else if (is_reserved || operation.request.allows(Refusal::replica_left_behind) ||
+               !described(operation, *replica).second_choice.empty()) {
       operation.report.warnings.push_back(format("{} stays below {}: {}", replica->key(), master.key(), reason));
       operation.report.replicas.push_back({replica->key(), master.key(), "", reason});
     } else {
-      return refusal("{} could not follow {}: {}; downtime it or use --force to leave it below {}", replica->key(),
-                     setup.candidate->key(), reason, master.key());
+      co_return refusal(Refusal::replica_left_behind, "{} could not follow {} ({}); downtime it to leave it below {}",
+                        replica->key(), setup.candidate->key(), reason, master.key());
     }
   }
-  return {};
+  co_return Result<void>();
+}
+
+// An applier that is behind may be held by a lock, and would hold up a STOP.
+bool is_quick_to_move(const Sibling& sibling) {
+  const auto& channel = sibling.channel;
+  return channel.is_replicating() && sibling.server->is_locked != true && channel.sql_delay.count() == 0 &&
+         channel.behind_source.value_or(std::chrono::seconds(0)).count() <= 1;
 }
 
 // The master keeps as many acknowledging replicas as it waits for, the candidate included.
 Result<void> plan_semi_sync(const Operation& operation, const Server& master, TakeoverSetup& setup) {
   const auto& role = master.state.semi_sync;
   const auto& candidate = setup.candidate->state;
-  if (role.master_enabled && !candidate.semi_sync.available && !operation.request.force) {
-    return refusal("{} has no semi-sync plugin, which the master uses; --force overrides this", candidate.key);
-  }
-  if (!role.master_enabled || !candidate.semi_sync.available) {
+  if (!role.master_enabled) {
     return {};
+  }
+  if (!candidate.semi_sync.available || candidate.lacks_semi_sync_source) {
+    return operation.refuse(Refusal::semi_sync, "{} has no semi-sync plugin for a source, which the master uses",
+                            candidate.key);
   }
   setup.plan.wait_count = std::max(1U, role.master_wait_for_replica_count);
   std::vector<Sibling> ackers;
   std::ranges::copy_if(setup.siblings, std::back_inserter(ackers), [](const Sibling& each) {
-    return each.channel.is_replicating() && each.server->state.semi_sync.replica_status;
+    return each.channel.is_replicating() && each.server->is_locked != true &&
+           each.server->state.semi_sync.replica_status;
   });
-  std::ranges::stable_sort(ackers, std::less(), [](const Sibling& each) { return each.channel.sql_delay; });
+  std::ranges::stable_sort(ackers, std::less(), [](const Sibling& each) {
+    return std::pair(each.channel.sql_delay, !is_quick_to_move(each));
+  });
   auto present = ackers.size() + (candidate.semi_sync.replica_status ? 1 : 0);
   ackers.resize(std::min<std::size_t>(ackers.size(), setup.plan.wait_count));
   for (const auto& acker : ackers) {
@@ -104,35 +126,61 @@ Result<void> plan_semi_sync(const Operation& operation, const Server& master, Ta
     (is_early ? setup.early_ackers : setup.late_ackers).push_back(acker);
     present -= is_early ? 1 : 0;
   }
-  setup.old_master_acknowledges = ackers.size() < setup.plan.wait_count && setup.has_account;
-  const auto available = ackers.size() + (setup.old_master_acknowledges ? 1 : 0);
-  if (available < setup.plan.wait_count && !operation.request.force) {
-    return refusal("{} would wait for {} semi-sync replicas and have {}; --force overrides this", candidate.key,
-                   setup.plan.wait_count, available);
+  setup.old_master_acknowledges =
+      ackers.size() < setup.plan.wait_count && setup.has_account && !master.state.lacks_semi_sync_replica;
+  auto promoted = candidate;
+  promoted.read_only = false;
+  promoted.semi_sync = role;
+  promoted.semi_sync.master_status = true;
+  return enforce(safety::still_commits(promoted, ackers.size() + (setup.old_master_acknowledges ? 1 : 0)),
+                 operation.request.overrides());
+}
+
+// A login from here does not show firewalls and certificates between the servers, so one of them connects before the
+// candidate takes writes. The old master does if no sibling can, or if its account could not be tried.
+Done plan_connections(Operation& operation, Server& master, TakeoverSetup& setup) {
+  auto& plan = setup.plan;
+  auto& candidate = *setup.candidate;
+  setup.attachment = attachment_for(operation, plan, candidate);
+  auto done = co_await find_account(operation, master, candidate, &candidate, setup.attachment);
+  setup.has_account = done.has_value();
+  done = done ? done : operation.refuse(Refusal::replication_account, "{}", text_of(done.error()));
+  auto is_tried = Result<bool>(false);
+  if (done && setup.attachment.credentials) {
+    is_tried = co_await check_account(operation, master, candidate, *setup.attachment.credentials);
   }
-  return {};
+  done = !is_tried ? is_tried.error() : done ? plan_semi_sync(operation, master, setup) : done;
+  if (!done) {
+    co_return done;
+  }
+  SourceUse use{.channel = plan.channel, .role = SourceRole::future_master, .by_gtid = false, .is_compared = true};
+  const auto follows = co_await check_source(operation, master, candidate, std::move(use));
+  master.approved_source = &candidate;  // an upgrade leaves the old master behind on purpose
+  if (!follows) {
+    operation.report.warnings.push_back(
+        format("{} may be unable to replicate from {}: {}", master.key(), candidate.key(), text_of(follows.error())));
+  }
+  plan.starts_old_master = operation.row->variant == Variant::on || setup.old_master_acknowledges || plan.keeps_ring;
+  const bool needs_trial = !plan.keeps_ring && !operation.request.allows(Refusal::replication_account);
+  for (const auto& sibling : setup.siblings) {
+    if (needs_trial && !setup.trial && !master.state.semi_sync.master_enabled && is_quick_to_move(sibling) &&
+        sibling.channel.uses_gtid() && candidate.state.log_replica_updates) {
+      setup.trial = sibling;
+    }
+  }
+  const bool is_proved = *is_tried && (setup.trial || plan.wait_count > 0);
+  setup.old_master_connects =
+      setup.old_master_acknowledges || (needs_trial && !is_proved && follows && plan.starts_old_master);
+  co_return done;
 }
 
 Done check_grants(const Operation& operation, Server& server) {
   const auto missing = co_await server.ask(&ServerControl::missing_grants);
-  if (!missing || missing->empty() || operation.request.force) {
+  if (!missing || missing->empty()) {
     co_return missing ? Result<void>() : Result<void>(missing.error());
   }
-  co_return refusal("privileges are missing on {}: {}", server.key(), join(*missing, "; "));
-}
-
-Done find_events(Operation& operation, Server& master, TakeoverSetup& setup) {
-  auto events = co_await master.ask(&ServerControl::read_enabled_events);
-  if (!events && events.error().code != Errc::access_denied) {
-    co_return events.error();
-  }
-  if (!events && master.state.event_scheduler) {
-    operation.report.warnings.push_back(format("scheduled events of {}, if it has any, are not moved; that needs {}",
-                                               master.key(), events.error().context));
-  }
-  setup.plan.events = events ? std::move(*events) : std::vector<mysql::ScheduledEvent>();
-  setup.plan.moves_scheduler = master.state.event_scheduler && !setup.plan.events.empty();
-  co_return Result<void>();
+  co_return operation.refuse(Refusal::privileges, "privileges are missing on {}: {}", server.key(),
+                             join(*missing, "; "));
 }
 
 Result<void> check_master(Operation& operation, const Server& master, const Server& candidate, TakeoverPlan& plan) {
@@ -146,10 +194,14 @@ Result<void> check_master(Operation& operation, const Server& master, const Serv
     return refusal("the co-master {} is writable already; to have one writer, use set-read-only on the other",
                    candidate.key());
   }
-  if (const auto reason = why_cannot_replicate(operation, master, candidate, SourceRole::future_master);
-      !reason.empty()) {
-    operation.report.warnings.push_back(
-        format("{} may be unable to replicate from {}: {}", master.key(), candidate.key(), reason));
+  for (const auto& other : master.state.channels) {
+    if (&other != own && (is_started(other.io_thread) || is_started(other.sql_thread))) {
+      const auto& warning = operation.report.warnings.emplace_back(
+          format("{} replicates from {} on channel '{}', whose writes would not reach {}", master.key(), other.source,
+                 other.name, candidate.key()));
+      return operation.refuse(Refusal::outside_channel,
+                              "{}; stop that channel, and set it up on the new master afterwards", warning);
+    }
   }
   return {};
 }
@@ -160,15 +212,18 @@ Done check_errant(Operation& operation, Server& master, const Server& candidate)
   using namespace std::chrono_literals;
   const auto begun = Clock::now();
   const auto deadline = begun + std::min<std::chrono::milliseconds>(operation.options.catch_up_timeout, 3s);
-  for (bool may_be_committing = true, is_shown = false; !operation.request.force;) {
+  for (bool may_be_committing = true, is_shown = false; !operation.request.allows(Refusal::errant_transactions);) {
     const auto extra = recovery::find_extra_transactions(candidate.state, master.state);
     if (extra.empty()) {
       break;
     }
     if (!may_be_committing || Clock::now() >= deadline) {
-      co_return refusal("{} has transactions that {} lacks{} ({}); {}repair them, or use --force", candidate.key(),
-                        master.key(), may_be_committing ? " or has not finished committing" : "",
-                        join(extra.ranges, ", "), may_be_committing ? "check its semi-sync replicas, " : "");
+      const auto allowed =
+          check_candidate(operation, candidate, master, SourceRole::future_master,
+                          format("has transactions that {} lacks{} ({}); {}repair them", master.key(),
+                                 may_be_committing ? " or has not finished committing" : "", join(extra.ranges, ", "),
+                                 may_be_committing ? "check its semi-sync replicas, or " : ""));
+      co_return allowed ? allowed : explained(allowed.error(), "{} cannot take over", candidate.key());
     }
     may_be_committing = !master.state.gtid_owners.empty();
     if (may_be_committing && !std::exchange(is_shown, true)) {
@@ -184,6 +239,59 @@ Done check_errant(Operation& operation, Server& master, const Server& candidate)
   co_return Result<void>();
 }
 
+boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation, Server& master, Server& candidate,
+                                                            const std::vector<Server*>& replicas) {
+  operation.report.warnings.clear();
+  operation.report.replicas.clear();
+  TakeoverSetup setup;
+  setup.candidate = &candidate;
+  auto& plan = setup.plan;
+  const auto* const channel = channel_from(operation, candidate, master);
+  if (channel == nullptr) {
+    co_return refusal("{} no longer replicates from {}", candidate.key(), master.key());
+  }
+  plan.candidate = candidate.key();
+  plan.channel = channel->name;
+  plan.tls = channel->tls;
+  plan.by_gtid = channel->uses_gtid();
+  auto done = check_master(operation, master, candidate, plan);
+  if (done) {
+    done = co_await check_errant(operation, master, candidate);
+  }
+  if (done) {
+    done = co_await find_siblings(operation, master, replicas, setup);
+  }
+  if (done) {
+    done = co_await plan_connections(operation, master, setup);
+  }
+  for (auto* server : {&master, &candidate}) {
+    if (done) {
+      co_await server->read_log_start();  // so that the window need not
+      done = co_await check_grants(operation, *server);
+    }
+  }
+  if (!done) {
+    co_return done.error();
+  }
+  auto events = co_await find_events_to_move(operation, master, candidate);
+  const auto uses_xa = co_await master.ask(&ServerControl::uses_xa);
+  if (!events || !uses_xa) {
+    co_return !events ? events.error() : uses_xa.error();
+  }
+  plan.events = std::move(*events);
+  plan.moves_scheduler = master.state.event_scheduler && !plan.events.empty();
+  // Privileged sessions pass MariaDB's read_only, and XA statements pass MySQL's super_read_only.
+  setup.needs_lock = master.state.version.is_mariadb() || *uses_xa;
+  co_return setup;
+}
+
+boost::asio::awaitable<void> read_with_lock(Server& server) {
+  const auto read = co_await server.read();
+  if (read) {
+    co_await server.read_lock();
+  }
+}
+
 }  // namespace
 
 mysql::SourceChange attachment_for(const Operation& operation, const TakeoverPlan& plan, const Server& candidate) {
@@ -195,15 +303,17 @@ mysql::SourceChange attachment_for(const Operation& operation, const TakeoverPla
 
 // The master is read last, so that whatever its replicas have of it counts as its own.
 boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operation, Server& master) {
-  operation.report.warnings.clear();
-  operation.report.replicas.clear();
   auto replicas = operation.replicas_of(master.key());
   auto servers = replicas;
   if (const auto& named = operation.request.destination;
       named && std::ranges::count(servers, &operation.server(*named)) == 0) {
     servers.push_back(&operation.server(*named));
   }
-  co_await operation.read_all(servers);
+  std::vector<boost::asio::awaitable<void>> readings;
+  for (auto* server : servers) {
+    readings.push_back(read_with_lock(*server));
+  }
+  co_await recovery::run_all(std::move(readings));
   auto done = co_await master.read();
   if (!done) {
     co_return done.error();
@@ -211,72 +321,45 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   std::erase_if(replicas, [&](const Server* each) {
     return each->is_read() && channel_from(operation, *each, master) == nullptr;
   });
-  const auto candidate = find_candidate(operation, master, replicas);
-  if (!candidate) {
-    co_return candidate.error();
+  const auto candidates = find_candidates(operation, master, replicas);
+  if (!candidates) {
+    co_return candidates.error();
   }
-  TakeoverSetup setup;
-  setup.candidate = *candidate;
-  auto& plan = setup.plan;
-  const auto channel = *channel_from(operation, **candidate, master);
-  plan.candidate = (*candidate)->key();
-  plan.channel = channel.name;
-  plan.tls = channel.tls;
-  plan.by_gtid = channel.uses_gtid();
-  co_await read_purged(**candidate);
-  done = check_master(operation, master, **candidate, plan);
-  if (done) {
-    // Read-only would wait for these commits.
-    const auto acknowledges = [](const Server* each) {
-      return each->is_read() && each->state.semi_sync.replica_status;
-    };
-    const auto ackers = static_cast<std::size_t>(std::ranges::count_if(replicas, acknowledges));
-    done = co_await release_stalled_commits(operation, master, ackers);
+  auto ackers = replicas;
+  std::erase_if(ackers, [](const Server* each) { return !each->is_read() || !each->state.semi_sync.replica_status; });
+  if (!ackers.empty()) {  // read-only would wait for these commits
+    done = co_await release_stalled_commits(operation, master, ackers.size(), *ackers.front());
   }
-  if (done) {
-    done = co_await check_errant(operation, master, **candidate);
+  if (!done) {
+    co_return done.error();
   }
-  done = done ? find_siblings(operation, master, replicas, setup) : done;
-  if (done) {
-    setup.attachment = attachment_for(operation, plan, **candidate);
-    done = co_await find_account(operation, master, **candidate, *candidate, setup.attachment);
-    if (!done && operation.request.force) {
-      setup.has_account = false;
-      done = Result<void>();
+  for (auto* candidate : *candidates) {
+    auto setup = co_await plan_takeover(operation, master, *candidate, replicas);
+    if (setup || setup.error().code != Errc::unsupported) {
+      co_return setup;
     }
+    done = done ? setup.error() : done;
   }
-  done = done ? plan_semi_sync(operation, master, setup) : done;
-  for (auto* server : {&master, *candidate}) {
-    if (done) {
-      done = co_await check_grants(operation, *server);
-    }
-  }
-  if (done) {
-    done = co_await find_events(operation, master, setup);
-  }
-  const auto uses_xa = co_await master.ask(&ServerControl::uses_xa);
-  if (!done || !uses_xa) {
-    co_return !done ? done.error() : uses_xa.error();
-  }
-  // Privileged sessions pass MariaDB's read_only, and XA statements pass MySQL's super_read_only.
-  setup.needs_lock = master.state.version.is_mariadb() || *uses_xa;
-  plan.starts_old_master = operation.row->variant == Variant::on || setup.old_master_acknowledges || plan.keeps_ring;
-  co_return setup;
+  operation.report.warnings.clear();
+  operation.report.replicas.clear();
+  co_return done.error();
 }
 
-Done check_blockers(Operation& operation, Server& master) {
+Done check_blockers(Operation& operation, Server& master, const TakeoverSetup& setup) {
   using namespace std::chrono_literals;
   const auto begun = Clock::now();
   const auto deadline = begun + std::min<std::chrono::milliseconds>(operation.options.catch_up_timeout, 3s);
-  for (bool is_shown = false; !operation.request.force;) {
-    const auto blockers = co_await master.ask(&ServerControl::find_write_blockers);
+  for (bool is_shown = false; !operation.request.allows(Refusal::blockers);) {
+    auto blockers = co_await master.ask(&ServerControl::find_write_blockers);
+    if (blockers && blockers->empty() && setup.needs_lock && !master.state.version.is_mariadb()) {
+      blockers = co_await master.ask(&ServerControl::find_long_statements);
+    }
     if (!blockers || blockers->empty()) {
       co_return blockers ? Result<void>() : Result<void>(blockers.error());
     }
     if (Clock::now() >= deadline || !operation.check_canceled()) {
-      co_return refusal(
-          "read-only would hold up all writes on {} because of {}; end that, or use --force to try all the same",
-          master.key(), join(*blockers, ", "));
+      co_return refusal(Refusal::blockers, "read-only would hold up all writes on {} because of {}; end that",
+                        master.key(), join(*blockers, ", "));
     }
     if (!std::exchange(is_shown, true)) {
       operation.step(recovery::Step::fence, begun, master.key(), "waiting for " + join(*blockers, ", "));

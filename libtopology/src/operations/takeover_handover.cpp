@@ -4,6 +4,7 @@
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
+#include "operations/events.hpp"
 #include "operations/takeover.hpp"
 
 namespace topology::operations {
@@ -32,7 +33,7 @@ class Handover {
   Task settle_successor(bool replicates);
   Task move_sibling(Server& sibling);
   Done attach_old_master();
-  Task start_events();
+  Task move_events();
   void note(Step step, Clock::time_point begun, const Server& server, const Result<void>& done, std::string message);
 
   Operation& operation_;
@@ -110,19 +111,31 @@ Handover::Task Handover::move_sibling(Server& sibling) {
   if (done) {
     done = co_await sibling.read();
   }
+  if (done && sibling.is_locked != false) {
+    co_await sibling.read_lock();
+  }
+  if (done && sibling.is_locked == true && channel_from(operation_, sibling, old_) != nullptr) {
+    done =
+        refusal("{} stays below {}, because a global read lock is held there, as by a backup; relocate it afterwards",
+                sibling.key(), old_.key());
+  }
+  bool is_settled = sibling.journaled.pending.empty();
   if (const auto* channel = channel_from(operation_, sibling, old_); done && channel != nullptr) {
     Sibling moved{&sibling, *channel};
     done = co_await follow_candidate(operation_, plan_, std::move(moved), begun + operation_.options.catch_up_timeout);
     const auto* const now = channel_from(operation_, sibling, new_);
     if (!done && !(now != nullptr && now->uses_gtid() && is_started(now->io_thread) && new_.is_lost())) {
-      [[maybe_unused]] const auto undone = co_await operation_.settle(sibling);
+      const auto undone = co_await operation_.settle(sibling);
+      is_settled = undone.has_value();
     }
   } else if (const auto* early = channel_from(operation_, sibling, new_);
              done && early != nullptr && !early->uses_gtid()) {
     Changes start{mysql::StartThreads{early->name}};  // it was moved in the window, without its applier
     done = co_await operation_.commit(sibling, std::move(start));
   }
-  operation_.keep(sibling);
+  if (is_settled) {  // else a STOP may still take effect, and the journal restarts the replica then
+    operation_.keep(sibling);
+  }
   const bool is_moved = done || channel_from(operation_, sibling, new_) != nullptr;
   operation_.report.replicas.push_back(
       {sibling.key(), is_moved ? new_.key() : old_.key(), "", done ? "" : text_of(done.error())});
@@ -148,7 +161,7 @@ Done Handover::attach_old_master() {
   }
   Changes changes{mysql::SetWriteAccess{mysql::WriteAccess::super_read_only}};
   if (old_.state.semi_sync.master_enabled) {
-    changes.emplace_back(mysql::SemiSyncReplica{true});
+    changes.emplace_back(mysql::SemiSyncReplica{!old_.state.lacks_semi_sync_replica});
     changes.emplace_back(mysql::SemiSyncSource());
   }
   changes.emplace_back(mysql::PersistRole());
@@ -177,17 +190,11 @@ Done Handover::attach_old_master() {
   co_return done;
 }
 
-Handover::Task Handover::start_events() {
+Handover::Task Handover::move_events() {
   const auto begun = Clock::now();
-  Changes changes;
-  for (const auto& event : plan_.events) {
-    changes.emplace_back(mysql::SetEvent{event, true});
-  }
-  if (plan_.moves_scheduler) {
-    changes.emplace_back(mysql::SetEventScheduler{true});
-  }
-  if (!changes.empty()) {
-    const auto done = co_await operation_.commit(new_, std::move(changes));
+  if (!plan_.events.empty()) {
+    const auto scheduler = plan_.moves_scheduler ? Scheduler::running : Scheduler::stopped;
+    const auto done = co_await start_events(operation_, new_, plan_.events, scheduler);
     note(Step::promote, begun, new_, done, format("runs {} scheduled events", plan_.events.size()));
   }
 }
@@ -219,7 +226,7 @@ Done Handover::run() {
   if (plan_.keeps_ring) {  // an old master that could not be attached may have writes that must not arrive
     co_await settle_successor(done.has_value());
   }
-  co_await start_events();
+  co_await move_events();
   std::ranges::sort(report.replicas, std::less(), &ReplicaResult::key);
   done = Result<void>();
   if (operation_.ports.record && !operation_.is_left) {
@@ -227,7 +234,8 @@ Done Handover::run() {
   }
   // Until it is recorded, the journal is all that keeps the old master from being made writable.
   operation_.is_left = operation_.is_left || !done;
-  operation_.keep_all();
+  operation_.keep(old_);
+  operation_.keep(new_);
   report.message = operation_.row->done;
   co_return done;
 }

@@ -185,7 +185,11 @@ Done resume_takeover(Operation& operation, Server& master) {
     master.state.executed = operation.takeover->final_transactions;
   }
   if (operation.takeover->is_open) {
-    [[maybe_unused]] const auto answered = co_await operation.server(operation.takeover->candidate).read();
+    auto& candidate = operation.server(operation.takeover->candidate);
+    const auto answered = co_await candidate.read();
+    if (read && answered && candidate.state.read_only && !master.state.read_only && !master.has_restarted()) {
+      co_return operation.yield_to(master.key());  // it has been switched back by hand
+    }
   }
   Result<void> interrupted = refusal("the takeover by {} was interrupted", operation.takeover->candidate);
   const auto done = co_await conclude_takeover(operation, master, std::nullopt, std::move(interrupted));

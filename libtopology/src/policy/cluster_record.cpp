@@ -74,6 +74,16 @@ ClusterRecord inherited(ClusterRecord record, const InstanceKey& successor) {
   return record;
 }
 
+ClusterRecord without_carried_settings(ClusterRecord record) {
+  record.events.clear();
+  if (!record.wait_count.is_lowered()) {
+    for (auto* value : {&record.wait_count, &record.timeout_ms, &record.waits_after_sync}) {
+      *value = value->is_lowered() ? *value : KeptValue();
+    }
+  }
+  return record;
+}
+
 ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node& master,
                       const std::vector<mysql::ScheduledEvent>* events) {
   const auto& role = master.instance()->semi_sync;

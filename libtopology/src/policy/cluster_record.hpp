@@ -54,6 +54,9 @@ struct ClusterRecord {
 // A recovery or takeover has made the server the master.
 [[nodiscard]] ClusterRecord inherited(ClusterRecord record, const InstanceKey& successor);
 
+// A takeover gives the successor the settings that the master has at that moment, after its hooks. They may be newer
+// than the record, which therefore keeps only what was missing before.
+[[nodiscard]] ClusterRecord without_carried_settings(ClusterRecord record);
 // A value that falls while its server keeps running was lowered by an operator, and stays so. One that has fallen with
 // a restart or a new master is still wanted. `events` is null while the master's are not known.
 [[nodiscard]] ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node& master,

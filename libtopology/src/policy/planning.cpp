@@ -8,6 +8,7 @@
 
 #include "policy/fleet_evidence.hpp"
 #include "policy/recovered_kind.hpp"
+#include "recovery/following.hpp"
 #include "topology/supervisor/policy.hpp"
 
 namespace topology::supervisor {
@@ -30,26 +31,28 @@ void add_observed_states(const Topology& topology, std::vector<Contender>& conte
 
 // Servers are probed one after the other while clients write, so that replicas seem to differ that a failure would find
 // level.
+// One that does not receive stays where it is, and the limit of loss applies to it.
 void assume_level_receivers(recovery::MasterFailure& failure) {
-  const auto is_receiving = [](const Contender& replica) {
-    const auto& channels = replica.state.channels;
-    return replica.trouble.empty() && channels.size() == 1 && channels.front().io_thread == ThreadState::running;
+  const auto receiving_channel = [&](const Contender& replica) {
+    const auto* const channel = source_channel(replica.state, failure.lost);
+    return replica.trouble.empty() && channel != nullptr && channel->io_thread == ThreadState::running ? channel
+                                                                                                       : nullptr;
   };
   TransactionSet retrieved;
   for (const auto& replica : failure.replicas) {
-    if (is_receiving(replica)) {
-      const auto set =
-          TransactionSet::parse(replica.state.version.flavour, replica.state.channels.front().retrieved_gtid_set);
+    if (const auto* channel = receiving_channel(replica); channel != nullptr && replica.state.channels.size() == 1) {
+      const auto set = TransactionSet::parse(replica.state.version.flavour, channel->retrieved_gtid_set);
       retrieved = set ? retrieved.united(*set) : retrieved;
     }
   }
   for (auto& replica : failure.replicas) {
     replica.staleness.clear();  // the detector will know the master's last seconds
-    if (is_receiving(replica)) {
+    if (receiving_channel(replica) != nullptr) {
       replica.state.received = replica.state.received.united(retrieved);
+      // The successor gets what this one has, or the choice is refused.
+      failure.policy.acceptable_loss = std::numeric_limits<std::uint64_t>::max();
     }
   }
-  failure.policy.acceptable_loss = std::numeric_limits<std::uint64_t>::max();
 }
 
 Choice new_sources(const recovery::IntermediateMasterFailure& failure) {

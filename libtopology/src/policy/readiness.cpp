@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/error_numbers.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_rules.hpp"
 #include "topology/text.hpp"
@@ -43,6 +44,10 @@ Kind point_kind_of(Blocker::Kind kind) {
   return Kind::excluded;
 }
 
+bool is_login_refused(const Error& error) {
+  return error.code == Errc::tls_failed || is_connection_refusal(error.number);
+}
+
 class Assessment {
  public:
   Assessment(const Cluster& cluster, const ReadinessFacts& facts)
@@ -62,6 +67,12 @@ class Assessment {
       return std::move(result_);  // MySQL itself replaces the primary of a replication group
     }
     add_decisions();
+    if (master_.instance() != nullptr && master_.instance()->is_galera_node) {
+      add(Severity::prevents, Kind::galera, master_.key(),
+          "it is a Galera node, so no replica is promoted while other nodes may take writes",
+          "if it fails, relocate its replicas below another node");
+      return std::move(result_);
+    }
     add_dependencies();
     add_stores();
     add_successor();
@@ -230,7 +241,8 @@ class Assessment {
                                .if_unfit = if_unfit(node),
                                .failover_time = time_to_replace_silent_master + patience,
                                .cluster_uses_gtids = uses_gtids(),
-                               .follows_by_markers = follows_by_markers(node)});
+                               .follows_by_markers = follows_by_markers(node),
+                               .master_settings = settings_of(master_.key())});
     }
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
@@ -262,6 +274,11 @@ class Assessment {
     const auto asked = facts_.settings.find(node.key());
     if (!check.last_check_valid) {
       add(Severity::unknown, Kind::unreachable, node.key(), why_silent(check));
+    } else if (asked != facts_.settings.end() && !asked->second && is_login_refused(asked->second.error())) {
+      // A recovery opens new connections, and gives up no living replica unread.
+      add(verdict_on(node) == nullptr ? Severity::weakens : Severity::prevents, Kind::login_refused, node.key(),
+          "a recovery could not log in: " + asked->second.error().message(),
+          "check MySQLTopologyUser, its password and the server's connection limits");
     } else if (asked != facts_.settings.end() && !asked->second) {
       add(Severity::unknown, Kind::unreachable, node.key(),
           "its settings cannot be read: " + asked->second.error().message());

@@ -45,6 +45,42 @@ std::optional<Point> binary_log(const JudgedServer& server) {
   return std::nullopt;
 }
 
+// If the master has none either, they may only have been enabled since its binary log began.
+std::optional<Point> missing_markers(const JudgedServer& server) {
+  if (server.settings == nullptr || !server.settings->lacks_markers) {
+    return std::nullopt;
+  }
+  const bool are_written = server.master_settings != nullptr && !server.master_settings->lacks_markers;
+  return point(
+      !are_written                ? Severity::unknown
+      : server.cluster_uses_gtids ? Severity::weakens
+                                  : Severity::prevents,
+      Kind::no_gtid, "no recent Pseudo-GTID marker was found in its binary log, so it could not follow a new master",
+      are_written ? "let the markers pass its replication filters" : "check that markers are written on the master");
+}
+
+std::optional<Point> not_receiving(const JudgedServer& server) {
+  const auto* const channel = server.instance.primary_channel();
+  if (server.is_master() || !server.if_unfit || channel == nullptr || channel->io_thread == ThreadState::running ||
+      (is_started(channel->io_thread) && channel->last_io_errno == 0)) {
+    return std::nullopt;
+  }
+  return point(*server.if_unfit, Kind::not_receiving,
+               format("it does not receive from {}{}", channel->source,
+                      channel->last_io_errno == 0 ? "" : format(" (error {})", channel->last_io_errno)),
+               format("{}orchestrator-client -c start-replica -i {}",
+                      channel->last_io_errno == 0 ? "" : "correct that, then ", server.instance.key));
+}
+
+std::optional<Point> events_on_replica(const JudgedServer& server) {
+  if (server.is_master() || server.settings == nullptr || !server.settings->runs_events || !server.instance.read_only) {
+    return std::nullopt;
+  }
+  return point(Severity::weakens, Kind::events,
+               "it is a replica and runs scheduled events; those of a privileged definer write despite read_only",
+               "run ALTER EVENT … DISABLE ON SLAVE there, with sql_log_bin = 0");
+}
+
 // Without GTIDs a replica cannot find its place in another master's log, and nobody knows what it has received.
 std::optional<Point> no_gtid(const JudgedServer& server) {
   const auto& instance = server.instance;
@@ -53,7 +89,7 @@ std::optional<Point> no_gtid(const JudgedServer& server) {
   }
   const bool is_mariadb = instance.version.is_mariadb();
   if (server.follows_by_markers) {
-    return std::nullopt;
+    return missing_markers(server);
   }
   const auto* const remedy =
       is_mariadb ? "change it to MASTER_USE_GTID=slave_pos"
@@ -245,7 +281,7 @@ std::vector<Point> judge_settings(const JudgedServer& server) {
   std::vector<Point> points;
   for (const Rule rule : {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas,
                           semi_sync_timeout, semi_sync_wait_no_replica, semi_sync_wait_point, sync_binlog, crash_safety,
-                          replication_timers, optional_grants}) {
+                          replication_timers, not_receiving, events_on_replica, optional_grants}) {
     if (auto found = rule(server)) {
       found->instance = server.instance.key;
       points.push_back(*std::move(found));

@@ -21,6 +21,7 @@ struct JudgedServer {
   std::chrono::milliseconds failover_time{0};  // until a master that is merely silent has been replaced
   bool cluster_uses_gtids = true;              // true if any replica does, or if there is only one replica
   bool follows_by_markers = false;             // it has no GTIDs, and a failover would use Pseudo-GTID
+  const mysql::FailoverSettings* master_settings = nullptr;
 
   [[nodiscard]] bool is_master() const noexcept { return &instance == &master; }
 };

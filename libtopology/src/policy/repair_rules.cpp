@@ -24,7 +24,7 @@ Changes set_replica_role(const ServerState& state, const ReplicationChannel& see
   const auto* const channel = state.channel(seen.name);
   const auto& role = state.semi_sync;
   if (channel == nullptr || channel->source != seen.source || !channel->is_replicating() ||
-      (role.replica_enabled == enabled && role.replica_status == enabled)) {
+      state.lacks_semi_sync_replica || (role.replica_enabled == enabled && role.replica_status == enabled)) {
     return {};
   }
   Changes changes{mysql::SemiSyncReplica{enabled}, mysql::StopThreads{seen.name, ReplicationThreads::receiver},

@@ -31,7 +31,9 @@ bool can_continue(const ServerState& source, const MariadbGtid& position) {
   const auto& received = mariadb_position(source.received);
   const auto own = received.domain(position.domain);
   if (own == position || !source.binlog_state.domain(position.domain)) {
-    return !own || own->sequence <= position.sequence;
+    // A domain that is only in gtid_slave_pos, of a server that has logged others, is left from long ago.
+    const bool is_stale = source.log_replica_updates && !source.binlog_state.empty();
+    return !own || is_stale || own->sequence <= position.sequence;
   }
   auto logged = gtids_of(source.binlog_state);
   logged.push_back(own.value_or(MariadbGtid()));

@@ -58,14 +58,15 @@ namespace {
 
 OperationResult refusal_of(const Error& error) {
   OperationResult result;
-  result.report.error = error;
+  result.report.error = operations::named(error);
   result.report.message = error.code == Errc::unsupported ? error.context : error.message();
   return result;
 }
 
 OperationResult with_remedy(OperationResult result, const operations::Request& request) {
   if (request.operation == "rejoin" && result.report.error.code == Errc::wrong_server) {
-    result.report.message += "; if it was rebuilt, use --force";
+    result.report.message += "; if it was rebuilt, use --allow identity or --force";
+    result.report.error.refusal = info(Refusal::identity).name;
   }
   return result;
 }
@@ -112,6 +113,12 @@ operations::Options PlannedOperations::options() const {
   options.unresolve = tools_.parts.unresolve;
   options.rebuilds_by_hook = tools_.parts.hooks.has_commands(HookMoment::rebuild);
   options.describe = [this](recovery::Contender& contender) { renew(contender, tools_); };
+  options.choice = tools_.policy.choice;
+  options.maintenance = [this](const InstanceKey& key) {
+    const auto view = tools_.parts.view();
+    const auto* const found = maintenance_of(*view.annotations, key, view.now);
+    return found == nullptr ? std::string() : format("{}: {}", found->owner, found->reason);
+  };
   return options;
 }
 
@@ -157,20 +164,22 @@ asio::awaitable<Result<void>> PlannedOperations::lock(Job& job) {
       co_return refusal("{}", is_stopped_ ? "this node no longer leads" : "the state cannot be read");
     }
     if (std::ranges::any_of(job.locks.clusters, [this](const ClusterId& id) { return active_->is_busy(id); })) {
-      co_return refusal("a recovery is running in the cluster of {}; try again when it has ended",
+      co_return refusal(Refusal::busy, "a recovery is running in the cluster of {}; try again when it has ended",
                         job.request.instance);
     }
     const auto other = std::ranges::find_if(jobs_, [&](const JobPtr& each) {
       const bool is_open_takeover = each->stage == Job::Stage::interrupted && each->is_takeover() &&
-                                    !job.request.force && job.row.kind != operations::Kind::start;
+                                    !job.request.allows(Refusal::interrupted_takeover) &&
+                                    job.row.kind != operations::Kind::start;
       return (each->stage == Job::Stage::running || is_open_takeover) && each->locks.conflicts_with(job.locks);
     });
     if (other == jobs_.end()) {
       break;
     }
     if (steady_clock::now() >= deadline) {
-      co_return refusal("{} of {} has not ended{}", (*other)->request.operation, (*other)->request.instance,
-                        (*other)->stage == Job::Stage::running ? "; try again later" : "; --force abandons it");
+      co_return refusal((*other)->stage == Job::Stage::running ? Refusal::busy : Refusal::interrupted_takeover,
+                        "{} of {} has not ended; try again later", (*other)->request.operation,
+                        (*other)->request.instance);
     }
     co_await pause_for(5ms);
   }
@@ -186,7 +195,7 @@ asio::awaitable<bool> PlannedOperations::may_act(Job& job) {
   for (const auto& other : others) {
     const auto is_taken = [&](const InstanceKey& key) { return job.locks.exclusive.contains(key); };
     if (other->stage == Job::Stage::interrupted && std::ranges::any_of(other->locks.exclusive, is_taken) &&
-        (!other->is_takeover() || job.request.force)) {
+        (!other->is_takeover() || job.request.allows(Refusal::interrupted_takeover))) {
       auto reason = job.request.operation + " has been run on its servers";
       co_await abandon(other, std::move(reason));
     }
@@ -307,8 +316,12 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
   } else {
     job->result = refusal_of(allowed.error());
   }
-  if (job->stage != Job::Stage::interrupted) {
+  // A finished takeover may leave the journal of a smaller operation, which is loaded as such.
+  const bool is_handed_on = job->stage == Job::Stage::interrupted && job->result.report.is_promoted &&
+                            !self->pending_successor(job->request.instance);
+  if (job->stage != Job::Stage::interrupted || is_handed_on) {
     self->jobs_.remove(job);
+    self->is_loaded_ = self->is_loaded_ && !is_handed_on;
   }
   job->retry_at = steady_clock::now() + 3s;
   job->has_returned = job->has_ended = true;

@@ -153,7 +153,7 @@ HookTerms hook_terms(const Finding& finding, const RecoveryRun& run, const Recov
                   .values = hook_values(finding, run.order, journal.recovery().uid, tools.parts.hostname),
                   .kind = kind_of(finding),
                   .is_news = [&journal, &run] { return journal.is_news() || run.unfinished; }};
-  terms.detection_can_veto = tools.policy.detection_hooks_can_veto && !run.order.force;
+  terms.detection_can_veto = tools.policy.detection_hooks_can_veto && !run.order.overrides().allows(Refusal::hook_veto);
   terms.alias_of = [&tools](const auto& key) { return alias_of(tools.parts.discovery, key); };
   terms.on_ended = [&journal](HookMoment moment, std::vector<RecoveryStep> remarks) {
     return journal.hooks_ended(moment, std::move(remarks));

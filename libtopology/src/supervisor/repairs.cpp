@@ -4,6 +4,8 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 
+#include "policy/recovery_order.hpp"
+
 namespace topology::supervisor {
 
 namespace asio = boost::asio;
@@ -73,7 +75,14 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
       co_return;
     }
     const bool is_promoted = !found->empty() && found->front().ended_at > record.since;
-    record = is_promoted ? inherited(records_[cluster.id], master->key()) : ClusterRecord();
+    const auto uid = is_promoted ? found->front().uid : std::string();
+    const auto read_steps = [uid](StoreView& view) { return view.steps(uid); };
+    const auto steps = co_await tools_.parts.store.ask(read_steps);
+    if (!steps) {
+      co_return;
+    }
+    record = read_order(*steps).is_takeover() ? without_carried_settings(records_[cluster.id]) : records_[cluster.id];
+    record = is_promoted ? inherited(std::move(record), master->key()) : ClusterRecord();
     std::erase_if(attempts_, [&](const auto& each) { return each.first.first == master->key(); });
   }
   if (record.master != master->key() || record.started == std::chrono::sys_seconds()) {
@@ -171,7 +180,7 @@ std::vector<Repair> Repairs::find(const Cluster& cluster, const FleetView& view)
     return {};
   }
   auto repairs = repairs_of(cluster, record->second, view, tools_.policy);
-  // A takeover has moved the events itself, which the first inspection of the new master shows.
+  // A hook may have enabled the events, which the first inspection of the new master shows.
   const bool awaits_events = !master->replicas.empty() && inspection_->events_of(master->key()) == nullptr;
   for (auto& repair : repairs) {
     repair.delay = is_about_events(repair) && awaits_events ? 5s : repair.delay;
@@ -231,15 +240,19 @@ Repairs::Task Repairs::attempt(std::shared_ptr<Repairs> self, [[maybe_unused]] s
   self->repairing_.erase(cluster.id);
   const auto& report = result.report;
   const bool is_done = report.end == operations::End::done;
-  self->attempts_[{point.instance, point.kind}].error = is_done || report.statements.empty() ? "" : report.message;
-  if (report.statements.empty()) {
-    co_return;
-  }
+  self->attempts_[{point.instance, point.kind}].error =
+      is_done || (report.statements.empty() && report.error.refusal == info(Refusal::precondition).name)
+          ? ""
+          : report.message;
   if (is_done) {
     self->note_done(request, cluster.id, is_about_events(repair));
   }
+  if (report.statements.empty() && report.warnings.empty()) {
+    co_return;
+  }
   std::vector<std::string> statements;
   std::ranges::transform(report.statements, std::back_inserter(statements), &operations::Statement::text);
+  std::ranges::copy(report.warnings, std::back_inserter(statements));
   const auto message =
       format("{}; {}: {}", point.problem, is_done ? "repaired" : "the repair has failed and is retried",
              is_done ? join(statements, "; ") : report.message);

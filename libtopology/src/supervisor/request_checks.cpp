@@ -15,15 +15,35 @@ bool moves_replicas(const operations::OperationRow& row) {
   return row.answer == operations::Answer::moved || row.scope == operations::Scope::replicas;
 }
 
-// The successor of a takeover is bound to the master's place like that of a failover.
-void veto_other_places(recovery::Contender& contender, const InstanceAttributes& master,
-                       const recovery::ChoicePolicy& policy) {
-  const auto& own = contender.instance->attributes;
-  if (policy.prevent_cross_region && !master.region.empty() && own.region != master.region) {
-    contender.veto = format("it is not in region {}, and PreventCrossRegionMasterFailover is on", master.region);
-  } else if (policy.prevent_cross_data_center && !master.data_center.empty() && own.data_center != master.data_center) {
-    contender.veto =
-        format("it is not in data center {}, and PreventCrossDataCenterMasterFailover is on", master.data_center);
+std::vector<InstanceKey> keys_of_replicas(const Topology& topology, const InstanceKey& master) {
+  std::vector<InstanceKey> keys;
+  if (const auto index = topology.find(master)) {
+    for (const auto replica : topology.node(*index).replicas) {
+      keys.push_back(topology.node(replica).key());
+    }
+  }
+  return keys;
+}
+
+// A lost replica still names a former master as its source, or has been detached from one.
+void add_absent_servers(const std::vector<DeposedMaster>& masters, const Topology& topology,
+                        operations::Options& options) {
+  std::map<InstanceKey, InstanceKey> successors;
+  options.fenced.clear();
+  options.lost_replicas.clear();
+  for (const auto& master : masters) {
+    const auto added = successors.emplace(master.key, rejoin_request(topology, master).new_master).first;
+    if (!master.is_settled) {
+      options.fenced.insert(*added);
+    }
+  }
+  for (const auto& node : topology.nodes()) {
+    const auto named = node.instance() == nullptr ? InstanceKey() : node.instance()->master_key();
+    const auto source = node.master ? topology.node(*node.master).key() : named.reattached();
+    const auto successor = successors.contains(source) ? successors.at(source) : source;
+    if (node.key() != successor && (named.is_detached() || options.fenced.contains(source))) {
+      options.lost_replicas.emplace(node.key(), successor);
+    }
   }
 }
 
@@ -35,62 +55,51 @@ Result<void> choose_donor(operations::Request& request, const Topology& topology
     request.destination = request.destination.value_or(rejoin.new_master);
     request.tls = std::move(rejoin.tls);
   } else if (!index || !topology.node(*index).master || topology.node(*index).is_co_master) {
-    if (!request.force || !request.destination) {
-      return refusal("{} is neither a replica nor a former master; name the donor with -d and add --force",
+    if (!request.allows(Refusal::not_a_replica) || !request.destination) {
+      return refusal(Refusal::not_a_replica, "{} is neither a replica nor a former master; name the donor with -d",
                      request.instance);
     }
   } else if (!request.destination) {
     request.destination = topology.node(*topology.node(*index).master).key();
   }
-  request.siblings.clear();
-  if (const auto donor = topology.find(*request.destination)) {
-    for (const auto replica : topology.node(*donor).replicas) {
-      request.siblings.push_back(topology.node(replica).key());
-    }
-  }
+  request.siblings = keys_of_replicas(topology, *request.destination);
   return {};
 }
 
 }  // namespace
 
 asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& request, operations::Options& options) {
+  using operations::Kind;
   const auto* const row = operations::find_operation(request.operation);
   if (row == nullptr) {
     co_return refusal("there is no operation '{}'", request.operation);
   }
   const auto view = tools_.parts.view();
-  if (const auto* maintenance = maintenance_of(*view.annotations, request.instance, view.now);
-      maintenance != nullptr && moves_replicas(*row) && !request.force) {
-    co_return refusal("{} is in maintenance by {}: {}; use end-maintenance or --force", request.instance,
-                      maintenance->owner, maintenance->reason);
+  if (const auto maintenance = options.maintenance(request.instance);
+      !maintenance.empty() && moves_replicas(*row) && !request.allows(Refusal::maintenance)) {
+    co_return refusal(Refusal::maintenance, "{} is in maintenance by {}; use end-maintenance", request.instance,
+                      maintenance);
   }
-  if (const auto master = tools_.parts.discovery.observation(request.instance);
-      row->kind == operations::Kind::takeover && master && master->instance) {
-    options.describe = [this, instance = master->instance](recovery::Contender& contender) {
-      renew(contender, tools_);
-      veto_other_places(contender, instance->attributes, tools_.policy.choice);
-    };
-  }
-  const bool opens = row->name == "set-writeable" && !request.force;
-  if (row->kind != operations::Kind::rejoin && row->kind != operations::Kind::rebuild && !opens) {
+  const bool needs_fence_list = moves_replicas(*row) || row->kind == Kind::takeover || row->kind == Kind::rejoin ||
+                                row->kind == Kind::rebuild || row->kind == Kind::purge ||
+                                (row->name == "set-writeable" && !request.allows(Refusal::fenced));
+  if (!needs_fence_list) {
     co_return Result<void>();
   }
   const auto masters = co_await tools_.parts.store.ask(read_deposed_masters);
   if (!masters) {
     co_return masters.error();
   }
+  add_absent_servers(*masters, *view.topology, options);
   const auto found = std::ranges::find(*masters, request.instance, &DeposedMaster::key);
   if (row->kind == operations::Kind::rebuild) {
     co_return choose_donor(request, *view.topology, found == masters->end() ? nullptr : &*found);
   }
-  if (opens) {
-    const bool is_fenced = found != masters->end() && !found->is_settled;
-    const auto successor = is_fenced ? tools_.parts.discovery.observation(found->successor) : nullptr;
-    if (!is_fenced || (successor && successor->instance && successor->instance->read_only)) {
-      co_return Result<void>();
-    }
-    co_return refusal("{} is fenced because {} is the master; use rejoin, or --force to have two writable masters",
-                      request.instance, found->successor);
+  if (row->kind == Kind::rejoin && request.destination) {
+    request.siblings = keys_of_replicas(*view.topology, *request.destination);
+  }
+  if (row->name != "rejoin") {
+    co_return Result<void>();
   }
   if (found == masters->end() || (!found->is_replaced && found->is_settled)) {
     co_return refusal("no recovery that is on record has replaced {}, or it is a master again", request.instance);
@@ -102,7 +111,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   request.destination = rejoin.new_master;
   request.siblings = std::move(rejoin.siblings);
   request.tls = std::move(rejoin.tls);
-  if (!request.force) {
+  if (!request.allows(Refusal::identity)) {
     options.connect_options = expecting(options, found->identities()).connect_options;
   }
   co_return Result<void>();

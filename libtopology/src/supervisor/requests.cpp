@@ -39,6 +39,12 @@ asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervis
   co_return clusters;
 }
 
+// The code of a recovery that was not attempted.
+Error as_canceled(Error error) {
+  error.code = Errc::canceled;
+  return error;
+}
+
 asio::awaitable<Result<RecoveryPlan>> as_hypothetical(asio::awaitable<Result<RecoveryPlan>> question) {
   auto plan = co_await std::move(question);
   if (plan) {
@@ -76,6 +82,9 @@ asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::Impl::recover(std:
   }
   if (const auto reason = self->reason_to_stay_read_only(*finding); !reason.empty()) {
     co_return make_error(Errc::canceled, reason);
+  }
+  if (const auto allowed = self->check_no_other_writer(*finding, order); !allowed) {
+    co_return as_canceled(allowed.error());
   }
   order.may_live = order.may_live || finding->facts.is_replaced_as_stuck;
   if (order.is_automatic()) {
@@ -167,6 +176,9 @@ asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::recover(InstanceKe
 // NOLINTNEXTLINE(performance-unnecessary-value-param): as the other requests
 asio::awaitable<Result<RecoveryPlan>> Supervisor::plan(InstanceKey failed, RecoveryOrder order) {
   auto failure = impl_->failure_at(failed, order.may_live);
+  if (const auto allowed = failure ? impl_->check_no_other_writer(*failure, order) : Result<void>(); !allowed) {
+    failure = as_canceled(allowed.error());
+  }
   return Impl::plan(impl_, std::move(failure), std::move(order));
 }
 

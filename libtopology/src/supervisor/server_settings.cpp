@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "core/pause.hpp"
+#include "engine/log_scan.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/mysql/session.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -44,6 +45,33 @@ struct Round {
   asio::steady_timer ended;
 };
 
+// A log can be read only from its start. A short newest one may have begun after the last marker.
+asio::awaitable<bool> lacks_markers(ServerControl& server, const recovery::PseudoGtid& settings) {
+  constexpr std::size_t most_events = 100'000;
+  const auto deadline = steady_clock::now() + settings.read_timeout;
+  const auto gtid_mode = co_await server.read_variable("gtid_mode", deadline);
+  const auto state = co_await server.read_state(deadline);
+  const auto files = co_await server.read_binary_logs(deadline);
+  if (!gtid_mode || *gtid_mode == "ON" || !state || !files ||
+      !(state->channels.empty() || state->log_replica_updates)) {
+    co_return false;
+  }
+  bool is_found = false;
+  std::size_t events = 0;
+  const std::function<bool(const mysql::LogEvent&)> visit = [&](const mysql::LogEvent& event) {
+    is_found = settings.is_marker(event.info);
+    return !is_found && ++events < most_events;
+  };
+  for (auto file = files->rbegin(); file != files->rend() && !is_found && events < most_events; ++file) {
+    const mysql::LogRange range{{*file}, ""};
+    const auto scanned = co_await scan_log(server, range, settings, visit);
+    if (!scanned) {
+      co_return false;
+    }
+  }
+  co_return !is_found;
+}
+
 asio::awaitable<Result<mysql::FailoverSettings>> read_one(std::shared_ptr<Round> round, InstanceKey server) {
   auto connect = round->options.connect_options(server);
   const auto deadline = steady_clock::now() + round->options.connect_timeout;
@@ -51,7 +79,11 @@ asio::awaitable<Result<mysql::FailoverSettings>> read_one(std::shared_ptr<Round>
   if (!connected) {
     co_return connected.error();
   }
-  auto settings = co_await (*connected)->read_failover_settings(deadline);
+  const auto end = steady_clock::now() + round->options.connect_timeout;
+  auto settings = co_await (*connected)->read_failover_settings(end);
+  if (settings && round->options.pseudo_gtid.is_marker && !(*connected)->version().is_mariadb()) {
+    settings->lacks_markers = co_await lacks_markers(**connected, round->options.pseudo_gtid);
+  }
   co_return settings;
 }
 

@@ -14,6 +14,7 @@
 #include "policy/obstacles.hpp"
 #include "policy/read_only_masters.hpp"
 #include "policy/recovered_kind.hpp"
+#include "safety/rules.hpp"
 #include "supervisor/active_recoveries.hpp"
 #include "supervisor/aftermath.hpp"
 #include "supervisor/lost_replicas.hpp"
@@ -275,12 +276,31 @@ std::string Supervisor::Impl::reason_to_stay_read_only(const Finding& finding) c
   return rival.empty() ? "" : finding.key.to_string() + " may not be the master: " + rival;
 }
 
+// An operator may return to a former master's replicas once its successor is gone too.
+Result<void> Supervisor::Impl::check_no_other_writer(const Finding& finding, const RecoveryOrder& order) const {
+  const auto seen = parts_.discovery.observation(finding.key);
+  if (kind_of(finding) != RecoveredKind::master || !seen) {
+    return {};
+  }
+  const recovery::LostMaster master{finding.key, seen->instance, {}};
+  safety::WriteFacts facts{.master = &master};
+  const auto successor =
+      active_->reason_not_to_replace(finding.key).empty() ? std::nullopt : active_->deposed().successor_of(finding.key);
+  if (const auto now = successor ? parts_.discovery.observation(*successor) : nullptr;
+      now && now->check.last_check_valid && !now->instance->read_only) {
+    facts.replaced_by = successor;
+  }
+  return enforce(may_any_take_writes(facts), order.overrides());
+}
+
 std::vector<Blocker> Supervisor::Impl::obstacles(const Finding& finding, GlobalRecoveries recoveries) const {
   auto blockers = obstacles_to(finding, recoveries);
   auto reason = kind_of(finding) == RecoveredKind::master ? active_->reason_not_to_replace(finding.key)
                                                           : reason_to_stay_read_only(finding);
   if (!reason.empty()) {
     blockers.push_back({Blocker::Kind::not_actionable, std::move(reason), ""});
+  } else if (const auto allowed = check_no_other_writer(finding, {}); !allowed) {
+    blockers.push_back({Blocker::Kind::not_actionable, allowed.error().context, ""});
   }
   return blockers;
 }

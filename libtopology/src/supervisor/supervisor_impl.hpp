@@ -45,6 +45,8 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   static boost::asio::awaitable<void> respond(std::shared_ptr<Impl> self, Finding finding);
   static boost::asio::awaitable<void> hand_over(std::shared_ptr<Impl> self, InstanceKey master);
   [[nodiscard]] std::string reason_to_stay_read_only(const Finding& finding) const;
+  // Asked before a hook runs or the master is fenced.
+  [[nodiscard]] Result<void> check_no_other_writer(const Finding& finding, const RecoveryOrder& order) const;
   [[nodiscard]] std::vector<Blocker> obstacles(const Finding& finding, GlobalRecoveries recoveries) const;
   void look();
   void master_returned(const InstanceKey& master);

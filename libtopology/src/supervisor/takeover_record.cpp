@@ -57,7 +57,10 @@ TakeoverRecord::TakeoverRecord(ActiveRecoveries& active, const operations::Reque
       tools_(active.tools()),
       before_(tools_.parts.discovery.topology()),
       finding_(takeover_finding(request.instance, *before_, tools_.policy.analysis)),
-      run_{.order = {.command = request.operation, .candidate = request.destination, .force = request.force}},
+      run_{.order = {.command = request.operation,
+                     .candidate = request.destination,
+                     .force = request.force,
+                     .allow = request.allow}},
       journal_(tools_.parts.store, with_uid(journal_terms(finding_, run_, tools_), uid)),
       live_(tools_.live_steps.add(uid, journal_.origin())),
       hooks_(*live_, hook_terms(finding_, run_, tools_, journal_)) {}
@@ -70,7 +73,8 @@ void TakeoverRecord::connect(operations::Ports& ports) {
 
 asio::awaitable<Result<bool>> TakeoverRecord::run_hooks(HookMoment moment, const operations::Report& report) {
   has_asked_hooks_ = true;
-  const bool is_reverted = moment == HookMoment::post_takeover_window && !report.is_promoted;
+  const bool is_switched_by_hand = report.error.refusal == info(Refusal::second_writer).name;
+  const bool is_reverted = moment == HookMoment::post_takeover_window && !report.is_promoted && !is_switched_by_hand;
   const auto master = is_reverted ? finding_.key : report.successor.value_or(finding_.key);
   hooks_.set_successor(master, report.is_promoted ? report.coordinates.to_string() : "");
   if (moment == HookMoment::pre_takeover_window) {
@@ -84,7 +88,7 @@ asio::awaitable<Result<bool>> TakeoverRecord::run_hooks(HookMoment moment, const
   }
   auto ran = co_await hooks_.run_list(moment);
   if (!ran && moment == HookMoment::on_failure_detection &&
-      !(tools_.policy.detection_hooks_can_veto && !run_.order.force)) {
+      !(tools_.policy.detection_hooks_can_veto && !run_.order.overrides().allows(Refusal::hook_veto))) {
     tools_.parts.log.warning({}, "{}; this prevents no takeover", ran.error().context);
     co_return true;
   }

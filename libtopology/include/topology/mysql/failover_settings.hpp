@@ -38,7 +38,7 @@ struct FailoverSettings {
   bool keeps_position_in_file = false;                 // MySQL: relay_log_info_repository = FILE
   std::chrono::seconds replica_net_timeout{0};
   std::vector<std::chrono::milliseconds> heartbeat_periods{};  // of its channels; 0 is none
-  bool runs_events = false;                                    // its scheduler has an event to run
+  bool runs_events = false;                                    // MariaDB: its scheduler has an event to run
   bool lacks_markers = false;  // its log was searched for a Pseudo-GTID marker without result
 
   friend bool operator==(const FailoverSettings&, const FailoverSettings&) = default;

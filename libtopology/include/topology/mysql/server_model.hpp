@@ -15,7 +15,7 @@ namespace topology::mysql {
 
 // Put it into ConnectOptions::model, and a ServerControl changes it instead of the server. A server that it does not
 // have yet is read when it is first connected to, and keeps answering the questions that changes do not affect.
-// Replication takes no time, and no client writes. Confined to one executor.
+// Replication takes no time unless it was seen to be stuck, and no client writes. Confined to one executor.
 class ServerModel {
  public:
   struct Server {

@@ -40,6 +40,7 @@ struct Options : recovery::RejoinOptions {
   std::map<InstanceKey, InstanceKey> fenced{};
   // The replicas that a recovery has lost, likewise.
   std::map<InstanceKey, InstanceKey> lost_replicas{};
+  recovery::ChoicePolicy choice{};  // its limits on data center and region also bind a takeover
 };
 
 // Shared between an operation and whoever started it, on one executor.

@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::recovery {
@@ -35,8 +34,7 @@ const ReplicationChannel* channel_from(const ServerState& replica, const ServerS
   return found == replica.channels.end() ? nullptr : &*found;
 }
 
-std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master,
-                                   OlderReplicas older_replicas) {
+std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master) {
   const auto old_name = old_master.key.to_string();
   const auto new_name = new_master.key.to_string();
   const auto* reverse = channel_from(new_master, old_master);
@@ -47,11 +45,6 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
   if (is_mariadb != new_master.version.is_mariadb()) {
     return refused(old_name + " and " + new_name + " are of different vendors");
   }
-  if (older_replicas == OlderReplicas::refused && !can_read_version(old_master.version, new_master.version)) {
-    return refused(old_name + " runs " + name_of(old_master.version) +
-                   " and may be unable to apply the binary log of " + new_name + ", which runs " +
-                   name_of(new_master.version) + ": upgrade it, or set LowerReplicaVersionAllowed");
-  }
   // A MariaDB cluster may have failed over before its first transaction.
   const auto is_own = [&](const MariadbGtid& gtid) { return gtid.server_id == new_master.server_id; };
   const bool was_empty = is_mariadb && old_master.log_bin && new_master.log_bin && old_master.binlog_state.empty() &&
@@ -60,10 +53,6 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
     if (!was_empty && (is_mariadb ? state->binlog_state.empty() : state->executed.empty())) {
       return refused(state->key.to_string() + " has no GTIDs, so that its transactions cannot be compared");
     }
-  }
-  if (!old_master.executed.contains(new_master.purged)) {
-    return refused(new_name + " has purged " + describe_missing(new_master.purged, old_master.executed) + " that " +
-                   old_name + " would need: rebuild it from a backup");
   }
   return std::nullopt;
 }

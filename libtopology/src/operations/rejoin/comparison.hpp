@@ -11,9 +11,8 @@ namespace topology::recovery {
 // The channel on which the replica has the source, by its name or its server id; null when there is none.
 [[nodiscard]] const ReplicationChannel* channel_from(const ServerState& replica, const ServerState& source) noexcept;
 
-// Why the old master must not follow the new one, or why it cannot be said what it has more.
-[[nodiscard]] std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master,
-                                                 OlderReplicas older_replicas);
+// Why the transactions of the two cannot be compared as those of an old and a new master.
+[[nodiscard]] std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master);
 
 // The transactions, and what an operator can do about them.
 [[nodiscard]] std::string describe_extra(const ServerState& old_master, const ServerState& new_master,

@@ -46,7 +46,11 @@ ExtraTransactions extra_on_mariadb(const ServerState& old_master, const ServerSt
   ExtraTransactions result;
   for (const auto& gtid : own) {
     const auto known = last_known(gtid);
-    if (known >= gtid.sequence || (is_history(gtid) && (gtid.server_id != old_master.server_id || known == 0))) {
+    // A domain that is only in gtid_slave_pos is left from long ago: no binary log has a transaction of it.
+    const bool is_stale = old_master.log_replica_updates && !old_master.binlog_state.empty() &&
+                          !old_master.binlog_state.domain(gtid.domain) && !new_master.binlog_state.domain(gtid.domain);
+    if (is_stale || known >= gtid.sequence ||
+        (is_history(gtid) && (gtid.server_id != old_master.server_id || known == 0))) {
       continue;
     }
     auto first = gtid;

@@ -2,6 +2,7 @@
 #include "topology/recovery/lost_replica.hpp"
 
 #include "operations/moves.hpp"
+#include "operations/rejoin/attachment.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "recovery/transactions.hpp"
 
@@ -24,8 +25,7 @@ ServerState with_relay_logs_applied(ServerState replica) {
 }
 
 // The replica's only channel, if it may be pointed at the master.
-Result<ReplicationChannel> movable_channel(const ServerState& replica, const ServerState& master,
-                                           const RejoinOptions& options) {
+Result<ReplicationChannel> movable_channel(const ServerState& replica, const ServerState& master) {
   const auto refusal = [&](const std::string& reason) {
     return make_error(Errc::unsupported, replica.key.to_string() + " " + reason);
   };
@@ -39,11 +39,14 @@ Result<ReplicationChannel> movable_channel(const ServerState& replica, const Ser
   if (channel.source.is_detached() || channel.sql_thread != ThreadState::running) {
     return refusal(channel.source.is_detached() ? "is detached" : "has its SQL thread stopped");
   }
+  if (channel.has_until_condition) {
+    return refusal("applies with an UNTIL condition");
+  }
   if (master.read_only) {
     return refusal("has no master to follow: " + master.key.to_string() + " is read-only");
   }
   const auto complete = with_relay_logs_applied(replica);
-  if (auto obstacle = find_obstacle(complete, master, options.older_replicas)) {
+  if (auto obstacle = find_obstacle(complete, master)) {
     return std::move(*obstacle);
   }
   const auto extra = find_extra_transactions(complete, master);
@@ -54,24 +57,26 @@ Result<ReplicationChannel> movable_channel(const ServerState& replica, const Ser
 }
 
 // The master last: the replica may be getting its writes through another server.
-boost::asio::awaitable<Result<ReplicationChannel>> read_movable_channel(Server& replica, Server& master,
-                                                                        const RejoinOptions& options) {
+boost::asio::awaitable<Result<ReplicationChannel>> read_movable_channel(Server& replica, Server& master) {
   auto read = co_await replica.read();
   if (read) {
     read = co_await master.read();
   }
-  co_return read ? movable_channel(replica.state, master.state, options) : read.error();
+  co_return read ? movable_channel(replica.state, master.state) : read.error();
 }
 
 operations::Done follow_new_master(operations::Operation& operation, Server& replica, Server& master) {
-  auto channel = co_await read_movable_channel(replica, master, operation.options);
+  auto channel = co_await read_movable_channel(replica, master);
   if (!channel) {
     co_return channel.error();
   }
   mysql::Changes stop{mysql::StopThreads{channel->name, mysql::ReplicationThreads::receiver}};
-  auto done = co_await operation.apply(replica, std::move(stop));
+  auto done = co_await check_joining(operation, replica, master);
   if (done) {
-    channel = co_await read_movable_channel(replica, master, operation.options);
+    done = co_await operation.apply(replica, std::move(stop));
+  }
+  if (done) {
+    channel = co_await read_movable_channel(replica, master);
   }
   if (!done || !channel) {
     co_return done ? channel.error() : done.error();

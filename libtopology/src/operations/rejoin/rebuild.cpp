@@ -61,11 +61,10 @@ Done list_losses(Operation& operation, Server& server, Server& donor) {
   if (!done) {
     co_return done;
   }
-  const auto older = operation.request.force ? recovery::OlderReplicas::allowed : operation.options.older_replicas;
   auto copy = server.state;  // as it will be
   copy.executed = donor.state.executed;
   copy.binlog_state = donor.state.binlog_state;
-  if (auto obstacle = recovery::find_obstacle(copy, donor.state, older)) {
+  if (auto obstacle = recovery::find_obstacle(copy, donor.state)) {
     co_return std::move(*obstacle);
   }
   auto extra = recovery::find_extra_transactions(server.state, donor.state);
@@ -80,8 +79,8 @@ Done list_losses(Operation& operation, Server& server, Server& donor) {
   operation.report.extra_transactions = extra.count;
   if (!extra.empty() && !operation.request.accept_data_loss) {
     co_return refusal(
-        "a rebuild would destroy transactions of {} that {} lacks: {}. Save what you need from its binary logs, then "
-        "add --accept-data-loss",
+        Refusal::data_loss,
+        "a rebuild would destroy transactions of {} that {} lacks: {}. Save what you need from its binary logs",
         server.key(), donor.key(), join(extra.ranges, ", "));
   }
   co_return done;
@@ -104,6 +103,24 @@ Done run_rebuild_hooks(Operation& operation) {
   co_return ran ? Result<void>() : Result<void>(ran.error());
 }
 
+// A restored copy must not have the donor's auto.cnf, so it gets a new server_uuid (MySQL Reference Manual,
+// "Replication and Binary Logging Options and Variables"). Its server_id comes from the option file, and stays.
+boost::asio::awaitable<void> accept_new_uuid(Server& server) {
+  auto connect = server.connect_options();
+  auto identity = std::exchange(connect.expected_identity, std::nullopt).value_or(ServerIdentity());
+  const auto executor = co_await boost::asio::this_coro::executor;
+  const auto deadline = Clock::now() + 2 * server.login_timeout;
+  const auto session = co_await ServerControl::connect(executor, std::move(connect), deadline);
+  if (session) {
+    const auto state = co_await (*session)->read_state(deadline);
+    if (state && state->server_id == identity.server_id) {
+      identity.server_uuid = state->server_uuid;
+      server.expect(std::move(identity));
+      server.journaled.sessions.clear();
+    }
+  }
+}
+
 // Until the old process has gone it still answers, with its old transactions.
 Done await_restart(Operation& operation, Server& server) {
   const bool must_restart = !operation.options.rebuilds_by_hook && !server.connect_options().model;
@@ -115,6 +132,9 @@ Done await_restart(Operation& operation, Server& server) {
     if (Clock::now() >= deadline || !operation.check_canceled()) {
       co_return refusal("{} has not restarted after its data was replaced{}; start it with read_only", server.key(),
                         read ? "" : " (" + text_of(read.error()) + ")");
+    }
+    if (!read && read.error().code == Errc::wrong_server && operation.options.rebuilds_by_hook) {
+      co_await accept_new_uuid(server);
     }
     co_await pause_for(250ms);
   }
@@ -129,6 +149,11 @@ Done check_rebuild(Operation& operation, Server& server, Server& donor) {
     if (done && !operation.options.rebuilds_by_hook) {
       done = co_await check_clone(*each);
     }
+  }
+  if (done) {
+    SourceUse use{.by_gtid = false, .is_compared = true};
+    done = co_await check_source(operation, server, donor, std::move(use));
+    done = done ? done : explained(done.error(), "{} could not replicate from {}", server.key(), donor.key());
   }
   if (done) {
     done = co_await list_losses(operation, server, donor);
@@ -193,8 +218,10 @@ Done rebuild(Operation& operation, Server& server) {
         ? attachment.error()
         : refusal("{} would lose its replication account; set ReplicationCredentialsQuery", server.key());
   }
-  if (const auto* own = server.state.channel(attachment->change.channel); own != nullptr && !attachment->change.tls) {
-    attachment->change.tls = own->tls;
+  if (const auto* own = server.state.channel(attachment->change.channel)) {
+    attachment->change.tls = attachment->change.tls.value_or(own->tls);
+    const auto options = co_await server.ask(&ServerControl::read_channel_options, own->name);
+    attachment->change.options = options ? *options : mysql::ChannelOptions();
   }
   done = co_await isolate(operation, server, donor);
   if (!done) {
@@ -209,6 +236,7 @@ Done rebuild(Operation& operation, Server& server) {
   operation.step(recovery::Step::apply, begun, server.key(), format("copying the data of {}", donor.key()));
   auto copy = operation.options.rebuilds_by_hook ? run_rebuild_hooks(operation) : clone(operation, server, donor);
   done = co_await std::move(copy);
+  const bool is_copied = done.has_value();
   if (done) {
     operation.keep(server);
     operation.step(recovery::Step::apply, begun, server.key(),
@@ -219,9 +247,13 @@ Done rebuild(Operation& operation, Server& server) {
     done = co_await attach_copy(operation, server, donor, std::move(*attachment));
   }
   report.message = format(operation.row->done, server.key(), donor.key()) + losses;
-  co_return done ? done
-                 : refusal("{}; {} is left without a source; to try again run rebuild -i {} -d {} --force",
-                           text_of(done.error()), server.key(), server.key(), donor.key());
+  co_return done
+      ? done
+      : refusal(
+            "{}; {} is left without a source; {}to try again run rebuild -i {} -d {} --force", text_of(done.error()),
+            server.key(),
+            is_copied ? format("to keep the copy run attach-replica -i {} -d {}, or ", server.key(), donor.key()) : "",
+            server.key(), donor.key());
 }
 
 }  // namespace topology::operations

@@ -4,6 +4,7 @@
 #include "engine/acknowledgements.hpp"
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
+#include "operations/events.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
 #include "operations/rejoin/attachment.hpp"
@@ -47,22 +48,31 @@ boost::asio::awaitable<Server*> find_sibling(Operation& operation, const Server&
   co_return nullptr;
 }
 
-// A replica that is still a semi-sync source would wait for an acknowledgement of all that it applies, and events with
-// a privileged definer write despite MariaDB's read_only (both tried on 10.11).
+// A replica that is still a semi-sync source would wait for an acknowledgement of all that it applies (tried on MariaDB
+// 10.11).
 Changes replica_role(const ServerState& old_master, const ServerState& new_master, const Server* sibling) {
   Changes changes;
-  if (old_master.version.is_mariadb() && old_master.event_scheduler) {
-    changes.emplace_back(mysql::SetEventScheduler{false});
-  }
   if (old_master.semi_sync.available) {
-    changes.emplace_back(mysql::SemiSyncReplica{sibling != nullptr ? sibling->state.semi_sync.replica_enabled
-                                                                   : new_master.semi_sync.master_enabled});
+    const bool acknowledges =
+        sibling != nullptr ? sibling->state.semi_sync.replica_enabled : new_master.semi_sync.master_enabled;
+    changes.emplace_back(mysql::SemiSyncReplica{acknowledges && !old_master.lacks_semi_sync_replica});
     changes.emplace_back(mysql::SemiSyncSource());
   }
   return changes;
 }
 
 }  // namespace
+
+Done check_joining(Operation& operation, Server& server, Server& master) {
+  SourceUse use{.is_compared = true};
+  const auto done = co_await check_source(operation, server, master, std::move(use));
+  if (done) {
+    co_return done;
+  }
+  auto error = explained(done.error(), "{} cannot replicate from {}", server.key(), master.key());
+  error.context += is_refused_as(done, Refusal::purged_logs) ? ": rebuild it from a backup" : "";
+  co_return error;
+}
 
 // The new master last: what it writes meanwhile would look like a loss otherwise.
 Done compare_masters(Operation& operation, Server& old_master, Server& new_master) {
@@ -78,14 +88,16 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
   }
   // A commit that waits for a semi-sync acknowledgement may wait for this very server.
   new_master.state.executed = new_master.state.executed.united(new_master.state.committing);
-  const auto older_replicas =
-      operation.request.force ? recovery::OlderReplicas::allowed : operation.options.older_replicas;
-  if (auto obstacle = recovery::find_obstacle(old_master.state, new_master.state, older_replicas)) {
+  if (auto obstacle = recovery::find_obstacle(old_master.state, new_master.state)) {
     co_return std::move(*obstacle);
   }
   const auto* present = recovery::channel_from(old_master.state, new_master.state);
   const auto extra = recovery::find_extra_transactions(old_master.state, new_master.state);
-  if (extra.empty() || (present != nullptr && present->is_replicating())) {
+  if (present != nullptr && present->is_replicating()) {
+    co_return done;
+  }
+  if (extra.empty()) {
+    done = co_await check_joining(operation, old_master, new_master);
     co_return done;
   }
   operation.report.lines = extra.ranges;
@@ -111,7 +123,10 @@ Done attach(Operation& operation, Server& server, const Server& master, Attachme
   auto changes = replica_role(server.state, master.state, attachment.sibling);
   changes.emplace_back(std::move(attachment.change));
   changes.emplace_back(mysql::StartThreads{channel});
-  auto done = co_await operation.commit(server, std::move(changes));
+  auto done = co_await stop_events(operation, server);
+  if (done) {
+    done = co_await operation.commit(server, std::move(changes));
+  }
   if (done) {
     done = co_await verify_receiving(operation, server, channel);
   }
@@ -122,6 +137,11 @@ Done rejoin(Operation& operation, Server& old_master) {
   auto& new_master = operation.server(*operation.request.destination);
   auto& report = operation.report;
   report.successor = new_master.key();
+  if (operation.row->variant == Variant::on && (!old_master.state.read_only || !old_master.state.channels.empty())) {
+    co_return refusal(old_master.state.read_only ? "{} has a source; use relocate"
+                                                 : "{} is writable, so it may be a master; use set-read-only first",
+                      old_master.key());
+  }
   auto done = co_await compare_masters(operation, old_master, new_master);
   const auto* present = recovery::channel_from(old_master.state, new_master.state);
   if (!done || (present != nullptr && present->is_replicating())) {

@@ -1,0 +1,289 @@
+// Which rule a change is subject to.
+#include "engine/guards.hpp"
+
+#include <algorithm>
+
+#include "core/overloaded.hpp"
+#include "core/pause.hpp"
+
+namespace topology::operations {
+
+namespace {
+
+using mysql::ReplicationThreads;
+
+// After a switch by hand the old master heads a cluster of its own. Its successor has its alias or its transactions.
+std::vector<InstanceKey> successors_by_hand(const Topology& topology, const Server& master) {
+  std::vector<InstanceKey> found;
+  const auto index = topology.find(master.key());
+  for (const auto& cluster : index ? topology.clusters() : std::span<const Cluster>()) {
+    const auto& own = topology.cluster_of(topology.node(*index));
+    const auto writer = topology.writable_master(cluster);
+    if (!writer || &cluster == &own) {
+      continue;
+    }
+    const auto& node = topology.node(*writer);
+    const auto& uuid = master.state.server_uuid;
+    if ((!own.claimed_alias.empty() && own.claimed_alias == cluster.alias) ||
+        (!uuid.empty() && node.instance()->executed_gtid_set.find(uuid) != std::string::npos)) {
+      found.push_back(node.key());
+    }
+  }
+  return found;
+}
+
+bool was_read_only(const Server& server) {
+  return server.is_read() ? server.state.read_only : server.instance != nullptr && server.instance->read_only;
+}
+
+// The channel on which the change stops a thread, and whether that includes the applier.
+struct Interruption {
+  const ReplicationChannel* channel = nullptr;
+  bool stops_receiver = true;
+  bool stops_applier = true;
+};
+
+Interruption interruption_by(const mysql::Change& change, const ServerState& state) {
+  return std::visit(
+      Overloaded{[&](const mysql::StopThreads& stop) {
+                   return Interruption{state.channel(stop.channel), stop.threads != ReplicationThreads::applier,
+                                       stop.threads != ReplicationThreads::receiver};
+                 },
+                 [&](const mysql::SourceChange& next) { return Interruption{state.channel(next.channel)}; },
+                 [&](const mysql::ForgetSource& forget) { return Interruption{state.channel(forget.channel)}; },
+                 [](const auto&) { return Interruption(); }},
+      change);
+}
+
+// Under a global read lock a STOP waits, and takes effect whenever the lock ends.
+Done check_unlocked(Operation& operation, Server& server) {
+  using namespace std::chrono_literals;
+  const auto deadline = Clock::now() + std::min<Clock::duration>(operation.options.statement_timeout, 2s);
+  while (server.is_locked != false && !operation.request.allows(Refusal::locked)) {
+    co_await server.read_lock();
+    if (server.is_locked == true) {
+      if (Clock::now() >= deadline) {
+        co_return refusal(Refusal::locked,
+                          "the replication of {} cannot be stopped while a global read lock is held, as by a backup",
+                          server.key());
+      }
+      co_await pause_for(200ms);
+    }
+  }
+  co_return Result<void>();
+}
+
+// MariaDB deletes the relay log when a thread starts after both were stopped, so the stop is what must be refused.
+// stop-replica is not: it may be all that saves a delayed replica from a DROP TABLE.
+Done check_interruption(Operation& operation, Server& server, Interruption interruption) {
+  const auto kind = operation.row->kind;
+  const auto channel = *interruption.channel;
+  const bool is_final = kind == Kind::stop || kind == Kind::reset || kind == Kind::rebuild || kind == Kind::detach;
+  const bool is_running = is_started(channel.io_thread) || is_started(channel.sql_thread);
+  auto done = Result<void>();
+  if (channel.has_until_condition && !server.applies_until && (!is_final || kind == Kind::detach)) {
+    done = operation.refuse(Refusal::until_condition,
+                            "the applier of {} runs with an UNTIL condition, which a restart would drop", server.key());
+  }
+  if (done && is_final && interruption.stops_receiver) {
+    done = co_await check_departure(operation, server, channel.name);
+  }
+  if (done && is_running && kind != Kind::takeover && kind != Kind::stop) {  // a takeover asks before its window
+    done = co_await check_unlocked(operation, server);
+  }
+  const bool stops_both = is_running && (interruption.stops_receiver || !is_started(channel.io_thread)) &&
+                          (interruption.stops_applier || !is_started(channel.sql_thread));
+  if (done && stops_both && channel.uses_mariadb_gtid()) {
+    mysql::Change deletion = mysql::ForgetSource{channel.name};
+    done = co_await check_relay_log(operation, server, std::move(deletion));
+    if (!done && kind == Kind::stop) {
+      operation.report.warnings.push_back("at its next start " + text_of(done.error()));
+      done = Result<void>();
+    }
+  }
+  co_return done;
+}
+
+Done check_new_source(Operation& operation, Server& replica, mysql::SourceChange change) {
+  auto& source = operation.server(operation.options.resolve(change.source));
+  const auto* const now = replica.state.channel(change.channel);
+  auto done = Result<void>();
+  if (change.source.is_detached() ||
+      (now != nullptr && operation.options.resolve(now->source.reattached()) == source.key())) {
+    co_return done;
+  }
+  if (replica.approved_source != &source) {
+    SourceUse use{.channel = change.channel, .by_gtid = change.positioning != mysql::Positioning::coordinates};
+    done = co_await check_source(operation, replica, source, std::move(use));
+  }
+  if (!done) {
+    co_return explained(done.error(), "{} cannot replicate from {}", replica.key(), source.key());
+  }
+  if (operation.row->kind != Kind::takeover) {  // it plans the semi-sync replicas of both masters together
+    done = co_await check_departure(operation, replica, change.channel);
+  }
+  co_return done;
+}
+
+// A replica or a co-master may take writes on purpose.
+Result<void> check_writer(Operation& operation, const Server& server) {
+  const auto* const replaced =
+      operation.row->kind == Kind::takeover ? &operation.server(operation.request.instance) : nullptr;
+  auto facts = writers_beside(operation, server, replaced);
+  if (replaced == nullptr && !facts.other_writers.empty()) {
+    operation.report.warnings.push_back(
+        format("{} takes writes too", join(std::exchange(facts.other_writers, {}), ", ")));
+  }
+  const auto allowed = enforce(may_take_writes(described(operation, server), facts), operation.request.overrides());
+  return allowed ? allowed : explained(allowed.error(), "{} cannot be made writable", server.key());
+}
+
+// Own writes count only for the source of the relay log: those of another server may merely have the same numbers.
+safety::Objections objections_to_deletion(const Server& replica, const mysql::Change& change, const Server& source,
+                                          const Server* next) {
+  const auto* const channel = discarded_relay_log(change, replica.state);
+  if (channel == nullptr) {
+    return {};
+  }
+  std::vector<safety::LogHolder> holders;
+  if (source.is_read()) {
+    holders.push_back({source.state,
+                       source.state.received.united(transactions_of(source)).united(source.state.committing),
+                       source.oldest_log(), channel->uses_gtid() ? BinlogCoordinates() : channel->exec_coordinates});
+  }
+  const auto* const move = std::get_if<mysql::SourceChange>(&change);
+  const auto coordinates =
+      move != nullptr && move->positioning == mysql::Positioning::coordinates ? move->coordinates : BinlogCoordinates();
+  if (next != nullptr && next->is_read() &&
+      (!coordinates.empty() || !replica.state.executed.contains(replica.state.received))) {
+    holders.push_back({next->state, next->state.received, next->oldest_log(), coordinates});
+  }
+  return safety::may_delete_relay_log(replica.state, *channel, holders);
+}
+
+}  // namespace
+
+safety::WriteFacts writers_beside(Operation& operation, const Server& server, const Server* replaced) {
+  safety::WriteFacts facts;
+  const auto& top = replaced == nullptr ? server : *replaced;
+  // A master that was writable when the operation began is the one that its clients use.
+  const bool is_serving = replaced != nullptr && replaced->was_writable();
+  const auto add_successor = [&](const InstanceKey& key) {
+    const auto fenced = operation.options.fenced.find(key);
+    if (fenced != operation.options.fenced.end() && fenced->second != top.key() && fenced->second != server.key() &&
+        ((replaced != nullptr && !is_serving) || !was_read_only(operation.server(fenced->second)))) {
+      facts.replaced_by = fenced->second;
+    }
+  };
+  add_successor(top.key());
+  for (const auto* above : is_serving ? std::vector<Server*>() : servers_above(operation, top)) {
+    add_successor(above->key());
+    if (above != &server && above->instance != nullptr && !was_read_only(*above)) {
+      facts.other_writers.push_back(above->key());
+    }
+  }
+  for (const auto* replica : operation.replicas_of(top.key())) {
+    const auto& channels = replica->state.channels;
+    const bool is_master =
+        is_serving ? channels.empty() : std::ranges::none_of(channels, &ReplicationChannel::is_replicating);
+    if (replica != &server && replica->is_read() && !replica->state.read_only && is_master &&
+        replica->journaled.pending.empty()) {
+      facts.other_writers.push_back(replica->key());
+    }
+  }
+  if (!is_serving && !facts.replaced_by) {
+    std::ranges::copy(successors_by_hand(*operation.topology, top), std::back_inserter(facts.other_writers));
+  }
+  return facts;
+}
+
+// The replicas are asked: MySQL's count of clients still includes one that has stopped (seen on 8.0.33 and 8.4.2).
+Done check_departure(Operation& operation, Server& replica, std::string channel) {
+  const auto* const now = replica.state.channel(channel);
+  if (replica.is_departing || now == nullptr || now->io_thread != ThreadState::running ||
+      !replica.state.semi_sync.replica_status) {
+    co_return Result<void>();
+  }
+  auto& source = operation.source_of(*now);
+  if (!source.is_read() && !source.has_failed()) {
+    [[maybe_unused]] const auto read = co_await source.read();
+  }
+  if (!source.is_read() || !source.state.semi_sync.master_status) {
+    co_return Result<void>();
+  }
+  const auto others = operation.replicas_of(source.key());
+  auto unread = others;
+  std::erase_if(unread, [](const Server* each) { return each->is_read() || each->has_failed(); });
+  co_await operation.read_all(unread);
+  const auto stays = [&](const Server* each) {
+    const auto* const link = channel_from(operation, *each, source);
+    return each != &replica && each->is_read() && !each->is_departing && link != nullptr &&
+           link->io_thread == ThreadState::running && each->state.semi_sync.replica_status;
+  };
+  const auto left = others.empty() ? std::max(1U, source.state.semi_sync.master_clients) - 1
+                                   : static_cast<std::size_t>(std::ranges::count_if(others, stays));
+  const auto done = enforce(safety::still_commits(source.state, left), operation.request.overrides());
+  replica.is_departing = done.has_value();
+  co_return done ? done : explained(done.error(), "{} is needed as a semi-sync replica", replica.key());
+}
+
+// Each server is read only while the others leave a doubt. A rebuild replaces the data, and lists its losses itself.
+Done check_relay_log(Operation& operation, Server& replica, mysql::Change change) {
+  const auto* const discarded = discarded_relay_log(change, replica.state);
+  if (discarded == nullptr || operation.request.allows(Refusal::relay_log) ||
+      (operation.row != nullptr && operation.row->kind == Kind::rebuild)) {
+    co_return Result<void>();
+  }
+  auto& source = operation.server(operation.options.resolve(discarded->source.reattached()));
+  const auto* const move = std::get_if<mysql::SourceChange>(&change);
+  auto* const next = move != nullptr && move->source.is_valid()
+                         ? &operation.server(operation.options.resolve(move->source))
+                         : replica.approved_source;
+  const std::array<Server*, 4> to_read{nullptr, next, &source, &replica};
+  const std::array holders{next, &source};
+  safety::Objections found;
+  for (auto* const server : to_read) {
+    if (server != nullptr) {
+      [[maybe_unused]] const auto read = co_await server->read();
+    }
+    for (auto* const holder : holders) {
+      if (holder != nullptr && holder->is_read()) {
+        co_await holder->read_log_start();
+      }
+    }
+    found = objections_to_deletion(replica, change, source, next);
+    if (found.empty()) {
+      co_return Result<void>();
+    }
+  }
+  const auto& reason = found.front().reason;
+  co_return operation.row == nullptr ? refusal("{}", reason)
+                                     : refusal(Refusal::relay_log, "{}; let it apply them first", reason);
+}
+
+Done guard(Operation& operation, Server& server, mysql::Change change) {
+  auto done = Result<void>();
+  if (const auto* access = std::get_if<mysql::SetWriteAccess>(&change)) {
+    co_return access->access == mysql::WriteAccess::writable&& server.state.read_only ? check_writer(operation, server)
+                                                                                      : done;
+  }
+  if (operation.takeover) {  // past its point of no return, and all was asked before that
+    co_return done;
+  }
+  server.applies_until = server.applies_until || std::holds_alternative<mysql::ApplyUntil>(change);
+  if (const auto* next = std::get_if<mysql::SourceChange>(&change)) {
+    done = co_await check_new_source(operation, server, *next);
+  }
+  if (const auto* role = std::get_if<mysql::SemiSyncReplica>(&change); role != nullptr && !role->enabled) {
+    const auto channels = server.state.channels;
+    for (std::size_t at = 0; done && at < channels.size(); ++at) {
+      done = co_await check_departure(operation, server, channels[at].name);
+    }
+  }
+  if (const auto interruption = interruption_by(change, server.state); done && interruption.channel != nullptr) {
+    done = co_await check_interruption(operation, server, interruption);
+  }
+  co_return done;
+}
+
+}  // namespace topology::operations

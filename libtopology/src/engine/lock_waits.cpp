@@ -1,0 +1,63 @@
+// The statement and its watch run side by side.
+#include "engine/lock_waits.hpp"
+
+#include "core/pause.hpp"
+#include "engine/run_all.hpp"
+
+namespace topology::operations {
+
+namespace {
+
+struct WatchedChange {
+  mysql::Change change;
+  Clock::time_point deadline;
+  boost::asio::steady_timer ended;
+  std::optional<Result<void>> outcome{};
+};
+
+boost::asio::awaitable<void> send_watched(mysql::ServerControl& control, WatchedChange& watched) {
+  const auto done = co_await control.apply(watched.change, watched.deadline);
+  watched.outcome = done;
+  watched.ended.cancel();
+}
+
+// On MySQL the lock also waits for reads. If it gave up, their tables would stay blocked until they end (seen
+// on 8.4.2).
+boost::asio::awaitable<void> end_lock_waits(Server& server, WatchedChange& watched) {
+  using namespace std::chrono_literals;
+  const bool waits_for_reads =
+      !server.state.version.is_mariadb() && std::holds_alternative<mysql::LockCommits>(watched.change);
+  for (int round = 0; !watched.outcome; ++round) {
+    watched.ended.expires_after(round == 0 ? 5ms + 2 * server.round_trip() : Clock::duration(105ms));
+    co_await wait_on(watched.ended);
+    if (watched.outcome) {
+      break;
+    }
+    auto* const spare = co_await server.spare_session();
+    if (spare == nullptr) {
+      break;
+    }
+    auto question = waits_for_reads && round > 1 ? spare->read_running_selects(watched.deadline)
+                                                 : spare->read_row_lock_waits(watched.deadline);
+    const auto sessions = co_await std::move(question);
+    for (std::size_t at = 0; sessions && at < sessions->size() && !watched.outcome; ++at) {
+      const mysql::KillQuery kill{(*sessions)[at]};
+      [[maybe_unused]] const auto killed = co_await spare->apply(kill, watched.deadline);
+    }
+  }
+}
+
+}  // namespace
+
+Done apply_despite_lock_waits(Server& server, mysql::ServerControl& control, mysql::Change change,
+                              Clock::time_point deadline) {
+  const auto executor = co_await boost::asio::this_coro::executor;
+  WatchedChange watched{std::move(change), deadline, boost::asio::steady_timer(executor)};
+  std::vector<boost::asio::awaitable<void>> tasks;
+  tasks.push_back(send_watched(control, watched));
+  tasks.push_back(end_lock_waits(server, watched));
+  co_await recovery::run_all(std::move(tasks));
+  co_return *watched.outcome;
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,108 @@
+// Rotates and purges binary logs.
+#include <algorithm>
+
+#include "operations/checks.hpp"
+#include "operations/functions.hpp"
+
+namespace topology::operations {
+
+namespace {
+
+// Former masters and lost replicas that the topology still has, and that are to follow this server.
+std::vector<Server*> absent_replicas(Operation& operation, const Server& master) {
+  std::vector<Server*> absent;
+  for (const auto* list : {&operation.options.fenced, &operation.options.lost_replicas}) {
+    for (const auto& [key, successor] : *list) {
+      if (auto& server = operation.server(key); successor == master.key() && server.instance != nullptr) {
+        absent.push_back(&server);
+      }
+    }
+  }
+  return absent;
+}
+
+// One that lacks what has been purged already must be rebuilt in any case.
+Done check_absent_replicas(Operation& operation, Server& master, std::string first_kept) {
+  const auto absent = absent_replicas(operation, master);
+  if (absent.empty()) {
+    co_return Result<void>();
+  }
+  co_await operation.read_all(absent);
+  co_await master.read_log_start();
+  const auto purged = co_await master.ask(&mysql::ServerControl::read_logged_before, first_kept);
+  if (!purged) {
+    co_return purged.error();
+  }
+  for (const auto* server : absent) {
+    const auto seen = TransactionSet::parse(server->instance->version.flavour, server->instance->executed_gtid_set);
+    const auto has = server->is_read() || !seen ? transactions_of(*server) : *seen;
+    if (has.contains(master.state.purged) && !has.contains(*purged)) {
+      co_return refusal(Refusal::needed_logs,
+                        "{} needs the binary logs before {} to follow {}; let it rejoin, or forget it", server->key(),
+                        first_kept, master.key());
+    }
+  }
+  co_return Result<void>();
+}
+
+Done check_needed_logs(Operation& operation, Server& server, BinlogCoordinates first_kept) {
+  const auto replicas = operation.replicas_of(server.key());
+  co_await operation.read_all(replicas);
+  for (const auto* replica : replicas) {
+    const auto* channel = channel_from(operation, *replica, server);
+    if (!replica->is_read() || (channel != nullptr && !(channel->exec_coordinates >= first_kept))) {
+      co_return refusal(Refusal::needed_logs, "{} {} the binary logs before {}", replica->key(),
+                        replica->is_read() ? "has not applied" : "does not answer, and may still need",
+                        first_kept.file);
+    }
+  }
+  const auto done = co_await check_absent_replicas(operation, server, first_kept.file);
+  co_return done;
+}
+
+}  // namespace
+
+Done flush_logs(Operation& operation, Server& server) {
+  constexpr int most_rotations = 1000;
+  const BinlogCoordinates wanted{operation.request.value};
+  for (int rotations = 0; rotations < most_rotations; ++rotations) {
+    const auto now = co_await server.ask(&mysql::ServerControl::read_log_position);
+    if (!now || now->empty()) {
+      co_return !now ? now.error() : refusal("log_bin is off on {}", server.key());
+    }
+    if (!wanted.empty() && now->file == wanted.file) {
+      co_return Result<void>();
+    }
+    if (!wanted.empty() && !(*now < wanted)) {
+      co_return refusal("{} writes to {}, so it will never reach {}", server.key(), now->file, wanted.file);
+    }
+    const auto done = co_await operation.attempt(server, mysql::FlushLogs());
+    if (!done || wanted.empty() || server.connect_options().model) {
+      co_return done;
+    }
+  }
+  co_return refusal("{} has not reached {} after {} rotations", server.key(), wanted.file, most_rotations);
+}
+
+Done purge_logs(Operation& operation, Server& server) {
+  const auto files = co_await server.ask(&mysql::ServerControl::read_binary_logs);
+  if (!files) {
+    co_return files.error();
+  }
+  const auto& value = operation.request.value;
+  const BinlogCoordinates first_kept{value == "latest" && !files->empty() ? files->back() : value};
+  if (std::ranges::count(*files, first_kept.file) == 0) {
+    co_return refusal("{} has no binary log {}", server.key(), value);
+  }
+  auto done = Result<void>();
+  if (!operation.request.allows(Refusal::needed_logs)) {
+    done = co_await check_needed_logs(operation, server, first_kept);
+  }
+  if (done) {
+    Changes purge{mysql::PurgeLogs{first_kept.file}};
+    done = co_await operation.commit(server, std::move(purge));
+  }
+  co_return done;
+}
+
+}  // namespace topology::operations
