@@ -69,7 +69,7 @@ int report(const Failure& failure) {
     std::fprintf(stderr, "%s\n", failure.message.c_str());
   }
   if (!failure.is_output_json || isatty(STDOUT_FILENO) == 0) print(failure.output);
-  return EXIT_FAILURE;
+  return failure.exit_status;
 }
 
 }  // namespace

@@ -6,24 +6,21 @@
 #include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
-namespace {
-
-http::Response envelope(unsigned status, std::string message, std::string_view details) {
+http::Response Envelope::answer(unsigned status, http::Outcome outcome) const {
+  outcome.message.insert(0, prefix_);
   JsonWriter out;
-  out.begin_object()
-      .key("Code")
-      .text(status == 200 ? "OK" : "ERROR")
-      .key("Message")
-      .text(message)
-      .key("Details")
-      .raw(details)
-      .end_object();
-  auto response = json_response(out.take(), status);
-  response.outcome = {std::move(message), std::string(details)};
+  out.begin_object().key("Code").text(status == 200 ? "OK" : "ERROR");
+  out.key("Message").text(outcome.message).key("Details").raw(outcome.details);
+  if (outcome.has_errors) {
+    out.key("HasErrors").raw("true");
+  }
+  if (!outcome.refusal.empty()) {
+    out.key("Refusal").text(outcome.refusal);
+  }
+  auto response = json_response(out.end_object().take(), status);
+  response.outcome = std::move(outcome);
   return response;
 }
-
-}  // namespace
 
 http::Response json_response(std::string json, unsigned status) {
   http::Response response;
@@ -34,11 +31,11 @@ http::Response json_response(std::string json, unsigned status) {
 }
 
 http::Response Envelope::ok(std::string_view message, std::string_view details) const {
-  return envelope(200, prefix_ + std::string(message), details);
+  return answer(200, {std::string(message), std::string(details)});
 }
 
 http::Response Envelope::error(std::string_view message, std::string_view details) const {
-  return envelope(500, prefix_ + std::string(message), details);
+  return answer(500, {std::string(message), std::string(details)});
 }
 
 }  // namespace orchestrator::api

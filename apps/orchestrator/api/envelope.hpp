@@ -19,6 +19,8 @@ class Envelope {
   [[nodiscard]] http::Response ok(std::string_view message, std::string_view details = "null") const;
   // {"Code":"ERROR",…} with status 500, whatever the reason, as clients expect it.
   [[nodiscard]] http::Response error(std::string_view message, std::string_view details = "null") const;
+  // Either of them, with "HasErrors" and "Refusal" where they apply.
+  [[nodiscard]] http::Response answer(unsigned status, http::Outcome outcome) const;
 
  private:
   std::string prefix_;

@@ -1,7 +1,10 @@
 // The operation's row says which arguments there are.
 #include "api/operation_order.hpp"
 
+#include <algorithm>
 #include <array>
+#include <iterator>
+#include <sstream>
 
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
@@ -46,10 +49,9 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
   const auto& query = context.request.query;
   constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss", "report"});
   constexpr auto texts =
-      std::to_array<std::string_view>({"channel", "pattern", "tag", "value", "q", "expected-master"});
+      std::to_array<std::string_view>({"channel", "pattern", "tag", "value", "q", "expected-master", "allow"});
   // Earlier releases had rejoin, and ignored what they did not know. No parameter changes its target.
-  if (auto error = unknown_parameter(query, flags, texts);
-      !error.empty() && order.row->kind != operations::Kind::rejoin) {
+  if (auto error = unknown_parameter(query, flags, texts); !error.empty() && order.row->name != "rejoin") {
     return bad_order(std::move(error));
   }
   if (order.row->value_kind != operations::Value::statement && !query_value(context, "q").empty()) {
@@ -67,6 +69,11 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
     }
     *flag = *given;
   }
+  auto allowed = allowed_refusals(context);
+  if (!allowed) {
+    return allowed.error();
+  }
+  order.request.allow = std::move(*allowed);
   order.mode = is_dry_run ? RunMode::dry_run : RunMode::carry_out;
   if (order.request.accept_data_loss && order.row->kind == operations::Kind::rejoin) {
     return bad_order("a server cannot rejoin with transactions that its master lacks; nothing was done");
@@ -93,6 +100,28 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
 }
 
 }  // namespace
+
+bool OperationAnswer::has_errors() const noexcept {
+  using operations::End;
+  const auto& report = result.report;
+  return report.end == End::partial || report.end == End::unfinished ||
+         (report.end == End::done && !report.errors.empty());
+}
+
+http::Outcome OperationAnswer::outcome(std::string text, std::string details) const {
+  return {std::move(text), std::move(details), has_errors(), std::string(result.report.error.refusal)};
+}
+
+Result<std::vector<std::string>> allowed_refusals(const http::RequestContext& context) {
+  auto text = query_value(context, "allow");
+  std::ranges::replace(text, ',', ' ');
+  std::istringstream words(text);
+  std::vector<std::string> names(std::istream_iterator<std::string>{words}, {});
+  if (const auto checked = topology::check_refusal_names(names); !checked) {
+    return bad_order(checked.error().context + "; nothing was done");
+  }
+  return names;
+}
 
 Result<InstanceKey> known_instance(const Call& call, const http::RequestContext& context, std::string_view host,
                                    std::string_view port) {
@@ -148,7 +177,8 @@ boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& servi
   }
   OperationAnswer answer{std::move(*result), false, {}};
   const auto& report = answer.result.report;
-  answer.is_ok = report.end == operations::End::done || (report.is_promoted && report.end == operations::End::partial);
+  answer.is_ok = report.end == operations::End::done ||
+                 (report.is_promoted && (report.end == operations::End::partial || !report.error.code));
   answer.message = report.message;
   if (order.mode == RunMode::dry_run) {
     answer.message.insert(0, "Dry run, nothing was changed: ");
@@ -157,9 +187,12 @@ boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& servi
         report.end == operations::End::done ? std::string() : std::string(to_string(report.end)) + ": ";
     const auto successor =
         report.is_promoted && report.successor ? " to " + report.successor->to_string() : std::string();
-    auto line =
-        audit_line(before, order.request.operation, order.request.instance,
-                   topology::log_text(outcome + report.message + successor + (order.request.force ? " (forced)" : "")));
+    std::string overrides = order.request.force ? " (forced)" : "";
+    for (const auto& name : order.request.allow) {
+      overrides += " (allowed: " + name + ")";
+    }
+    auto line = audit_line(before, order.request.operation, order.request.instance,
+                           topology::log_text(outcome + report.message + successor + overrides));
     co_await record_audit(services, std::move(line));
   }
   co_return answer;

@@ -27,7 +27,14 @@ struct OperationAnswer {
   topology::supervisor::OperationResult result;
   bool is_ok = false;  // also of a takeover that has promoted with errors
   std::string message;
+
+  // It was neither refused nor undone, and a part has failed or is left to do.
+  [[nodiscard]] bool has_errors() const noexcept;
+  [[nodiscard]] http::Outcome outcome(std::string text, std::string details) const;
 };
+
+// The names in the parameter "allow", which are separated by commas.
+[[nodiscard]] topology::Result<std::vector<std::string>> allowed_refusals(const http::RequestContext& context);
 
 [[nodiscard]] boost::asio::awaitable<topology::Result<OperationAnswer>> perform(const ApiServices& services,
                                                                                 OperationOrder order, std::string user);

@@ -47,6 +47,7 @@ struct RecoveryRequest {
   bool accept_data_loss = false;                     // see topology::recovery::ChoicePolicy::accept_any_loss
   std::string requested_by{};                        // for the audit
   bool force = false;                                // see topology::recovery::ChoicePolicy::force
+  std::vector<std::string> allow{};                  // names of refusals
 };
 
 // What became of a recovery or, of a dry run, what would.

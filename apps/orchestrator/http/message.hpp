@@ -61,7 +61,9 @@ struct Request {
 // What an action came to, for a caller in the same process that answers in another format. It is not sent.
 struct Outcome {
   std::string message;
-  std::string details;  // JSON
+  std::string details;      // JSON
+  bool has_errors = false;  // an action has changed servers, and a part of it has failed
+  std::string refusal{};    // its stable name
 };
 
 struct Response {

@@ -115,6 +115,7 @@ constexpr std::array flags{
     FlagRow{"expected-master", Flag::for_command, Takes::text, "HOST:PORT", "refuse a takeover of another master"},
     FlagRow{"noop", Flag::noop, Takes::yes_or_no, {}, "change nothing; print what a recovery or an operation would do"},
     FlagRow{"force", Flag::for_command, Takes::nothing, {}, "override refusals that lose no transaction"},
+    FlagRow{"allow", Flag::for_command, Takes::text, "NAME", "override only the refusal of this name"},
     FlagRow{"accept-data-loss", Flag::for_command, Takes::nothing, {}, "continue even if transactions are lost"},
     FlagRow{"completion", Flag::completion, Takes::text, "SHELL", "print a completion script; bash"},
     FlagRow{"manual", Flag::manual, Takes::text, "PAGE",

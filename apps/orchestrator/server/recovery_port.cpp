@@ -24,6 +24,7 @@ RecoveryOrder order_of(const api::RecoveryRequest& request) {
   order.may_live = is_forced(request.command);
   order.without_hooks = request.command == RecoveryCommand::recover_lite;
   order.accept_data_loss = request.accept_data_loss;
+  order.allow = request.allow;
   order.force = request.force;
   return order;
 }

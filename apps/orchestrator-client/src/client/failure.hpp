@@ -18,6 +18,7 @@ struct Failure {
   std::string output = {};  // goes to standard output: the Details of the server's error, as JSON
   Speaker speaker = Speaker::client;
   bool is_output_json = false;  // for scripts; on a terminal it would bury the message
+  int exit_status = 1;
 };
 
 [[noreturn]] inline void throw_exception_from_error(const Failure& failure, const boost::source_location&) {

@@ -11,6 +11,7 @@
 #include "client/report.hpp"
 #include "client/usage.hpp"
 #include "shared/manual_page.hpp"
+#include "topology/refusal.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -144,6 +145,7 @@ constexpr std::string_view page_head =
     "```\n\n"
     "## Rules\n\n"
     "- Exit status 0: the command was carried out; a question answered with \"no\" is that too. 1: anything else.\n"
+    "  With `--strict`, 3: an operation or a recovery has changed servers and ended with errors.\n"
     "- Results are on standard output, one a line, in the server's order. An error of the server is its message on\n"
     "  standard error, and its details, if any, as JSON on standard output unless that is a terminal.\n"
     "  The client's own errors are\n"
@@ -273,6 +275,14 @@ std::string reference_page() {
             " | " + std::string(output_text(command)) + " | " +
             (command.endpoint.empty() ? std::string() : "`" + std::string(command.endpoint) + "`") + " |\n";
   }
+  page +=
+      "\n### Refusals\n\n`--allow NAME` overrides one refusal, and `--force` all that `--allow` can. The names are "
+      "stable.\n\n| name | meaning | overridden by |\n|---|---|---|\n";
+  for (const auto& row : topology::refusals) {
+    constexpr std::array options{"nothing", "`--allow`", "`--accept-data-loss`", "`--allow`, `--accept-data-loss`"};
+    page += "| `" + std::string(row.name) + "` | " + cell(row.meaning) + " | " +
+            options.at(static_cast<std::size_t>(row.option)) + " |\n";
+  }
   page += "\n### Not available\n\nThese commands of the Go release end with a message and exit 1.\n\n";
   for (const UnavailableCommand& command : unavailable_commands()) {
     page += "- `" + std::string(command.name) + "`: " + std::string(command.advice) + ".\n";
@@ -299,7 +309,9 @@ std::string manual_page(std::string_view version) {
     page.entry(trimmed(std::string(command.name) + " " + argument_text(command)), command.summary);
   }
   page.section("Exit status");
-  page.paragraph("0: the command was carried out; a question answered with \"no\" is that too. 1: anything else.");
+  page.paragraph(
+      "0: the command was carried out; a question answered with \"no\" is that too. 3, only with --strict: an "
+      "operation or a recovery has ended with errors. 1: anything else.");
   page.section("Files");
   page.entry("/etc/profile.d/orchestrator-client.sh",
              "gives the variables above when the environment does not have them; ORCHESTRATOR_CLIENT_PROFILE names "

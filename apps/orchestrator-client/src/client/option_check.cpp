@@ -38,6 +38,7 @@ Result<OptionCheck> check_options(const Command& command, const Options& options
       OptionUse{"--expected-master", !options.expected_master.empty(), command.has("{&expected-master}"), true},
       OptionUse{"--dry-run", options.dry_run, can_be_tried},
       OptionUse{"--force", options.force, can_be_tried},
+      OptionUse{"--allow", !options.allow.empty(), can_be_tried, true},
       OptionUse{"--accept-data-loss", options.accept_data_loss, can_be_tried},
       OptionUse{"--path", !options.path.empty(), command.has("{path}")},
       OptionUse{"--owner", !options.owner.empty(), command.has("{owner}")},

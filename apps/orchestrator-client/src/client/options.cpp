@@ -18,7 +18,7 @@ enum class Secrecy { open, secret };
 using Store = std::optional<std::string> (*)(Options&, std::string_view);
 
 // A shortened name that fits an option of each rank means the first, so that adding an option breaks no script.
-enum class Rank { first, second };
+enum class Rank { first, second, third };
 
 struct Row {
   OptionDescription description;
@@ -63,6 +63,12 @@ std::optional<std::string> keep_number(Options& options, std::string_view value)
   value = trimmed(value);
   if (value.find_first_not_of("0123456789") != std::string_view::npos) return "expected a whole number";
   options.*member = value;
+  return std::nullopt;
+}
+
+std::optional<std::string> keep_allowed(Options& options, std::string_view value) {
+  if (trimmed(value).empty()) return "expected the name of a refusal";
+  options.allow.append(options.allow.empty() ? "" : ",").append(trimmed(value));
   return std::nullopt;
 }
 
@@ -158,6 +164,8 @@ constexpr std::array rows{
   Row{{'\0', "dry-run", "", "", "Change nothing; print the statements and the resulting tree"}, turn_on<&Options::dry_run>},
   Row{{'\0', "accept-data-loss", "", "", "Continue a recovery or an operation even if transactions are lost"}, turn_on<&Options::accept_data_loss>},
   Row{{'\0', "force", "", "", "Override refusals that lose no transaction, a failed fence included"}, turn_on<&Options::force>},
+  Row{{'\0', "allow", "NAME", "", "Override only the refusal of this name, which its message gives; may be repeated"}, keep_allowed, Secrecy::open, Rank::second},
+  Row{{'\0', "strict", "", "", "Exit with status 3 if an operation or a recovery ends with errors"}, turn_on<&Options::strict>, Secrecy::open, Rank::third},
   Row{{'\0', "progress", "", "", "Show the steps of an operation that takes more than a second, even if standard error is not a terminal"}, turn_on<&Options::progress>, Secrecy::open, Rank::second},
   Row{{'D', "default-port", "PORT", "", "The port of an instance given without one; default: 3306"}, keep_port},
   Row{{'U', "api", "URLS", "ORCHESTRATOR_API", "The API: one URL, or several separated by spaces or commas, of which the leader is used; default: http://localhost:3000"}, keep<&Options::api>},
@@ -187,7 +195,7 @@ const Row* find_by_letter(char letter) {
 const Row* find_by_name(std::string_view name) {
   const auto exact = std::ranges::find(rows, name, [](const Row& row) { return row.description.name; });
   if (exact != rows.end()) return &*exact;
-  for (const Rank rank : {Rank::first, Rank::second}) {
+  for (const Rank rank : {Rank::first, Rank::second, Rank::third}) {
     const auto fits = [&](const Row& row) {
       return row.rank == rank && name.size() > 1 && row.description.name.starts_with(name);
     };

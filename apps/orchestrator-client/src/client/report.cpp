@@ -123,8 +123,7 @@ bool is_report(const json::value& details) {
 
 std::string report_lines(const OperationRow& row, const Options& options, const json::value& envelope) {
   // Scripts read the master from the dry run of a rejoin, too.
-  if (!options.dry_run || !row.changes_servers() || row.kind == Kind::rejoin)
-    return legacy_lines(row, options, envelope);
+  if (!options.dry_run || !row.changes_servers() || row.name == "rejoin") return legacy_lines(row, options, envelope);
   if (!is_report(member(envelope, "Details"))) {
     stop_at_shape("no plan in it; the server may not know dry runs, and may have carried the command out");
   }
@@ -149,7 +148,7 @@ std::vector<std::string> report_notes(const OperationRow& row, const Options& op
   const json::value& report = member_or_null(envelope, "Details");
   std::vector<std::string> notes;
   if (!is_report(report)) return notes;
-  if (options.dry_run && row.kind == Kind::rejoin && member(report, "End") == "done") {
+  if (options.dry_run && row.name == "rejoin" && member(report, "End") == "done") {
     notes.emplace_back(trimmed(dry_run_lines(envelope)));
   }
   for (const json::value& warning : list_in(report, "Warnings")) notes.push_back("warning: " + text_of(warning));

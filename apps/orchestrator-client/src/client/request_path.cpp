@@ -32,6 +32,7 @@ std::string recovery_parameters(const Options& options) {
   if (options.dry_run) query += "&dry-run=true";
   if (options.accept_data_loss) query += "&accept-data-loss=true";
   if (options.force) query += "&force=true";
+  if (!options.allow.empty()) query += "&allow=" + percent_encode(options.allow);
   return query;
 }
 

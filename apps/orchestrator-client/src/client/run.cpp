@@ -11,6 +11,7 @@
 #include "client/help.hpp"
 #include "client/http.hpp"
 #include "client/instance_argument.hpp"
+#include "client/json_access.hpp"
 #include "client/leader.hpp"
 #include "client/option_check.hpp"
 #include "client/progress.hpp"
@@ -48,6 +49,21 @@ bool says_ask_again(const HttpOutcome& outcome) {
 bool is_not_reached(const HttpOutcome& outcome) {
   const auto* failure = std::get_if<HttpFailure>(&outcome);
   return failure != nullptr && failure->delivery == Delivery::not_sent && failure->may_pass;
+}
+
+// A server of an earlier release says so only in its message.
+bool has_ended_with_errors(const HttpAnswer& answer) {
+  const auto envelope = json_of(answer);
+  return envelope.is_object() &&
+         (member_or_null(envelope, "HasErrors") == true ||
+          raw_text_of(member_or_null(envelope, "Message")).find(", with errors: ") != std::string::npos);
+}
+
+// Prints the same as without --strict.
+Failure with_strict_status(const Result<std::string>& result) {
+  auto failure = result ? Failure{"", *result, Speaker::server} : result.error();
+  failure.exit_status = 3;
+  return failure;
 }
 
 Result<std::string> send(const Command& command, const Options& options, const std::string& path, const Warn& warn) {
@@ -88,6 +104,7 @@ Result<std::string> send(const Command& command, const Options& options, const s
     const auto& answer = std::get<HttpAnswer>(outcome);
     auto result = render(command, options, answer);
     if (warn) std::ranges::for_each(notes_in(command, options, answer), warn);
+    if (options.strict && has_ended_with_errors(answer)) return with_strict_status(result);
     if (command.output == Output::backup && answer.status == 200) return result;  // the file failed, not the server
     if (result || result.error().speaker == Speaker::server) return result;
     return answer.status == 404 ? no_such_path(*leader, path) : cannot_access(*leader, result.error().message);

@@ -97,7 +97,7 @@ asio::awaitable<Response> operate(const ApiServices& services, RequestContext co
     co_return call.envelope.error(answer.error().message());
   }
   const auto& report = answer->result.report;
-  const bool is_rejoin = row.kind == operations::Kind::rejoin;  // its dry run is older than the reports
+  const bool is_rejoin = row.name == "rejoin";  // its dry run is older than the reports
   std::string details = "null";
   if (*wants_report || (order->mode == RunMode::dry_run && !is_rejoin)) {
     details = answer_json(call, *order, *answer);
@@ -108,7 +108,7 @@ asio::awaitable<Response> operate(const ApiServices& services, RequestContext co
   } else if (!report.lines.empty()) {
     details = texts_json(report.lines);
   }
-  co_return answer->is_ok ? call.envelope.ok(answer->message, details) : call.envelope.error(answer->message, details);
+  co_return call.envelope.answer(answer->is_ok ? 200 : 500, answer->outcome(answer->message, std::move(details)));
 }
 
 Response running_operations(const Call& call, const RequestContext& context) {

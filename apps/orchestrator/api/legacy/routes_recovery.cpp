@@ -91,6 +91,11 @@ Result<RecoveryRequest> request_of(const Call& call, const RequestContext& conte
   request.dry_run = *dry_run;
   request.accept_data_loss = *accept_data_loss;
   request.force = *force;
+  auto allowed = allowed_refusals(context);
+  if (!allowed) {
+    return allowed.error();
+  }
+  request.allow = std::move(*allowed);
   if (*without_hooks && command == RecoveryCommand::recover) {
     request.command = RecoveryCommand::recover_lite;
   }
@@ -129,8 +134,8 @@ Response recovered(const Call& call, const InstanceKey& failed, const RecoveryOu
     case RecoveryOutcome::End::recovered:
       break;
   }
-  return call.envelope.ok(with_errors("Recovery executed on " + failed.to_string(), outcome),
-                          key_json(outcome.successor.value_or(failed)));
+  return call.envelope.answer(200, {with_errors("Recovery executed on " + failed.to_string(), outcome),
+                                    key_json(outcome.successor.value_or(failed)), !outcome.errors.empty()});
 }
 
 // What is known when the state has no record of the recovery.
@@ -157,7 +162,7 @@ asio::awaitable<Response> failed_over(const ApiServices& services, InstanceKey f
   const Call call(services);
   const auto details = recovery_json(record, {call.view.now, call.settings->recovery_block});
   if (outcome.end == RecoveryOutcome::End::recovered) {
-    co_return call.envelope.ok(with_errors("Master failed over", outcome), details);
+    co_return call.envelope.answer(200, {with_errors("Master failed over", outcome), details, !outcome.errors.empty()});
   }
   co_return call.envelope.error(with_reason("Master not failed over", outcome.message), details);
 }
@@ -169,6 +174,9 @@ std::string account_of(const RecoveryRequest& order, const RecoveryOutcome& outc
   }
   if (order.force) {
     text += ", overriding vetoes";
+  }
+  for (const auto& name : order.allow) {
+    text += ", allowing " + name;
   }
   if (outcome.end != RecoveryOutcome::End::recovered) {
     return with_reason(text + ": not replaced", outcome.message);

@@ -14,6 +14,7 @@
 #include "api/envelope.hpp"
 #include "api/v3/action.hpp"
 #include "http/problem.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::web {
 namespace {
@@ -31,12 +32,12 @@ struct Adapter {
   std::string_view carried_out_by;
   std::vector<std::string> in_path{};
   std::vector<std::string> in_query{};
-  std::vector<std::string> flags{};  // optional booleans in the body of an action
+  std::vector<std::string> flags{};  // optional in the body of an action: booleans, and the text "allow"
   bool takes_names = false;          // a route that reads has names of servers in its query
 };
 
 const std::vector<Adapter>& adapters() {
-  static const std::vector<std::string> recovery_flags{"dryRun", "acceptDataLoss", "force"};
+  static const std::vector<std::string> recovery_flags{"dryRun", "acceptDataLoss", "force", "allow"};
   static const std::vector<Adapter> all = {
       {"automation", "check-global-recoveries"},
       {"automation/disable", "disable-global-recoveries"},
@@ -68,7 +69,7 @@ const std::vector<Adapter>& adapters() {
        {},
        {},
        recovery_flags},
-      {"instances/:host/:port/rejoin", "rejoin/:host/:port", {}, {}, {"dryRun", "force"}},
+      {"instances/:host/:port/rejoin", "rejoin/:host/:port", {}, {}, {"dryRun", "force", "allow"}},
       {"instances/:host/:port/set-promotion-rule", "register-candidate/:host/:port/:promotionRule", {"promotionRule"}},
       {"instances/:host/:port/tag", "tag/:host/:port", {}, {"tag"}},
       {"instances/:host/:port/untag", "untag/:host/:port/:tagName", {"tagName"}},
@@ -150,16 +151,27 @@ asio::awaitable<Response> carry_out(const Adapter& action, const http::Handler& 
   }
   for (const auto& name : action.flags) {
     if (const auto* const flag = body.as_object().if_contains(name)) {
-      if (!flag->is_bool()) {
-        co_return problem(400, name + " must be true or false");
+      const bool is_text = name == "allow";
+      if (is_text ? !flag->is_string() : !flag->is_bool()) {
+        co_return problem(400, name + (is_text ? " must be a text" : " must be true or false"));
       }
-      context.request.query[name] = json::serialize(*flag);
+      context.request.query[name] = is_text ? std::string(flag->get_string()) : json::serialize(*flag);
     }
   }
   auto response = co_await http::call_handler(handler, std::move(context));
   const auto answer = outcome_of(response);
   if (response.status != 200) {
-    co_return problem(422, answer.message);
+    co_return problem_of(422, answer);
+  }
+  if (answer.has_errors) {
+    co_return api::json_response(api::JsonWriter()
+                                     .begin_object()
+                                     .key("message")
+                                     .text(answer.message)
+                                     .key("hasErrors")
+                                     .raw("true")
+                                     .end_object()
+                                     .take());
   }
   co_return action_done(answer.message);
 }

@@ -20,8 +20,8 @@ namespace {
 // The options as read_order() takes them.
 topology::Result<http::Query> operation_options(const std::string& body) {
   constexpr std::array<std::string_view, 3> flags{"dryRun", "force", "acceptDataLoss"};
-  constexpr std::array<std::string_view, 6> texts{"value", "channel",          "pattern",
-                                                  "tag",   "expectedTopology", "expectedMaster"};
+  constexpr std::array<std::string_view, 7> texts{
+      "allow", "value", "channel", "pattern", "tag", "expectedTopology", "expectedMaster"};
   boost::system::error_code error;
   const auto value = boost::json::parse(body, error);
   if (error || !value.is_object()) {
@@ -150,10 +150,12 @@ boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& ser
   }
   const auto answer = co_await perform(services, *order, context.user);
   if (!answer || !answer->is_ok) {
-    co_return answer ? http::problem(422, failure_text(*answer)) : http::problem(503, answer.error().message());
+    co_return answer ? http::problem_of(422, answer->outcome(failure_text(*answer), ""))
+                     : http::problem(503, answer.error().message());
   }
   api::JsonWriter out;
   out.begin_object().key("message").text(answer->message);
+  out.key("hasErrors").raw(answer->has_errors() ? "true" : "false");
   out.key("report").raw(answer_json(api::Call(services), *order, *answer));
   if (order->mode == api::RunMode::dry_run) {
     out.key("topology").text(topology_version(before, order->request));

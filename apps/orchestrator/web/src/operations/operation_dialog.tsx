@@ -66,12 +66,17 @@ function DryRun({ answer }: { answer: OperationAnswer }) {
 
 // A refusal names the option that overrides it; only that one is offered.
 function OverrideChoices({ refusal, chosen, onChange }: { refusal: string; chosen: Overrides; onChange: (next: Overrides) => void }) {
-  const choices = [['force', '--force', 'Override this refusal (force)'], ['acceptDataLoss', '--accept-data-loss', 'Accept data loss']] as const;
+  const allowed = chosen.allow?.match(/[^,]+/g)?.slice() ?? [];
+  const offered = new Set([...allowed, ...(refusal.match(/(?<=--allow )[a-z-]+/g) ?? [])]);
+  const toggle = (name: string, isOn: boolean) => (isOn ? [...allowed, name] : allowed.filter((other) => other !== name)).join(',');
   return (
     <>
-      {choices.filter(([name, option]) => name in chosen || refusal.includes(option)).map(([name, , label]) => (
-        <Checkbox key={name} label={label} isOn={chosen[name] ?? false} onChange={(isOn) => onChange({ ...chosen, [name]: isOn })} />
+      {[...offered].map((name) => (
+        <Checkbox key={name} label={`Override this refusal (${name})`} isOn={allowed.includes(name)} onChange={(isOn) => onChange({ ...chosen, allow: toggle(name, isOn) })} />
       ))}
+      {('acceptDataLoss' in chosen || refusal.includes('--accept-data-loss')) && (
+        <Checkbox label="Accept data loss" isOn={chosen.acceptDataLoss ?? false} onChange={(acceptDataLoss) => onChange({ ...chosen, acceptDataLoss })} />
+      )}
     </>
   );
 }

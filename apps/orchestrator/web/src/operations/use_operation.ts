@@ -12,7 +12,7 @@ export interface OperationRequest {
 }
 
 export interface Overrides {
-  force?: boolean;
+  allow?: string; // names of refusals, separated by commas
   acceptDataLoss?: boolean;
 }
 
