@@ -1,9 +1,13 @@
 # The real programs against real servers.
-add_library(e2e_harness STATIC group_of_servers.cpp group_on_hosts.cpp mariadb_servers.cpp operator.cpp program_run.cpp running_server.cpp)
-target_include_directories(e2e_harness PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-target_compile_definitions(e2e_harness PRIVATE ORCHESTRATOR_PROGRAMS="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
-target_link_libraries(e2e_harness PUBLIC sandbox)
-orchestrator_configure_test_target(e2e_harness)
+add_library(e2e_drivers STATIC group_of_servers.cpp group_on_hosts.cpp mariadb_servers.cpp operator.cpp program_run.cpp running_server.cpp
+  failover/recorded_recoveries.cpp matrix/conflicting_clients.cpp)
+target_include_directories(e2e_drivers PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
+target_compile_definitions(e2e_drivers PRIVATE ORCHESTRATOR_PROGRAMS="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+target_link_libraries(e2e_drivers PUBLIC sandbox PRIVATE Boost::json)
+orchestrator_configure_test_target(e2e_drivers)
+# The same, and the programs are built first.
+add_library(e2e_harness INTERFACE)
+target_link_libraries(e2e_harness INTERFACE e2e_drivers)
 add_dependencies(e2e_harness orchestrator orchestrator-client)
 
 foreach(name IN ITEMS server_client_test last_requests_test survival_test trouble_test attributes_test identity_test names_test tls_reload_test full_disk_test group_test group_nemesis_test group_partition_test group_partition_kv_test group_tls_test backend_tls_test deposed_leader_test backend_test consul_test failover_by_hand_test failover_test recovery_limits_test operators_test read_only_master_test readiness_test rejoin_test mysql_test
@@ -35,8 +39,7 @@ endif()
 # Failovers that are made hard: clusters whose servers come and go, clients that remember, and the judge of both.
 add_library(failover_harness STATIC
   failover/client.cpp failover/cluster_state.cpp failover/database_cluster.cpp failover/failover_check.cpp
-  failover/installation.cpp failover/network.cpp failover/noted_hooks.cpp failover/published_masters.cpp
-  failover/recorded_recoveries.cpp)
+  failover/installation.cpp failover/network.cpp failover/noted_hooks.cpp failover/published_masters.cpp)
 target_link_libraries(failover_harness PUBLIC e2e_harness PRIVATE Boost::json)
 orchestrator_configure_test_target(failover_harness)
 orchestrator_add_test(failover_check_test LABELS unit SOURCES failover/failover_check_test.cpp DEPENDS failover_harness)
@@ -88,6 +91,8 @@ orchestrator_add_test(e2e_group_snapshots_test LABELS e2e SOURCES group_snapshot
 target_link_libraries(e2e_group_snapshots_test PRIVATE orchestrator::boost)
 orchestrator_add_test(e2e_stale_snapshot_test LABELS e2e SOURCES stale_snapshot_test.cpp DEPENDS e2e_storage TIMEOUT 180)
 orchestrator_add_test(e2e_group_damage_test LABELS e2e SOURCES group_damage_test.cpp DEPENDS e2e_storage TIMEOUT 180)
+
+add_subdirectory(matrix)
 
 # Two builds of the server.
 add_subdirectory(next_version)

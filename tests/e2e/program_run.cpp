@@ -3,6 +3,7 @@
 
 #include <sys/wait.h>
 
+#include <cstdlib>
 #include <fstream>
 #include <sstream>
 
@@ -52,7 +53,8 @@ ProgramRun run(const ProgramCall& call) {
 }
 
 std::string program(const std::string& name) {
-  return std::string(ORCHESTRATOR_PROGRAMS) + "/" + name;
+  const char* const directory = std::getenv("E2E_PROGRAMS");
+  return std::string(directory != nullptr ? directory : ORCHESTRATOR_PROGRAMS) + "/" + name;
 }
 
 }  // namespace e2e

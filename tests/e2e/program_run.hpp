@@ -23,7 +23,7 @@ struct ProgramCall {
 
 [[nodiscard]] ProgramRun run(const ProgramCall& call);
 
-// Where the build put a program: program("orchestrator").
+// Where the build put a program: program("orchestrator"). The variable E2E_PROGRAMS names another directory.
 [[nodiscard]] std::string program(const std::string& name);
 
 }  // namespace e2e

@@ -1,0 +1,13 @@
+# States crossed with actions on real servers. Building it does not build the programs, which E2E_PROGRAMS may name.
+orchestrator_add_test(e2e_matrix_test LABELS e2e TIMEOUT 400 OWN_PROGRAM DEPENDS e2e_drivers
+  SOURCES matrix_test.cpp actions.cpp cell.cpp cluster.cpp groups.cpp judge.cpp reading.cpp states.cpp)
+
+foreach(vendor IN ITEMS mariadb mysql)
+  set(run env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2)
+  foreach(mode IN ITEMS async semi-sync)
+    orchestrator_add_long_test(e2e_long_matrix_${vendor}_${mode}
+      ${run} "MATRIX_CELLS=^${vendor}/${mode}/" $<TARGET_FILE:e2e_matrix_test> "[cells]")
+  endforeach()
+  orchestrator_add_long_test(e2e_long_matrix_${vendor}_sequences
+    ${run} "MATRIX_CELLS=^${vendor}/" $<TARGET_FILE:e2e_matrix_test> "[sequences]")
+endforeach()

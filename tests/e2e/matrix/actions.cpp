@@ -1,0 +1,138 @@
+// The table of actions.
+#include "matrix/actions.hpp"
+
+#include <future>
+
+#include "failover/recorded_recoveries.hpp"
+#include "matrix/reading.hpp"
+#include "sandbox/data_template.hpp"
+#include "text.hpp"
+
+namespace e2e::matrix {
+namespace {
+
+using enum Action::Kind;
+
+constexpr unsigned moves = obey | follow | leave;
+
+// clang-format off
+const std::vector<Action> action_table{
+    // name, kind, command, what it needs of {master, candidate, sibling, leaf}, subject, its new source
+    {"kill-master", crash, "", {fail_over, fail_over, fail_over}, master},
+    {"freeze-master", freeze, "", {fail_over, fail_over, fail_over}, master},
+    {"kill-intermediate", crash, "", {serve, 0, fail_over | keep_up, follow}, sibling},
+    {"freeze-intermediate", freeze, "", {serve, 0, fail_over | keep_up, follow}, sibling},
+    {"takeover", takeover, "graceful-master-takeover-auto -i master -d candidate", {step_down, lead, follow}, candidate},
+    {"takeover-any", takeover, "graceful-master-takeover-auto -i master", {step_down, follow, follow}},
+    {"forced-takeover", forced_failover, "force-master-takeover -i master -d candidate", {step_down, lead, fail_over}, candidate},
+    {"forced-failover", forced_failover, "force-master-failover -i master", {step_down, fail_over, fail_over}},
+    {"relocate", change, "relocate -i sibling -d candidate", {0, serve, moves}, sibling, candidate},
+    {"relocate-replicas", change, "relocate-replicas -i sibling -d candidate", {0, serve, obey | keep_up, moves}, leaf, candidate},
+    {"move-up", change, "move-up -i leaf", {serve, 0, obey | keep_up, moves}, leaf, master},
+    {"move-below", change, "move-below -i candidate -d sibling", {0, moves, serve}, candidate, sibling},
+    {"match", change, "match -i sibling -d candidate", {0, serve, moves | serve}, sibling, candidate},
+    {"repoint", change, "repoint -i sibling", {serve, 0, obey | follow}, sibling, master},
+    {"take-siblings", change, "take-siblings -i candidate", {obey, obey | serve, moves}, sibling, candidate},
+    {"take-master", change, "take-master -i leaf", {serve, 0, moves | serve, moves | serve}, sibling, leaf},
+    {"regroup", change, "regroup-replicas -i master", {obey, moves, moves}},
+    {"make-co-master", change, "make-co-master -i candidate", {obey | follow, obey | serve}, master, candidate},
+    {"delay", change, "delay-replication -i sibling -S 1", {serve, 0, obey | follow}},
+    {"purge", change, "purge-binary-logs -i master -n latest", {obey, keep_up, keep_up}},
+    {"rejoin", change, "rejoin -i master", {obey | follow, serve}, master, candidate, "forced-takeover"},
+    {"rebuild", change, "rebuild -i candidate", {serve, moves}, candidate, master},
+};
+// clang-format on
+
+// What a command in RebuildProcesses does: it restores a snapshot of the donor's files.
+void restore_snapshot(Node& target, Node& donor) {
+  const auto data = target.directory() / "data";
+  target.is_reusable = false;
+  target.kill();
+  std::filesystem::remove_all(data);
+  donor.freeze();
+  sandbox::copy_directory(donor.directory() / "data", data);
+  donor.thaw();
+  for (const auto* file : {"auto.cnf", "mysqld-auto.cnf"}) std::filesystem::remove(data / file);
+  target.start();
+  target.detach();
+  if (!target.is_mysql()) target.run("SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos");
+}
+
+Outcome run_command(Cell& cell, const Action& action) {
+  // Earlier releases can be judged too.
+  static const bool has_strict = contains(cell.orchestrator.answer({"--help"}), "--strict");
+  const auto line = action.command + (has_strict ? " --strict" : "");
+  const auto is_carried_out = [](const ProgramRun& result) {
+    return result.exit_status == 0 || result.exit_status == 3;
+  };
+  Outcome outcome{.predicted = is_carried_out(cell.command(line + " --dry-run"))};
+  auto* const donor = cell[candidate].running() ? cell.source_of(cell[candidate]) : nullptr;
+  auto running = std::async(std::launch::async, [&] { return cell.command(line); });
+  const auto request = cell.orchestrator.directory() / "copying";
+  while (running.wait_for(20ms) != std::future_status::ready) {
+    if (!std::filesystem::exists(request)) continue;
+    restore_snapshot(cell[candidate], donor != nullptr ? *donor : cell[master]);
+    std::filesystem::remove(request);
+  }
+  const auto result = running.get();
+  if (!is_carried_out(result) && result.exit_status != 1)
+    throw std::runtime_error("the client failed: " + result.errors);
+  outcome.message = result.errors;
+  if (result.exit_status == 0) outcome.end = Outcome::End::done;
+  if (result.exit_status == 3) {
+    outcome.end = Outcome::End::with_errors;
+    outcome.report = result.errors;
+  }
+  return outcome;
+}
+
+Outcome cause_failure(Cell& cell, const Action& action) {
+  Outcome outcome{.message = "no recovery"};
+  auto& victim = cell[*action.subject];
+  if (!victim.running()) return outcome;
+  // A group replaces its own members; readiness is about the promotion of a replica.
+  if (read(victim).is_writable && !cell.members.contains(&victim)) {
+    outcome.predicted = cell.command("failover-readiness -i " + victim.endpoint()).exit_status == 0;
+  }
+  const auto earlier = recorded_recoveries(cell.orchestrator).size();
+  const auto orphans = cell.below(victim);
+  if (action.kind == crash) {
+    victim.is_reusable = false;
+    victim.kill();
+  } else {
+    victim.is_frozen = true;
+    victim.freeze();
+  }
+  const auto latest = [&] { return recorded_recoveries(cell.orchestrator).back(); };
+  const bool is_expected = outcome.predicted.value_or(is_safe(cell, action));
+  if (eventually([&] { return recorded_recoveries(cell.orchestrator).size() > earlier; }, is_expected ? 30s : 8s)) {
+    await("the recovery ends", [&] { return !latest().is_running; }, 120s);
+    if (latest().successful) outcome.end = Outcome::End::done;
+    outcome.message = cell.command("audit-recovery").output;
+    cell.transcript += recorded_steps(cell.orchestrator, latest().uid);
+  }
+  if (outcome.end == Outcome::End::refused &&
+      contains(cell.command("replication-analysis").output, victim.endpoint())) {
+    for (const auto* orphan : orphans) outcome.report += orphan->endpoint() + " ";
+  }
+  return outcome;
+}
+
+}  // namespace
+
+const std::vector<Action>& actions() {
+  return action_table;
+}
+
+bool is_safe(Cell& cell, const Action& action) {
+  return std::ranges::none_of(std::array{master, candidate, sibling, leaf},
+                              [&](Role role) { return (cell.impaired[&cell[role]] & action.needs.at(role)) != 0; });
+}
+
+Outcome perform(Cell& cell, const Action& action) {
+  auto outcome = action.is_failure() ? cause_failure(cell, action) : run_command(cell, action);
+  for (const auto& lost : lost_servers(cell.orchestrator)) outcome.report += " " + lost.endpoint;
+  return outcome;
+}
+
+}  // namespace e2e::matrix

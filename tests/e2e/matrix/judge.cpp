@@ -1,0 +1,213 @@
+// The rules that every cell must keep.
+#include "matrix/judge.hpp"
+
+#include <algorithm>
+
+#include "failover/recorded_recoveries.hpp"
+#include "text.hpp"
+
+namespace e2e::matrix {
+namespace {
+
+void expect(bool holds, const std::string& violation) {
+  if (!holds) throw Judge::Fault(violation);
+}
+
+std::set<std::string> checksum(Node& node, const std::string& table) {
+  const std::string row = table == "app.accounts" ? "CONCAT(id, ' ', balance)" : "id";
+  return node.column("SELECT CONCAT(COUNT(*), ' ', SUM(CRC32(" + row + "))) FROM " + table);
+}
+
+bool admits_loss(const Recovery& recovery, const Acknowledgement& row) {
+  if (recovery.failed != row.server) return false;
+  return recovery.verdict == "UNKNOWN" || (recovery.verdict == "BOUNDED" && row.at >= recovery.survived_before);
+}
+
+}  // namespace
+
+Judge::Judge(Cell& cell) : cell_(cell) {
+  check_one_writer();
+  events_ = read(*writer_).running_events;
+  for (auto* node : cell_.living()) errant_rows_[node] = node->column("SELECT id FROM app.errant");
+}
+
+std::vector<Node*> Judge::writers() const {
+  std::vector<Node*> found;
+  bool has_member = false;
+  for (auto* node : cell_.living()) {
+    if (!read(*node).is_writable) continue;
+    if (!cell_.members.contains(node) || !std::exchange(has_member, true)) found.push_back(node);
+  }
+  return found;
+}
+
+void Judge::check_one_writer() {
+  std::vector<Node*> found;
+  const bool is_one = eventually([&] {
+    found = writers();
+    return found.size() == 1;
+  });
+  expect(is_one, "one-writer: " + std::to_string(found.size()) + " servers take writes");
+  writer_ = found.front();
+}
+
+// Also touches the clients' table, which a forgotten lock would block.
+std::string Judge::commit() {
+  const bool commits = eventually([&] {
+    writer_->run_logged("INSERT INTO app.other SELECT " + std::to_string(++last_row_) +
+                        " FROM app.accounts WHERE id = 0");
+    return true;
+  });
+  expect(commits, "commits: " + writer_->endpoint() + " cannot commit");
+  return std::to_string(last_row_);
+}
+
+void Judge::check_unchanged() {
+  for (auto* node : cell_.living()) {
+    if (cell_.members.contains(node) && node != writer_) continue;  // a group changes roles by itself
+    const auto& before = before_.at(node).settings;
+    const bool is_same = eventually([&] { return read(*node).settings == before; }, 5s);
+    expect(is_same,
+           "unchanged: " + node->endpoint() + " had " + before + "and after the refusal has " + read(*node).settings);
+  }
+}
+
+void Judge::check_effect(const Action& action, Node& old_writer) {
+  if (action.kind == Action::Kind::change) {
+    expect(writer_ == &old_writer, "effect: the master has changed");
+    if (!action.source) return;
+    auto& replica = cell_[*action.subject];
+    cell_.retired.erase(&replica);
+    reported_.erase(&replica);
+    // Commands that name no source mean the servers' places in the tree, which an unsafe cell may have changed.
+    if (!is_safe(cell_, action)) return;
+    expect(cell_.source_of(replica) == &cell_[*action.source], "effect: " + replica.endpoint() + " was not moved");
+  } else if (!action.is_failure()) {
+    expect(action.subject ? writer_ == &cell_[*action.subject] : writer_ != &old_writer,
+           "effect: the master is " + writer_->endpoint());
+  }
+}
+
+void Judge::check_acknowledged() {
+  const auto acknowledged = cell_.clients->acknowledged();
+  std::ptrdiff_t lost = 0;
+  // A provisional verdict may be corrected when the old master answers again.
+  const bool is_as_claimed = eventually(
+      [&] {
+        const auto present = writer_->column("SELECT id FROM app.orders");
+        const auto recoveries = recorded_recoveries(cell_.orchestrator);
+        lost = std::ranges::count_if(acknowledged, [&](const auto& row) {
+          return !present.contains(std::to_string(row.number)) &&
+                 std::ranges::none_of(recoveries, [&](const auto& recovery) { return admits_loss(recovery, row); });
+        });
+        return lost == 0;
+      },
+      3s);
+  expect(is_as_claimed, "acknowledged: " + std::to_string(lost) + " rows are lost, and no verdict admits it");
+}
+
+// A report excuses a replica only if some state can explain it.
+void Judge::accept_report(const Action& action, const Outcome& outcome) {
+  for (auto* node : cell_.living()) {
+    const bool has_cause =
+        !is_safe(cell_, action) || (cell_.impaired[node] & follow) != 0 || (cell_.impaired[writer_] & serve) != 0;
+    if (has_cause && contains(outcome.report, node->endpoint())) reported_.insert(node);
+  }
+}
+
+Outcome::End Judge::watch(const Action& action) {
+  for (auto* node : cell_.living()) before_[node] = read(*node);
+  auto& old_writer = *writer_;
+  const auto outcome = perform(cell_, action);
+  const bool is_done = outcome.end != Outcome::End::refused;
+  is_all_planned_ = is_all_planned_ && action.is_planned();
+
+  expect(writers().size() <= 1, "one-writer: several servers take writes");
+  if (!is_done) check_unchanged();
+  expect(is_done || !is_safe(cell_, action), "safe: refused: " + outcome.message);
+  expect(outcome.predicted.value_or(is_done) == is_done,
+         is_done ? "prediction: a refusal was predicted" : "prediction: success was predicted: " + outcome.message);
+  for (auto* node : cell_.nodes) {
+    if (std::exchange(node->is_frozen, false)) node->thaw();
+  }
+  if (!is_done && !old_writer.running() && cell_.members.empty()) {
+    writer_ = nullptr;
+    return outcome.end;
+  }
+
+  check_one_writer();
+  if (writer_ != &old_writer) {
+    expect(!cell_.barred.contains(writer_), "barred: " + writer_->endpoint() + " was promoted");
+    expect(cell_.members.empty() || cell_.members.contains(writer_), "one-writer: the writes have left the group");
+    if (!action.is_planned()) cell_.retired.insert(&old_writer);
+  }
+  if (outcome.end == Outcome::End::done) check_effect(action, old_writer);
+  if (action.is_planned()) {
+    expect(read(*writer_).waits_for_replicas == before_.at(&old_writer).waits_for_replicas,
+           "settings: semi-sync has changed");
+    for (auto* node : cell_.in_maintenance) {
+      expect(!node->running() || read(*node).source == before_.at(node).source,
+             "maintenance: " + node->endpoint() + " was moved");
+    }
+  }
+  static_cast<void>(commit());
+  check_acknowledged();
+  accept_report(action, outcome);
+  return outcome.end;
+}
+
+void Judge::check_replica(Node& node, const std::string& last_row) {
+  const bool follows = eventually([&] { return node.column("SELECT id FROM app.other").contains(last_row); });
+  const auto now = read(node);
+  expect(follows, "replicates: " + node.endpoint() + " does not: " + now.settings + now.errors);
+  expect(now.source.empty() || now.connect_retry == "1",
+         "settings: " + node.endpoint() + " has a connect retry of " + now.connect_retry + " s");
+  for (const std::string table : {"app.accounts", "app.orders", "app.other", "side.orders"}) {
+    const bool is_side = table == "side.orders";
+    if (is_side && cell_.filtered.contains(&node)) continue;
+    expect(eventually([&] { return checksum(node, table) == checksum(*writer_, is_side ? "app.orders" : table); }, 3s),
+           "data: " + table + " differs on " + node.endpoint());
+  }
+}
+
+void Judge::check_events(const Nodes& followers) {
+  if (!cell_.without_events.contains(writer_)) {
+    expect(eventually([&] { return read(*writer_).running_events == events_; }),
+           "events: the master runs other events than before: " + read(*writer_).settings);
+  }
+  for (auto* node : followers) {
+    expect(node == writer_ || eventually([&] { return read(*node).running_events.empty(); }, 5s),
+           "events: they run on the replica " + node->endpoint());
+  }
+}
+
+void Judge::conclude() {
+  cell_.lift_states();
+  if (writer_ == nullptr) return;
+  expect(cell_.clients->make_progress(3, 20s), "commits: the clients cannot commit");
+  cell_.clients->stop();
+  check_acknowledged();
+
+  const auto living = cell_.living();
+  Nodes followers(living.begin(), living.end());
+  for (auto* node : cell_.retired) followers.erase(node);
+  for (auto* node : reported_) {
+    if (node == writer_ || cell_.retired.contains(node)) continue;
+    followers.erase(node);
+    for (auto* replica : cell_.below(*node)) followers.erase(replica);
+  }
+  check_events(followers);
+  const auto last_row = commit();
+  for (auto* node : living) {
+    if (followers.contains(node)) check_replica(*node, last_row);
+    expect(std::ranges::includes(errant_rows_[node], node->column("SELECT id FROM app.errant")),
+           "spread: " + node->endpoint() + " has got an errant row");
+    // No report excuses a planned operation that deletes the only copy of what a replica needs.
+    const auto errors = read(*node).errors;
+    expect(!is_all_planned_ || cell_.retired.contains(node) || !contains(errors, "error 1236"),
+           "only-copy: " + node->endpoint() + ": " + errors);
+  }
+  expect(writers() == std::vector{writer_}, "one-writer: the master has changed afterwards");
+}
+
+}  // namespace e2e::matrix

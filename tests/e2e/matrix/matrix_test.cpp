@@ -1,0 +1,205 @@
+// Crosses states with actions on real servers; docs/how-to/contribute.md says how to select cells.
+#include <cstdio>
+#include <fstream>
+#include <random>
+#include <regex>
+
+#include "catch.hpp"
+#include "matrix/judge.hpp"
+#include "matrix/states.hpp"
+
+using namespace e2e::matrix;
+
+namespace {
+
+// A cell is named VENDOR/MODE/STATE@ROLE,…/ACTION,…
+using Names = std::vector<std::string>;
+
+std::string variable(const char* name, const char* otherwise) {
+  const char* const value = std::getenv(name);
+  return value != nullptr ? value : otherwise;
+}
+
+sandbox::Flavour flavour_of(const std::string& name) {
+  return name.starts_with("mysql") ? sandbox::Flavour::mysql : sandbox::Flavour::mariadb;
+}
+
+template <class Entry>
+const Entry& named(const std::vector<Entry>& table, const std::string& name) {
+  const auto found = std::ranges::find(table, name, &Entry::name);
+  if (found == table.end()) throw std::invalid_argument("no state or action is named " + name);
+  return *found;
+}
+
+const State& state_of(const std::string& placed) {
+  return named(states(), split(placed, '@').at(0));
+}
+
+void plant(Cell& cell, const Names& placed_states) {
+  for (const auto step : {&State::prepare, &State::plant}) {
+    if (step == &State::plant) cell.start();
+    for (const auto& placed : placed_states) {
+      const auto& state = state_of(placed);
+      const auto role = std::ranges::find(role_names, split(placed, '@').at(1)) - role_names.begin();
+      auto& node = cell[static_cast<Role>(role)];
+      cell.impaired[&node] |= state.impairs;
+      if (state.*step != nullptr) (state.*step)(cell, node);
+    }
+  }
+}
+
+// The tables say what is safe only for one state in the first tree.
+void allow_refusals(Cell& cell) {
+  for (auto* node : cell.nodes) cell.impaired[node] = everything;
+}
+
+// Gives the roles to the servers that now fit them best.
+void assign_roles(Cell& cell, Node& writer) {
+  std::map<Node*, int> ranks;
+  for (auto* node : cell.living()) {
+    if (cell.source_of(*node) == &writer) ranks[node] = cell.below(*node).empty() ? -3 : -2;
+    ranks.emplace(node, -1);
+  }
+  ranks[&writer] = -4;
+  std::ranges::stable_sort(cell.roles, {}, [&](Node* node) { return ranks[node]; });
+}
+
+Outcome::End act(Cell& cell, Judge& judge, const Action& action) {
+  if (!action.after.empty() && act(cell, judge, named(actions(), action.after)) == Outcome::End::refused) {
+    return Outcome::End::refused;
+  }
+  // Gives a purge something to delete, and a match something to find.
+  judge.writer()->run("FLUSH LOCAL BINARY LOGS");
+  judge.writer()->run_logged("DROP VIEW IF EXISTS app.matrix_marker_0" + std::to_string(cell.transcript.size()));
+  cell.await_writes();
+  static_cast<void>(cell.orchestrator.get("ack-all-recoveries?comment=test"));
+  cell.refresh();
+  return judge.watch(action);
+}
+
+// Returns how the actions ended.
+std::string play(Cell& cell, const Names& placed_states, const Names& action_names) {
+  plant(cell, placed_states);
+  if (placed_states.size() > 1) allow_refusals(cell);
+  Judge judge(cell);
+  std::string ends;
+  for (const auto& name : action_names) {
+    if (judge.writer() == nullptr) break;
+    if (!ends.empty()) {
+      assign_roles(cell, *judge.writer());
+      allow_refusals(cell);
+    }
+    const auto end = act(cell, judge, named(actions(), name));
+    ends += std::array{"done ", "with-errors ", "refused "}.at(static_cast<std::size_t>(end));
+  }
+  judge.conclude();
+  return ends;
+}
+
+void keep_log(const Cell& cell, std::string name, const std::string& result) {
+  const std::filesystem::path directory = variable("MATRIX_LOGS", "matrix-logs");
+  std::filesystem::create_directories(directory);
+  std::ranges::replace(name, '/', '_');
+  std::ofstream(directory / name) << cell.with_names(result + "\n" + cell.transcript + cell.orchestrator.log());
+}
+
+// Prints one line. FAULT is the judge's finding; ERROR is a cell that could not be played to its end.
+bool run_cell(Cluster& cluster, const std::string& name) {
+  const auto begun = std::chrono::steady_clock::now();
+  const auto parts = split(name, '/');
+  std::optional<Cell> cell;
+  std::string verdict = "ok";
+  std::string details;
+  try {
+    cluster.reset(parts.at(1) == "async" ? sandbox::SemiSync::off : sandbox::SemiSync::on);
+    details = play(cell.emplace(cluster), split(parts.at(2), ','), split(parts.at(3), ','));
+  } catch (const std::exception& error) {
+    verdict = dynamic_cast<const Judge::Fault*>(&error) != nullptr ? "FAULT" : "ERROR";
+    details = cell ? cell->with_names(error.what()) : error.what();
+    if (cell) {
+      keep_log(*cell, name, details);
+      for (auto* node : cell->nodes) node->kill();  // releases the clients
+    }
+  }
+  std::ranges::replace(details, '\n', ' ');
+  const std::chrono::duration<double> time = std::chrono::steady_clock::now() - begun;
+  std::printf("%-5s %s %.1f s: %.400s\n", verdict.c_str(), name.c_str(), time.count(), details.c_str());
+  std::fflush(stdout);
+  return verdict == "ok";
+}
+
+void run_cells(const std::string& vendor, Names names) {
+  const std::regex selection(variable("MATRIX_CELLS", ""));
+  std::erase_if(names,
+                [&](const auto& name) { return !name.starts_with(vendor) || !std::regex_search(name, selection); });
+  if (names.empty()) return;
+  const auto programs = sandbox::found_or_skip(sandbox::find_database(flavour_of(vendor)));
+  const auto skipped = std::erase_if(names, [](const std::string& name) {
+    return name.find("galera@") != std::string::npos && !std::filesystem::exists(galera_library);
+  });
+  std::optional<Cluster> cluster(programs);
+  std::size_t failed = 0;
+  for (const auto& name : names) {
+    if (run_cell(*cluster, name)) continue;
+    ++failed;
+    cluster.emplace(programs);
+  }
+  std::printf("ran %zu cells on %s %s, of which %zu failed\n", names.size(), vendor.c_str(), programs.version.c_str(),
+              failed);
+  CHECK(failed == 0);
+  if (skipped != 0) support::skip_test("the Galera cells need the package galera-4");
+}
+
+Names placed_states_of(const std::string& vendor) {
+  Names names;
+  for (const auto& state : states()) {
+    if (state.vendor && state.vendor != flavour_of(vendor)) continue;
+    for (const auto role : state.places) names.push_back(state.name + "@" + role_names.at(role));
+  }
+  return names;
+}
+
+std::mt19937_64 seeded() {
+  return std::mt19937_64(std::stoull(variable("MATRIX_SEED", "1")));
+}
+
+const Names sample{
+    "mariadb/semi-sync/tidy@master/takeover",
+};
+
+}  // namespace
+
+TEST_CASE("A sample of the matrix is judged clean") {
+  const auto chosen = split(variable("MATRIX_SAMPLE", ""), ' ');
+  run_cells(GENERATE(as<std::string>(), "mariadb", "mysql"), chosen.empty() ? sample : chosen);
+}
+
+TEST_CASE("Every action is judged clean in every state", "[.][cells]") {
+  const auto vendor = GENERATE(as<std::string>(), "mariadb", "mysql");
+  Names names;
+  for (const auto& placed : placed_states_of(vendor)) {
+    for (const auto& action : actions()) {
+      for (const auto* mode : {"/async/", "/semi-sync/"}) names.push_back(vendor + mode + placed + "/" + action.name);
+    }
+  }
+  std::ranges::shuffle(names, seeded());  // an interrupted run is a fair sample
+  run_cells(vendor, names);
+}
+
+TEST_CASE("Sequences of two states and three actions are judged clean", "[.][sequences]") {
+  const auto vendor = GENERATE(as<std::string>(), "mariadb", "mysql");
+  auto random = seeded();
+  const auto any = [&](const auto& list) { return list.at(random() % list.size()); };
+  auto placed = placed_states_of(vendor);
+  std::erase_if(placed, [](const auto& name) { return !state_of(name).combines; });
+  Names names;
+  while (names.size() < std::stoul(variable("MATRIX_SEQUENCES", "200"))) {
+    const auto first = any(placed);
+    const auto second = any(placed);
+    if (&state_of(first) == &state_of(second) || split(first, '@').back() == split(second, '@').back()) continue;
+    auto name = vendor + any(Names{"/async/", "/semi-sync/"}) + first + "," + second;
+    for (const auto* separator : {"/", ",", ","}) name += separator + any(actions()).name;
+    names.push_back(name);
+  }
+  run_cells(vendor, names);
+}
