@@ -10,8 +10,8 @@ BUILD_PACKAGES=(
   catch2 mariadb-server-core mariadb-client-core dnsmasq-base
   ca-certificates curl jq procps
 )
-# Neither starts a service.
-TEST_PACKAGES=(chromium zookeeper)
+# None starts a service.
+TEST_PACKAGES=(chromium galera-4 zookeeper)
 LINT_PACKAGES=(clang-format-19 shellcheck)
 CLANG_PACKAGES=(clang-19 libclang-rt-19-dev)
 TIDY_PACKAGES=(clang-19 clang-tidy-19)

@@ -5,7 +5,6 @@
 
 #include "failover/recorded_recoveries.hpp"
 #include "matrix/reading.hpp"
-#include "sandbox/data_template.hpp"
 #include "text.hpp"
 
 namespace e2e::matrix {
@@ -45,14 +44,7 @@ const std::vector<Action> action_table{
 
 // What a command in RebuildProcesses does: it restores a snapshot of the donor's files.
 void restore_snapshot(Node& target, Node& donor) {
-  const auto data = target.directory() / "data";
-  target.is_reusable = false;
-  target.kill();
-  std::filesystem::remove_all(data);
-  donor.freeze();
-  sandbox::copy_directory(donor.directory() / "data", data);
-  donor.thaw();
-  for (const auto* file : {"auto.cnf", "mysqld-auto.cnf"}) std::filesystem::remove(data / file);
+  target.restore_from(donor);
   target.start();
   target.detach();
   if (!target.is_mysql()) target.run("SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos");
@@ -78,6 +70,7 @@ Outcome run_command(Cell& cell, const Action& action) {
   if (!is_carried_out(result) && result.exit_status != 1)
     throw std::runtime_error("the client failed: " + result.errors);
   outcome.message = result.errors;
+  if (contains(result.errors, "finished or undone as soon as possible")) outcome.end = Outcome::End::unfinished;
   if (result.exit_status == 0) outcome.end = Outcome::End::done;
   if (result.exit_status == 3) {
     outcome.end = Outcome::End::with_errors;

@@ -22,7 +22,8 @@ struct Action {
 
 // What the orchestrator says of an action.
 struct Outcome {
-  enum class End { done, with_errors, refused };
+  // An unfinished operation claims nothing, except that it will be finished or undone.
+  enum class End { done, with_errors, refused, unfinished };
 
   End end = End::refused;
   std::optional<bool> predicted{};  // by the dry run or by readiness

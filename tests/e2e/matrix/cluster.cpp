@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "matrix/conflicting_clients.hpp"
+#include "sandbox/data_template.hpp"
 #include "wait_until.hpp"
 
 namespace e2e::matrix {
@@ -90,10 +91,22 @@ void Node::restart_with(const std::string& option_lines) {
   if (!sandbox::replication_status(*this).empty()) run("START REPLICA");
 }
 
+void Node::restore_from(Node& donor) {
+  const auto data = directory() / "data";
+  is_reusable = false;
+  kill();
+  std::filesystem::remove_all(data);
+  donor.freeze();
+  sandbox::copy_directory(donor.directory() / "data", data);
+  donor.thaw();
+  for (const auto* file : {"auto.cnf", "mysqld-auto.cnf", "gvwstate.dat"}) std::filesystem::remove(data / file);
+}
+
 void Node::detach() {
-  run(pick("SET GLOBAL rpl_semi_sync_master_enabled = 0", "SET GLOBAL rpl_semi_sync_source_enabled = 0"));
   end_sessions("user IN ('root', 'app', 'recovery')");
   const auto channels = sandbox::replication_status(*this);
+  // An applier that waits for an acknowledgement cannot be stopped.
+  if (!channels.empty()) run("SET GLOBAL rpl_semi_sync_" + pick("master", "source") + "_enabled = 0");
   for (std::size_t row = 0; row < channels.rows.size(); ++row) {
     const auto channel = channels.text(pick("Connection_name", "Channel_Name"), row);
     if (!is_mysql() || row == 0) sandbox::reset_replication(*this, is_mysql() ? "" : channel);

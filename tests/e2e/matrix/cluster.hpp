@@ -47,7 +47,10 @@ class Node : public sandbox::Server {
   // Sets an option of the default channel, named without MASTER_ or SOURCE_.
   void change_channel(const std::string& option);
   void purge_logs();
+  // Keeps its role, except that read_only is on for a moment.
   void restart_with(const std::string& option_lines);
+  // Kills it and replaces its data with a snapshot of the donor's files.
+  void restore_from(Node& donor);
 
   void detach();
   void erase();

@@ -45,7 +45,7 @@ void ConflictingClients::work(const std::stop_token& stop) {
 
 void ConflictingClients::transact(sandbox::SqlConnection& session, const std::string& server) {
   const auto number = next_number_++;
-  session.execute("BEGIN");
+  session.execute("START TRANSACTION");
   session.execute("SELECT SUM(balance) FROM app.accounts");
   // Rows are locked in ascending order, so the clients cause no deadlock by themselves.
   session.execute("UPDATE app.accounts SET balance = balance - 1 WHERE id = " + std::to_string(number % 2));

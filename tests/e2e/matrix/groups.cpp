@@ -1,4 +1,6 @@
 // Makes the master a member of a Galera cluster or a replication group.
+#include <cstdlib>
+
 #include "matrix/states.hpp"
 
 namespace e2e::matrix {
@@ -24,12 +26,19 @@ std::string lease_address(Cell& cell) {
 }  // namespace
 
 void form_galera_cluster(Cell& cell, Node& first) {
+  // The servers look for wsrep_sst_position in their PATH.
+  [[maybe_unused]] static const int once =
+      setenv("PATH", (std::string(MATRIX_SOURCES ":") + std::getenv("PATH")).c_str(), 1);
   std::string seed;
   for (auto* node : add_members(cell, first)) {
     const auto address = lease_address(cell);
-    // The members have the same data, so they need no state transfer.
+    if (node != &first) {
+      node->restore_from(first);
+      node->start();
+      node->run("SET GLOBAL read_only = 0");
+    }
     node->restart_with(std::string("wsrep-on\nwsrep-provider=") + galera_library +
-                       "\nwsrep-sst-method=skip\nwsrep-gtid-mode\nwsrep-gtid-domain-id=7\nwsrep-node-address=" +
+                       "\nwsrep-sst-method=position\nwsrep-gtid-mode\nwsrep-gtid-domain-id=7\nwsrep-node-address=" +
                        address + "\nwsrep-cluster-address=gcomm://" + seed +
                        "\nwsrep-provider-options='gcache.size=8M;gmcast.listen_addr=tcp://" + address +
                        ";ist.recv_addr=" + lease_address(cell) + "'");

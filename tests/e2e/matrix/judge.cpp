@@ -119,11 +119,11 @@ Outcome::End Judge::watch(const Action& action) {
   for (auto* node : cell_.living()) before_[node] = read(*node);
   auto& old_writer = *writer_;
   const auto outcome = perform(cell_, action);
-  const bool is_done = outcome.end != Outcome::End::refused;
+  const bool is_done = outcome.end == Outcome::End::done || outcome.end == Outcome::End::with_errors;
   is_all_planned_ = is_all_planned_ && action.is_planned();
 
   expect(writers().size() <= 1, "one-writer: several servers take writes");
-  if (!is_done) check_unchanged();
+  if (outcome.end == Outcome::End::refused) check_unchanged();
   expect(is_done || !is_safe(cell_, action), "safe: refused: " + outcome.message);
   expect(outcome.predicted.value_or(is_done) == is_done,
          is_done ? "prediction: a refusal was predicted" : "prediction: success was predicted: " + outcome.message);
@@ -198,8 +198,11 @@ void Judge::conclude() {
   }
   check_events(followers);
   const auto last_row = commit();
+  for (auto* node : followers) check_replica(*node, last_row);
   for (auto* node : living) {
-    if (followers.contains(node)) check_replica(*node, last_row);
+    // A report excuses no wrong data on a replica that follows after all.
+    if (!followers.contains(node) && node->column("SELECT id FROM app.other").contains(last_row))
+      check_replica(*node, last_row);
     expect(std::ranges::includes(errant_rows_[node], node->column("SELECT id FROM app.errant")),
            "spread: " + node->endpoint() + " has got an errant row");
     // No report excuses a planned operation that deletes the only copy of what a replica needs.

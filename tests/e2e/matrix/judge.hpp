@@ -24,6 +24,8 @@ class Judge {
 
   // Null after a failure that has left the cluster without one.
   [[nodiscard]] Node* writer() const { return writer_; }
+  // The replicas that were left behind, with a report and a cause.
+  [[nodiscard]] const Nodes& reported() const { return reported_; }
 
  private:
   [[nodiscard]] std::vector<Node*> writers() const;

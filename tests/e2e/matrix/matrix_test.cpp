@@ -90,9 +90,12 @@ std::string play(Cell& cell, const Names& placed_states, const Names& action_nam
       allow_refusals(cell);
     }
     const auto end = act(cell, judge, named(actions(), name));
-    ends += std::array{"done ", "with-errors ", "refused "}.at(static_cast<std::size_t>(end));
+    ends += std::array{"done ", "with-errors ", "refused ", "unfinished "}.at(static_cast<std::size_t>(end));
   }
   judge.conclude();
+  for (auto* node : judge.reported()) {
+    if (!cell.retired.contains(node)) ends += "without " + node->name() + " ";
+  }
   return ends;
 }
 
@@ -100,7 +103,9 @@ void keep_log(const Cell& cell, std::string name, const std::string& result) {
   const std::filesystem::path directory = variable("MATRIX_LOGS", "matrix-logs");
   std::filesystem::create_directories(directory);
   std::ranges::replace(name, '/', '_');
-  std::ofstream(directory / name) << cell.with_names(result + "\n" + cell.transcript + cell.orchestrator.log());
+  auto text = result + "\n" + cell.transcript + cell.orchestrator.log();
+  for (const auto* node : cell.nodes) text += "\n== " + node->name() + "\n" + sandbox::last_lines(node->log_file(), 30);
+  std::ofstream(directory / name) << cell.with_names(text);
 }
 
 // Prints one line. FAULT is the judge's finding; ERROR is a cell that could not be played to its end.
@@ -165,6 +170,35 @@ std::mt19937_64 seeded() {
 
 const Names sample{
     "mariadb/semi-sync/tidy@master/takeover",
+    "mariadb/async/tidy@master/freeze-master",
+    "mariadb/async/tidy@master/match",
+    "mariadb/semi-sync/strict-gtids@master/rejoin",
+    "mariadb/async/errant-domain@candidate/relocate",
+    "mariadb/async/filtered@candidate/regroup",
+    "mariadb/async/binlog-filter@candidate/takeover-any",
+    "mariadb/async/locked@sibling/takeover",
+    "mariadb/async/stopped-and-purged@sibling/delay",
+    "mariadb/async/cut-off@candidate/takeover",
+    "mariadb/async/refuses-replicas@candidate/takeover",
+    "mariadb/async/fenced@master/takeover",
+    "mariadb/semi-sync/stale-domain@master/kill-master",
+    "mariadb/async/stale-domain@master/takeover",
+    "mariadb/async/second-channel@master/takeover",
+    "mariadb/async/event-missing@sibling/forced-takeover",
+    "mariadb/async/maintenance@sibling/take-siblings",
+    "mariadb/async/full@master/takeover",
+    "mariadb/async/old-password@candidate/kill-master",
+    "mariadb/semi-sync/only-acknowledger@sibling/relocate",
+    "mariadb/async/galera@master/kill-master",
+    "mariadb/async/receiver-stopped@sibling/purge",
+    "mariadb/async/session-defaults@candidate/move-below",
+    "mariadb/async/file-position@sibling/take-master",
+    "mysql/async/errant@candidate/make-co-master",
+    "mysql/async/stopped-and-purged@sibling/takeover",
+    "mysql/async/errant@candidate/kill-intermediate",
+    "mysql/semi-sync/events@master/takeover",
+    "mysql/semi-sync/cloned@master/rebuild",
+    "mysql/semi-sync/parallel-applier@candidate/kill-master",
 };
 
 }  // namespace

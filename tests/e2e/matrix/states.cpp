@@ -25,7 +25,7 @@ void await_errant_row(Cell& cell, Node& node, const std::string& id) {
 void write_errant_row(Cell& cell, Node& node, const std::string& session_settings) {
   const auto id = std::to_string(node.server_id());
   cell.hold(node, sandbox::root_account(),
-            session_settings + "BEGIN; INSERT INTO app.errant VALUES (" + id + "); COMMIT");
+            session_settings + "START TRANSACTION; INSERT INTO app.errant VALUES (" + id + "); COMMIT");
   await_errant_row(cell, node, id);
 }
 
@@ -192,6 +192,7 @@ const std::vector<State> state_table{
      }, .plant = let_events_be_read},
     {.name = "maintenance", .places = anywhere, .impairs = everything & ~fail_over, .plant = [](Cell& cell, Node& node) {
        cell.require("begin-maintenance -r test -i " + node.name());
+       if (&node == &cell[master]) cell.impaired[&node] = everything;
        cell.in_maintenance.insert(&node);
        cell.barred.insert(&node);
      }},
@@ -249,7 +250,7 @@ const std::vector<State> state_table{
      .plant = [](Cell&, Node& node) { node.run_logged("FLUSH PRIVILEGES"); }},
     // "Replication Retries and Timeouts": the applier waits for a row lock.
     {.name = "row-lock", .places = replicas, .impairs = lagging, .plant = [](Cell& cell, Node& node) {
-       cell.hold(node, sandbox::root_account(), "BEGIN; SELECT * FROM app.accounts WHERE id = 0 LOCK IN SHARE MODE");
+       cell.hold(node, sandbox::root_account(), "START TRANSACTION; SELECT * FROM app.accounts WHERE id = 0 LOCK IN SHARE MODE");
      }},
     // "Replication and Transaction Inconsistencies"
     {.name = "parallel-applier", .places = replicas, .prepare = [](Cell&, Node& node) {
@@ -261,7 +262,7 @@ const std::vector<State> state_table{
     {.name = "long-read", .places = anywhere, .impairs = step_down, .plant = start_long_read},
     // signal18/replication-manager#1815
     {.name = "open-transaction", .places = {master}, .plant = [](Cell& cell, Node& node) {
-       cell.hold(node, sandbox::application_account(), "BEGIN; INSERT INTO app.errant VALUES (500)");
+       cell.hold(node, sandbox::application_account(), "START TRANSACTION; INSERT INTO app.errant VALUES (500)");
      }},
     // signal18/replication-manager#266
     {.name = "own-domain", .places = {candidate}, .vendor = Flavour::mariadb,
