@@ -102,10 +102,12 @@ std::string mysql_channel(std::string_view channel) {
 }
 
 std::string_view control_session_settings(const ServerVersion& version) noexcept {
-  // wait_timeout: a hook between two changes may take hours.
+  // wait_timeout: a hook between two changes may take hours. A global sql_select_limit also cuts SHOW VARIABLES short.
   return version.is_mariadb() ? "SET NAMES utf8mb4, SESSION sql_mode = '', SESSION wait_timeout = 28800, "
+                                "sql_select_limit = 18446744073709551615, sql_big_selects = 1, "
                                 "SESSION max_statement_time = 0"
                               : "SET NAMES utf8mb4, SESSION sql_mode = '', SESSION wait_timeout = 28800, "
+                                "sql_select_limit = 18446744073709551615, sql_big_selects = 1, "
                                 "SESSION max_execution_time = 0";
 }
 
@@ -249,6 +251,13 @@ ControlStatement client_sessions_statement(const ServerVersion& version, Session
 ControlStatement applier_sessions_statement(const ServerVersion& version) {
   const std::string condition = version.is_mariadb() ? "COMMAND = 'Slave_SQL'" : "USER = 'system user'";
   return {.text = "SELECT ID FROM information_schema.processlist WHERE " + condition, .need = Need::see_sessions};
+}
+
+ControlStatement blocked_applier_statement() {
+  return {.text =
+              "SELECT ID FROM information_schema.processlist WHERE USER = 'system user' AND (STATE LIKE 'Waiting for % "
+              "lock' OR ID IN "
+              "(SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'))"};
 }
 
 // XA ROLLBACK takes the lock that every commit takes, needs no privilege, and logs nothing of an empty transaction

@@ -86,6 +86,8 @@ enum class SessionList { information_schema, performance_schema };
 // The ID of each thread that may be an applier.
 [[nodiscard]] ControlStatement applier_sessions_statement(const ServerVersion& version);
 
+// Gives a row while an applier waits for a table, metadata or row lock.
+[[nodiscard]] ControlStatement blocked_applier_statement();
 // Fail with error 1205 while a lock holds up commits, and change nothing.
 [[nodiscard]] ControlStatements commit_probe_statements(const ServerVersion& version);
 // MariaDB: the binary logs, oldest first, and the GTID position at the start of one.

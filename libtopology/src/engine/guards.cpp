@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "core/overloaded.hpp"
-#include "core/pause.hpp"
 
 namespace topology::operations {
 
@@ -55,22 +54,16 @@ Interruption interruption_by(const mysql::Change& change, const ServerState& sta
       change);
 }
 
-// Under a global read lock a STOP waits, and takes effect whenever the lock ends.
+// A STOP waits behind such a lock, and takes effect whenever that ends.
 Done check_unlocked(Operation& operation, Server& server) {
-  using namespace std::chrono_literals;
-  const auto deadline = Clock::now() + std::min<Clock::duration>(operation.options.statement_timeout, 2s);
-  while (server.is_locked != false && !operation.request.allows(Refusal::locked)) {
+  if (!server.is_locked.has_value() && !operation.request.allows(Refusal::locked)) {
     co_await server.read_lock();
-    if (server.is_locked == true) {
-      if (Clock::now() >= deadline) {
-        co_return refusal(Refusal::locked,
-                          "the replication of {} cannot be stopped while a global read lock is held, as by a backup",
-                          server.key());
-      }
-      co_await pause_for(200ms);
-    }
   }
-  co_return Result<void>();
+  co_return server.is_locked == true
+      ? operation.refuse(Refusal::locked,
+                         "the replication of {} cannot be stopped while it waits for a lock, such as that of a backup",
+                         server.key())
+      : Result<void>();
 }
 
 // MariaDB deletes the relay log when a thread starts after both were stopped, so the stop is what must be refused.

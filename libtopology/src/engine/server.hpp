@@ -49,7 +49,7 @@ class Server {
   // Reads oldest_log() and, on MariaDB, ServerState::purged, once. Without an answer they stay empty.
   [[nodiscard]] boost::asio::awaitable<void> read_log_start();
   [[nodiscard]] const std::string& oldest_log() const noexcept { return oldest_log_; }
-  // Sets is_locked; to false without an answer.
+  // Sets is_locked; to false without an answer. A lock is given a moment to end, during which the server is read again.
   [[nodiscard]] boost::asio::awaitable<void> read_lock();
   // For a caller that has read it during a turn.
   void set_state(ServerState now);
@@ -100,7 +100,7 @@ class Server {
 
   // What engine/guards.hpp has found out.
   Server* approved_source = nullptr;
-  std::optional<bool> is_locked;  // a global read lock holds up its commits
+  std::optional<bool> is_locked;  // a client's lock holds up its commits or its applier
   bool is_departing = false;      // its source can do without its acknowledgements
   bool applies_until = false;     // an UNTIL condition is the operation's own
 

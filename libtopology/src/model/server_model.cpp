@@ -62,6 +62,7 @@ void change_source(ServerState& state, ReplicationChannel& channel, const Source
   channel.exec_coordinates = channel.read_coordinates = change.coordinates;
   if (!keeps) {
     discard_relay_log(state, channel);
+    channel.last_sql_errno = 0;
   }
   channel.source = change.source;
   channel.source_server_id = 0;

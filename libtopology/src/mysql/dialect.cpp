@@ -8,9 +8,11 @@ namespace {
 
 // A held connection must outlive long poll intervals, read fresh data, and never wait long for anybody's lock.
 constexpr std::string_view mysql_settings =
-    "SET SESSION wait_timeout = 3600, lock_wait_timeout = 5, max_execution_time = 10000";
+    "SET SESSION wait_timeout = 3600, lock_wait_timeout = 5, max_execution_time = 10000, "
+    "sql_select_limit = 18446744073709551615, sql_big_selects = 1";
 constexpr std::string_view mariadb_settings =
-    "SET SESSION wait_timeout = 3600, lock_wait_timeout = 5, max_statement_time = 10";
+    "SET SESSION wait_timeout = 3600, lock_wait_timeout = 5, max_statement_time = 10, "
+    "sql_select_limit = 18446744073709551615, sql_big_selects = 1";
 
 constexpr std::string_view old_dump_threads =
     "SELECT HOST FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%'";

@@ -23,7 +23,7 @@ safety::Objections objections_to_candidate(Operation& operation, const Server& r
   auto found = may_take_writes(described(operation, replica), facts);
   std::erase_if(found, [&](const auto& each) { return !is_promoted && each.refusal == Refusal::group_member; });
   if (replica.is_locked == true) {
-    found.push_back({Refusal::locked, "a global read lock blocks its commits"});
+    found.push_back({Refusal::locked, "a lock, such as that of a backup, holds up its commits"});
   }
   return found;
 }

@@ -111,13 +111,13 @@ Handover::Task Handover::move_sibling(Server& sibling) {
   if (done) {
     done = co_await sibling.read();
   }
-  if (done && sibling.is_locked != false) {
+  if (done && channel_from(operation_, sibling, old_) != nullptr) {
     co_await sibling.read_lock();
-  }
-  if (done && sibling.is_locked == true && channel_from(operation_, sibling, old_) != nullptr) {
-    done =
-        refusal("{} stays below {}, because a global read lock is held there, as by a backup; relocate it afterwards",
-                sibling.key(), old_.key());
+    done = sibling.is_locked != true
+               ? done
+               : refusal(
+                     "{} stays below {}, because a lock, such as that of a backup, holds it up; relocate it afterwards",
+                     sibling.key(), old_.key());
   }
   bool is_settled = sibling.journaled.pending.empty();
   if (const auto* channel = channel_from(operation_, sibling, old_); done && channel != nullptr) {

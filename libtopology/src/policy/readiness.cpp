@@ -117,6 +117,11 @@ class Assessment {
               " is not acknowledged; it blocks the next automatic one until RecoveryPeriodBlockSeconds have passed",
           "orchestrator-client -c ack-cluster-recoveries -alias " + shell_word(cluster_.alias) + " -r TEXT");
     }
+    if (const auto* maintenance = maintenance_of(*facts_.view.annotations, master_.key(), facts_.view.now)) {
+      add(Severity::prevents, Kind::downtime, master_.key(),
+          "it is in maintenance by " + maintenance->owner + ", so its failure is not analyzed",
+          "orchestrator-client -c end-maintenance -i " + master_.key().to_string());
+    }
     if (facts_.policy.analysis.ignore(master_.key())) {
       add(Severity::prevents, Kind::filter, master_.key(), "RecoveryIgnoreHostnameFilters matches its name");
     }

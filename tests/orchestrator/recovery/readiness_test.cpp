@@ -340,3 +340,23 @@ TEST_CASE("A persisted read_only is named, since the option file cannot override
 }
 
 }  // namespace topology::supervisor
+
+TEST_CASE("A cluster is not called ready where its recovery would not run or be refused") {
+  World world;
+  SECTION("no replica receives, and too much would be lost") {
+    world.fleet["db1"].executed_gtid_set = std::string(masters_uuid) + ":1-5000";
+    world.fleet["db2"].channels.front().io_thread = topology::ThreadState::stopped;
+    CHECK(world.readiness().is_ready());
+    world.fleet["db3"].channels.front().io_thread = topology::ThreadState::stopped;
+    CHECK(summary(world.readiness()) ==
+          "not ready; prevents no-candidate db1; prevents not-receiving db2; prevents not-receiving db3");
+  }
+  SECTION("a replica refuses new logins") {
+    world.settings.insert_or_assign(key("db3"), topology::Error{topology::Errc::access_denied, "db3", 1045});
+    CHECK(summary(world.readiness()) == "not ready db2; prevents login-refused db3");
+  }
+  SECTION("the master is a Galera node") {
+    world.fleet["db1"].is_galera_node = true;
+    CHECK(summary(world.readiness()) == "not ready; prevents galera db1");
+  }
+}

@@ -81,3 +81,18 @@ TEST_CASE("an account that may not end sessions may still promote") {
   CHECK_FALSE(settings_with("SLAVE MONITOR, REPLICATION SLAVE ADMIN").may_promote);
   CHECK(settings_with("ALL PRIVILEGES").missing_grants.empty());
 }
+
+TEST_CASE("A persisted fence is removed at a promotion, and never overrides an option file") {
+  const auto statement_for = [](const Variable& read_only, const Variable& super, std::string_view is_ours) {
+    ResultSet rows{"VARIABLE_NAME", "SOURCE", "VALUE", "PERSISTED", "IS_OURS"};
+    rows.add_row({"read_only", read_only.source, read_only.value, read_only.persisted, is_ours});
+    rows.add_row({"super_read_only", super.source, super.value, super.persisted, is_ours});
+    const auto statements = persist_fence_statements(rows);
+    return are_roles_persisted(rows) ? "the role" : statements.empty() ? "" : statements.front().text;
+  };
+  CHECK(statement_for({"COMPILED", "1"}, {"EXPLICIT", "1"}, "0").empty());
+  CHECK(statement_for({"COMPILED", "1"}, {"DYNAMIC", "1"}, "1") == "SET PERSIST super_read_only = 1");
+  CHECK(statement_for({"DYNAMIC", "0"}, {"DYNAMIC", "0", "ON"}, "1") == "RESET PERSIST IF EXISTS super_read_only");
+  CHECK(statement_for({"DYNAMIC", "0"}, {"DYNAMIC", "0", "ON"}, "0") == "the role");
+  CHECK(statement_for({"DYNAMIC", "0", "ON"}, {"DYNAMIC", "0", "ON"}, "1") == "the role");
+}

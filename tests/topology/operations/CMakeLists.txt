@@ -1,6 +1,6 @@
 # Planned operations: every fault at every change on the model, and each operation on real servers under writes.
 orchestrator_add_test(operation_faults_test LABELS unit OWN_PROGRAM
-  SOURCES failover_faults_test.cpp operation_faults_test.cpp run_all_test.cpp
+  SOURCES failover_faults_test.cpp guards_test.cpp operation_faults_test.cpp run_all_test.cpp
     "${PROJECT_SOURCE_DIR}/tests/support/virtual_time.cpp"
   DEPENDS topology::recovery TIMEOUT 240)
 target_include_directories(operation_faults_test PRIVATE
@@ -13,7 +13,7 @@ target_include_directories(operation_server_test PRIVATE
 foreach(server IN ITEMS mariadb mysql)
   set(name operations_${server}_test)
   orchestrator_add_test(${name} LABELS integration
-    SOURCES takeover_test.cpp takeover_reports_test.cpp moves_test.cpp switches_test.cpp
+    SOURCES takeover_test.cpp takeover_reports_test.cpp moves_test.cpp switches_test.cpp events_test.cpp untidy_test.cpp
     DEPENDS topology::recovery sandbox TIMEOUT 480)
   target_include_directories(${name} PRIVATE
     "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/workflow"

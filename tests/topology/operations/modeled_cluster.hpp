@@ -81,6 +81,7 @@ class Modeled {
   [[nodiscard]] std::shared_ptr<const Instance> measured(int number) const {
     return topology_->node(topology_->find(db(number)).value()).observation->instance;
   }
+  [[nodiscard]] Options& options() { return options_; }
   [[nodiscard]] const auto& connect_options() const { return options_.connect_options; }
 
   Report run(const Request& request) { return loop_.run(operations::run(request, topology_, options_, ports)); }

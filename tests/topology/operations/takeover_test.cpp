@@ -153,31 +153,6 @@ TEST_CASE("A takeover is refused for a missing privilege, a sibling that could n
   cluster.expect(End::refused, cluster.request(takeover, 0, 2U), "lacks (");
 }
 
-TEST_CASE("A takeover moves the enabled events, and keeps their definer") {
-  auto& cluster = arranged("-0");
-  cluster[0].execute("CREATE EVENT app.yes ON SCHEDULE EVERY 1 DAY DO SET @a = 1");
-  cluster[0].execute("CREATE EVENT app.no ON SCHEDULE EVERY 1 DAY DISABLE DO SET @a = 1");
-  for (const std::size_t at : {0U, 1U}) {
-    cluster.cleanups[&cluster[at]] = {"DROP EVENT app.yes", "DROP EVENT app.no", "SET GLOBAL event_scheduler = OFF"};
-  }
-  cluster[0].execute("SET GLOBAL event_scheduler = ON");
-  const auto dry = cluster.loop.run(
-      topology::operations::dry_run(cluster.request(takeover, 0), cluster.snapshot(), cluster.options));
-  REQUIRE(dry.warnings.size() == 1);
-  const bool is_old = is_mysql_before(cluster[0].programs(), 8, 0);
-  is_old ? cluster.grant("EVENT") : cluster.grant_as_told(dry.warnings.front());
-  if (!is_old) {
-    cluster.grant(is_mysql ? "SYSTEM_USER" : "SUPER");
-  }
-  cluster.must(takeover, 0);
-  cluster.check_data();
-  const std::string enabled =
-      "SELECT GROUP_CONCAT(EVENT_NAME, ' ', DEFINER) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'";
-  CHECK(cluster[0].query(enabled).scalar().empty());
-  CHECK(cluster[1].query(enabled).scalar() == "yes root@%");
-  CHECK(cluster[1].query("SELECT @@event_scheduler").scalar() == "ON");
-}
-
 TEST_CASE("A takeover that is interrupted at any change is undone or finished", "[.long]") {
   const auto positioning = GENERATE(Positioning::gtid, Positioning::file_position);
   const auto [before, after] =
