@@ -64,11 +64,11 @@ class ControlBackend {
 [[nodiscard]] ControlBackend::Answer<ResultSet> read_heartbeat_periods(ControlBackend& backend, Deadline deadline);
 [[nodiscard]] std::vector<std::uint64_t> session_ids(const ResultSet& sessions);
 
-// How long the server may wait so that its answer arrives before the deadline.
+// How long the server may wait so that its answer arrives before the deadline, also from another continent.
 [[nodiscard]] inline std::chrono::milliseconds server_limit(Deadline deadline) {
   using std::chrono::milliseconds;
   const auto left = std::chrono::duration_cast<milliseconds>(deadline - std::chrono::steady_clock::now());
-  return std::max(left - std::clamp(left / 10, milliseconds(50), milliseconds(1000)), milliseconds(10));
+  return std::max(left - std::clamp(left / 4, milliseconds(50), milliseconds(1000)), milliseconds(10));
 }
 
 }  // namespace topology::mysql

@@ -1,6 +1,10 @@
 // The waits are the servers' own where they have one.
 #include "engine/waits.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include "control/control_statements.hpp"
 #include "core/pause.hpp"
 #include "engine/log_scan.hpp"
 
@@ -17,7 +21,7 @@ std::string why_stuck(const ServerState& state, const Target& target) {
   for (const auto& channel : state.channels) {
     const bool is_received =
         by_gtid ? state.received.contains(target.transactions) : channel.read_coordinates >= target.coordinates;
-    if (!by_gtid && channel.name != target.channel) {
+    if (target.channel && channel.name != *target.channel) {
       continue;
     }
     if (!is_started(channel.sql_thread)) {
@@ -31,6 +35,83 @@ std::string why_stuck(const ServerState& state, const Target& target) {
   return reason;
 }
 
+// "" when it has applied the target.
+std::string unapplied_part(const ServerState& state, const Target& target) {
+  if (target.coordinates.empty()) {
+    return target.transactions.subtracted(state.executed).to_string();
+  }
+  const auto* channel = state.channel(target.channel.value_or(""));
+  return channel != nullptr && channel->exec_coordinates >= target.coordinates ? "" : target.coordinates.to_string();
+}
+
+// True when the server says that it has applied the target. Otherwise its state decides, also after a late answer.
+boost::asio::awaitable<Result<bool>> wait_on_server(Operation& operation, Server& server, Target target,
+                                                    std::chrono::milliseconds interval) {
+  const auto turn = co_await server.take_turn();
+  if (!turn) {
+    co_return turn.error();
+  }
+  const auto& version = (*turn)->version();
+  const bool by_gtid = target.coordinates.empty();
+  // MASTER_GTID_WAIT looks only at gtid_slave_pos, and would wait in vain for what was written on this server.
+  const auto wanted =
+      version.is_mariadb() ? target.transactions.subtracted(server.state.executed) : target.transactions;
+  if (by_gtid && wanted.empty()) {
+    co_return target.transactions.empty();
+  }
+  auto statement =
+      by_gtid ? mysql::wait_statement(version, wanted, interval)
+              : mysql::position_wait_statement(version, target.channel.value_or(""), target.coordinates, interval);
+  // A login takes at least four round trips.
+  const auto deadline = Clock::now() + interval + operation.options.connect_timeout / 2;
+  auto asking = (*turn)->select(std::move(statement), "", deadline);
+  const auto rows = co_await std::move(asking);
+  if (!rows || rows->empty()) {
+    co_return rows || is_outcome_unknown(rows.error()) ? Result<bool>(false) : Result<bool>(rows.error());
+  }
+  // A wait for a position gives the number of events, -1 after its limit, and NULL while the applier is stopped.
+  const auto answer = rows->row(0).text(std::size_t{0});
+  co_return by_gtid ? answer == "0" : !answer.empty() && answer != "-1";
+}
+
+bool has_thread_error(const ReplicationChannel& channel) {
+  return channel.last_io_errno != 0 || channel.last_sql_errno != 0;
+}
+
+// A source names its binary log only after it has accepted a GTID position. A receiver needs about 20 round trips to
+// connect, so a distant replica is read twice as often as that even if start_timeout has passed.
+Done await_connection(Operation& operation, Server& replica, std::string channel) {
+  constexpr int least_reads = 40;
+  int reads = 0;
+  const std::function<bool(const ServerState&)> is_decided = [&](const ServerState& state) {
+    ++reads;
+    const auto* now = state.channel(channel);
+    return now == nullptr || !is_started(now->io_thread) || has_thread_error(*now) ||
+           (now->io_thread == ThreadState::running && !now->read_coordinates.empty());
+  };
+  const auto begun = Clock::now();
+  for (;;) {
+    const auto next_check = Clock::now() + 250ms;
+    const auto decided = co_await await_state(operation, replica, is_decided, next_check);
+    const auto* now = replica.state.channel(channel);
+    if (!decided || now == nullptr) {
+      co_return decided ? Result<void>() : decided.error();
+    }
+    // A receiver does not notice that its source is frozen, and that may be a master's only semi-sync replica.
+    auto& source = operation.source_of(*now);
+    const bool waits =
+        !*decided && Clock::now() - begun < operation.options.start_timeout * (reads < least_reads ? 3 : 1);
+    if ((waits || has_thread_error(*now)) && source.is_read()) {
+      [[maybe_unused]] const auto read = co_await source.read();
+    }
+    if (!waits || source.is_lost()) {
+      co_return Result<void>();
+    }
+  }
+}
+
+}  // namespace
+
 boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, Server& replica, std::string channel) {
   const auto turn = co_await replica.take_turn();
   const auto* now = replica.state.channel(channel);
@@ -41,8 +122,6 @@ boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, S
                                                                           operation.options.pseudo_gtid);
   co_return is_partial;
 }
-
-}  // namespace
 
 boost::asio::awaitable<Result<bool>> await_state(Operation& operation, Server& server,
                                                  std::function<bool(const ServerState&)> condition,
@@ -61,38 +140,44 @@ boost::asio::awaitable<Result<bool>> await_state(Operation& operation, Server& s
   co_return true;
 }
 
+boost::asio::awaitable<Result<bool>> poll_applied(Operation& operation, Server& server, Target target,
+                                                  std::chrono::milliseconds interval) {
+  const auto end = Clock::now() + interval;
+  if (!server.connect_options().model) {
+    const auto applied = co_await wait_on_server(operation, server, target, interval);
+    if (!applied || *applied) {
+      co_return applied;
+    }
+  }
+  const auto read = co_await server.read();
+  if (!read) {
+    co_return read.error();
+  }
+  const auto what = unapplied_part(server.state, target);
+  if (what.empty()) {
+    co_return true;
+  }
+  if (const auto reason = why_stuck(server.state, target); !reason.empty()) {
+    co_return refusal("{} has not applied {}: {}", server.key(), what, reason);
+  }
+  const auto rest = end - Clock::now();
+  co_await pause_for(rest);
+  co_return false;
+}
+
 Done wait_until_applied(Operation& operation, Server& server, Target target, Clock::time_point deadline) {
   const auto begun = Clock::now();
-  const bool by_gtid = target.coordinates.empty();
   for (bool is_shown = false;;) {
-    auto done = operation.check_canceled();
-    if (done) {
-      // In short waits, so that a cancellation or a stopped applier is noticed.
-      const auto turn = co_await server.take_turn();
-      const auto limit = Clock::now() + 550ms;
-      if (!turn) {
-        co_return turn.error();
-      }
-      if (by_gtid) {
-        done = co_await (*turn)->wait_until_applied(target.transactions, limit);
-      } else {
-        done = co_await (*turn)->wait_for_position(target.channel, target.coordinates, limit);
-      }
+    if (auto allowed = operation.check_canceled(); !allowed) {
+      co_return allowed;
     }
-    if (done || done.error().code != Errc::timeout) {
-      co_return done;
+    const auto applied = co_await poll_applied(operation, server, target, 500ms);
+    if (!applied || *applied) {
+      co_return applied ? Result<void>() : applied.error();
     }
-    done = co_await server.read();
-    const auto* channel = server.state.channel(target.channel);
-    if (!done || (!by_gtid && channel != nullptr && channel->exec_coordinates >= target.coordinates)) {
-      co_return done;
-    }
-    const auto what =
-        by_gtid ? target.transactions.subtracted(server.state.executed).to_string() : target.coordinates.to_string();
-    const auto reason = why_stuck(server.state, target);
-    if (!what.empty() && (!reason.empty() || Clock::now() >= deadline)) {
-      co_return refusal("{} has not applied {}: {}", server.key(), what,
-                        reason.empty() ? format("waited {} ms", (Clock::now() - begun) / 1ms) : reason);
+    const auto what = unapplied_part(server.state, target);
+    if (Clock::now() >= deadline) {
+      co_return refusal("{} has not applied {}: waited {} ms", server.key(), what, (Clock::now() - begun) / 1ms);
     }
     if (!std::exchange(is_shown, true)) {
       operation.step(recovery::Step::apply, begun, server.key(), "waiting until it has applied " + what);
@@ -144,35 +229,32 @@ Done drain_relay_log(Operation& operation, Server& replica, std::string channel)
   }
 }
 
-// A source names its binary log only after it has accepted a GTID position. Coordinates are shown before that, so they
-// are judged a moment later.
+bool applies_partial_transaction(const ServerState& replica) {
+  return replica.gtid_owners.size() > replica.committing.count() && replica.executed.contains(replica.received);
+}
+
 Done verify_receiving(Operation& operation, Server& replica, std::string channel) {
-  const auto has_failed = [](const ReplicationChannel& now) {
-    return now.last_io_errno != 0 || now.last_sql_errno != 0;
-  };
-  std::function<bool(const ServerState&)> is_decided = [&](const ServerState& state) {
-    const auto* now = state.channel(channel);
-    return now == nullptr || !is_started(now->io_thread) || has_failed(*now) ||
-           (now->io_thread == ThreadState::running && !now->read_coordinates.empty());
-  };
+  return verify_receiving(operation, replica, std::move(channel),
+                          applies_partial_transaction(replica.state) ? Rollback::expected : Rollback::none);
+}
+
+Done verify_receiving(Operation& operation, Server& replica, std::string channel, Rollback rollback) {
   // The model connects a receiver only to a server that it has.
   if (const auto* now = replica.state.channel(channel); now != nullptr && replica.connect_options().model) {
     [[maybe_unused]] const auto read = co_await operation.source_of(*now).read();
   }
-  const auto deadline = Clock::now() + operation.options.start_timeout;
-  auto done = Result<void>();
-  for (bool waits = true; waits && done;) {
-    const auto decided = co_await await_state(operation, replica, is_decided, std::min(deadline, Clock::now() + 250ms));
-    done = decided ? done : decided.error();
-    const auto* now = replica.state.channel(channel);
-    waits = decided && !*decided && Clock::now() < deadline;
-    // A receiver does not notice that its source is frozen, and that may be a master's only semi-sync replica.
-    if (done && now != nullptr && (waits || has_failed(*now)) && operation.source_of(*now).is_read()) {
-      [[maybe_unused]] const auto read = co_await operation.source_of(*now).read();
-    }
-    now = replica.state.channel(channel);
-    waits = waits && now != nullptr && !operation.source_of(*now).is_lost();
+  auto done = co_await await_connection(operation, replica, channel);
+  // The applier stops when it cannot roll a half-received transaction back (tried with MyISAM on MySQL 8.4.2).
+  if (done && rollback == Rollback::expected) {
+    const std::function<bool(const ServerState&)> has_passed = [&](const ServerState& state) {
+      const auto* now = state.channel(channel);
+      return now == nullptr || !now->is_replicating() || now->exec_coordinates == now->read_coordinates;
+    };
+    const auto limit = Clock::now() + 1s;
+    const auto passed = co_await await_state(operation, replica, has_passed, limit);
+    done = passed ? done : passed.error();
   }
+  // Coordinates are shown before the source has accepted them, so they are judged a moment later.
   if (const auto* now = replica.state.channel(channel); done && now != nullptr && !now->uses_gtid()) {
     co_await pause_for(20ms);
     done = co_await replica.read();
@@ -181,7 +263,7 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
   if (!done || now == nullptr) {
     co_return done ? refusal("{} has lost its replication settings", replica.key()) : done;
   }
-  if (now->io_thread == ThreadState::running && !has_failed(*now)) {
+  if (now->io_thread == ThreadState::running && !now->read_coordinates.empty() && !has_thread_error(*now)) {
     co_return done;
   }
   const auto& reason = now->last_io_errno != 0 ? now->last_io_error : now->last_sql_error;

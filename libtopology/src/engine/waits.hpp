@@ -1,6 +1,12 @@
 // What operations wait for. Each wait ends early when the operation is canceled.
 #pragma once
 
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+
 #include "engine/operation.hpp"
 
 namespace topology::operations {
@@ -13,19 +19,35 @@ namespace topology::operations {
 // What a server is to have applied: transactions, or coordinates in the binary log of a channel's source.
 struct Target {
   explicit Target(TransactionSet set) : transactions(std::move(set)) {}
+  Target(std::string of, TransactionSet set) : transactions(std::move(set)), channel(std::move(of)) {}
   Target(std::string of, BinlogCoordinates at) : channel(std::move(of)), coordinates(std::move(at)) {}
 
   TransactionSet transactions;
-  std::string channel;
+  std::optional<std::string> channel;  // without one, any channel may bring the transactions
   BinlogCoordinates coordinates;
 };
 
-// Fails at once when the server's replication cannot get there. Does not read its state when it is there already.
+// Lets the server wait for one polling interval; its answer may take longer. False, with the state read again, when it
+// is not there yet. Fails when its replication cannot get there.
+[[nodiscard]] boost::asio::awaitable<Result<bool>> poll_applied(Operation& operation, Server& server, Target target,
+                                                                std::chrono::milliseconds interval);
+// Polls until the deadline. After a success the server's state may be outdated.
 [[nodiscard]] Done wait_until_applied(Operation& operation, Server& server, Target target, Clock::time_point deadline);
+// See recovery::has_only_partial_transaction().
+[[nodiscard]] boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, Server& replica,
+                                                                       std::string channel);
+
 // Stops the receiver, and waits until the whole transactions of the relay log are applied.
 [[nodiscard]] Done drain_relay_log(Operation& operation, Server& replica, std::string channel);
 
-// Until the source has accepted the receiver's position, and no thread reports an error. Errc::query_failed otherwise.
+// Until the source has accepted the receiver's position, and no thread reports an error; else Errc::query_failed.
 [[nodiscard]] Done verify_receiving(Operation& operation, Server& replica, std::string channel);
+
+// MySQL: all whole transactions are applied, and the applier has begun another one.
+[[nodiscard]] bool applies_partial_transaction(const ServerState& replica);
+
+// The same as above, for a caller that has asked this before the receiver was started.
+enum class Rollback { none, expected };
+[[nodiscard]] Done verify_receiving(Operation& operation, Server& replica, std::string channel, Rollback rollback);
 
 }  // namespace topology::operations

@@ -115,6 +115,7 @@ asio::awaitable<DeposedMasterWatch::Control> DeposedMasterWatch::connect() {
   auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);
   if (connected) {
     has_lost_address_ = false;
+    login_time_ = std::chrono::ceil<milliseconds>(steady_clock::now() - begun);
     co_return std::move(*connected);
   }
   const auto& error = connected.error();
@@ -213,7 +214,7 @@ asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& sta
   auto witnesses = master_.followers;
   witnesses.insert(witnesses.begin(), master_.successor);
   witnesses.resize(std::min(witnesses.size(), most_witnesses));
-  const auto deadline = steady_clock::now() + witness_timeout;
+  const auto deadline = steady_clock::now() + std::max(witness_timeout, 2 * login_time_);
   for (const auto& witness : witnesses) {
     auto connect_options = options().connect_options(witness);
     const auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);

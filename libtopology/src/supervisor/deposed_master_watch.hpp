@@ -90,6 +90,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   std::chrono::steady_clock::time_point next_rejoin_{};
   bool running_ = false;
   bool over_ = master_.is_settled;
+  std::chrono::milliseconds login_time_{0};  // its cluster may be as far away as it is
   bool has_lost_address_ = false;
 };
 

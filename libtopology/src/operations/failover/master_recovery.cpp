@@ -27,6 +27,7 @@ using Consent = RecoveryContext::Consent;
 
 // How long the clients of the new master wait for a semi-sync replica that is slow to follow.
 constexpr std::chrono::seconds acker_limit{2};
+constexpr int round_trips_to_follow = 40;  // a move takes about 25
 
 // A resumed recovery does what was asked of the one that it continues.
 MasterFailure with_journaled_request(MasterFailure failure) {
@@ -333,7 +334,11 @@ asio::awaitable<void> MasterRecovery::settle_successor() {
 
 asio::awaitable<void> MasterRecovery::hand_over() {
   const bool is_writable = options_.promotion == Promotion::writable;
-  repointed_.expires_after(acker_limit);
+  steady_clock::duration limit = acker_limit;
+  for (const auto& replica : replicas_.all()) {
+    limit = replica->is_usable() ? std::max(limit, round_trips_to_follow * replica->round_trip()) : limit;
+  }
+  repointed_.expires_after(limit);
   std::vector<Task> tasks;
   if (is_writable) {
     tasks.push_back(context_.publish(succession_.successor().key()));

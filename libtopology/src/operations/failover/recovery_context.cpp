@@ -20,7 +20,8 @@ operations::Options engine_options(const RecoveryOptions& recovery) {
   operations::Options options;
   options.connect_options = recovery.connect_options;
   options.connect_timeout = recovery.connect_timeout;
-  options.statement_timeout = recovery.statement_timeout;
+  options.statement_timeout = options.start_timeout = recovery.statement_timeout;
+  options.pseudo_gtid = recovery.pseudo_gtid;
   return options;
 }
 

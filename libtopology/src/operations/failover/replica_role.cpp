@@ -71,24 +71,13 @@ ReplicaSession::Done ReplicaSession::forget_source() {
   return change(mysql::ForgetSource{before_.channel}, applier_lingers_ ? lingering_limit : options_.statement_timeout);
 }
 
-// A source names its binary log only after it has accepted the replica's position; before that it answers error 1236.
-// Starting the receiver clears its last error.
-ReplicaSession::Done ReplicaSession::verify_following(const InstanceKey& source) {
-  const Condition is_decided = [](const ReplicationChannel& now) {
-    return !is_started(now.io_thread) || now.last_io_errno != 0 ||
-           (now.io_thread == ThreadState::running && !now.read_coordinates.file.empty());
-  };
-  const Condition has_passed_fragment = [](const ReplicationChannel& now) {
-    return now.sql_thread != ThreadState::running || now.exec_coordinates == now.read_coordinates;
-  };
-  const auto& state = contender_.state;
-  const bool has_fragment = !state.gtid_owners.empty() && state.executed.contains(state.received);
-  const bool decided = co_await await_channel(is_decided, options_.statement_timeout);
-  if (decided && has_fragment && will_receive()) {
-    // The applier stops when it cannot roll a half-received transaction back (tried with MyISAM on MySQL 8.4.2).
-    constexpr std::chrono::milliseconds rollback_limit{1000};
-    [[maybe_unused]] const bool passed = co_await await_channel(has_passed_fragment, rollback_limit);
+ReplicaSession::Done ReplicaSession::verify_following(const InstanceKey& source, operations::Rollback rollback) {
+  const auto begun = std::chrono::steady_clock::now();
+  auto done = Result<void>();
+  if (will_receive()) {
+    done = co_await operations::verify_receiving(context_.engine, server_, before_.channel, rollback);
   }
+  take_outcome(done, begun);
   const auto* now = channel();
   const auto fault = [&](const std::string& what) {
     return make_error(Errc::query_failed, key().to_string() + ": " + what);
@@ -96,9 +85,8 @@ ReplicaSession::Done ReplicaSession::verify_following(const InstanceKey& source)
   if (!is_usable() || !names_source(source)) {
     co_return fault(is_usable() ? "does not name " + source.to_string() + " as its source" : contender_.trouble);
   }
-  if (will_receive() && (!decided || now->io_thread != ThreadState::running)) {
-    co_return fault("does not receive from " + source.to_string() + ": " +
-                    (now->last_io_error.empty() ? "it is still connecting" : now->last_io_error));
+  if (!done) {
+    co_return done;
   }
   if (before_.sql_thread == ThreadState::running && now->sql_thread != ThreadState::running) {
     co_return fault("its SQL thread has stopped: " + now->last_sql_error);
@@ -143,6 +131,8 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<Bi
     has_rolled_back_ = rolled_back.has_value();
   }
   partial_end_.reset();
+  using operations::Rollback;
+  const auto rollback = operations::applies_partial_transaction(contender_.state) ? Rollback::expected : Rollback::none;
   auto next = operations::change_of_source(before_, source);
   if (coordinates) {
     next.positioning = mysql::Positioning::coordinates;
@@ -161,7 +151,7 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<Bi
   const auto restored = co_await restore_semi_sync();
   semi_sync_trouble_ = restored ? "" : restored.error().message();
   if (done) {
-    done = co_await verify_following(source);
+    done = co_await verify_following(source, rollback);
   }
   co_return done;
 }

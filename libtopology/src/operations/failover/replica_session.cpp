@@ -46,7 +46,9 @@ void ReplicaSession::end_stall() noexcept {
 
 asio::awaitable<void> ReplicaSession::fail(std::string reason) {
   contender_.failure = std::move(reason);
-  co_await refresh();
+  if (is_usable()) {
+    co_await refresh();
+  }
 }
 
 mysql::Deadline ReplicaSession::statement_deadline() const {
@@ -73,15 +75,20 @@ ReplicaSession::Done ReplicaSession::change(mysql::Change change, std::optional<
 }
 
 asio::awaitable<void> ReplicaSession::refresh() {
-  const auto deadline = statement_deadline();
+  const auto begun = steady_clock::now();
   const auto read = co_await server_.read();
-  if (read) {
+  round_trip_ = std::min(round_trip_, steady_clock::now() - begun);
+  take_outcome(read, begun);
+}
+
+void ReplicaSession::take_outcome(const Result<void>& outcome, steady_clock::time_point begun) {
+  if (outcome || (server_.is_read() && server_.is_connected())) {
     take_state();
-    co_return;
+    return;
   }
-  set_trouble(read.error());
+  set_trouble(outcome.error());
   // On a silent host the statement ends early, after a second login has timed out.
-  if (steady_clock::now() >= deadline && options_.statement_timeout > 2 * login_timeout_) {
+  if (steady_clock::now() >= begun + options_.statement_timeout && options_.statement_timeout > 2 * login_timeout_) {
     unread_ = Unread::alive;
   }
 }

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/waits.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "topology/instance.hpp"
 #include "topology/mysql/server_control.hpp"
@@ -48,6 +49,8 @@ class ReplicaSession {
   void renew(const std::function<void(Contender&)>& renew) { renew(contender_); }
   [[nodiscard]] std::chrono::sys_seconds server_start() const;
 
+  // The shortest time in which its state was read.
+  [[nodiscard]] RecoveryContext::Clock::duration round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] bool is_frozen() const noexcept { return frozen_; }
   [[nodiscard]] bool is_changed() const noexcept { return touched_.any(); }
   // Whom it replicates from, when that is neither the lost master nor who it was when the replica was measured.
@@ -136,7 +139,7 @@ class ReplicaSession {
 
   // Reads the state until the condition holds or the limit has passed; says whether it holds.
   [[nodiscard]] boost::asio::awaitable<bool> await_channel(const Condition& condition, std::chrono::milliseconds limit);
-  [[nodiscard]] Done verify_following(const InstanceKey& source);
+  [[nodiscard]] Done verify_following(const InstanceKey& source, operations::Rollback rollback);
   [[nodiscard]] Done wait(std::optional<TransactionSet> transactions, OnStall on_stall);
   boost::asio::awaitable<void> find_partial_transaction();
   // A replica that is a semi-sync source, too, waits for acknowledgements of what it applies, and has nobody to give
@@ -144,6 +147,8 @@ class ReplicaSession {
   [[nodiscard]] Done suspend_semi_sync();
   [[nodiscard]] Done stop_receiver(std::chrono::milliseconds timeout);
   void take_state();
+  // After a call of the engine that has read the server, or tried to since that time.
+  void take_outcome(const Result<void>& outcome, RecoveryContext::Clock::time_point begun);
   void set_trouble(const Error& error);
   void end_stall() noexcept;
   void remember_state();
@@ -164,6 +169,7 @@ class ReplicaSession {
   bool has_rolled_back_ = false;
   Unread unread_ = Unread::gone;
   std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
+  RecoveryContext::Clock::duration round_trip_ = options_.connect_timeout / 4;
   bool applier_lingers_ = false;
   TransactionSet purged_;  // MariaDB, whose state does not tell
   std::optional<mysql::Deadline> apply_deadline_;

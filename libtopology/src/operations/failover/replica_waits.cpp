@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "core/pause.hpp"
-#include "engine/log_scan.hpp"
+#include "core/format.hpp"
+#include "engine/waits.hpp"
 #include "operations/failover/replica_session.hpp"
 
 namespace topology::recovery {
@@ -15,8 +15,8 @@ using std::chrono::steady_clock;
 
 namespace {
 
-constexpr std::chrono::milliseconds first_look{125};
-constexpr std::chrono::milliseconds longest_pause{1000};
+constexpr std::chrono::milliseconds first_interval{125};
+constexpr std::chrono::milliseconds longest_interval{1000};
 constexpr std::chrono::seconds stall_limit{3};
 
 bool uses_gtids(const ReplicationChannel& channel) noexcept {
@@ -30,92 +30,73 @@ bool has_applied_all(const ReplicationChannel& channel) {
 
 }  // namespace
 
-// No server tells when a channel changes.
 asio::awaitable<bool> ReplicaSession::await_channel(const Condition& condition, std::chrono::milliseconds limit) {
-  constexpr std::chrono::milliseconds longest_interval{50};
   const auto deadline = steady_clock::now() + limit;
-  for (std::chrono::milliseconds pause{2};; pause = std::min(2 * pause, longest_interval)) {
-    const bool is_last = steady_clock::now() >= deadline;
-    co_await refresh();
-    const auto* now = is_usable() ? channel() : nullptr;
-    if (now == nullptr || condition(*now) || is_last) {
-      co_return now != nullptr&& condition(*now);
-    }
-    co_await pause_for(pause);
+  co_await refresh();
+  auto read_at = steady_clock::now();
+  const std::function<bool(const ServerState&)> is_decided = [&](const ServerState& /*state*/) {
+    read_at = steady_clock::now();
+    take_state();
+    return !is_usable() || channel() == nullptr || condition(*channel());
+  };
+  const auto decided = co_await operations::await_state(context_.engine, server_, is_decided, deadline);
+  if (!decided) {
+    take_outcome(decided.error(), read_at);
   }
+  co_return is_usable() && channel() != nullptr&& condition(*channel());
 }
 
 asio::awaitable<void> ReplicaSession::find_partial_transaction() {
-  if (!is_usable() || channel() == nullptr || uses_gtids(*channel())) {
+  if (!is_usable() || channel() == nullptr || uses_gtids(*channel()) || has_applied_all(*channel())) {
     co_return;
   }
-  const auto now = *channel();
-  const auto turn = co_await server_.take_turn();
-  if (!turn) {
-    co_return;
-  }
-  const bool is_partial =
-      co_await has_only_partial_transaction(**turn, now, contender_.state.server_id, options_.pseudo_gtid);
+  const bool is_partial = co_await operations::ends_in_partial_transaction(context_.engine, server_, before_.channel);
   if (is_partial) {
-    partial_end_ = now.read_coordinates;
+    partial_end_ = channel()->read_coordinates;
     take_state();
   }
 }
 
 // Without transactions: by the position in the lost master's binary log.
 ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transactions, OnStall on_stall) {
-  const auto fault = [this](Errc code, const std::string& what) {
-    return make_error(code, key().to_string() + ": " + what);
-  };
-  apply_deadline_ = apply_deadline_.value_or(steady_clock::now() + options_.apply_timeout);
+  const auto current = [this] { return channel() == nullptr ? ReplicationChannel() : *channel(); };
+  const auto deadline = apply_deadline_.value_or(steady_clock::now() + options_.apply_timeout);
+  apply_deadline_ = deadline;
   auto progressed_at = steady_clock::now();
-  auto position = channel() == nullptr ? BinlogCoordinates() : channel()->exec_coordinates;
+  auto position = current().exec_coordinates;
   auto done = Result<void>();
-  for (auto pause = first_look; done; pause = std::min(2 * pause, longest_pause)) {
-    if (transactions) {
-      const auto turn = co_await server_.take_turn();
-      if (!turn) {
-        done = turn.error();
-        break;
-      }
-      const auto next_look =
-          std::max(std::min(*apply_deadline_, steady_clock::now() + pause), steady_clock::now() + first_look);
-      const auto& wanted = *transactions;
-      done = co_await (*turn)->wait_until_applied(wanted, next_look);
-    } else {
-      const Condition is_applied = has_applied_all;
-      bool applied = co_await await_channel(is_applied, pause);
-      if (!applied) {
-        co_await find_partial_transaction();
-        applied = channel() != nullptr && has_applied_all(*channel());
-      }
-      done = applied ? Result<void>() : fault(Errc::timeout, "has not applied all that it received");
+  for (auto interval = first_interval; done; interval = std::min(2 * interval, longest_interval)) {
+    auto target = transactions ? operations::Target(before_.channel, *transactions)
+                               : operations::Target(before_.channel, current().read_coordinates);
+    const auto answer_due = steady_clock::now() + interval;
+    const auto applied = co_await operations::poll_applied(context_.engine, server_, std::move(target), interval);
+    done = applied ? done : applied.error();
+    take_outcome(done, answer_due);
+    if (done && !transactions) {
+      co_await refresh();
+      co_await find_partial_transaction();
     }
-    if (done || done.error().code != Errc::timeout || !server_.is_connected() ||
-        steady_clock::now() >= *apply_deadline_) {
+    if (!done || (transactions ? *applied : has_applied_all(current()))) {
       break;
     }
-    if (!is_waiting_) {
-      done = fault(Errc::canceled, "not waited for any longer");
-      break;
-    }
-    co_await refresh();
-    const auto* now = channel();
-    if (now != nullptr && now->sql_thread != ThreadState::running) {
-      done = fault(Errc::query_failed, "the SQL thread has stopped: " + now->last_sql_error);
-      break;
-    }
-    if (now != nullptr && std::exchange(position, now->exec_coordinates) != now->exec_coordinates) {
+    if (steady_clock::now() >= deadline) {
+      done = make_error(Errc::timeout, format("{}: its relay log was not applied within {} ms", key(),
+                                              options_.apply_timeout.count()));
+    } else if (!is_waiting_) {
+      done = make_error(Errc::canceled, format("{}: not waited for any longer", key()));
+    } else if (position != current().exec_coordinates) {
+      position = current().exec_coordinates;
       progressed_at = steady_clock::now();
     } else if (on_stall == OnStall::give_way && steady_clock::now() - progressed_at >= stall_limit) {
       stalled_at_ = position;
       contender_.blocked_by = "its SQL thread makes no progress";
-      co_return done;
+      co_return make_error(Errc::timeout, format("{}: {}", key(), contender_.blocked_by));
     }
-    done = Result<void>();
   }
   end_stall();
-  co_return done;
+  // The engine words it as a refusal, but here a server has failed.
+  co_return done || done.error().code != Errc::unsupported ? done
+                                                           : make_error(Errc::query_failed, done.error().context);
 }
 
 ReplicaSession::Done ReplicaSession::wait_until_applied(TransactionSet transactions, OnStall on_stall) {
