@@ -289,8 +289,9 @@ Certificate settle(Certificate certificate, const EndedMaster& master) {
     return downgraded(std::move(certificate),
                       name + " restarted and may have acknowledged transactions that only it has: " + brief(own));
   }
-  // A server that seemed down and has not restarted was behind a firewall that rejects connections.
-  const bool ended_in_time = was_down ? master.restart == Restart::read_only : until && master.at < *until;
+  // A server that seemed down and has not restarted was behind a firewall that rejects connections. One that was out
+  // of sight after it was down may have run before its latest start.
+  const bool ended_in_time = was_down ? master.restart == Restart::read_only && !until : until && master.at < *until;
   if (!ended_in_time) {
     return downgraded(
         std::move(certificate),

@@ -60,6 +60,7 @@ void CertificateSettlement::refused() {
 }
 
 void CertificateSettlement::may_be_running() {
+  refusals_.reset();
   if (std::exchange(counts_refusals_, false)) {
     add([now = system_clock::now()](Certificate certificate) { return doubt_down(std::move(certificate), now); });
   }

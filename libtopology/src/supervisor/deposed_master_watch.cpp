@@ -170,7 +170,9 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
     settle_certificate({.state = *state, .read_at = std::chrono::system_clock::now()});
     co_return true;
   }
-  certificate_->may_be_running();
+  if (!state->read_only) {
+    certificate_->may_be_running();
+  }
   if (!may_change()) {
     co_return false;
   }
