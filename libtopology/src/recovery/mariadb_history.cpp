@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <string>
 
 #include "following.hpp"
 #include "master_history.hpp"
@@ -23,11 +24,11 @@ class MariadbHistory final : public MasterHistory {
     learn(mariadb_position(lost.last_seen));
     if (lost.instance != nullptr) {
       master_id_ = lost.instance->server_id;
-      for (const auto* text : {&lost.instance->gtid_binlog_state, &lost.instance->executed_gtid_set}) {
-        if (const auto position = MariadbGtidPosition::parse(*text)) {
-          learn(*position);
-        }
-      }
+      learn(lost.instance->gtid_binlog_state);
+    }
+    const auto logged = known_;
+    if (lost.instance != nullptr) {
+      learn(lost.instance->executed_gtid_set);
     }
     for (const auto* server : servers) {
       for (const auto& channel : server->state.channels) {
@@ -37,9 +38,18 @@ class MariadbHistory final : public MasterHistory {
       }
     }
     find_domains();
+    std::erase_if(domains_, [&](const auto& each) { return is_stale(each.second.newest, logged); });
   }
 
-  [[nodiscard]] TransactionSet seen() const override { return TransactionSet(newest_of(known_)); }
+  [[nodiscard]] TransactionSet seen() const override {
+    MariadbGtidPosition seen;
+    for (const auto& gtid : gtids_of(newest_of(known_))) {
+      if (domains_.contains(gtid.domain)) {
+        seen.add(gtid);
+      }
+    }
+    return TransactionSet(seen);
+  }
 
   // A domain that the server lacks altogether counts as behind only if the lost master wrote there itself: of one that
   // somebody left long ago nobody misses anything.
@@ -83,6 +93,25 @@ class MariadbHistory final : public MasterHistory {
     for (const auto& gtid : gtids_of(position)) {
       known_.add(gtid);
     }
+  }
+
+  void learn(const std::string& text) {
+    if (const auto position = MariadbGtidPosition::parse(text)) {
+      learn(*position);
+    }
+  }
+
+  // gtid_slave_pos keeps a domain for ever. Once it is in no binary log, no server can send or miss anything of it.
+  [[nodiscard]] bool is_stale(const MariadbGtid& newest, const MariadbGtidPosition& logged_by_master) const {
+    const bool is_old = sequence_of(known_, newest.domain, newest.server_id) >= newest.sequence;
+    const auto has_nothing = [&](const Contender* server) {
+      const auto& state = server->state;
+      return has_only_position_in(state, newest.domain) ||
+             (!state.binlog_state.domain(newest.domain) &&
+              (is_old || !mariadb_position(state.received).domain(newest.domain)));
+    };
+    return !logged_by_master.empty() && !logged_by_master.domain(newest.domain) &&
+           std::ranges::all_of(servers_, has_nothing);
   }
 
   // The master's domains are those that were seen on it, and those in which a replica has something of it. Without any

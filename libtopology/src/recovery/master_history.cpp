@@ -25,4 +25,9 @@ std::unique_ptr<const MasterHistory> MasterHistory::make(const LostMaster& lost,
   return is_mariadb(lost, servers) ? make_mariadb_history(lost, servers) : make_mysql_history(lost, servers);
 }
 
+TransactionSet MasterHistory::held_part_of(const TransactionSet& set, const Contender& server) const {
+  const auto part = part_of(set, server);
+  return part.subtracted(part.subtracted(set));
+}
+
 }  // namespace topology::recovery

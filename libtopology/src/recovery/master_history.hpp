@@ -27,6 +27,9 @@ class MasterHistory {
   [[nodiscard]] virtual TransactionSet seen() const = 0;
   // The part of a server's set that counts in a comparison with other replicas of the master.
   [[nodiscard]] virtual TransactionSet part_of(const TransactionSet& set, const Contender& server) const = 0;
+  // The same without the old MariaDB domains that part_of() credits to a server that lacks them.
+  [[nodiscard]] TransactionSet held_part_of(const TransactionSet& set, const Contender& server) const;
+
   [[nodiscard]] virtual ErrantTransactions errant(const Contender& server) const = 0;
 
  protected:

@@ -95,4 +95,9 @@ std::string describe_missing(const TransactionSet& wanted, const TransactionSet&
   return count_of(count_missing(wanted, present), "transaction") + " (" + brief(wanted.subtracted(present)) + ")";
 }
 
+bool has_only_position_in(const ServerState& server, std::uint32_t domain) {
+  return server.log_bin && server.log_replica_updates && !server.binlog_state.domain(domain) &&
+         mariadb_position(server.executed).domain(domain) == mariadb_position(server.received).domain(domain);
+}
+
 }  // namespace topology::recovery

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "topology/server_state.hpp"
 #include "topology/transaction_set.hpp"
 
 namespace topology::recovery {
@@ -31,5 +32,8 @@ namespace topology::recovery {
 [[nodiscard]] std::string brief(const TransactionSet& set);
 // "3 transactions (uuid:5-7)": what present lacks of wanted.
 [[nodiscard]] std::string describe_missing(const TransactionSet& wanted, const TransactionSet& present);
+
+// MariaDB: the server logs what it applies, and has nothing of the domain in its binary log or relay log.
+[[nodiscard]] bool has_only_position_in(const ServerState& server, std::uint32_t domain);
 
 }  // namespace topology::recovery

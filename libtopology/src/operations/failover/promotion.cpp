@@ -165,8 +165,7 @@ bool Succession::can_continue(const TransactionSet& position) const {
   return find_gap_in_log(promoted_.state, position).empty();
 }
 
-// Own writes of a replica, and what it has from other sources, are no obstacle.
-std::string Succession::obstacle_to(const ReplicaSession& replica) const {
+TransactionSet Succession::missing_from(const TransactionSet& set, const ReplicaSession& replica) const {
   const auto all = replicas_.contenders();
   std::vector<const Contender*> readable;
   for (const auto& each : all) {
@@ -175,8 +174,14 @@ std::string Succession::obstacle_to(const ReplicaSession& replica) const {
     }
   }
   const auto history = MasterHistory::make(lost_, readable);
+  const auto present = has_.united(history->part_of(has_, successor_->contender()));
+  return history->held_part_of(set, replica.contender()).subtracted(present);
+}
+
+// Own writes of a replica, and what it has from other sources, are no obstacle.
+std::string Succession::obstacle_to(const ReplicaSession& replica) const {
   const auto& state = replica.contender().state;
-  const auto own = history->part_of(state.received, replica.contender()).subtracted(has_);
+  const auto own = missing_from(state.received, replica);
   const auto successor = successor_->key().to_string();
   if (!own.empty()) {
     return "has transactions that " + successor + " lacks: " + own.to_string();

@@ -38,6 +38,18 @@ TransactionSet lost_commits(const ServerState& master, const TransactionSet& els
   return TransactionSet(std::move(own));
 }
 
+// Without the MariaDB domains that are left in gtid_slave_pos and are in the binary log of neither server.
+TransactionSet without_stale_domains(const ServerState& replica, const ServerState& master) {
+  MariadbGtidPosition stale;
+  for (const auto& gtid : gtids_of(mariadb_position(replica.received))) {
+    if (!replica.binlog_state.empty() && !master.binlog_state.domain(gtid.domain) &&
+        has_only_position_in(replica, gtid.domain)) {
+      stale.add(gtid);
+    }
+  }
+  return replica.received.subtracted(TransactionSet(std::move(stale)));
+}
+
 using States = std::vector<const ServerState*>;
 
 bool is_from(const ReplicationChannel& channel, const ServerState& master, const ServerState& replica) {
@@ -199,6 +211,9 @@ asio::awaitable<bool> MasterOpening::look() {
     co_return false;
   }
   received_[master_.key] = master_.last_seen;
+  for (const auto* replica : replicas_) {
+    received_[replica->key] = without_stale_domains(*replica, server_.state);
+  }
   for (const auto& [holder, transactions] : received_) {
     if (const auto lost = lost_commits(server_.state, transactions); !is_open_ && !lost.empty()) {
       refuse(RecoveryEnd::refused, master_.key,

@@ -114,7 +114,7 @@ asio::awaitable<bool> Succession::catch_up(ReplicaSession& source) {
     }
   }
   const auto begun = steady_clock::now();
-  const auto wanted = has_.united(applied_by(source, lost_));
+  const auto wanted = has_.united(missing_from(applied_by(source, lost_), source));
   const auto done = co_await successor_->catch_up(from, wanted);
   if (!done && !successor_->is_stalled()) {
     auto reason = done.error().message();

@@ -65,6 +65,8 @@ class Succession {
   [[nodiscard]] bool is_slow(const ReplicaSession& replica) const;
   [[nodiscard]] bool may_hold_more(const ReplicaSession& replica) const;
   [[nodiscard]] bool refuse_for_unread_replica();
+  // The lost master's transactions in a replica's set that the successor does not have.
+  [[nodiscard]] TransactionSet missing_from(const TransactionSet& set, const ReplicaSession& replica) const;
   [[nodiscard]] Done catch_up(ReplicaSession& source);
   [[nodiscard]] Done bring_up_to_date();
   [[nodiscard]] boost::asio::awaitable<Attempt> open();
