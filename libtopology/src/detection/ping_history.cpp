@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <iterator>
 #include <utility>
 
 namespace topology {
@@ -57,6 +58,11 @@ void PingHistory::add(const MasterLastSeen& ping) {
       break;
     }
     --first;
+  }
+  // The last ping at which it took writes stays: it shows that the server has been watched since then.
+  const auto writable = std::find_if(pings_.rbegin(), pings_.rend(), [](const auto& each) { return !each.read_only; });
+  if (writable != pings_.rend() && writable.base() <= first) {
+    std::iter_swap(writable, --first);
   }
   pings_.erase(pings_.begin(), first);
 }

@@ -1,6 +1,8 @@
 // Reads the picture; the servers themselves are looked at when one is opened.
 #include "policy/read_only_masters.hpp"
 
+#include <algorithm>
+
 #include "core/format.hpp"
 
 namespace topology::supervisor {
@@ -39,6 +41,7 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   // The latest reading is from after the restart, and may already lack what an earlier ping saw.
   const auto lost = master_failure(view, details).lost;
   master.last_seen = lost.last_seen.united(details.pings.lost_commits);
+  master.was_seen_writable = !std::ranges::all_of(details.pings.answered, &MasterLastSeen::read_only);
   if (lost.instance) {
     master.identity = identity_of(*lost.instance);
   }

@@ -21,6 +21,8 @@ struct ReadOnlyMaster {
   // The most that it was seen to have, on MariaDB its @@gtid_binlog_state. It is not opened with less.
   TransactionSet last_seen = {};
   std::optional<ServerIdentity> identity = std::nullopt;  // no other server at its address is opened
+  // It has been watched since it took writes, so last_seen has its whole history and the replicas' extras are errant.
+  bool was_seen_writable = false;
 };
 
 namespace detail {

@@ -56,22 +56,25 @@ bool is_from(const ReplicationChannel& channel, const ServerState& master, const
   return replica.channels.size() == 1 || channel.source == master.key || channel.source_server_id == master.server_id;
 }
 
-bool has_uuid(const ServerState& server, const std::string& uuid) {
-  const auto& executed = mysql_set(server.executed);
-  return executed.without_uuids(std::span(&uuid, 1)) != executed;
+bool has_uuid(const TransactionSet& set, const std::string& uuid) {
+  return mysql_set(set).without_uuids(std::span(&uuid, 1)) != mysql_set(set);
 }
 
 // Retrieved_Gtid_Set is empty after a restart with relay_log_recovery and after a change of the source. Then the UUIDs
-// tell: what no replica wrote is history if the master, or every replica, has something else of that server.
-TransactionSet lost_mysql_history(const ServerState& master, const ServerState& replica, const States& replicas) {
+// tell: what no replica wrote is history if the master has or had something of that server. If it is not known what
+// the master had, the same holds for what every replica has.
+TransactionSet lost_mysql_history(const ServerState& master, const ServerState& replica, const States& replicas,
+                                  const ReadOnlyMaster& seen) {
+  const bool is_known = seen.was_seen_writable && replica.executed.subtracted(seen.last_seen) != replica.executed;
   MysqlGtidSet history;
   if (replica.channels.size() == 1) {
     std::vector<std::string> errant;
     for (const auto& source : mysql_set(replica.executed).sources()) {
       const auto& uuid = source.first.uuid;
-      const auto has_some = [&](const ServerState* server) { return has_uuid(*server, uuid); };
+      const auto has_some = [&](const ServerState* server) { return has_uuid(server->executed, uuid); };
       if (std::ranges::count(replicas, uuid, &ServerState::server_uuid) > 0 ||
-          !(has_some(&master) || std::ranges::all_of(replicas, has_some))) {
+          !(has_some(&master) || has_uuid(seen.last_seen, uuid) ||
+            (!is_known && std::ranges::all_of(replicas, has_some)))) {
         errant.push_back(uuid);
       }
     }
@@ -105,9 +108,10 @@ TransactionSet lost_mariadb_history(const ServerState& master, const ServerState
 
 // What a replica has received from the master's address and the master lacks, as when it was restored from a backup or
 // provisioned again. What the replica wrote itself, or has from another source, does not count.
-TransactionSet lost_history(const ServerState& master, const ServerState& replica, const States& replicas) {
+TransactionSet lost_history(const ServerState& master, const ServerState& replica, const States& replicas,
+                            const ReadOnlyMaster& seen) {
   return master.version.is_mariadb() ? lost_mariadb_history(master, replica)
-                                     : lost_mysql_history(master, replica, replicas);
+                                     : lost_mysql_history(master, replica, replicas, seen);
 }
 
 class MasterOpening {
@@ -223,10 +227,11 @@ asio::awaitable<bool> MasterOpening::look() {
     }
   }
   for (const auto* replica : replicas_) {
-    if (const auto lost = lost_history(server_.state, *replica, replicas_); !is_open_ && !lost.empty()) {
+    if (const auto lost = lost_history(server_.state, *replica, replicas_, master_); !is_open_ && !lost.empty()) {
       refuse(RecoveryEnd::refused, master_.key,
              "lacks transactions that " + replica->key.to_string() + " has received from its address (" + brief(lost) +
-                 "), as if it had been restored or provisioned again; replace it with force-master-failover");
+                 "), as if it had been restored or provisioned again; replace it with force-master-failover, or use "
+                 "set-writeable if they are errant");
       co_return false;
     }
   }
