@@ -6,6 +6,9 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <string_view>
+#include <utility>
+
+#include "core/format.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -23,12 +26,14 @@ RecoveryStep order_remark(const Recovery& recovery, const RecoveryOrder& order) 
   record["without_hooks"] = order.without_hooks;
   record["accept_data_loss"] = order.accept_data_loss;
   record["force"] = order.force;
+  record["allow"] = boost::json::array(order.allow.begin(), order.allow.end());
   return {.recovery_uid = recovery.uid,
           .at = recovery.started_at,
           .name = std::string(order_step),
           .phase = "done",
           .message = order.command + (candidate.empty() ? "" : " -d " + candidate) +
-                     (order.accept_data_loss ? " --accept-data-loss" : "") + (order.force ? " --force" : ""),
+                     (order.accept_data_loss ? " --accept-data-loss" : "") + (order.force ? " --force" : "") +
+                     (order.allow.empty() ? "" : " --allow " + join(order.allow, ",")),
           .record = boost::json::serialize(record)};
 }
 
@@ -45,12 +50,17 @@ RecoveryOrder read_order(const std::vector<RecoveryStep>& steps) {
   };
   const auto flag = [&](const char* name) { return record[name].is_bool() && record[name].get_bool(); };
   const auto candidate = parse_instance_key(text("candidate"));
+  std::vector<std::string> allow;
+  for (const auto& name : record["allow"].is_array() ? record["allow"].get_array() : boost::json::array()) {
+    allow.emplace_back(name.is_string() ? name.get_string().c_str() : "");
+  }
   return {.command = text("command"),
           .candidate = candidate ? std::optional(*candidate) : std::nullopt,
           .may_live = flag("may_live"),
           .without_hooks = flag("without_hooks"),
           .accept_data_loss = flag("accept_data_loss"),
-          .force = flag("force")};
+          .force = flag("force"),
+          .allow = std::move(allow)};
 }
 
 }  // namespace topology::supervisor

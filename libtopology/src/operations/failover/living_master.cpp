@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "control/failed_commits.hpp"
+#include "control/privileges.hpp"
 #include "topology/instance.hpp"
 #include "topology/recovery/fence.hpp"
+#include "topology/refusal.hpp"
 
 namespace topology::recovery {
 
@@ -20,6 +22,20 @@ namespace {
 bool has_just_answered(const MasterPings& pings) {
   constexpr std::chrono::milliseconds recent{1500};
   return !pings.answered.empty() && std::chrono::system_clock::now() - pings.answered.back().at < recent;
+}
+
+// A fence that is bound to be refused must not end the clients' sessions. SHOW GRANTS may omit a privilege, so the
+// server has the last word.
+asio::awaitable<Result<void>> check_privilege(mysql::ServerControl& control, mysql::Deadline deadline) {
+  const auto missing = co_await control.missing_grants(deadline);
+  const auto is_for_read_only = [&](const std::string& grant) {
+    return grant.find(mysql::privilege_for(mysql::Need::read_only, control.version())) != std::string::npos;
+  };
+  if (!missing || std::ranges::none_of(*missing, is_for_read_only)) {
+    co_return Result<void>();
+  }
+  const auto set = co_await control.make_read_only(deadline);
+  co_return set || set.error().code != Errc::access_denied ? Result<void>() : set;
 }
 
 }  // namespace
@@ -45,10 +61,10 @@ void LivingMaster::prepare_login() {
 }
 
 bool LivingMaster::tolerate(steady_clock::time_point begun, const Error& error) {
-  const bool is_forced = failure_.policy.force;
+  const bool is_forced = failure_.policy.overrides().allows(Refusal::failed_fence);
   context_.failed(Step::fence, begun, key_,
                   "cannot be fenced and may go on taking writes: " + error.message() +
-                      (is_forced ? "" : "; --force replaces it all the same"));
+                      (is_forced ? "" : "; --allow failed-fence or --force replaces it all the same"));
   return is_forced;
 }
 
@@ -87,8 +103,12 @@ asio::awaitable<bool> LivingMaster::close() {
   if (!recorded) {
     co_return false;
   }
-  is_closed_ = true;  // also after an error: read-only may have come to it late
   const auto stall_deadline = steady_clock::now() + options_.statement_timeout;
+  const auto permitted = co_await check_privilege(**control, stall_deadline);
+  if (!permitted) {
+    co_return tolerate(begun, permitted.error());
+  }
+  is_closed_ = true;  // also after an error: read-only may have come to it late
   const auto stalled_at = co_await mysql::find_stalled_position(**control, stall_deadline);
   auto connect = server_.connect_options();
   const auto fenced = co_await fence(**control, std::move(connect));

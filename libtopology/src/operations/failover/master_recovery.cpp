@@ -5,6 +5,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <iterator>
+#include <string_view>
 #include <utility>
 
 #include "core/pause.hpp"
@@ -29,6 +30,8 @@ using Consent = RecoveryContext::Consent;
 constexpr std::chrono::seconds acker_limit{2};
 constexpr int round_trips_to_follow = 40;  // a move takes about 25
 
+constexpr std::string_view allow_fact = "request.allow.";
+
 // A resumed recovery does what was asked of the one that it continues.
 MasterFailure with_journaled_request(MasterFailure failure) {
   const auto request = read_journal(failure.journal).request;
@@ -36,6 +39,13 @@ MasterFailure with_journaled_request(MasterFailure failure) {
   policy.requested = request.candidate ? request.candidate : policy.requested;
   policy.accept_any_loss = policy.accept_any_loss || request.accept_any_loss;
   policy.force = policy.force || request.force;
+  for (const auto& entry : failure.journal) {
+    for (const auto& [name, value] : entry.facts) {
+      if (name.starts_with(allow_fact) && std::ranges::count(policy.allow, value) == 0) {
+        policy.allow.push_back(value);
+      }
+    }
+  }
   failure.may_live = failure.may_live || request.may_live;
   return failure;
 }
@@ -113,6 +123,9 @@ JournalEntry MasterRecovery::evidence() const {
   const auto& policy = failure_.policy;
   const JournaledRequest request{policy.requested, policy.accept_any_loss, policy.force, failure_.may_live};
   std::ranges::move(journal_facts(request), std::back_inserter(facts));
+  for (const auto& name : policy.allow) {
+    facts.emplace_back(std::string(allow_fact) + name, name);
+  }
   return entry;
 }
 

@@ -169,6 +169,9 @@ asio::awaitable<Result<FenceReport>> detail::fence(mysql::ServerControl& control
     if (busy && !busy->empty()) {
       error.context += "; " + busy->front() + " is still running";
     }
+    if (report.ended_sessions > 0 || !report.trouble.empty()) {
+      error.context += "; client sessions were ended";
+    }
     co_return error;
   }
   auto after = co_await control.read_state(look_deadline);
