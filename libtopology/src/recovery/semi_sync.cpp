@@ -14,7 +14,7 @@ SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor
   if (!was_on && !now.master_enabled) {
     return {};
   }
-  if (!now.available) {
+  if (!now.available || successor.lacks_semi_sync_source) {
     return {std::nullopt, "has no semi-synchronous replication, which the lost master had"};
   }
   const auto wanted = std::max(

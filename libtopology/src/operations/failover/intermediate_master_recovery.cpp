@@ -83,7 +83,7 @@ IntermediateMasterRecovery::IntermediateMasterRecovery(const asio::any_io_execut
       servers_(executor, std::move(failure_.servers), failure_.lost, options_, context_) {
   report_.uid = failure_.uid;
   report_.failed = failure_.lost.key;
-  replicas_.resume(interrupted_.replicas);
+  replicas_.resume(failure_.journal);
 }
 
 asio::awaitable<void> IntermediateMasterRecovery::open() {

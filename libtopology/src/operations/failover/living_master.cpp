@@ -127,7 +127,7 @@ asio::awaitable<bool> LivingMaster::close() {
   co_return true;
 }
 
-asio::awaitable<void> LivingMaster::reopen() {
+asio::awaitable<void> LivingMaster::reopen(std::vector<InstanceKey> writers) {
   if (!is_closed_) {
     co_return;
   }
@@ -136,9 +136,8 @@ asio::awaitable<void> LivingMaster::reopen() {
     co_return;
   }
   const auto begun = steady_clock::now();
-  if (!context_.report.may_be_writable.empty()) {
-    context_.failed(Step::thaw, begun, key_,
-                    "is left read-only: " + context_.report.may_be_writable.front().to_string() + " may take writes");
+  if (!writers.empty()) {
+    context_.failed(Step::thaw, begun, key_, "is left read-only: " + writers.front().to_string() + " may take writes");
     co_return;
   }
   prepare_login();

@@ -3,6 +3,7 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <optional>
+#include <vector>
 
 #include "operations/failover/recovery_context.hpp"
 #include "topology/mysql/server_control.hpp"
@@ -20,8 +21,8 @@ class LivingMaster {
   // One that has just answered a ping lives, however slow its logins are.
   // False when it must not be replaced: it answers and cannot be fenced, or it has reused GTIDs.
   [[nodiscard]] boost::asio::awaitable<bool> close();
-  // Undoes that.
-  [[nodiscard]] boost::asio::awaitable<void> reopen();
+  // Undoes that, unless other servers may take writes.
+  [[nodiscard]] boost::asio::awaitable<void> reopen(std::vector<InstanceKey> writers);
   // Since when it takes no writes, and all that it has; nothing while it may take some.
   [[nodiscard]] const std::optional<EndedMaster>& end() const noexcept { return end_; }
   // Those of them that may have been acknowledged. Only after end().

@@ -98,7 +98,7 @@ MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFail
       repointed_(executor) {
   report_.uid = failure_.uid;
   report_.failed = failure_.lost.key;
-  replicas_.resume(interrupted_.replicas);
+  replicas_.resume(failure_.journal);
   certified_.judged_at = std::chrono::system_clock::now();
 }
 
@@ -130,7 +130,7 @@ JournalEntry MasterRecovery::evidence() const {
 }
 
 asio::awaitable<bool> MasterRecovery::prepare() {
-  if (replicas_.refuse_interference()) {
+  if (replicas_.refuse_interference() || replicas_.yield_to_other_master()) {
     co_return false;
   }
   auto entry = evidence();
@@ -388,7 +388,9 @@ asio::awaitable<RecoveryReport> MasterRecovery::run() {
     draw_certificate();
   } else {
     co_await replicas_.thaw();
-    co_await master_.reopen();
+    const auto* const other = replicas_.other_master();
+    auto writers = other == nullptr ? report_.may_be_writable : std::vector{other->key()};
+    co_await master_.reopen(std::move(writers));
   }
   co_await context_.finish();
   co_return std::move(report_);

@@ -119,6 +119,8 @@ asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
   }
   if (!set) {
     context_.failed(Step::promote, begun, successor_->key(), set.error().message());
+  } else if (!plan.wanted) {
+    context_.failed(Step::promote, begun, successor_->key(), plan.reason + "; install the source plugin");
   } else if (earlier > ackers) {
     context_.failed(Step::promote, begun, successor_->key(),
                     "a semi-sync replica does not receive, so it " + plan.reason);

@@ -7,6 +7,7 @@
 namespace topology::recovery {
 
 ReplicaSession::Done ReplicaSession::make_writable() {
+  is_being_promoted_ = true;
   auto opening = change(mysql::SetWriteAccess{mysql::WriteAccess::writable});
   const auto done = co_await std::move(opening);
   if (done) {
@@ -18,7 +19,13 @@ ReplicaSession::Done ReplicaSession::make_writable() {
 }
 
 ReplicaSession::Done ReplicaSession::make_read_only() {
-  return change(mysql::SetWriteAccess{mysql::WriteAccess::super_read_only});
+  auto fencing = change(mysql::SetWriteAccess{mysql::WriteAccess::super_read_only});
+  const auto done = co_await std::move(fencing);
+  if (done) {
+    is_being_promoted_ = false;
+    take_state();
+  }
+  co_return done;
 }
 
 ReplicaSession::Done ReplicaSession::persist_role() {
@@ -140,7 +147,21 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<Bi
   }
   auto step = coordinates && names_source(source) ? mysql::Change(mysql::StartThreads{before_.channel})
                                                   : mysql::Change(std::move(next));
-  auto done = co_await change(std::move(step));
+  auto done = Result<void>();
+  // MySQL would keep the applier running, with a condition that may name the old source's binary log.
+  if (channel() != nullptr && channel()->has_until_condition) {
+    auto stopping = change(mysql::StopThreads{before_.channel, mysql::ReplicationThreads::applier});
+    done = co_await std::move(stopping);
+  }
+  if (done) {
+    done = co_await change(std::move(step));
+  }
+  // A new session would end this one, in which the server may still get from STOP to START.
+  if (!done && done.error().code == Errc::timeout) {
+    co_return touched_.semi_sync
+        ? make_error(Errc::timeout, done.error().context + "; it is no semi-sync source any more")
+        : done;
+  }
   // MySQL changes the source while the applier runs, which was stopped before the recovery.
   if (done && touched_.applier && before_.sql_thread != ThreadState::running &&
       !contender_.state.version.is_mariadb()) {

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
+#include <variant>
 
 #include "recovery/following.hpp"
 
@@ -25,7 +27,14 @@ ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contend
   contender_.state.key = key();
 }
 
-void ReplicaSession::resume(JournaledReplica before) {
+void ReplicaSession::resume(JournaledReplica before, std::span<const JournalEntry> journal) {
+  const auto read_only_fact = key().to_string() + "/read_only";
+  for (const auto& entry : journal) {
+    is_being_promoted_ = is_being_promoted_ || (entry.step == Step::promote && entry.instance == key());
+    for (const auto& [name, value] : entry.facts) {
+      was_read_only_ = name == read_only_fact ? value == "1" : was_read_only_;
+    }
+  }
   context_.engine.load(std::move(before));
   is_resumed_ = before_.source.is_valid();
   contender_.is_silent = contender_.is_silent || !is_resumed_;  // the other program has waited for it in vain
@@ -71,7 +80,11 @@ const ReplicationChannel* ReplicaSession::channel() const noexcept {
 
 ReplicaSession::Done ReplicaSession::change(mysql::Change change, std::optional<std::chrono::milliseconds> timeout) {
   const auto deadline = steady_clock::now() + timeout.value_or(options_.statement_timeout);
-  return context_.engine.attempt(server_, std::move(change), deadline);
+  const bool stops =
+      std::holds_alternative<mysql::StopThreads>(change) || std::holds_alternative<mysql::SourceChange>(change);
+  const auto done = co_await context_.engine.attempt(server_, std::move(change), deadline);
+  may_stop_late_ = may_stop_late_ || (stops && !done && done.error().code == Errc::timeout);
+  co_return done;
 }
 
 asio::awaitable<void> ReplicaSession::refresh() {
@@ -102,6 +115,10 @@ void ReplicaSession::take_state() {
     contender_.state.semi_sync.master_wait_for_replica_count = prior.wait_for_replica_count;
   }
   for (auto& each : contender_.state.channels) {
+    // Starting it again would drop the condition, so it is treated as stopped by an operator.
+    if (each.name == before_.channel && each.has_until_condition) {
+      each.sql_thread = ThreadState::stopped;
+    }
     if (each.name == before_.channel && each.read_coordinates == partial_end_ && !is_started(each.io_thread)) {
       each.read_coordinates = each.exec_coordinates;
     }
@@ -159,6 +176,7 @@ void ReplicaSession::remember_state() {
   } else if (measured != nullptr) {
     before_.channel = measured->name;
   }
+  take_state();
   const auto* now = channel();
   before_.source = now == nullptr ? lost_.key : now->source;
   before_.io_thread = now == nullptr ? ThreadState::none : now->io_thread;
@@ -170,6 +188,7 @@ void ReplicaSession::remember_state() {
   }
   before_.semi_sync_source = contender_.state.semi_sync.master_enabled;
   before_.semi_sync_wait_count = contender_.state.semi_sync.master_wait_for_replica_count;
+  was_read_only_ = contender_.state.read_only;
   other_source_ = is_from_lost ? std::nullopt : find_other_source();
 }
 
@@ -194,6 +213,7 @@ void ReplicaSession::find_changes() {
   before_.semi_sync_source = before_.semi_sync_source.value_or(role.master_enabled);
   before_.semi_sync_wait_count = before_.semi_sync_wait_count.value_or(role.master_wait_for_replica_count);
   touched_ = operations::differences(before_, server_.state);
+  touched_.applier = touched_.applier && (channel() == nullptr || !channel()->has_until_condition);
   frozen_ = touched_.receiver;
   take_state();
 }
@@ -217,6 +237,13 @@ bool ReplicaSession::is_opened() const noexcept {
   const auto* now = channel();
   const bool replicates = now != nullptr && (is_started(now->io_thread) || now->sql_thread == ThreadState::running);
   return is_usable() && !contender_.state.read_only && !replicates;
+}
+
+// A restart makes a replica writable, too, unless its option file has read_only.
+bool ReplicaSession::is_promoted_by_others() const noexcept {
+  const bool has_lost_source = channel() == nullptr && before_.io_thread != ThreadState::none;
+  return is_usable() && !is_being_promoted_ && !contender_.state.read_only &&
+         (has_lost_source || (was_read_only_ && !server_.has_restarted()));
 }
 
 void ReplicaSession::add_evidence(JournalEntry& entry) const {

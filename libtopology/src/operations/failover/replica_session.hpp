@@ -6,6 +6,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,7 +30,7 @@ class ReplicaSession {
   ReplicaSession(boost::asio::any_io_executor executor, Contender contender, const LostMaster& lost,
                  const RecoveryOptions& options, RecoveryContext& context);
   // Another program has begun to recover: its sessions are ended first, and thaw() undoes what it did, too.
-  void resume(JournaledReplica before);
+  void resume(JournaledReplica before, std::span<const JournalEntry> journal);
 
   [[nodiscard]] const InstanceKey& key() const noexcept { return contender_.instance->key; }
   // With the state as it was last read; its trouble says why it could not be.
@@ -71,6 +72,10 @@ class ReplicaSession {
   [[nodiscard]] const ReplicationChannel* channel() const noexcept;
   // It takes writes, and replicates from nowhere.
   [[nodiscard]] bool is_opened() const noexcept;
+  // This recovery may have made it writable.
+  [[nodiscard]] bool is_being_promoted() const noexcept { return is_being_promoted_; }
+  // An operator or another tool has made it a master since the recovery began.
+  [[nodiscard]] bool is_promoted_by_others() const noexcept;
 
   // Connects, ends earlier sessions of this recovery, and reads the state; also again.
   boost::asio::awaitable<void> open();
@@ -165,6 +170,9 @@ class ReplicaSession {
   // While its semi-sync role is touched, the state goes on showing the one from before.
   operations::Touched& touched_ = server_.touched;
   bool is_resumed_ = false;
+  bool was_read_only_ = false;
+  bool is_being_promoted_ = false;
+  bool may_stop_late_ = false;  // a STOP has timed out
   bool is_following_ = false;
   bool has_rolled_back_ = false;
   Unread unread_ = Unread::gone;

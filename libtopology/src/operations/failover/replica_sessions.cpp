@@ -21,10 +21,11 @@ ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vec
   }
 }
 
-void ReplicaSessions::resume(const std::vector<JournaledReplica>& before) {
-  for (const auto& each : before) {
+void ReplicaSessions::resume(const std::vector<JournalEntry>& journal) {
+  const auto interrupted = read_journal(journal);
+  for (const auto& each : interrupted.replicas) {
     if (auto* const replica = find(each.key)) {
-      replica->resume(each);
+      replica->resume(each, journal);
     }
   }
 }
@@ -70,6 +71,29 @@ bool ReplicaSessions::refuse_interference() {
     }
   }
   return false;
+}
+
+const ReplicaSession* ReplicaSessions::other_master() const {
+  const auto found = std::ranges::find_if(all_, &ReplicaSession::is_promoted_by_others);
+  return found == all_.end() ? nullptr : found->get();
+}
+
+bool ReplicaSessions::yield_to_other_master() {
+  const auto* const other = other_master();
+  const auto is_promoted = [](const auto& each) { return each->is_being_promoted() && each->is_opened(); };
+  if (other == nullptr || std::ranges::any_of(all_, is_promoted)) {
+    return false;
+  }
+  auto& doubtful = context_.report.may_be_writable;
+  for (const auto& each : all_) {
+    if (each->is_being_promoted() && !each->is_usable() && std::ranges::count(doubtful, each->key()) == 0) {
+      doubtful.push_back(each->key());
+    }
+  }
+  context_.failed(Step::look_again, steady_clock::now(), other->key(),
+                  "was made writable outside this recovery; no other server is promoted");
+  context_.report.end = RecoveryEnd::outdated;
+  return true;
 }
 
 asio::awaitable<void> ReplicaSessions::open() {
@@ -175,9 +199,13 @@ asio::awaitable<void> ReplicaSessions::thaw() {
   if (!allowed) {
     co_return;
   }
+  co_await refresh();
+  const auto* const other = other_master();
   std::vector<Task> tasks;
   for (const auto& replica : all_) {
-    if (replica->is_changed()) {
+    const bool is_taken_over =
+        other != nullptr && (replica->is_promoted_by_others() || replica->names_source(other->key()));
+    if (replica->is_changed() && !is_taken_over) {
       tasks.push_back(thaw(*replica));
     }
   }

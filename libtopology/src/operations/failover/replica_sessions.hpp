@@ -22,7 +22,7 @@ class ReplicaSessions {
   ReplicaSessions(const boost::asio::any_io_executor& executor, std::vector<Contender> replicas, const LostMaster& lost,
                   const RecoveryOptions& options, RecoveryContext& context);
   // See ReplicaSession::resume().
-  void resume(const std::vector<JournaledReplica>& before);
+  void resume(const std::vector<JournalEntry>& journal);
 
   Task open();
   // Reads the state of those that answer.
@@ -49,6 +49,10 @@ class ReplicaSessions {
   // When somebody else has moved a replica: the picture that this recovery was started on is old, or people are at
   // work, and it would make a second master. The report says so then.
   [[nodiscard]] bool refuse_interference();
+  // See ReplicaSession::is_promoted_by_others(); null when there is none.
+  [[nodiscard]] const ReplicaSession* other_master() const;
+  // Ends the recovery if there is one, unless its own candidate takes writes already.
+  [[nodiscard]] bool yield_to_other_master();
 
  private:
   Task thaw(ReplicaSession& replica);

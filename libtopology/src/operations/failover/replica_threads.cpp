@@ -47,8 +47,18 @@ boost::asio::awaitable<void> ReplicaSession::freeze(std::function<bool()> is_nee
   }
 }
 
+// A STOP that waits for a lock takes effect when the lock is released, although the threads seem to run until then.
+// A START queues behind it on the server.
 ReplicaSession::Done ReplicaSession::thaw() {
-  return context_.engine.restore(server_);
+  using Threads = mysql::ReplicationThreads;
+  auto done = co_await context_.engine.restore(server_);
+  if (may_stop_late_ && server_.is_read() && before_.sql_thread == ThreadState::running &&
+      (done || done.error().code == Errc::timeout)) {
+    auto starting = change(mysql::StartThreads{before_.channel, will_receive() ? Threads::both : Threads::applier});
+    const auto started = co_await std::move(starting);
+    done = done ? started : done;
+  }
+  co_return done;
 }
 
 // An applier that has nothing whole left and does not stop waits for the rest of a transaction. It can commit nothing

@@ -19,6 +19,8 @@ namespace {
 
 // How old the last look at the master may be when another server is opened.
 constexpr std::chrono::seconds look_interval{1};
+// After a longer wait an operator may have promoted a replica by hand.
+constexpr std::chrono::seconds state_lifetime{2};
 constexpr auto give_way = ReplicaSession::OnStall::give_way;
 
 // What the replica has once Succession::apply() is done with it.
@@ -258,7 +260,14 @@ asio::awaitable<bool> Succession::run() {
     if (!chosen) {
       break;
     }
+    const auto begun = steady_clock::now();
     const bool ready = co_await bring_up_to_date();
+    if (ready && steady_clock::now() - begun > state_lifetime) {
+      co_await replicas_.refresh();
+    }
+    if (replicas_.yield_to_other_master()) {
+      break;
+    }
     auto attempt = Attempt::try_another;
     const auto is_unread = [this](const auto& replica) { return is_slow(*replica) || may_hold_more(*replica); };
     if (ready && std::ranges::none_of(replicas_.all(), is_unread)) {
