@@ -67,9 +67,20 @@ class Scope {
     return replicas;
   }
 
-  // The siblings of the lost server, and the master of all of them.
+  // The siblings of the lost server, and the master of all of them; or the ONLINE members of its group.
   [[nodiscard]] std::vector<Contender> new_sources() const {
     std::vector<Contender> servers;
+    const auto* const lost = lost_ ? topology_.node(*lost_).instance() : nullptr;
+    if (lost != nullptr && details_.finding.recovery == RecoveryKind::group_member) {
+      for (const auto& node : topology_.nodes()) {
+        const auto* const member = node.instance();
+        if (member != nullptr && member != lost && member->group.name == lost->group.name &&
+            member->group.member_state == "ONLINE") {
+          servers.push_back(contender(node));
+        }
+      }
+      return servers;
+    }
     const auto master = lost_ ? topology_.node(*lost_).master : std::nullopt;
     if (master) {
       add(topology_.node(*master).replicas, servers);

@@ -9,7 +9,7 @@ namespace topology::supervisor {
 bool can_replace(const Finding& finding) noexcept {
   using Kind = RecoveryKind;
   const bool is_known_kind = finding.recovery == Kind::master || finding.recovery == Kind::co_master ||
-                             finding.recovery == Kind::intermediate_master;
+                             finding.recovery == Kind::intermediate_master || finding.recovery == Kind::group_member;
   const bool is_cut_off = finding.code == AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead;
   return is_known_kind &&
          (finding.facts.reachability == Reachability::lost || is_cut_off || finding.facts.is_replaced_as_stuck);
@@ -32,8 +32,7 @@ std::vector<Blocker> obstacles_to(const Finding& finding, GlobalRecoveries recov
   if (!can_recover(finding)) {
     blockers.push_back({Blocker::Kind::not_actionable, format("{} starts no recovery", to_string(finding.code)), ""});
   }
-  const bool is_master =
-      finding.recovery != RecoveryKind::intermediate_master && finding.recovery != RecoveryKind::group_member;
+  const bool is_master = kind_of(finding) != RecoveredKind::intermediate_master;
   const bool automated = is_master ? finding.cluster.has_automated_master_recovery
                                    : finding.cluster.has_automated_intermediate_master_recovery;
   // RecoverNonWriteableMaster is the permission for a read-only master, as in the Go program.

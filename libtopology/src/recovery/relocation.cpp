@@ -2,9 +2,14 @@
 #include "topology/recovery/relocation.hpp"
 
 #include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
 
+#include "core/format.hpp"
 #include "following.hpp"
 #include "master_history.hpp"
+#include "safety/rules.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
 
@@ -16,7 +21,9 @@ struct Move {
   const Contender& replica;
   InstanceKey master;  // of the dead server; not valid when unknown
   std::span<const Contender* const> readable;
-  const MasterHistory& history;
+  std::vector<Contender> above;  // the dead server, then its master if that is among the servers
+  TransactionSet needed{};
+  bool master_needs_replica = false;  // for semi-sync
 };
 
 using Condition = std::string (*)(const Contender&, const Move&);
@@ -26,11 +33,75 @@ bool replicates_from(const ServerState& state, const InstanceKey& source) {
                      [&source](const ReplicationChannel& channel) { return channel.source.reattached() == source; });
 }
 
-// On MariaDB a master that was a replica once still shows its position of then; its binary log has what came later.
-TransactionSet transactions_of(const ServerState& state) {
-  return state.channels.empty() && !state.binlog_state.empty()
-             ? state.received.united(TransactionSet(state.binlog_state))
+// A MariaDB master shows its own writes only in its binary log, and MySQL sends a transaction before it commits.
+TransactionSet transactions_of(const ServerState& state, const Move& move) {
+  return state.channels.empty() || state.key == move.master
+             ? state.received.united(TransactionSet(state.binlog_state)).united(state.committing)
              : state.received;
+}
+
+TransactionSet originating_on(const ServerState& server, const TransactionSet& set) {
+  if (const auto* gtids = set.mysql()) {
+    return TransactionSet(gtids->subtracted(gtids->without_uuids(std::span(&server.server_uuid, 1))));
+  }
+  MariadbGtidPosition own;
+  for (const auto& gtid : gtids_of(mariadb_position(set))) {
+    if (gtid.server_id == server.server_id) {
+      own.add(gtid);
+    }
+  }
+  return TransactionSet(std::move(own));
+}
+
+// What the dead server wrote itself, or had from elsewhere, never reached its master. The replica keeps it.
+TransactionSet without_local_transactions(const TransactionSet& set, const Move& move) {
+  const auto& master = move.above.back();
+  if (!master.trouble.empty()) {
+    return set.subtracted(originating_on(move.above.front().state, set));
+  }
+  const auto beyond = set.subtracted(transactions_of(master.state, move));
+  return set.subtracted(beyond.subtracted(originating_on(master.state, beyond)));
+}
+
+Move make_move(const LostMaster& dead, const Contender& replica, std::span<const Contender> servers,
+               std::span<const Contender* const> readable) {
+  Move move{.dead = dead, .replica = replica, .master = {}, .readable = readable, .above = std::vector<Contender>(1)};
+  auto& last_seen = move.above.front();
+  last_seen.instance = dead.instance;
+  last_seen.trouble = "it is dead";
+  last_seen.state.key = dead.key;
+  last_seen.state.received = dead.last_seen;
+  if (dead.instance != nullptr) {
+    last_seen.state.server_uuid = dead.instance->server_uuid;
+    last_seen.state.server_id = dead.instance->server_id;
+    last_seen.state.channels = dead.instance->channels;
+    const auto& group = dead.instance->group;
+    move.master = group.name.empty() || group.member_state == "OFFLINE" ? dead.instance->master_key().reattached()
+                                                                        : InstanceKey();
+  }
+  const auto acknowledges = [&](const Contender* each) {
+    return each->state.semi_sync.replica_status && replicates_from(each->state, move.master);
+  };
+  for (const auto& server : servers) {
+    if (server.state.key == move.master) {
+      const auto ackers = static_cast<std::size_t>(std::ranges::count_if(readable, acknowledges));
+      move.master_needs_replica =
+          replica.state.semi_sync.replica_enabled && !safety::still_commits(server.state, ackers).empty();
+      move.above.push_back(server);
+    }
+  }
+  move.needed = without_local_transactions(
+      MasterHistory::make(dead, readable)->held_part_of(replica.state.received, replica), move);
+  return move;
+}
+
+safety::Objections objections_to(const Contender& server, const Move& move) {
+  const std::span<const Contender> above(move.above);
+  return safety::may_replicate(move.replica, server,
+                               {.former_source = move.dead.instance.get(),
+                                .position = move.replica.state.executed,
+                                .above_replica = above,
+                                .above_source = above.subspan(1)});
 }
 
 // When the dead server was never measured, nobody knows its master, and any server may be a sibling.
@@ -68,53 +139,33 @@ std::string is_unfit_sibling(const Contender& server, const Move& move) {
   return "";
 }
 
-std::string logs_something_else(const Contender& server, const Move& move) {
-  const auto& state = server.state;
-  if (!state.log_bin) {
-    return "log_bin is off";
-  }
-  if (!state.channels.empty() && !state.log_replica_updates) {
-    return name_of_log_updates(state.version) + " is off";
-  }
-  const auto* dead = move.dead.instance.get();
-  const bool dead_had_filters =
-      dead != nullptr && std::any_of(dead->channels.begin(), dead->channels.end(),
-                                     [](const ReplicationChannel& channel) { return channel.has_filters; });
-  if (has_filters(state) == dead_had_filters) {
-    return "";
-  }
-  return dead_had_filters ? "has no replication filters, " + move.dead.key.to_string() + " had some"
-                          : "has replication filters";
-}
-
 std::string cannot_be_followed(const Contender& server, const Move& move) {
-  const auto replica = move.replica.state.key.to_string();
-  if (!can_read_version(move.replica.state.version, server.state.version)) {
-    return "is " + name_of(server.state.version) + ", which " + replica + " with " +
-           name_of(move.replica.state.version) + " could not replicate from";
-  }
-  return can_log_format(move.replica, server)
-             ? ""
-             : "its binlog_format is " + server.instance->binlog_format + ", that of " + replica + " is " +
-                   move.replica.instance->binlog_format;
+  const auto veto = first_veto(objections_to(server, move));
+  return veto.empty() ? "" : format("{}: {}", move.replica.state.key, veto);
 }
 
 std::string lacks_transactions(const Contender& server, const Move& move) {
-  const auto needed = move.history.part_of(move.replica.state.received, move.replica);
-  const auto present = transactions_of(server.state);
-  return present.contains(needed)
+  const auto present = transactions_of(server.state, move);
+  return present.contains(move.needed)
              ? ""
-             : "lacks " + describe_missing(needed, present) + " that " + move.replica.state.key.to_string() + " has";
+             : format("lacks {} that {} has", describe_missing(move.needed, present), move.replica.state.key);
 }
 
-std::string has_purged(const Contender& server, const Move& move) {
-  return find_gap_in_log(server.state, move.replica.state.executed);
+// An applier that runs without a delay empties the relay log before the move. MySQL keeps that of a delayed one.
+std::string would_lose_relay_log(const Contender& server, const Move& move) {
+  const auto* channel = source_channel(move.replica.state, move.dead);
+  if (channel == nullptr || (channel->sql_thread == ThreadState::running &&
+                             (channel->auto_position || why_cannot_apply(move.replica, move.dead).empty()))) {
+    return "";
+  }
+  const std::array holders{safety::LogHolder{server.state, transactions_of(server.state, move)}};
+  return first_veto(safety::may_delete_relay_log(move.replica.state, *channel, holders));
 }
 
 // "" when the server can be the replica's source.
 std::string find_obstacle(const Contender& server, const Move& move) {
   for (const Condition condition :
-       {is_no_relative, is_unfit_sibling, logs_something_else, cannot_be_followed, lacks_transactions, has_purged}) {
+       {is_no_relative, is_unfit_sibling, lacks_transactions, cannot_be_followed, would_lose_relay_log}) {
     if (auto reason = condition(server, move); !reason.empty()) {
       return reason;
     }
@@ -123,6 +174,8 @@ std::string find_obstacle(const Contender& server, const Move& move) {
 }
 
 struct Rank {
+  std::string risk{};
+  bool leaves_master_waiting = false;
   bool is_master = false;
   bool other_data_center = false;
   PromotionRule rule = PromotionRule::neutral;
@@ -135,6 +188,9 @@ struct Rank {
 
 Rank rank(const Contender& server, const Move& move) {
   Rank rank{.is_master = server.state.key == move.master, .rule = server.rule, .key = server.state.key};
+  const auto risks = objections_to(server, move);
+  rank.risk = risks.empty() ? "" : risks.front().reason;
+  rank.leaves_master_waiting = move.master_needs_replica && !rank.is_master;
   if (server.instance != nullptr) {
     rank.fewer_replicas = -std::ssize(server.instance->replicas);
   }
@@ -149,6 +205,12 @@ Rank rank(const Contender& server, const Move& move) {
 
 std::string explain(const Rank& worse, const Rank& better, const InstanceKey& dead) {
   const auto name = better.key.to_string();
+  if (worse.risk != better.risk) {
+    return worse.risk;
+  }
+  if (worse.leaves_master_waiting != better.leaves_master_waiting) {
+    return name + " needs a semi-sync replica";
+  }
   if (worse.is_master != better.is_master) {
     return "is the master of " + dead.to_string() + "; " + name + " spares it the load";
   }
@@ -168,6 +230,24 @@ std::string explain(const Rank& worse, const Rank& better, const InstanceKey& de
   return "is as good as " + name + ", which comes first by name";
 }
 
+bool shares_data_center(const Contender& server, const LostMaster& dead) {
+  return dead.instance == nullptr || server.instance == nullptr ||
+         server.instance->attributes.data_center == dead.instance->attributes.data_center;
+}
+
+// The replica as a sibling of the dead server; nothing if it would not relay by GTID after its move.
+std::optional<Contender> in_place_of(const LostMaster& dead, Contender replica) {
+  auto& channels = replica.state.channels;
+  if (channels.size() != 1 || lacks_gtids(replica) ||
+      !(is_started(channels.front().io_thread) || channels.front().last_io_errno != 0)) {
+    return std::nullopt;
+  }
+  channels.front().source = dead.instance->master_key().reattached();
+  channels.front().io_thread = ThreadState::running;
+  replica.state.semi_sync.replica_status = replica.state.semi_sync.replica_enabled;
+  return replica;
+}
+
 }  // namespace
 
 NewSource choose_new_source(const LostMaster& dead, const Contender& replica, std::span<const Contender> servers) {
@@ -178,12 +258,7 @@ NewSource choose_new_source(const LostMaster& dead, const Contender& replica, st
       readable.push_back(&server);
     }
   }
-  const auto history = MasterHistory::make(dead, readable);
-  const Move move{.dead = dead,
-                  .replica = replica,
-                  .master = dead.instance == nullptr ? InstanceKey() : dead.instance->master_key().reattached(),
-                  .readable = readable,
-                  .history = *history};
+  const auto move = make_move(dead, replica, servers, readable);
   std::optional<Rank> best;
   std::vector<std::pair<InstanceKey, Rank>> possible;
   for (const auto& server : servers) {
@@ -206,12 +281,53 @@ NewSource choose_new_source(const LostMaster& dead, const Contender& replica, st
   std::sort(result.verdicts.begin(), result.verdicts.end(),
             [](const InstanceVerdict& left, const InstanceVerdict& right) { return left.key < right.key; });
   if (best) {
-    result.needed = history->part_of(replica.state.received, replica);
+    result.needed = best->is_master ? TransactionSet() : move.needed;
     result.source = best->key;
   } else {
     result.refusal = "no server can take over " + replica.state.key.to_string() + " from " + dead.key.to_string();
+    for (const auto& verdict : result.verdicts) {
+      result.refusal += verdict.key == replica.state.key ? "" : format("; not {} ({})", verdict.key, verdict.reason);
+    }
   }
   return result;
+}
+
+std::vector<NewSource> choose_new_sources(const LostMaster& dead, std::span<const Contender> replicas,
+                                          std::span<const Contender> servers) {
+  std::vector<NewSource> direct;
+  std::vector<std::size_t> leaving;
+  for (const auto& replica : replicas) {
+    const auto& choice = direct.emplace_back(choose_new_source(dead, replica, servers));
+    const auto is_remote_source = [&](const Contender& each) {
+      return each.state.key == choice.source && !shares_data_center(each, dead);
+    };
+    if (shares_data_center(replica, dead) && std::ranges::any_of(servers, is_remote_source)) {
+      leaving.push_back(direct.size() - 1);
+    }
+  }
+  std::ranges::sort(leaving, {}, [&](std::size_t at) { return std::pair(replicas[at].rule, replicas[at].state.key); });
+  auto best = direct;
+  std::size_t most = 0;
+  for (const auto first : leaving) {
+    const auto relay = most + 1 < leaving.size() ? in_place_of(dead, replicas[first]) : std::nullopt;
+    if (!relay) {
+      continue;
+    }
+    std::vector<Contender> with_relay(servers.begin(), servers.end());
+    with_relay.push_back(*relay);
+    auto regrouped = direct;
+    for (const auto other : leaving) {
+      regrouped[other] = choose_new_source(dead, replicas[other], with_relay);
+    }
+    regrouped[first] = direct[first];
+    const auto followers =
+        static_cast<std::size_t>(std::ranges::count(regrouped, std::optional(relay->state.key), &NewSource::source));
+    if (followers > most) {
+      most = followers;
+      best = std::move(regrouped);
+    }
+  }
+  return best;
 }
 
 }  // namespace topology::recovery

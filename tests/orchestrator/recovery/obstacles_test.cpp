@@ -52,14 +52,14 @@ TEST_CASE("The filter of intermediate masters counts for these, not that of mast
   CHECK(kinds(finding).empty());
 }
 
-TEST_CASE("Members of replication groups, and masters that live, are not recovered") {
+TEST_CASE("A master that lives is not recovered, and a group member is recovered like an intermediate master") {
   auto finding = dead_master();
   finding.facts.reachability = topology::Reachability::unreachable;
   CHECK(kinds(finding) == std::vector{Kind::not_actionable});
   finding = dead_master();
   finding.recovery = topology::RecoveryKind::group_member;
   finding.cluster.has_automated_intermediate_master_recovery = true;
-  CHECK(kinds(finding) == std::vector{Kind::not_actionable});
+  CHECK(kinds(finding).empty());
 }
 
 TEST_CASE("A master that is only read-only needs no filter, and is nobody else's to replace") {

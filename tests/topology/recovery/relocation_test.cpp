@@ -81,17 +81,22 @@ const std::vector<Obstacle>& obstacles() {
        "replicates from db1:3306, too"},
       {"replicates from elsewhere", [](Tree& tree) { replicate_from(8, tree.db(2)); },
        "is neither the master of db1:3306 nor another replica of it"},
-      {"writes no binary log", [](Tree& tree) { tree.db(2).state.log_bin = false; }, "log_bin is off"},
+      {"writes no binary log", [](Tree& tree) { tree.db(2).state.log_bin = false; },
+       "db5:3306: log_bin is off on db2:3306"},
       {"leaves out what it replicates", [](Tree& tree) { tree.db(2).state.log_replica_updates = false; },
-       "log_replica_updates is off"},
-      {"has filters", [](Tree& tree) { tree.db(2).state.channels.front().has_filters = true; },
-       "has replication filters"},
+       "db5:3306: log_replica_updates is off on db2:3306"},
+      {"has filters", [](Tree& tree) { tree.db(2).state.channels.front().filters = "replicate_do_db=a"; },
+       "db5:3306: would miss writes, because db2:3306 has replicate_do_db=a"},
+      {"has errant transactions", [](Tree& tree) { tree.db(2).state.received = mysql(all + "," + uuid(2) + ":1"); },
+       "db5:3306: would apply errant transactions of db2:3306: " + uuid(2) + ":1"},
+      {"is delayed", [](Tree& tree) { tree.db(2).state.channels.front().sql_delay = std::chrono::seconds(60); },
+       "db2:3306 is delayed by 60 s"},
       {"is of a later version",
        [](Tree& tree) { tree.db(2).state.version = topology::parse_server_version("8.4.3", "MySQL"); },
-       "is MySQL 8.4, which db5:3306 with MySQL 8.0 could not replicate from"},
+       "db5:3306: is MySQL 8.0 and cannot replicate from db2:3306, which is MySQL 8.4"},
       {"logs in a larger format",
-       [](Tree& tree) { remeasure(tree.db(5), [](topology::Instance& db) { db.binlog_format = "MIXED"; }); },
-       "its binlog_format is ROW, that of db5:3306 is MIXED"},
+       [](Tree& tree) { remeasure(tree.db(5), [](topology::Instance& db) { db.binlog_format = "STATEMENT"; }); },
+       "db5:3306: its binlog_format is STATEMENT, that of db2:3306 is ROW"},
       {"is behind", [](Tree& tree) { tree.db(2).state.received = mysql(uuid(9) + ":1-98"); },
        "lacks 2 transactions (" + uuid(9) + ":99-100) that db5:3306 has"},
       {"has purged what is needed",
@@ -99,7 +104,8 @@ const std::vector<Obstacle>& obstacles() {
          tree.db(5).state.executed = mysql(uuid(9) + ":1-50");
          tree.db(2).state.purged = mysql(uuid(9) + ":1-60");
        },
-       "has purged 10 transactions (" + uuid(9) + ":51-60) that would be needed"},
+       "db5:3306: db2:3306 cannot continue its replication: it has purged 10 transactions (" + uuid(9) +
+           ":51-60) that would be needed"},
   };
   return table;
 }
@@ -119,7 +125,8 @@ TEST_CASE("A replica goes to a sibling of its dead source, then to the master") 
   tree.db(9).trouble = "connection refused";
   const auto chosen = tree.choose();
   CHECK(!chosen.source);
-  CHECK(chosen.refusal == "no server can take over db5:3306 from db1:3306");
+  CHECK(chosen.refusal.starts_with("no server can take over db5:3306 from db1:3306; not db2:3306 ("));
+  CHECK(chosen.refusal.ends_with("; not db9:3306 (its state could not be read: connection refused)"));
 }
 
 TEST_CASE("An obstacle is named, and the next sibling taken") {
@@ -178,13 +185,17 @@ TEST_CASE("A MariaDB source must have logged where the replica stands") {
 
   SECTION("which a server with a new binary log has not") {
     tree.db(2).state.binlog_state = {};
-    CHECK(tree.reason(2) == "has not logged 0-9-90, after which it would have to continue");
+    CHECK(tree.reason(2) ==
+          "db5:3306: db2:3306 cannot continue its replication: it has not logged 0-9-90, after which it would have to "
+          "continue");
     tree.db(5).state.executed = mariadb("0-9-100");
     CHECK(tree.source() == "db2");
   }
   SECTION("nor one whose transaction of that number is another server's") {
     tree.db(5).state.executed = mariadb("0-8-90");
-    CHECK(tree.reason(2) == "has not logged 0-8-90, after which it would have to continue");
+    CHECK(tree.reason(2) ==
+          "db5:3306: db2:3306 cannot continue its replication: it has not logged 0-8-90, after which it would have to "
+          "continue");
     tree.db(2).state.binlog_state.add({.domain = 0, .server_id = 8, .sequence = 90});
     CHECK(tree.source() == "db2");
   }
@@ -195,4 +206,50 @@ TEST_CASE("A MariaDB source must have logged where the replica stands") {
     tree.db(9).state.received = tree.db(9).state.executed = mariadb("0-2-50");
     CHECK(tree.source() == "db9");
   }
+}
+
+TEST_CASE("The dead server's own transactions are no obstacle, unless the move would delete them") {
+  const bool is_mariadb = GENERATE(false, true);
+  auto tree = is_mariadb ? Tree(topology::Flavour::mariadb, "0-9-100") : Tree();
+  auto& replica = tree.db(5).state;
+  replica.received = is_mariadb ? mariadb("0-9-100,5-1-2") : mysql(all + "," + uuid(1) + ":1-2");
+  CHECK(tree.source() == "db2");
+  CHECK(tree.choose().needed == replica.executed);
+  replica.channels.front().sql_thread = topology::ThreadState::stopped;
+  CHECK(tree.source().empty());
+  replica.executed = replica.received;
+  CHECK(tree.source() == "db2");
+}
+
+TEST_CASE("A master that has lost its only semi-sync replica gets that one's replica") {
+  Tree tree;
+  auto& master = tree.db(9).state;
+  master.read_only = false;
+  master.semi_sync.master_enabled = master.semi_sync.master_status = tree.db(5).state.semi_sync.replica_enabled = true;
+  CHECK(tree.source() == "db9");
+  tree.db(3).state.semi_sync.replica_status = true;
+  CHECK(tree.source() == "db2");
+}
+
+TEST_CASE("Replicas without a local source are regrouped below the most advanced of them") {
+  Tree tree;
+  auto servers = tree.replicas.contenders;
+  std::erase_if(servers, [](const Contender& each) { return each.state.key == key("db5"); });
+  const auto connecting = [](Contender& db) { db.state.channels.front().io_thread = topology::ThreadState::other; };
+  Replicas orphans;
+  orphans.add(5, uuid(9) + ":1-90", connecting).add(6, all, connecting).add(7, uuid(9) + ":1-95", connecting);
+  const auto sources = [&] {
+    std::string names;
+    for (const auto& choice : choose_new_sources(tree.replicas.lost, orphans.contenders, servers)) {
+      names += choice.source.value().hostname + " ";
+    }
+    return names;
+  };
+  CHECK(sources() == "db2 db2 db2 ");
+  for (auto& server : servers) {
+    remeasure(server, [](topology::Instance& db) { db.attributes.data_center = "ams"; });
+  }
+  CHECK(sources() == "db6 db2 db6 ");
+  orphans.contenders[1].state.received = mysql(all + "," + uuid(6) + ":1");
+  CHECK(sources() == "db7 db2 db2 ");
 }

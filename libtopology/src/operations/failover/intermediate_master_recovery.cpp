@@ -1,7 +1,8 @@
-// Every replica is moved by itself: one that fails holds up no other.
+// Every replica is moved by itself: one that fails keeps no other from a new source.
 #include "topology/recovery/intermediate_master_recovery.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/this_coro.hpp>
 #include <map>
 #include <memory>
@@ -12,6 +13,7 @@
 #include "operations/failover/recovery_context.hpp"
 #include "operations/failover/replica_sessions.hpp"
 #include "recovery/following.hpp"
+#include "safety/rules.hpp"
 #include "topology/recovery/journal.hpp"
 
 namespace topology::recovery {
@@ -58,7 +60,12 @@ class IntermediateMasterRecovery {
   asio::awaitable<Result<BinlogCoordinates>> match(ReplicaSession& replica, InstanceKey source);
   asio::awaitable<Result<BinlogCoordinates>> find_coordinates(Move& move);
   Task move(Move& move);
+  asio::awaitable<Result<void>> drain(Move& move);
+  Task move_together(std::vector<Move*> moves);
   Task move_all();
+  [[nodiscard]] ReplicaSession* find_source(const std::optional<InstanceKey>& key) const {
+    return servers_.find(key) == nullptr ? replicas_.find(key) : servers_.find(key);
+  }
   void sum_up();
 
   IntermediateMasterFailure failure_;
@@ -127,15 +134,15 @@ asio::awaitable<bool> IntermediateMasterRecovery::ask_hooks() {
 
 asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
   const auto begun = steady_clock::now();
-  const auto servers = servers_.contenders();
+  const auto choices = choose_new_sources(failure_.lost, replicas_.contenders(), servers_.contenders());
   std::string moves;
   for (const auto& replica : replicas_.all()) {
     const auto given = replica->given_source();
-    if (servers_.find(given) != nullptr) {
+    if (find_source(given) != nullptr) {
       moves_.push_back({replica.get(), *given, {}});
       continue;
     }
-    const auto choice = choose_new_source(failure_.lost, replica->contender(), servers);
+    const auto& choice = *std::ranges::find(choices, replica->key(), &NewSource::replica);
     if (!choice.source) {
       report_.lost.push_back(replica->key());
       context_.failed(Step::choose, begun, replica->key(), choice.refusal);
@@ -211,16 +218,33 @@ asio::awaitable<Result<BinlogCoordinates>> IntermediateMasterRecovery::find_coor
   }
 }
 
+// An applier that stands still, as under a backup lock, is waited for only if the new source lacks its relay log.
+asio::awaitable<Result<void>> IntermediateMasterRecovery::drain(Move& move) {
+  auto& replica = *move.replica;
+  auto done = co_await replica.apply_received(ReplicaSession::OnStall::give_way);
+  if (done || !replica.is_stalled() || replica.channel() == nullptr) {
+    co_return done;
+  }
+  const auto& source = find_source(move.source)->server();
+  const std::array holders{safety::LogHolder{source.state, transactions_of(source)}};
+  if (replica.channel()->uses_gtid() &&
+      safety::may_delete_relay_log(replica.contender().state, *replica.channel(), holders).empty()) {
+    co_return Result<void>();
+  }
+  done = co_await replica.apply_received(keep_waiting);
+  co_return done;
+}
+
 asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
   const auto begun = steady_clock::now();
   auto& replica = *move.replica;
   const auto running =
       context_.show_running(Step::repoint, replica.key(), "moving it below " + move.source.to_string());
-  auto done = servers_.find(move.source)->is_usable()
+  auto done = find_source(move.source)->is_usable()
                   ? Result<void>()
                   : Result<void>(make_error(Errc::timeout, move.source.to_string() + " has not applied enough"));
   std::optional<BinlogCoordinates> coordinates;
-  if (done && (lacks_gtids(replica.contender()) || lacks_gtids(servers_.find(move.source)->contender()))) {
+  if (done && (lacks_gtids(replica.contender()) || lacks_gtids(find_source(move.source)->contender()))) {
     coordinates.emplace();  // a replica that an interrupted recovery has moved keeps its own
     if (!replica.names_source(move.source)) {
       const auto found = co_await find_coordinates(move);
@@ -228,10 +252,12 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
       done = found ? done : found.error();
     }
   } else if (done && !replica.names_source(move.source) && replica.is_applying()) {
-    done = co_await replica.apply_received(keep_waiting);
+    done = co_await drain(move);
   }
+  bool is_pending = false;  // the server may still carry the move out, which an undo would cut short
   if (done) {
     done = co_await replica.follow(move.source, coordinates);
+    is_pending = !done && done.error().code == Errc::timeout;
   }
   if (done) {
     replicas_.report_follower(replica, move.source, begun);
@@ -239,7 +265,7 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
   }
   report_.lost.push_back(replica.key());
   context_.failed(Step::repoint, begun, replica.key(), done.error().message());
-  if (replica.is_changed()) {
+  if (replica.is_changed() && !is_pending) {
     const auto thawed = co_await replica.thaw();
     if (!thawed) {
       context_.failed(Step::thaw, begun, replica.key(), thawed.error().message());
@@ -247,25 +273,39 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
   }
 }
 
-asio::awaitable<void> IntermediateMasterRecovery::move_all() {
+asio::awaitable<void> IntermediateMasterRecovery::move_together(std::vector<Move*> moves) {
   std::map<InstanceKey, TransactionSet> needed;
-  for (const auto& move : moves_) {
-    auto& all = needed[move.source];
-    all = all.united(move.needed);
+  for (const auto* each : moves) {
+    auto& all = needed[each->source];
+    all = all.united(each->needed);
   }
   std::vector<Task> waits;
-  for (const auto& server : servers_.all()) {
-    const auto found = needed.find(server->key());
-    if (found != needed.end()) {
-      waits.push_back(wait_for_source(*server, found->second));
-    }
+  for (const auto& [source, transactions] : needed) {
+    waits.push_back(wait_for_source(*find_source(source), transactions));
   }
   co_await run_all(std::move(waits));
   std::vector<Task> moving;
-  for (auto& each : moves_) {
-    moving.push_back(move(each));
+  for (auto* each : moves) {
+    moving.push_back(move(*each));
   }
   co_await run_all(std::move(moving));
+}
+
+// A replica becomes the source of others only after it has been seen to follow its own.
+asio::awaitable<void> IntermediateMasterRecovery::move_all() {
+  std::vector<Move*> direct;
+  std::vector<Move*> regrouped;
+  for (auto& each : moves_) {
+    (servers_.find(each.source) == nullptr ? regrouped : direct).push_back(&each);
+  }
+  co_await move_together(std::move(direct));
+  for (auto* each : regrouped) {
+    if (!find_source(each->source)->is_following()) {
+      const auto choice = choose_new_source(failure_.lost, each->replica->contender(), servers_.contenders());
+      *each = choice.source ? Move{each->replica, *choice.source, choice.needed} : *each;
+    }
+  }
+  co_await move_together(std::move(regrouped));
 }
 
 void IntermediateMasterRecovery::sum_up() {
