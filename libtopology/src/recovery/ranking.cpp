@@ -24,12 +24,15 @@ std::string compare_places(const std::string& kind, const std::string& worse, co
 Rank Ranking::rank(const Candidate& candidate) const {
   const auto& own = attributes_of(candidate.contender->instance.get());
   const auto& masters = attributes_of(lost_.instance.get());
+  const auto& state = candidate.contender->state;
   const auto lacking = count_missing(complete_, candidate.has);
   const auto first = lacking + candidate.backlog;
   return {.standing = candidate.assessment.standing,
           .far_behind = first > policy_.catch_up_limit ? first : 0,
           .is_blocked = !candidate.contender->blocked_by.empty(),
           .rule = candidate.contender->rule,
+          .lacks_semi_sync = lost_.instance != nullptr && lost_.instance->semi_sync.master_enabled &&
+                             (!state.semi_sync.available || state.lacks_semi_sync_source),
           .lost_followers = candidate.lost_followers,
           .lacks_some = lacking != 0,
           .other_data_center = !masters.data_center.empty() && own.data_center != masters.data_center,
@@ -58,6 +61,9 @@ std::string Ranking::explain(const Candidate& worse, const Candidate& better) co
   if (low.rule != high.rule) {
     return "its promotion rule is " + std::string(to_string(low.rule)) + ", that of " + name + " is " +
            std::string(to_string(high.rule));
+  }
+  if (low.lacks_semi_sync != high.lacks_semi_sync) {
+    return "has no semi-sync source plugin";
   }
   if (low.lost_followers != high.lost_followers) {
     return count_of(low.lost_followers, "replica") + " could not follow it, " + std::to_string(high.lost_followers) +

@@ -16,6 +16,7 @@ struct Rank {
   std::uint64_t far_behind = 0;  // transactions to receive and apply first, if more than catch_up_limit
   bool is_blocked = false;
   PromotionRule rule = PromotionRule::neutral;
+  bool lacks_semi_sync = false;  // the source plugin, which the lost master used
   std::size_t lost_followers = 0;
   bool lacks_some = false;  // that another one has
   bool other_data_center = false;

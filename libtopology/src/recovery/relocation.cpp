@@ -40,19 +40,6 @@ TransactionSet transactions_of(const ServerState& state, const Move& move) {
              : state.received;
 }
 
-TransactionSet originating_on(const ServerState& server, const TransactionSet& set) {
-  if (const auto* gtids = set.mysql()) {
-    return TransactionSet(gtids->subtracted(gtids->without_uuids(std::span(&server.server_uuid, 1))));
-  }
-  MariadbGtidPosition own;
-  for (const auto& gtid : gtids_of(mariadb_position(set))) {
-    if (gtid.server_id == server.server_id) {
-      own.add(gtid);
-    }
-  }
-  return TransactionSet(std::move(own));
-}
-
 // What the dead server wrote itself, or had from elsewhere, never reached its master. The replica keeps it.
 TransactionSet without_local_transactions(const TransactionSet& set, const Move& move) {
   const auto& master = move.above.back();

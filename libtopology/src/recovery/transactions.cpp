@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <charconv>
 #include <limits>
+#include <span>
+#include <utility>
 
 namespace topology::recovery {
 namespace {
@@ -98,6 +100,19 @@ std::string describe_missing(const TransactionSet& wanted, const TransactionSet&
 bool has_only_position_in(const ServerState& server, std::uint32_t domain) {
   return server.log_bin && server.log_replica_updates && !server.binlog_state.domain(domain) &&
          mariadb_position(server.executed).domain(domain) == mariadb_position(server.received).domain(domain);
+}
+
+TransactionSet originating_on(const ServerState& server, const TransactionSet& set) {
+  if (const auto* gtids = set.mysql()) {
+    return TransactionSet(gtids->subtracted(gtids->without_uuids(std::span(&server.server_uuid, 1))));
+  }
+  MariadbGtidPosition own;
+  for (const auto& gtid : gtids_of(mariadb_position(set))) {
+    if (gtid.server_id == server.server_id) {
+      own.add(gtid);
+    }
+  }
+  return TransactionSet(std::move(own));
 }
 
 }  // namespace topology::recovery

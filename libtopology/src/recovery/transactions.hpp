@@ -36,4 +36,7 @@ namespace topology::recovery {
 // MariaDB: the server logs what it applies, and has nothing of the domain in its binary log or relay log.
 [[nodiscard]] bool has_only_position_in(const ServerState& server, std::uint32_t domain);
 
+// The GTIDs of the set that have the server's UUID or server id.
+[[nodiscard]] TransactionSet originating_on(const ServerState& server, const TransactionSet& set);
+
 }  // namespace topology::recovery

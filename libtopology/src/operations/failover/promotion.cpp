@@ -8,6 +8,7 @@
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "recovery/semi_sync.hpp"
+#include "safety/rules.hpp"
 #include "topology/instance.hpp"
 
 namespace topology::recovery {
@@ -194,14 +195,9 @@ std::string Succession::obstacle_to(const ReplicaSession& replica) const {
   if (!follows_by_position(replica)) {
     return why_cannot_follow(replica.contender(), promoted_, lost_);
   }
-  // All other rules hold as with GTIDs.
-  const auto as_with_gtids = [](Contender server) {
-    auto instance = *server.instance;
-    instance.gtid_mode = "ON";
-    server.instance = std::make_shared<const Instance>(std::move(instance));
-    return server;
-  };
-  return why_cannot_follow(as_with_gtids(replica.contender()), as_with_gtids(promoted_), lost_);
+  return first_veto(
+      safety::may_replicate(replica.contender(), promoted_,
+                            {.role = safety::SourceRole::future_master, .former_source = lost_.instance.get()}));
 }
 
 bool Succession::follows_by_position(const ReplicaSession& replica) const {

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
 #include <map>
-#include <optional>
 
 #include "engine/run_all.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "recovery/transactions.hpp"
+#include "safety/rules.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/recovery/journal.hpp"
 
@@ -25,17 +25,7 @@ bool replicates(const ServerState& state) noexcept {
 
 // What the master wrote and no longer has, as after a power failure without sync_binlog.
 TransactionSet lost_commits(const ServerState& master, const TransactionSet& elsewhere) {
-  const auto missing = elsewhere.subtracted(ended_master(master, {}).transactions);
-  if (const auto* gtids = missing.mysql()) {
-    return TransactionSet(gtids->subtracted(gtids->without_uuids(std::span(&master.server_uuid, 1))));
-  }
-  MariadbGtidPosition own;
-  for (const auto& gtid : gtids_of(mariadb_position(missing))) {
-    if (gtid.server_id == master.server_id) {
-      own.add(gtid);
-    }
-  }
-  return TransactionSet(std::move(own));
+  return originating_on(master, elsewhere.subtracted(ended_master(master, {}).transactions));
 }
 
 // Without the MariaDB domains that are left in gtid_slave_pos and are in the binary log of neither server.
@@ -141,7 +131,7 @@ class MasterOpening {
   ReadOnlyMaster master_;
   RecoveryContext context_;
   operations::Server& server_;  // the master
-  std::optional<InstanceKey> rival_;
+  safety::WriteFacts facts_;
   std::map<InstanceKey, TransactionSet> received_;  // by its replicas
   States replicas_;                                 // that answer and have a source
   bool is_open_ = false;
@@ -191,7 +181,7 @@ asio::awaitable<void> MasterOpening::look_at_replica(const InstanceKey& key) {
     replicas_.push_back(&replica.state);
   }
   if (read && !replica.state.read_only && !replicates(replica.state)) {
-    rival_ = key;
+    facts_.other_writers.push_back(key);
   }
 }
 
@@ -210,8 +200,8 @@ asio::awaitable<bool> MasterOpening::look() {
     refuse(RecoveryEnd::master_is_alive, master_.key, "takes writes already");
     co_return false;
   }
-  if (rival_) {
-    refuse(RecoveryEnd::refused, *rival_, "takes writes and replicates from nobody: it may be the master now");
+  if (auto veto = first_veto(safety::may_any_take_writes(facts_)); !veto.empty()) {
+    refuse(RecoveryEnd::refused, master_.key, std::move(veto));
     co_return false;
   }
   received_[master_.key] = master_.last_seen;
