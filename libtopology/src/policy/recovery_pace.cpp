@@ -33,6 +33,10 @@ void RecoveryPace::failed(const std::string& cluster, Clock::time_point now) {
   retry.next = now + retry.pause;
 }
 
+void RecoveryPace::disturbed_clients(const std::string& cluster, Clock::time_point now) {
+  retries_[cluster].next = now + std::chrono::hours(1);
+}
+
 void RecoveryPace::outdated(const std::string& cluster, Clock::time_point now) {
   auto& retry = retries_[cluster];
   retry.next = std::max(retry.next, now + next_picture);

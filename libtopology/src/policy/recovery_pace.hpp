@@ -27,6 +27,8 @@ class RecoveryPace {
   void reset(const std::string& cluster) { retries_.erase(cluster); }
   // The next attempt waits for ten seconds, then twice as long each time, at most for ten minutes.
   void failed(const std::string& cluster, Clock::time_point now);
+  // A failed attempt has ended the sessions of a living master's clients. The next one waits for an hour.
+  void disturbed_clients(const std::string& cluster, Clock::time_point now);
   // It was begun on an old picture: a second later there is a new one.
   void outdated(const std::string& cluster, Clock::time_point now);
 

@@ -24,8 +24,8 @@ namespace {
 
 // A master that could not be made writable, or not be fenced, is replaced at once when it dies.
 std::string paced(const Finding& finding) {
-  const bool lives = kind_of(finding) == RecoveredKind::read_only_master || finding.facts.is_replaced_as_stuck;
-  return finding.cluster.id + (lives ? " alive" : "");
+  const bool is_read_only = kind_of(finding) == RecoveredKind::read_only_master;
+  return finding.cluster.id + (is_read_only ? " alive" : finding.facts.is_replaced_as_stuck ? " stuck" : "");
 }
 
 }  // namespace
@@ -250,7 +250,17 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
 void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& report) {
   const auto cluster = paced(finding);
   const bool stood_down = report.end == RecoveryEnd::master_is_alive;
-  if (stood_down && !parts_.monitor.is_dead(finding.key)) {
+  const auto is_undo_of_fence = [&](const recovery::StepReport& step) {
+    return step.step == recovery::Step::thaw && step.instance == finding.key;
+  };
+  if (finding.facts.is_replaced_as_stuck && std::ranges::any_of(report.steps, is_undo_of_fence)) {
+    pace_.disturbed_clients(cluster, steady_clock::now());
+    backoffs_[cluster] = report.uid;
+    parts_.log.warning({.cluster = finding.cluster.alias, .recovery_uid = report.uid},
+                       "recovery of cluster {}: {} is not fenced again for an hour, or until ack-cluster-recoveries; "
+                       "it is still replaced if it dies",
+                       finding.cluster.alias, finding.key.to_string());
+  } else if (stood_down && !parts_.monitor.is_dead(finding.key)) {
     pace_.reset(cluster);
   } else if (stood_down || report.end == RecoveryEnd::outdated) {
     pace_.outdated(cluster, steady_clock::now());

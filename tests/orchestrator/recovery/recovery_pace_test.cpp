@@ -63,4 +63,11 @@ TEST_CASE("Proven failures neither count nor wait, unless a limit is set") {
   CHECK_FALSE(pace.reason_to_wait(start, Evidence::proof).empty());
 }
 
+TEST_CASE("An attempt that has ended the clients' sessions is not repeated for an hour") {
+  RecoveryPace pace;
+  pace.disturbed_clients("a", start);
+  CHECK(pace.is_resting("a", start + 59min));
+  CHECK_FALSE(pace.is_resting("a", start + 60min));
+}
+
 }  // namespace topology::supervisor
