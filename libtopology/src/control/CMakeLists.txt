@@ -10,6 +10,7 @@ target_sources(topology_mysql PRIVATE
   failover_settings.cpp
   privileges.cpp
   server_control.cpp
-  server_questions.cpp)
+  server_questions.cpp
+  slave_position.cpp)
 orchestrator_add_headers(topology mysql
   mysql/change.hpp mysql/failover_settings.hpp mysql/log_event.hpp mysql/server_control.hpp)

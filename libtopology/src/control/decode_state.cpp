@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "control/slave_position.hpp"
+#include "core/gtid_list.hpp"
 #include "mysql/decode.hpp"
 
 namespace topology::mysql {
@@ -16,16 +18,15 @@ Result<MariadbGtidPosition> executed_position(const Row& variables, const std::v
   auto executed = MariadbGtidPosition::parse(variables.text("gtid_slave_pos"));
   const bool owns_all = std::ranges::all_of(
       channels, [](const ReplicationChannel& channel) { return channel.mariadb_using_gtid == "Current_Pos"; });
-  auto logged = variables.text("gtid_binlog_pos");
-  while (executed && !logged.empty()) {
-    const auto length = std::min(logged.find(','), logged.size());
-    const auto gtid = MariadbGtidPosition::parse(logged.substr(0, length));
-    logged.remove_prefix(std::min(length + 1, logged.size()));
-    if (!gtid) {
-      return gtid.error();
-    }
-    if (owns_all || gtid->intersected(*executed).empty()) {
-      executed = executed->united(*gtid);
+  auto logged = MariadbGtidPosition::parse(variables.text("gtid_binlog_pos"));
+  if (!executed || !logged) {
+    return executed ? logged : executed;
+  }
+  for (const auto& gtid : gtids_of(*logged)) {
+    if (owns_all || !executed->domain(gtid.domain) || is_applied_by_client(gtid, *executed, channels)) {
+      MariadbGtidPosition one;
+      one.add(gtid);
+      executed = executed->united(one);
     }
   }
   return executed;

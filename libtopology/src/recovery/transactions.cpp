@@ -2,7 +2,6 @@
 #include "transactions.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <span>
 #include <utility>
@@ -18,25 +17,6 @@ std::uint64_t saturated_sum(std::uint64_t left, std::uint64_t right) {
 }
 
 }  // namespace
-
-// MariadbGtidPosition shows its GTIDs only as text, in a form that it guarantees.
-std::vector<MariadbGtid> gtids_of(const MariadbGtidPosition& position) {
-  const auto text = position.to_string();
-  std::vector<MariadbGtid> result;
-  const auto* next = text.data();
-  const auto* const end = next + text.size();
-  const auto read = [&next, end](auto& number) {
-    next = std::from_chars(next, end, number).ptr;
-    next += next == end ? 0 : 1;
-  };
-  while (next != end) {
-    auto& gtid = result.emplace_back();
-    read(gtid.domain);
-    read(gtid.server_id);
-    read(gtid.sequence);
-  }
-  return result;
-}
 
 std::uint64_t sequence_of(const MariadbGtidPosition& state, std::uint32_t domain, std::uint32_t server_id) {
   for (const auto& gtid : gtids_of(state)) {

@@ -6,13 +6,14 @@
 #include <string_view>
 #include <vector>
 
+#include "core/gtid_list.hpp"
 #include "topology/server_state.hpp"
 #include "topology/transaction_set.hpp"
 
 namespace topology::recovery {
 
-// The GTIDs of a position, by domain, then server id.
-[[nodiscard]] std::vector<MariadbGtid> gtids_of(const MariadbGtidPosition& position);
+using topology::gtids_of;
+
 // The last transaction of one server in one domain; 0 when there is none.
 [[nodiscard]] std::uint64_t sequence_of(const MariadbGtidPosition& state, std::uint32_t domain,
                                         std::uint32_t server_id);

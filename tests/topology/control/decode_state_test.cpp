@@ -2,6 +2,7 @@
 #include "control/decode_state.hpp"
 
 #include "catch.hpp"
+#include "control/slave_position.hpp"
 
 using namespace topology::mysql;
 using topology::parse_server_version;
@@ -21,8 +22,8 @@ ResultSet mariadb_positions(std::string_view applied, std::string_view logged) {
 }
 
 ResultSet mariadb_channel(std::string_view using_gtid, std::string_view received) {
-  ResultSet rows{"Connection_name", "Master_Host", "Using_Gtid", "Gtid_IO_Pos"};
-  rows.add_row({"", "db0", using_gtid, received});
+  ResultSet rows{"Connection_name", "Master_Host", "Using_Gtid", "Gtid_IO_Pos", "Master_Server_Id"};
+  rows.add_row({"", "db0", using_gtid, received, "1"});
   return rows;
 }
 
@@ -41,6 +42,16 @@ TEST_CASE("a MariaDB replica's own writes do not stand for its source's transact
       state_of(mariadb, mariadb_positions("0-1-100,3-1-5", "0-2-120,7-2-9"), mariadb_channel("Slave_Pos", "0-1-130"));
   CHECK(state.executed.to_string() == "0-1-100,3-1-5,7-2-9");
   CHECK(state.received.to_string() == "0-1-130,3-1-5,7-2-9");
+}
+
+TEST_CASE("a MariaDB replica has executed what a client has applied in its source's name") {
+  const bool is_by_client = GENERATE(true, false);  // or else by the applier, which has not committed it yet
+  auto state = state_of(mariadb, mariadb_positions("0-1-100", "0-1-120"),
+                        mariadb_channel("Slave_Pos", is_by_client ? "0-1-100" : "0-1-120"));
+  CHECK(state.executed.to_string() == (is_by_client ? "0-1-120" : "0-1-100"));
+  state.binlog_state.add({.domain = 0, .server_id = 1, .sequence = 120});
+  const auto change = with_slave_position({{.text = "STOP SLAVE"}, {.text = "CHANGE MASTER TO"}}, state, "0-1-100");
+  CHECK(change[1].text.starts_with("SET GLOBAL gtid_slave_pos") == is_by_client);
 }
 
 TEST_CASE("a MariaDB primary has executed what it wrote") {
