@@ -34,6 +34,9 @@ class CutProxy {
   // New connections wait so long for their greeting; open ones are as fast as ever.
   void delay_logins(std::chrono::milliseconds delay) { login_delay_ = delay; }
 
+  // What a client sends over a new connection takes so long to arrive.
+  void delay_requests(std::chrono::milliseconds delay) { request_delay_ = delay; }
+
   // New connections are refused, open ones go on.
   void refuse() { acceptor_.close(); }
 
@@ -55,6 +58,7 @@ class CutProxy {
     Tcp::socket client;
     Tcp::socket server;
     boost::asio::steady_timer delay;
+    std::chrono::milliseconds request_delay{0};
     std::array<char, 16384> up{};
     std::array<char, 16384> down{};
   };
@@ -75,6 +79,7 @@ class CutProxy {
         return;
       }
       open_.push_back(ends);
+      ends->request_delay = request_delay_;
       ends->delay.expires_after(login_delay_);
       ends->server.async_connect(target_, [ends](boost::system::error_code failed) {
         if (failed) {
@@ -92,11 +97,16 @@ class CutProxy {
       if (error) {
         return ends->close();
       }
-      boost::asio::async_write(to, boost::asio::buffer(bytes.data(), size), [=, &from, &to, &bytes](auto failed, auto) {
-        if (failed) {
-          return ends->close();
-        }
-        relay(ends, from, to, bytes);
+      const auto delay = std::make_shared<boost::asio::steady_timer>(
+          to.get_executor(), &to == &ends->server ? ends->request_delay : std::chrono::milliseconds(0));
+      delay->async_wait([delay, ends, size, &from, &to, &bytes](auto) {
+        boost::asio::async_write(to, boost::asio::buffer(bytes.data(), size),
+                                 [=, &from, &to, &bytes](auto failed, auto) {
+                                   if (failed) {
+                                     return ends->close();
+                                   }
+                                   relay(ends, from, to, bytes);
+                                 });
       });
     });
   }
@@ -107,6 +117,7 @@ class CutProxy {
   std::uint16_t port_ = acceptor_.local_endpoint().port();
   std::list<std::weak_ptr<Ends>> open_;
   std::chrono::milliseconds login_delay_{0};
+  std::chrono::milliseconds request_delay_{0};
 };
 
 }  // namespace test

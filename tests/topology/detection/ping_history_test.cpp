@@ -71,3 +71,14 @@ TEST_CASE("Commits that a master has lost are remembered, even after it has used
   history.add({.at = start + 61s, .server_id = 2});
   CHECK(history.lost_commits().empty());
 }
+
+TEST_CASE("The last ping of a writable master outlasts its restart") {
+  PingHistory history;
+  add(history, 0s);
+  add(history, 1s);
+  auto ping = history.pings().back();
+  ping.read_only = true;
+  for (ping.at = start + 60s; ping.at <= start + 90s; ping.at += 1s) history.add(ping);
+  REQUIRE(history.pings().size() == 12);
+  CHECK(history.pings().front().at == start + 1s);
+}

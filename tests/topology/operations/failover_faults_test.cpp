@@ -3,6 +3,7 @@
 #include "topology/recovery/intermediate_master_recovery.hpp"
 #include "topology/recovery/journal.hpp"
 #include "topology/recovery/master_recovery.hpp"
+#include "topology/recovery/read_only_master.hpp"
 
 namespace topology::operations::modeled {
 namespace {
@@ -82,6 +83,13 @@ class Failover final : recovery::Journal, recovery::Publication, recovery::Hooks
     return loop_.run(
         recovery::recover_intermediate_master(std::move(failure), options(), {*this, *this, *this, *this}));
   }
+
+  RecoveryReport run_for(recovery::ReadOnlyMaster master) {
+    return loop_.run(recovery::open_master(std::move(master), options(), {*this, *this, *this, *this}));
+  }
+
+  [[nodiscard]] ServerState& state(int number) const { return cluster.model->servers.at(db(number)).state; }
+  [[nodiscard]] recovery::MasterFailure& failure() { return failure_; }
 
   [[nodiscard]] std::vector<InstanceKey> writers() const {
     auto keys = cluster.writable();
@@ -279,6 +287,91 @@ TEST_CASE("A forced failover that is undone leaves a restarted master read-only"
   const auto report = failover.run();
   CHECK(failover.writers().empty());
   CHECK_THAT(report.errors.back(), Catch::Contains("it has restarted"));
+}
+
+TEST_CASE("A MariaDB domain that is in no binary log changes nothing in a failover") {
+  const auto holders = GENERATE(range(1U, 8U));  // one bit for the master, the candidate and a sibling
+  const std::string stale = GENERATE("9-7-5000", "9-1-5000");
+  const bool must_catch_up = GENERATE(false, true);
+  CAPTURE(holders, stale, must_catch_up);
+  Failover failover({.is_mariadb = true, .must_catch_up = must_catch_up});
+  auto master = *failover.cluster.measured(0);
+  master.gtid_binlog_state = "0-1-9";
+  master.executed_gtid_set = (holders & 1U) == 0 ? "0-1-9" : "0-1-9," + stale;
+  failover.failure().lost.instance = std::make_shared<const Instance>(master);
+  for (const int number : {1, 2}) {
+    auto& state = failover.state(number);
+    if ((holders & (1U << static_cast<unsigned>(number))) != 0) {
+      state.executed = state.received = state.executed.united(TransactionSet::parse(Flavour::mariadb, stale).value());
+    }
+  }
+  const auto report = failover.run();
+  CAPTURE(report.errors);
+  CHECK(report.successor == db(1));
+  CHECK(report.followers == std::vector{db(2), db(3)});
+}
+
+TEST_CASE("A resumed failover yields to a replica that was promoted by hand") {
+  const auto scene = any_scene();
+  for (int at = changes_of(scene); at-- > 0;) {
+    CAPTURE(scene.is_mariadb, scene.must_catch_up, scene.is_forced, at);
+    Failover failover(scene);
+    failover.crash_after = at;
+    failover.run();
+    if (failover.writers().empty()) {
+      failover.state(2).channels.clear();
+      failover.state(2).read_only = false;
+      failover.crash_after = never;
+      CHECK(failover.run().end == RecoveryEnd::outdated);
+      CHECK(failover.writers() == std::vector{db(2)});
+      CHECK(failover.state(2).channels.empty());
+    }
+  }
+}
+
+TEST_CASE("The undo of a forced failover leaves the master read-only when another server has been made writable") {
+  Failover failover({.is_forced = true});
+  failover.is_master_back = true;
+  failover.cluster.model->before_change = [&](const InstanceKey& key, const mysql::Change&) {
+    failover.state(3).read_only = failover.state(3).read_only && key == db(0);
+    return Fault::none;
+  };
+  CHECK_FALSE(failover.run().successful());
+  CHECK(failover.writers() == std::vector{db(3)});
+}
+
+TEST_CASE("A recovery leaves an applier with an UNTIL condition stopped") {
+  Failover failover({.is_mariadb = GENERATE(false, true)});
+  failover.state(2).channels.front().has_until_condition = true;
+  const auto report = GENERATE(false, true) ? failover.run() : failover.run_for_intermediate_master();
+  CHECK(report.followers == std::vector{db(2), db(3)});
+  CHECK(failover.state(2).channels.front().sql_thread == ThreadState::stopped);
+}
+
+TEST_CASE("A replica without the semi-sync source plugin is promoted only if it is preferred, and with an error") {
+  Failover failover({});
+  failover.state(1).lacks_semi_sync_source = true;
+  const bool is_preferred = GENERATE(false, true);
+  failover.failure().replicas.front().rule = is_preferred ? PromotionRule::prefer : PromotionRule::neutral;
+  const auto report = failover.run();
+  CHECK(report.successor == db(is_preferred ? 1 : 2));
+  CHECK(report.errors.size() == (is_preferred ? 1U : 0U));
+}
+
+TEST_CASE("What all replicas have and a read-only master lacks is errant if the master took writes without it") {
+  Failover failover({.is_forced = true});
+  failover.state(0).read_only = true;
+  const auto errant = TransactionSet::parse(Flavour::mysql, "11111111-1111-1111-1111-111111111111:1").value();
+  recovery::ReadOnlyMaster master;
+  master.key = db(0);
+  for (const int number : {1, 2, 3}) {
+    failover.state(number).executed = failover.state(number).received = failover.state(0).executed.united(errant);
+    master.replicas.push_back(db(number));
+  }
+  const bool had_it = GENERATE(false, true);
+  master.last_seen = failover.state(had_it ? 1 : 0).executed;
+  master.was_seen_writable = GENERATE(false, true);
+  CHECK(failover.run_for(master).successful() == (master.was_seen_writable && !had_it));
 }
 
 }  // namespace topology::operations::modeled

@@ -300,6 +300,7 @@ TEST_CASE("An old master's extra transactions are unacknowledged only with proof
   CHECK(verdict(provisional, 105, Restart::unobserved) == "BOUNDED");
   CHECK(verdict(down, 105, Restart::unobserved) == "BOUNDED");
   CHECK(verdict(down, 105, Restart::read_only) == "LOSSLESS");
+  CHECK(verdict(doubt_down(down, soon), 105, Restart::read_only) == "BOUNDED");  // it may have started twice
   CHECK(verdict(down, 105, Restart::none) == "BOUNDED");        // a firewall had refused the connections
   CHECK(verdict(down, 101, Restart::unobserved) == "BOUNDED");  // it may have used GTIDs again
   CHECK(verdict(down, 101, Restart::read_only) == "LOSSLESS");

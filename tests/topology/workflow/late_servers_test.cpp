@@ -3,6 +3,7 @@
 #include <string>
 #include <thread>
 
+#include "../detection/cut_proxy.hpp"
 #include "backlog.hpp"
 #include "eventful_recovery.hpp"
 
@@ -74,6 +75,24 @@ TEST_CASE("A replica that freezes during a recovery is given up long before its 
   CHECK(Clock::now() - begun < 15s);
   CHECK(report.successor == key_of(servers[1]));
   CHECK(report.lost == std::vector{key_of(servers[2])});
+}
+
+TEST_CASE("A replica on another continent is promoted") {
+  sandbox::Topology servers(of_flavour(sandbox::star(2)));
+  servers.master().execute("CREATE DATABASE early");
+  REQUIRE(servers.wait_caught_up(servers.master(), 20s));
+  Recovery recovery;
+  auto failure = recovery.failure(servers);
+  CutProxy proxy(recovery.loop.context(), key_of(servers[1]).port);
+  proxy.delay_requests(130ms);
+  auto distant = *failure.replicas.front().instance;
+  distant.key = proxy.key();
+  failure.replicas.front().instance = std::make_shared<const topology::Instance>(distant);
+  servers.master().kill();
+  const auto report = recovery.recover(failure);
+  INFO(timeline(report));
+  CHECK(report.successor == proxy.key());
+  CHECK(report.errors.empty());
 }
 
 TEST_CASE("A statement of a server that answers other connections is waited for until its deadline") {
