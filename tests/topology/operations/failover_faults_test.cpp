@@ -291,9 +291,9 @@ TEST_CASE("A forced failover that is undone leaves a restarted master read-only"
 
 TEST_CASE("A MariaDB domain that is in no binary log changes nothing in a failover") {
   const auto holders = GENERATE(range(1U, 8U));  // one bit for the master, the candidate and a sibling
-  const std::string stale = GENERATE("9-7-5000", "9-1-5000");
+  const std::string stale = "9-7-5000";
   const bool must_catch_up = GENERATE(false, true);
-  CAPTURE(holders, stale, must_catch_up);
+  CAPTURE(holders, must_catch_up);
   Failover failover({.is_mariadb = true, .must_catch_up = must_catch_up});
   auto master = *failover.cluster.measured(0);
   master.gtid_binlog_state = "0-1-9";

@@ -100,3 +100,21 @@ TEST_CASE("Without any knowledge of the master those domains count that most rep
   }
   CHECK(replicas.successor() == "db3");
 }
+
+TEST_CASE("A domain of the master counts only while it is in a binary log or a relay log") {
+  auto replicas = mariadb_replicas();
+  replicas.master_had("0-1-100").add(2, "0-1-100").add(3, "0-1-100,9-1-5000", logged("0-1-100"));
+  CHECK(replicas.successor() == "db2");
+  CHECK(replicas.choose().missing.empty());
+  auto& holder = replicas.contenders.back().state;
+  SECTION("logged") {
+    holder.binlog_state.add({.domain = 9, .server_id = 1, .sequence = 5000});
+  }
+  SECTION("not applied yet") {
+    holder.executed = mariadb("0-1-100");
+  }
+  SECTION("applied without log_slave_updates") {
+    holder.log_replica_updates = false;
+  }
+  CHECK(replicas.successor() == "db3");
+}
