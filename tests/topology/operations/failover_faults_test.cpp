@@ -374,4 +374,26 @@ TEST_CASE("What all replicas have and a read-only master lacks is errant if the 
   CHECK(failover.run_for(master).successful() == (master.was_seen_writable && !had_it));
 }
 
+TEST_CASE("A forced failover that is bound to be refused does not fence the master") {
+  Failover failover({.is_forced = true});
+  auto& failure = failover.failure();
+  failure.policy.requested = db(1);
+  failure.lost.last_seen = failover.state(0).executed;
+  auto& candidate = failover.state(1);
+  std::string refusal = "promotion-rule";
+  SECTION("by a rule") {
+    failure.replicas.front().rule = PromotionRule::must_not;
+  }
+  SECTION("for errant transactions") {
+    refusal = "errant-transactions";
+    candidate.server_uuid = "11111111-1111-1111-1111-111111111111";
+    candidate.executed = candidate.received =
+        candidate.executed.united(TransactionSet::parse(Flavour::mysql, candidate.server_uuid + ":1").value());
+  }
+  CHECK(failover.run().end == RecoveryEnd::no_successor);
+  CHECK(failover.changes == 0);
+  failure.policy.allow = {refusal};
+  CHECK(failover.run().successor == db(1));
+}
+
 }  // namespace topology::operations::modeled

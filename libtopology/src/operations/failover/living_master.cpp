@@ -68,7 +68,7 @@ bool LivingMaster::tolerate(steady_clock::time_point begun, const Error& error) 
   return is_forced;
 }
 
-asio::awaitable<bool> LivingMaster::close() {
+asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()> has_successor) {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::fence, key_, "closing it for writes");
   prepare_login();
@@ -96,6 +96,10 @@ asio::awaitable<bool> LivingMaster::close() {
                     "has lost " + reused.to_string() +
                         " and is writable; what it has written since may have the same GTIDs and be on no replica; "
                         "--accept-data-loss gives that up");
+    co_return false;
+  }
+  const bool can_be_replaced = co_await has_successor();
+  if (!can_be_replaced) {
     co_return false;
   }
   JournalEntry entry{.step = Step::fence, .instance = key_, .message = "ending its clients' sessions, then read-only"};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -20,7 +21,8 @@ class LivingMaster {
   // Ends its clients' sessions and makes it read-only. One that does not answer, or takes no writes, is left alone.
   // One that has just answered a ping lives, however slow its logins are.
   // False when it must not be replaced: it answers and cannot be fenced, or it has reused GTIDs.
-  [[nodiscard]] boost::asio::awaitable<bool> close();
+  // `has_successor` is asked just before its writes would be stopped.
+  [[nodiscard]] boost::asio::awaitable<bool> close(std::function<boost::asio::awaitable<bool>()> has_successor);
   // Undoes that, unless other servers may take writes.
   [[nodiscard]] boost::asio::awaitable<void> reopen(std::vector<InstanceKey> writers);
   // Since when it takes no writes, and all that it has; nothing while it may take some.

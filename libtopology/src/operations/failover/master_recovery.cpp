@@ -170,7 +170,8 @@ asio::awaitable<bool> MasterRecovery::ask_hooks() {
 // ---- Until there is no way back ------------------------------------------------------------------------------------
 
 asio::awaitable<bool> MasterRecovery::fence() {
-  const bool allowed = co_await master_.close();
+  auto closing = master_.close([this] { return succession_.check_before_fence(); });
+  const bool allowed = co_await std::move(closing);
   if (allowed && master_.end()) {
     const auto deadline = steady_clock::now() + options_.apply_timeout;
     const auto running =

@@ -100,7 +100,9 @@ ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transact
 }
 
 ReplicaSession::Done ReplicaSession::wait_until_applied(TransactionSet transactions, OnStall on_stall) {
-  return wait(std::move(transactions), on_stall);
+  const auto done = co_await wait(std::move(transactions), on_stall);
+  apply_deadline_ = done ? std::nullopt : apply_deadline_;
+  co_return done;
 }
 
 ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {

@@ -2,12 +2,16 @@
 #include "operations/failover/succession.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/this_coro.hpp>
 #include <utility>
 
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "recovery/following.hpp"
+#include "recovery/master_history.hpp"
+#include "recovery/transactions.hpp"
+#include "safety/rules.hpp"
 #include "topology/instance.hpp"
 
 namespace topology::recovery {
@@ -27,6 +31,19 @@ constexpr auto give_way = ReplicaSession::OnStall::give_way;
 const TransactionSet& applied_by(const ReplicaSession& replica, const LostMaster& lost) {
   const auto& contender = replica.contender();
   return why_cannot_apply(contender, lost).empty() ? contender.state.received : contender.state.executed;
+}
+
+// Risks only lower a rank in an outage. There is none yet, so those that change the cluster's data are refused.
+Result<void> check_requested(const Contender& candidate, const LostMaster& lost, const ChoicePolicy& policy) {
+  const std::array servers{&candidate};
+  const auto errant = MasterHistory::make(lost, servers)->errant(candidate).transactions;
+  auto objections = safety::may_take_writes(
+      candidate, {.master = &lost, .errant = errant.empty() ? "" : "has errant transactions: " + brief(errant)});
+  std::erase_if(objections, [](const safety::Objection& each) {
+    return each.refusal != Refusal::errant_transactions && each.refusal != Refusal::outside_channel &&
+           each.refusal != Refusal::binlog_filters;
+  });
+  return enforce(objections, policy.overrides());
 }
 
 }  // namespace
@@ -54,6 +71,44 @@ asio::awaitable<void> Succession::keep_looking() {
       replica->stop_waiting();
     }
   }
+}
+
+asio::awaitable<bool> Succession::check_before_fence() {
+  const auto begun = steady_clock::now();
+  auto known = replicas_.contenders();
+  for (auto& contender : known) {
+    contender.staleness.clear();
+  }
+  auto policy = policy_;
+  policy.fail_if_applier_behind = false;
+  auto choice = choose_successor(lost_, known, policy);
+  const auto is_possible = [&](const InstanceVerdict& each) {
+    return each.verdict != Verdict::excluded && each.key == policy.requested.value_or(each.key);
+  };
+  auto done = std::ranges::any_of(choice.verdicts, is_possible) ? Result<void>()
+                                                                : make_error(Errc::unsupported, choice.refusal);
+  auto* const requested = replicas_.find(policy.requested);
+  if (done && requested != nullptr) {
+    done = check_requested(requested->contender(), lost_, policy);
+  }
+  // The applier of a semi-sync source may stand still until the recovery suspends that role.
+  if (done && requested != nullptr && requested->is_applying() &&
+      !requested->contender().state.semi_sync.master_status) {
+    const auto running = context_.show_running(Step::apply, requested->key(), "applying its relay log");
+    auto received = requested->contender().state.received;
+    done = co_await requested->wait_until_applied(std::move(received), ReplicaSession::OnStall::keep_waiting);
+  }
+  if (!done) {
+    report_.choice = {};
+    report_.choice.refusal = done.error().context;
+    for (const auto& each : choice.verdicts) {
+      report_.choice.verdicts.push_back(
+          is_possible(each) ? InstanceVerdict{each.key, Verdict::excluded, done.error().context} : each);
+    }
+    context_.failed(Step::choose, begun, choice.successor.value_or(InstanceKey()), done.error().context);
+    report_.end = RecoveryEnd::no_successor;
+  }
+  co_return done.has_value();
 }
 
 void Succession::keep_all(TransactionSet transactions) {

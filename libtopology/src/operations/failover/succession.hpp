@@ -27,6 +27,9 @@ class Succession {
         context_(context),
         report_(context.report) {}
 
+  // Refuses what can be foreseen while the master still takes writes, and lets a requested replica work off its
+  // backlog.
+  [[nodiscard]] Done check_before_fence();
   // The master is fenced and has these transactions. It lives, so none of them may be lost.
   void keep_all(TransactionSet transactions);
   // False when nobody takes the master's place, or the master is back, or another program acts now.
