@@ -54,9 +54,9 @@ build() {
 
 build_command() {
   local preset=${1:-release}
-  (($# <= 1)) || usage_error "build takes one preset"
+  (($# > 0)) && shift
   setup
-  (cd "$ROOT" && build "$preset")
+  (cd "$ROOT" && build "$preset" "$@")
   say "programs: ${ROOT}/$(basename "$(build_directory "$preset")")/bin"
 }
 

@@ -53,7 +53,7 @@ TEST_CASE("text is quoted whatever it contains") {
   CHECK(quoted("plain") == "'plain'");
   CHECK(quoted("it's") == R"('it\'s')");
   CHECK(quoted(R"(back\slash')") == R"('back\\slash\'')");
-  CHECK(quoted(std::string("a\0b", 3)) == R"('a\0b')");
+  CHECK(topology::mysql::quoted(std::string("a\0b", 3)) == R"('a\0b')");
   CHECK(quoted("'; DROP TABLE t; -- ") == R"('\'; DROP TABLE t; -- ')");
   CHECK(quoted("größe 日本") == "'größe 日本'");
 }
