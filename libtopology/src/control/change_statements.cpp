@@ -4,6 +4,7 @@
 
 #include "control/events.hpp"
 #include "control/failover_settings.hpp"
+#include "control/slave_position.hpp"
 #include "core/format.hpp"
 #include "core/overloaded.hpp"
 
@@ -65,7 +66,8 @@ Planned source_statements(ControlBackend& backend, SourceChange change, Deadline
   }
   const auto periods = co_await read_heartbeat_periods(backend, deadline);
   const auto heartbeat = periods ? heartbeat_of(*periods, change.channel) : std::string_view();
-  co_return change_source_statements(state->version, change, before, heartbeat);
+  const auto applied = periods && !periods->empty() ? periods->row(0).text("Gtid_Slave_Pos") : std::string_view();
+  co_return with_slave_position(change_source_statements(state->version, change, before, heartbeat), *state, applied);
 }
 
 Planned kill_applier_statements(ControlBackend& backend, Deadline deadline) {

@@ -35,6 +35,12 @@ bool was_read_only(const Server& server) {
   return server.is_read() ? server.state.read_only : server.instance != nullptr && server.instance->read_only;
 }
 
+// Without the options that override the refusal, which follow its last semicolon.
+void warn_instead(Operation& operation, Result<void>& refused, const std::string& prefix) {
+  const auto text = text_of(std::exchange(refused, Result<void>()).error());
+  operation.report.warnings.push_back(prefix + text.substr(0, text.rfind(';')));
+}
+
 // The channel on which the change stops a thread, and whether that includes the applier.
 struct Interruption {
   const ReplicationChannel* channel = nullptr;
@@ -90,8 +96,7 @@ Done check_interruption(Operation& operation, Server& server, Interruption inter
     mysql::Change deletion = mysql::ForgetSource{channel.name};
     done = co_await check_relay_log(operation, server, std::move(deletion));
     if (!done && kind == Kind::stop) {
-      operation.report.warnings.push_back("at its next start " + text_of(done.error()));
-      done = Result<void>();
+      warn_instead(operation, done, "at its next start ");
     }
   }
   co_return done;
@@ -271,6 +276,10 @@ Done guard(Operation& operation, Server& server, mysql::Change change) {
     const auto channels = server.state.channels;
     for (std::size_t at = 0; done && at < channels.size(); ++at) {
       done = co_await check_departure(operation, server, channels[at].name);
+    }
+    // Scripts switch semi-sync off on the replicas before they do on the master.
+    if (!done && operation.row->kind == Kind::semi_sync_replica) {
+      warn_instead(operation, done, "");
     }
   }
   if (const auto interruption = interruption_by(change, server.state); done && interruption.channel != nullptr) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <sstream>
 
 #include "control/change_source.hpp"
 #include "core/overloaded.hpp"
@@ -29,6 +30,30 @@ void add_executed(ServerState& state, const TransactionSet& transactions) {
       state.binlog_state = std::move(*both);
     }
   }
+}
+
+// MariaDB sends nothing of a domain that is not in its binary log.
+TransactionSet logged_part(const TransactionSet& set, const ServerState& source) {
+  if (set.mariadb() == nullptr || source.binlog_state.empty()) {
+    return set;
+  }
+  MariadbGtidPosition part;
+  std::istringstream gtids(set.to_string());
+  for (std::string text; std::getline(gtids, text, ',');) {
+    const auto gtid = MariadbGtidPosition::parse(text).value();
+    part = gtid.intersected(source.binlog_state).empty() ? part : part.united(gtid);
+  }
+  return TransactionSet(part);
+}
+
+// ServerState::executed leaves out the writes of a MariaDB master that has a channel.
+TransactionSet sent_by(const ServerModel::Server& source) {
+  const auto& state = source.state;
+  if (!source.is_real) {
+    return state.executed;
+  }
+  const auto applied = logged_part(source.backlog ? state.received : state.executed, state);
+  return state.binlog_state.empty() ? applied : applied.united(TransactionSet(state.binlog_state));
 }
 
 // A refused login follows the replica to another source, unless it gets an account. Other errors concern one source.
@@ -169,7 +194,7 @@ void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
   } else if (source != nullptr && source->is_dead && channel.io_thread != ThreadState::running) {
     channel.last_io_errno = cannot_connect;
   } else if (source != nullptr) {
-    const auto& sent = source->backlog ? source->state.received : source->state.executed;
+    const auto sent = sent_by(*source);
     channel.io_thread = ThreadState::running;
     channel.source_server_id = source->state.server_id;
     channel.source_uuid = source->state.server_uuid;
@@ -183,7 +208,8 @@ void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
   }
   if (channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0 && !replica.backlog) {
     channel.exec_coordinates = channel.read_coordinates;
-    add_executed(state, TransactionSet(state.received));
+    // A real server may have a position in a domain that it has never logged.
+    add_executed(state, replica.is_real ? state.received.subtracted(state.executed) : state.received);
   }
 }
 
@@ -226,7 +252,7 @@ void ServerModel::add(Server server) {
       source->log_position = channel.read_coordinates;
     }
     for (auto hops = servers.size(); source != nullptr && hops > 0; --hops) {
-      add_executed(source->state, retrieved);
+      add_executed(source->state, source->is_real ? logged_part(retrieved, source->state) : retrieved);
       source = source->state.channels.empty() ? nullptr : source_of(source->state.channels.front());
     }
   }

@@ -57,10 +57,9 @@ void assume_level_receivers(recovery::MasterFailure& failure) {
 
 Choice new_sources(const recovery::IntermediateMasterFailure& failure) {
   Choice choice;
-  for (const auto& replica : failure.replicas) {
-    const auto found = choose_new_source(failure.lost, replica, failure.servers);
+  for (const auto& found : choose_new_sources(failure.lost, failure.replicas, failure.servers)) {
     const auto reason = found.source ? "goes to " + found.source->to_string() : found.refusal;
-    choice.verdicts.push_back({replica.instance->key, found.source ? Verdict::eligible : Verdict::excluded, reason});
+    choice.verdicts.push_back({found.replica, found.source ? Verdict::eligible : Verdict::excluded, reason});
     if (found.source && !choice.successor) {
       choice.successor = found.source;
     }

@@ -48,7 +48,12 @@ std::vector<Guarded> guarded_requests() {
       {"errant-transactions",
        write_on_replica,
        {relocate, relocate_all, switchover, {"make-co-master", db(1)}, {"take-siblings", db(1)}}},
-      {"other-cluster", [](Modeled& cluster) { promote_by_hand(cluster, 1); state_of(cluster, 0).semi_sync = {}; }, {relocate}},
+      {"other-cluster",
+       [](Modeled& cluster) {
+         promote_by_hand(cluster, 1);
+         state_of(cluster, 0).semi_sync = {};
+       },
+       {relocate}},
       {"second-writer", [](Modeled& cluster) { promote_by_hand(cluster, 2); }, {switchover}},
       {"fenced",
        [](Modeled& cluster) {
@@ -58,12 +63,7 @@ std::vector<Guarded> guarded_requests() {
        {switchover, {"set-writeable", db(0)}, {"set-writeable", db(1)}}},
       {"semi-sync",
        [](Modeled& cluster) { state_of(cluster, 1).semi_sync.replica_enabled = false; },
-       {relocate,
-        relocate_all,
-        {"stop-replica", db(2)},
-        {"reset-replica", db(2)},
-        {"detach-replica", db(2)},
-        {"disable-semi-sync-replica", db(2)}}},
+       {relocate, relocate_all, {"stop-replica", db(2)}, {"reset-replica", db(2)}, {"detach-replica", db(2)}}},
       {"semi-sync", [](Modeled& cluster) { state_of(cluster, 1).lacks_semi_sync_source = true; }, {switchover}},
       {"outside-channel", add_channel, {switchover}},
       {"locked",
@@ -116,6 +116,14 @@ TEST_CASE("A refusal has a name, changes nothing, and is overridden by that name
       CHECK(allowed.end == End::done);
     }
   }
+}
+
+TEST_CASE("Disabling the last semi-sync replica gives a warning") {
+  Modeled cluster({.semi_sync = true});
+  CHECK(cluster.run({"disable-semi-sync-replica", db(1)}).warnings.empty());
+  const auto report = cluster.run({"disable-semi-sync-replica", db(2)});
+  CHECK(report.end == End::done);
+  CHECK_THAT(report.warnings.at(0), Catch::EndsWith("become asynchronous"));
 }
 
 TEST_CASE("An unknown name cannot be allowed, and neither can a loss") {
