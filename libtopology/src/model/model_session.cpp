@@ -104,7 +104,15 @@ ModelSession::Answer<std::vector<ResultSet>> ModelSession::ask(ControlStatements
   co_return answers;
 }
 
-ModelSession::Answer<ServerState> ModelSession::read_state(Deadline /*deadline*/) {
+ModelSession::Answer<ServerState> ModelSession::read_state(Deadline deadline) {
+  if (const auto backlog = modeled_.backlog; real_ && backlog) {
+    const auto real = co_await real_->read_state(deadline);
+    const auto* const channel = real ? real->channel(backlog->name) : nullptr;
+    if (channel != nullptr && channel->exec_coordinates >= backlog->read_coordinates) {
+      modeled_.backlog.reset();
+      model_->replicate();
+    }
+  }
   co_return is_alive() ? Result<ServerState>(modeled_.state) : Result<ServerState>(lost());
 }
 
@@ -123,15 +131,6 @@ ModelSession::Answer<bool> ModelSession::is_commit_blocked(Deadline deadline) {
 ModelSession::Answer<bool> ModelSession::wait(Applied wanted, Deadline deadline) {
   if (!is_alive()) {
     co_return lost();
-  }
-  if (real_ && modeled_.backlog) {
-    Applied received{.channel = modeled_.backlog->name, .coordinates = modeled_.backlog->read_coordinates};
-    const auto applied = co_await real_->wait(std::move(received), deadline);
-    if (!applied || !*applied) {
-      co_return applied;
-    }
-    modeled_.backlog.reset();
-    model_->replicate();
   }
   const auto* channel = modeled_.state.channel(wanted.channel);
   if (wanted.coordinates.empty() ? modeled_.state.executed.contains(wanted.transactions)

@@ -54,6 +54,24 @@ TEST_CASE("A takeover ends a statement that waits for a row lock") {
   cluster.check_data();
 }
 
+TEST_CASE("A dry run follows the real applier of a candidate that is behind") {
+  auto& cluster = arranged("-0");
+  auto backup = cluster[1].connect(sandbox::root_account());
+  backup.execute("LOCK TABLES app.t READ");
+  cluster[0].execute("INSERT INTO app.t VALUES (-1)");
+  await_rows(cluster[1], "SELECT 1 FROM information_schema.processlist WHERE STATE LIKE 'Waiting for table%'");
+  auto request = cluster.request(takeover, 0);
+  const auto predicted = [&] {
+    return cluster.loop.run(topology::operations::dry_run(request, cluster.snapshot(), cluster.options));
+  };
+  request.allow = {"locked"};
+  cluster.options.catch_up_timeout = 100ms;
+  CHECK_THAT(predicted().message, Catch::Contains("has not applied"));
+  cluster.options.catch_up_timeout = 30s;
+  cluster.options.describe = [&](topology::recovery::Contender&) { backup.execute("UNLOCK TABLES"); };
+  CHECK(predicted().end == End::done);
+}
+
 TEST_CASE("A relay log whose transactions the master has purged is kept") {
   auto& cluster = arranged("-00");
   cluster.must("delay-replication", 2, "3600");
