@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "recovery_fixture.hpp"
+#include "wait_until.hpp"
 
 namespace test {
 namespace {
