@@ -72,10 +72,7 @@ Outcome run_command(Cell& cell, const Action& action) {
   outcome.message = result.errors;
   if (contains(result.errors, "finished or undone as soon as possible")) outcome.end = Outcome::End::unfinished;
   if (result.exit_status == 0) outcome.end = Outcome::End::done;
-  if (result.exit_status == 3) {
-    outcome.end = Outcome::End::with_errors;
-    outcome.report = result.errors;
-  }
+  if (result.exit_status == 3) outcome.end = Outcome::End::with_errors;
   return outcome;
 }
 

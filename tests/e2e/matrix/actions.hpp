@@ -28,7 +28,7 @@ struct Outcome {
   End end = End::refused;
   std::optional<bool> predicted{};  // by the dry run or by readiness
   std::string message{};
-  std::string report{};  // names the servers that it has left behind
+  std::string report{};  // names the servers that a recovery has left behind; a planned operation may leave none
 };
 
 [[nodiscard]] const std::vector<Action>& actions();

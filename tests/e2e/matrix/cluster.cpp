@@ -34,7 +34,8 @@ void await(const std::string& what, const std::function<bool()>& condition, std:
 }
 
 sandbox::ResultSet Node::run(const std::string& statements) {
-  auto result = query("SET autocommit = 1, sql_log_bin = 0, sql_select_limit = 1000000000");
+  auto result =
+      query("SET autocommit = 1, sql_log_bin = 0, sql_mode = 'STRICT_ALL_TABLES', sql_select_limit = 1000000000");
   for (const auto& statement : split(statements, ';')) result = query(statement);
   return result;
 }

@@ -198,7 +198,9 @@ void Judge::conclude() {
   }
   check_events(followers);
   const auto last_row = commit();
-  for (auto* node : followers) check_replica(*node, last_row);
+  for (auto* node : living) {
+    if (followers.contains(node)) check_replica(*node, last_row);
+  }
   for (auto* node : living) {
     // A report excuses no wrong data on a replica that follows after all.
     if (!followers.contains(node) && node->column("SELECT id FROM app.other").contains(last_row))
