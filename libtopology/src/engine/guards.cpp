@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "control/change_source.hpp"
 #include "core/overloaded.hpp"
 
 namespace topology::operations {
@@ -54,7 +55,10 @@ Interruption interruption_by(const mysql::Change& change, const ServerState& sta
                    return Interruption{state.channel(stop.channel), stop.threads != ReplicationThreads::applier,
                                        stop.threads != ReplicationThreads::receiver};
                  },
-                 [&](const mysql::SourceChange& next) { return Interruption{state.channel(next.channel)}; },
+                 [&](const mysql::SourceChange& next) {
+                   const auto* const now = state.channel(next.channel);
+                   return Interruption{now, true, now == nullptr || !keeps_applier(state.version, *now, next)};
+                 },
                  [&](const mysql::ForgetSource& forget) { return Interruption{state.channel(forget.channel)}; },
                  [](const auto&) { return Interruption(); }},
       change);
@@ -80,14 +84,17 @@ Done check_interruption(Operation& operation, Server& server, Interruption inter
   const bool is_final = kind == Kind::stop || kind == Kind::reset || kind == Kind::rebuild || kind == Kind::detach;
   const bool is_running = is_started(channel.io_thread) || is_started(channel.sql_thread);
   auto done = Result<void>();
-  if (channel.has_until_condition && !server.applies_until && (!is_final || kind == Kind::detach)) {
+  if (channel.has_until_condition && !server.applies_until && (!is_final || kind == Kind::detach) &&
+      kind != Kind::semi_sync_replica && kind != Kind::repair) {
     done = operation.refuse(Refusal::until_condition,
                             "the applier of {} runs with an UNTIL condition, which a restart would drop", server.key());
   }
   if (done && is_final && interruption.stops_receiver) {
     done = co_await check_departure(operation, server, channel.name);
   }
-  if (done && is_running && kind != Kind::takeover && kind != Kind::stop) {  // a takeover asks before its window
+  // MySQL stops a receiver whatever holds up the applier (tried under FLUSH TABLES WITH READ LOCK on 8.4.2).
+  const bool may_wait = is_running && (interruption.stops_applier || server.state.version.is_mariadb());
+  if (done && may_wait && kind != Kind::takeover && kind != Kind::stop) {  // a takeover asks before its window
     done = co_await check_unlocked(operation, server);
   }
   const bool stops_both = is_running && (interruption.stops_receiver || !is_started(channel.io_thread)) &&

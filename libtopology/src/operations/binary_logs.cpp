@@ -95,7 +95,7 @@ Done purge_logs(Operation& operation, Server& server) {
     co_return refusal("{} has no binary log {}", server.key(), value);
   }
   auto done = Result<void>();
-  if (!operation.request.allows(Refusal::needed_logs)) {
+  if (first_kept.file != files->front() && !operation.request.allows(Refusal::needed_logs)) {
     done = co_await check_needed_logs(operation, server, first_kept);
   }
   if (done) {

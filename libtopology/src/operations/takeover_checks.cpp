@@ -113,7 +113,7 @@ Result<void> plan_semi_sync(const Operation& operation, const Server& master, Ta
   setup.plan.wait_count = std::max(1U, role.master_wait_for_replica_count);
   std::vector<Sibling> ackers;
   std::ranges::copy_if(setup.siblings, std::back_inserter(ackers), [](const Sibling& each) {
-    return each.channel.is_replicating() && each.server->is_locked != true &&
+    return each.channel.is_replicating() && (each.server->is_locked != true || each.channel.auto_position) &&
            each.server->state.semi_sync.replica_status;
   });
   std::ranges::stable_sort(ackers, std::less(), [](const Sibling& each) {

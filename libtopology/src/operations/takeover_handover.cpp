@@ -111,7 +111,9 @@ Handover::Task Handover::move_sibling(Server& sibling) {
   if (done) {
     done = co_await sibling.read();
   }
-  if (done && channel_from(operation_, sibling, old_) != nullptr) {
+  // With auto-positioning MySQL changes the source while the applier waits.
+  if (const auto* channel = channel_from(operation_, sibling, old_);
+      done && channel != nullptr && !channel->auto_position) {
     co_await sibling.read_lock();
     done = sibling.is_locked != true
                ? done

@@ -68,7 +68,7 @@ std::vector<Guarded> guarded_requests() {
       {"outside-channel", add_channel, {switchover}},
       {"locked",
        [](Modeled& cluster) { cluster.model->servers.at(db(1)).lock_holder = 7; },
-       {switchover, {"relocate", db(1), db(2)}, {"restart-replica", db(1)}}},
+       {switchover, {"reset-replica", db(1)}, {"restart-replica", db(1)}}},
       {"until-condition",
        [](Modeled& cluster) { state_of(cluster, 2).channels.front().has_until_condition = true; },
        {relocate, {"restart-replica", db(2)}}},
@@ -124,6 +124,15 @@ TEST_CASE("Disabling the last semi-sync replica gives a warning") {
   const auto report = cluster.run({"disable-semi-sync-replica", db(2)});
   CHECK(report.end == End::done);
   CHECK_THAT(report.warnings.at(0), Catch::EndsWith("become asynchronous"));
+}
+
+TEST_CASE("A locked replica is moved only if its applier need not stop") {
+  const bool is_mariadb = GENERATE(false, true);
+  Modeled cluster({.is_mariadb = is_mariadb});
+  cluster.model->servers.at(db(2)).lock_holder = 7;
+  cluster.run(GENERATE(Request("relocate", db(2), db(1)), Request(switchover)));
+  CHECK(state_of(cluster, 2).channels.front().source == db(is_mariadb ? 0 : 1));
+  CHECK(state_of(cluster, 2).channels.front().is_replicating());
 }
 
 TEST_CASE("An unknown name cannot be allowed, and neither can a loss") {
