@@ -41,7 +41,9 @@ asio::awaitable<RecoveryPlan> run_on_model(const FleetView& view, const FailureD
                                            std::shared_ptr<mysql::ServerModel> model) {
   RecoveryPlan plan;
   auto options = details.settings.recovery;
-  options.apply_timeout = std::chrono::milliseconds(500);  // in the model, what has not happened at once never will
+  if (!model->awaits_backlogs) {
+    options.apply_timeout = std::chrono::milliseconds(500);  // what has not happened at once never will
+  }
   options.connect_options = [&plan, model, real = options.connect_options](const InstanceKey& key) {
     auto connect = real(key);
     connect.model = model;
@@ -68,6 +70,8 @@ asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding find
   const auto& detector = tools.parts.monitor.detector();
   const FailureDetails details{finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key)};
   const auto model = std::make_shared<mysql::ServerModel>();
+  // Without a requested replica the recovery passes over one whose applier stands still.
+  model->awaits_backlogs = order.may_live && order.candidate;
   const auto failed = tools.parts.discovery.observation(finding.key);
   if (!failed || !failed->check.last_check_valid) {
     model->servers[finding.key].is_dead = true;
