@@ -158,4 +158,25 @@ TEST_CASE("A living master stays closed when nobody knows whether its successor 
   CHECK(topology.master().query("SELECT @@global.read_only").scalar() == "1");
 }
 
+TEST_CASE("What a hook has applied to a MariaDB replica in the master's name survives") {
+  if (is_mysql) {
+    return;  // gtid_executed has it
+  }
+  sandbox::Topology servers(sandbox::star(3));
+  servers.master().execute("CREATE DATABASE early");
+  REQUIRE(servers.wait_caught_up(servers.master(), std::chrono::seconds(20)));
+  Recovery recovery;
+  auto failure = recovery.failure(servers);
+  failure.policy.requested = key_of(servers[GENERATE(1U, 2U)]);
+  servers.master().kill();
+  servers[2].execute("SET STATEMENT server_id = " + std::to_string(failure.lost.instance->server_id) +
+                     " FOR CREATE DATABASE rescued");
+  const auto report = recovery.recover(failure);
+  INFO(timeline(report));
+  CHECK(report.errors.empty());
+  CHECK(servers[2].query("SELECT @@gtid_slave_pos = @@gtid_binlog_pos").scalar() == "1");
+  CHECK(support::wait_until([&] { return !servers[1].query("SHOW DATABASES LIKE 'rescued'").empty(); },
+                            std::chrono::seconds(10)));
+}
+
 }  // namespace test

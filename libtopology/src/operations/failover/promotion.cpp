@@ -60,6 +60,10 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
   if (!done) {
     co_return done;
   }
+  const auto updated = co_await successor_->update_slave_position();
+  if (!updated) {
+    context_.failed(Step::promote, steady_clock::now(), successor_->key(), updated.error().message());
+  }
   if (options_.promotion == Promotion::chosen) {
     start_ = co_await successor_->log_position();
     attempt = Attempt::succeeded;

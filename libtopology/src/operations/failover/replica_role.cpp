@@ -1,7 +1,10 @@
 // What makes a replica the master, or the replica of another one.
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
+#include "control/slave_position.hpp"
+#include "core/gtid_list.hpp"
 #include "operations/failover/replica_session.hpp"
 
 namespace topology::recovery {
@@ -25,6 +28,23 @@ ReplicaSession::Done ReplicaSession::make_read_only() {
     is_being_promoted_ = false;
     take_state();
   }
+  co_return done;
+}
+
+// Any change of the source does that: see mysql::with_slave_position().
+ReplicaSession::Done ReplicaSession::update_slave_position() {
+  const auto& state = contender_.state;
+  const auto received = MariadbGtidPosition::parse(channel() == nullptr ? "" : channel()->retrieved_gtid_set);
+  const auto is_from_hook = [&](const MariadbGtid& gtid) {
+    return mysql::is_applied_by_client(gtid, *received, state.channels);
+  };
+  if (!received || received->empty() || !channel()->uses_mariadb_gtid() ||
+      std::ranges::none_of(gtids_of(state.binlog_state), is_from_hook)) {
+    co_return Result<void>();
+  }
+  auto same = operations::change_of_source(before_, channel()->source);
+  same.threads = mysql::ThreadsAfterChange::none;
+  const auto done = co_await change(std::move(same));
   co_return done;
 }
 

@@ -112,6 +112,8 @@ class ReplicaSession {
   [[nodiscard]] bool applier_lingers() const noexcept { return applier_lingers_; }
 
   [[nodiscard]] Done stop_replication();
+  // MariaDB, once it is stopped: adds what a hook has applied to gtid_slave_pos, for the day it is a replica again.
+  [[nodiscard]] Done update_slave_position();
   [[nodiscard]] Done persist_role();
   // See ServerControl::read_log_position(); empty also when it cannot be read.
   [[nodiscard]] boost::asio::awaitable<BinlogCoordinates> log_position();

@@ -48,7 +48,7 @@ boost::asio::awaitable<void> ReplicaSession::freeze(std::function<bool()> is_nee
 }
 
 // A STOP that waits for a lock takes effect when the lock is released, although the threads seem to run until then.
-// A START queues behind it on the server.
+// A START queues behind it on the server (tried on MariaDB 10.11 and MySQL 8.4.2).
 ReplicaSession::Done ReplicaSession::thaw() {
   using Threads = mysql::ReplicationThreads;
   auto done = co_await context_.engine.restore(server_);
