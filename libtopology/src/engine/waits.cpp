@@ -57,7 +57,7 @@ boost::asio::awaitable<Result<bool>> wait_on_server(Operation& operation, Server
   const auto wanted =
       version.is_mariadb() ? target.transactions.subtracted(server.state.executed) : target.transactions;
   if (by_gtid && wanted.empty()) {
-    co_return target.transactions.empty();
+    co_return Result<bool>(target.transactions.empty());
   }
   auto statement =
       by_gtid ? mysql::wait_statement(version, wanted, interval)
