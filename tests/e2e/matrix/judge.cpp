@@ -172,8 +172,8 @@ void Judge::check_replica(Node& node, const std::string& last_row) {
 
 void Judge::check_events(const Nodes& followers) {
   if (!cell_.without_events.contains(writer_)) {
-    expect(eventually([&] { return read(*writer_).running_events == events_; }),
-           "events: the master runs other events than before: " + read(*writer_).settings);
+    const bool are_same = eventually([&] { return read(*writer_).running_events == events_; });
+    expect(are_same, "events: the master runs other events than before: " + read(*writer_).settings);
   }
   for (auto* node : followers) {
     expect(node == writer_ || eventually([&] { return read(*node).running_events.empty(); }, 5s),

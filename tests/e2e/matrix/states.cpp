@@ -13,6 +13,15 @@ const std::vector<Role> anywhere{master, candidate, sibling};
 const std::vector<Role> replicas{candidate, sibling};
 constexpr unsigned lagging = lead | serve | follow | keep_up;
 
+Node& other_replica(Cell& cell, Node& replica) {
+  return cell[&replica == &cell[sibling] ? candidate : sibling];
+}
+
+// For a replica that acknowledges nothing: under semi-sync the master then needs the other one.
+void rely_on_other_replica(Cell& cell, Node& replica) {
+  if (read(cell[master]).waits_for_replicas) cell.impaired[&other_replica(cell, replica)] |= leave;
+}
+
 void await_errant_row(Cell& cell, Node& node, const std::string& id) {
   auto holders = cell.below(node);
   holders.insert(&node);
@@ -102,7 +111,7 @@ void depose(Cell& cell, Node& node) {
   cell.require("force-master-takeover -i " + node.name() + " -d master");
   cell.retired.insert(&node);
   cell.barred.insert(&node);
-  cell.impaired[&cell[node.name() == "sibling" ? candidate : sibling]] |= leave;
+  rely_on_other_replica(cell, node);
 }
 
 void fill_connections(Cell& cell, Node& node) {
@@ -171,6 +180,7 @@ const std::vector<State> state_table{
      }, .combines = false},
     {.name = "cut-off", .places = replicas, .impairs = lagging, .plant = [](Cell& cell, Node& node) {
        node.change_channel("PASSWORD = 'wrong'");
+       rely_on_other_replica(cell, node);
        cell.lifts.emplace_back([&node] {
          if (!read(node).source.empty()) node.change_channel("PASSWORD = '" + sandbox::replication_account().password + "'");
        });
@@ -199,8 +209,9 @@ const std::vector<State> state_table{
     {.name = "full", .places = anywhere, .impairs = lead | serve | step_down, .plant = fill_connections},
     {.name = "old-password", .places = anywhere, .impairs = everything,
      .plant = [](Cell& cell, Node& node) { change_password(cell, node, sandbox::recovery_account()); }},
-    {.name = "only-acknowledger", .places = replicas, .impairs = leave, .prepare = [](Cell& cell, Node& node) {
-       set_while_stopped(cell[&node == &cell[sibling] ? candidate : sibling],
+    {.name = "only-acknowledger", .places = replicas, .prepare = [](Cell& cell, Node& node) {
+       rely_on_other_replica(cell, other_replica(cell, node));
+       set_while_stopped(other_replica(cell, node),
                          "SET GLOBAL rpl_semi_sync_" + node.pick("slave", "replica") + "_enabled = 0");
      }, .combines = false},
     {.name = "galera", .places = {master}, .impairs = step_down | follow | fail_over, .vendor = Flavour::mariadb,
@@ -225,6 +236,7 @@ const std::vector<State> state_table{
        cell.retired.merge(cell.below(node));
        node.is_reusable = false;
        node.stop();
+       rely_on_other_replica(cell, node);
      }, .combines = false},
     // "Replication and Server SQL Mode"
     {.name = "sql-mode", .places = anywhere, .prepare = [](Cell&, Node& node) {
@@ -275,8 +287,10 @@ const std::vector<State> state_table{
     {.name = "file-position", .places = replicas, .impairs = follow,
      .prepare = [](Cell&, Node& node) { node.change_channel(node.pick("USE_GTID = no", "AUTO_POSITION = 0")); }},
     // openark/orchestrator#514
-    {.name = "receiver-stopped", .places = replicas, .impairs = lagging,
-     .plant = [](Cell& cell, Node& node) { stop_thread(cell, node, "IO_THREAD"); }},
+    {.name = "receiver-stopped", .places = replicas, .impairs = lagging, .plant = [](Cell& cell, Node& node) {
+       stop_thread(cell, node, "IO_THREAD");
+       rely_on_other_replica(cell, node);
+     }},
     // openark/orchestrator#866, mariadb-operator#1852
     {.name = "no-replica-updates", .places = {candidate}, .impairs = lead | serve,
      .prepare = [](Cell&, Node& node) { node.restart_with("log-slave-updates=OFF"); }},
