@@ -80,10 +80,13 @@ safety::Objections objections_to_source(Operation& operation, const Server& repl
   const auto above_source = described_all(operation, servers_above(operation, source));
   safety::SourceFacts facts{
       .role = use.role, .above_source = above_source, .tolerated_delay = operation.options.catch_up_timeout};
+  Instance as_master;
   if (channel != nullptr && !use.is_compared) {
     facts.former_source = operation.server(operation.options.resolve(channel->source.reattached())).instance.get();
-  } else if (!replica.state.read_only || use.is_compared) {
-    facts.former_source = replica.instance.get();  // a master's own filters are those of its cluster
+  } else if (replica.instance != nullptr && (!replica.state.read_only || use.is_compared)) {
+    as_master = *replica.instance;  // its binary log filters are those of its cluster
+    as_master.channels.clear();
+    facts.former_source = &as_master;
   }
   auto target = described(operation, source);
   if (use.by_gtid) {

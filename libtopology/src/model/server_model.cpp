@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <array>
-#include <sstream>
 
 #include "control/change_source.hpp"
+#include "core/gtid_list.hpp"
 #include "core/overloaded.hpp"
 
 namespace topology::mysql {
@@ -14,7 +14,19 @@ namespace {
 
 constexpr std::uint32_t cannot_connect = 2003;
 
+// By file and position MariaDB shows only what it has applied.
 TransactionSet retrieved_by(const ServerState& state, const ReplicationChannel& channel) {
+  if (channel.mariadb_using_gtid == "No") {
+    MariadbGtidPosition applied;
+    for (const auto& gtid :
+         gtids_of(state.executed.mariadb() == nullptr ? state.binlog_state
+                                                      : state.binlog_state.united(*state.executed.mariadb()))) {
+      if (gtid.server_id == channel.source_server_id) {
+        applied.add(gtid);
+      }
+    }
+    return TransactionSet(applied);
+  }
   auto set = TransactionSet::parse(state.version.flavour, channel.retrieved_gtid_set);
   return set ? std::move(*set) : TransactionSet();
 }
@@ -38,10 +50,10 @@ TransactionSet logged_part(const TransactionSet& set, const ServerState& source)
     return set;
   }
   MariadbGtidPosition part;
-  std::istringstream gtids(set.to_string());
-  for (std::string text; std::getline(gtids, text, ',');) {
-    const auto gtid = MariadbGtidPosition::parse(text).value();
-    part = gtid.intersected(source.binlog_state).empty() ? part : part.united(gtid);
+  for (const auto& gtid : gtids_of(*set.mariadb())) {
+    if (source.binlog_state.domain(gtid.domain)) {
+      part.add(gtid);
+    }
   }
   return TransactionSet(part);
 }

@@ -23,7 +23,12 @@ Result<Server*> master_of(Operation& operation, const Server& server) {
 
 Result<Server*> grandmaster_of(Operation& operation, const Server& master) {
   const auto above = master_of(operation, master);
-  return above ? above : refusal("{} is the top of the tree; graceful-master-takeover replaces a master", master.key());
+  // A master may replicate from a server outside its cluster, which lacks the master's own writes.
+  const bool is_outside =
+      above && (*above)->instance == nullptr && master.instance != nullptr && !master.instance->read_only;
+  return above && !is_outside
+             ? above
+             : refusal("{} is the top of the tree; graceful-master-takeover replaces a master", master.key());
 }
 
 std::vector<Server*> selected_replicas(Operation& operation, const Server& master) {

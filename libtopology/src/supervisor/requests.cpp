@@ -59,7 +59,11 @@ Result<Finding> Supervisor::Impl::failure_at(const InstanceKey& key, bool may_li
   auto all = findings(Healthy::included);
   const auto found = std::ranges::find(all, key, &Finding::key);
   if (found == all.end()) {
-    return make_error(Errc::invalid_argument, format("{} has no replicas that could be recovered", key));
+    const auto view = parts_.view();
+    const bool is_reserved = maintenance_of(*view.annotations, key, view.now) != nullptr;
+    return make_error(Errc::invalid_argument, format(is_reserved ? "{} is in maintenance; use end-maintenance first"
+                                                                 : "{} has no replicas that could be recovered",
+                                                     key));
   }
   if (may_live) {
     presume_dead(*found);

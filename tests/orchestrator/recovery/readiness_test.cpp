@@ -339,8 +339,6 @@ TEST_CASE("A persisted read_only is named, since the option file cannot override
   CHECK(world.readiness().points.at(0).remedy == "SET PERSIST_ONLY read_only = ON");
 }
 
-}  // namespace topology::supervisor
-
 TEST_CASE("A cluster is not called ready where its recovery would not run or be refused") {
   World world;
   SECTION("no replica receives, and too much would be lost") {
@@ -360,3 +358,5 @@ TEST_CASE("A cluster is not called ready where its recovery would not run or be 
     CHECK(summary(world.readiness()) == "not ready; prevents galera db1");
   }
 }
+
+}  // namespace topology::supervisor

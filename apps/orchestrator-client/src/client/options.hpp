@@ -67,7 +67,7 @@ struct Options {
   CertificateCheck certificate_check = CertificateCheck::required;
   bool dry_run = false;
   bool accept_data_loss = false;
-  std::string allow;  // names of refusals, separated by commas
+  std::string allow{};  // names of refusals, separated by commas
   bool strict = false;
   bool force = false;
   bool progress = false;
