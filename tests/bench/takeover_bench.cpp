@@ -1,9 +1,11 @@
 // Prints the longest gap between acknowledged writes of a client that follows Consul, for each of many takeovers, and
-// beside it what the servers' own statements take. ORCHESTRATOR_SANDBOX_MYSQL chooses the version of MySQL.
+// beside it what the servers' own statements take; then the same for clients whose transactions conflict.
+// ORCHESTRATOR_SANDBOX_MYSQL chooses the version of MySQL.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 
+#include "matrix/conflicting_clients.hpp"
 #include "operations/supervised_cluster.hpp"
 
 namespace {
@@ -47,6 +49,39 @@ void measure(sandbox::Flavour flavour, sandbox::SemiSync semi_sync, std::size_t 
               gaps[(runs - 1) * 9 / 10], gaps.back(), bare_statements(shop, runs % 3, (runs + 1) % 3));
 }
 
+// A takeover that fails counts with its gap, too.
+void measure_with_conflicts(sandbox::Flavour flavour, sandbox::SemiSync semi_sync, std::size_t runs) {
+  e2e::SupervisedCluster shop({.flavour = flavour, .semi_sync = semi_sync});
+  shop[0].execute("CREATE DATABASE side");
+  for (const auto& statement : e2e::ConflictingClients::schema()) shop[0].execute(statement);
+  std::vector<double> gaps;
+  std::size_t succeeded = 0;
+  for (std::size_t run = 0; run < runs; ++run) {
+    e2e::ConflictingClients clients({.find_master = [&] { return e2e::published_master(shop.consul, "shop"); },
+                                     .clients = 8,
+                                     .lock_time = 5ms,
+                                     .backoff = 10ms,
+                                     .first_number = 1 + run * 1'000'000});
+    if (!clients.make_progress(100, 20s)) throw std::runtime_error("no writes");
+    const auto answer = shop.order("graceful-master-takeover-auto", {succeeded % 3, (succeeded + 1) % 3});
+    if (answer.starts_with(R"({"Code":"OK")")) {
+      ++succeeded;
+    } else {
+      std::fprintf(stderr, "%.300s\n", answer.c_str());
+    }
+    if (!clients.make_progress(50, 20s)) throw std::runtime_error("no writes after " + answer);
+    clients.stop();
+    std::string question = "SELECT id FROM app.orders WHERE id IN (0";
+    for (const auto& row : clients.acknowledged()) question += "," + std::to_string(row.number);
+    if (shop[succeeded % 3].query(question + ")").rows.size() != clients.acknowledged().size())
+      throw std::runtime_error("an acknowledged row is lost");
+    gaps.push_back(Milliseconds(clients.longest_gap()).count());
+  }
+  std::ranges::sort(gaps);
+  std::printf("  with 8 conflicting clients: %zu of %zu succeeded; median %.0f ms, 90 %% %.0f ms, worst %.0f ms\n",
+              succeeded, runs, gaps[runs / 2], gaps[(runs - 1) * 9 / 10], gaps.back());
+}
+
 }  // namespace
 
 int main(int argc, char* argv[]) {
@@ -55,7 +90,10 @@ int main(int argc, char* argv[]) {
       throw std::invalid_argument("usage: takeover_bench [--runs N]");
     const auto runs = argc == 3 ? std::max(1UL, std::stoul(argv[2])) : 30;
     for (const auto flavour : {sandbox::Flavour::mariadb, sandbox::Flavour::mysql}) {
-      for (const auto semi_sync : {sandbox::SemiSync::off, sandbox::SemiSync::on}) measure(flavour, semi_sync, runs);
+      for (const auto semi_sync : {sandbox::SemiSync::off, sandbox::SemiSync::on}) {
+        measure(flavour, semi_sync, runs);
+        measure_with_conflicts(flavour, semi_sync, runs);
+      }
     }
   } catch (const std::exception& error) {
     std::fprintf(stderr, "takeover_bench: %s\n", error.what());
