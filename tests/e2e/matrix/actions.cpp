@@ -35,6 +35,7 @@ const std::vector<Action> action_table{
     {"take-master", change, "take-master -i leaf", {serve, 0, moves | serve, moves | serve}, sibling, leaf},
     {"regroup", change, "regroup-replicas -i master", {obey, moves, moves}},
     {"make-co-master", change, "make-co-master -i candidate", {obey | follow, obey | serve}, master, candidate},
+    {"co-master-takeover", takeover, "graceful-master-takeover-auto -i master -d candidate", {step_down, lead, follow}, candidate, {}, "make-co-master"},
     {"delay", change, "delay-replication -i sibling -S 1", {serve, 0, obey | follow}},
     {"purge", change, "purge-binary-logs -i master -n latest", {obey, keep_up, keep_up}},
     {"rejoin", change, "rejoin -i master", {obey | follow, serve}, master, candidate, "forced-takeover"},

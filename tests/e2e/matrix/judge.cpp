@@ -77,8 +77,10 @@ void Judge::check_effect(const Action& action, Node& old_writer) {
     expect(writer_ == &old_writer, "effect: the master has changed");
     if (!action.source) return;
     auto& replica = cell_[*action.subject];
-    cell_.retired.erase(&replica);
-    reported_.erase(&replica);
+    if (!cell_.retired.contains(cell_.source_of(replica))) {
+      cell_.retired.erase(&replica);
+      reported_.erase(&replica);
+    }
     // Commands that name no source mean the servers' places in the tree, which an unsafe cell may have changed.
     if (!is_safe(cell_, action)) return;
     expect(cell_.source_of(replica) == &cell_[*action.source], "effect: " + replica.endpoint() + " was not moved");
@@ -152,7 +154,7 @@ Outcome::End Judge::watch(const Action& action) {
   }
   static_cast<void>(commit());
   check_acknowledged();
-  accept_report(action, outcome);
+  if (!action.is_planned()) accept_report(action, outcome);
   return outcome.end;
 }
 
