@@ -1,6 +1,7 @@
 // The table of actions.
 #include "matrix/actions.hpp"
 
+#include <algorithm>
 #include <future>
 
 #include "failover/recorded_recoveries.hpp"
@@ -21,12 +22,15 @@ const std::vector<Action> action_table{
     {"freeze-master", freeze, "", {fail_over, fail_over, fail_over}, master},
     {"kill-intermediate", crash, "", {serve, 0, fail_over | keep_up, follow}, sibling},
     {"freeze-intermediate", freeze, "", {serve, 0, fail_over | keep_up, follow}, sibling},
-    {"takeover", takeover, "graceful-master-takeover-auto -i master -d candidate", {step_down, lead, follow}, candidate},
+    {"takeover", takeover, "graceful-master-takeover-auto -i master -d candidate",
+     {step_down, lead, follow}, candidate},
     {"takeover-any", takeover, "graceful-master-takeover-auto -i master", {step_down, follow, follow}},
-    {"forced-takeover", forced_failover, "force-master-takeover -i master -d candidate", {step_down, lead, fail_over}, candidate},
+    {"forced-takeover", forced_failover, "force-master-takeover -i master -d candidate",
+     {step_down, lead, fail_over}, candidate},
     {"forced-failover", forced_failover, "force-master-failover -i master", {step_down, fail_over, fail_over}},
     {"relocate", change, "relocate -i sibling -d candidate", {0, serve, moves}, sibling, candidate},
-    {"relocate-replicas", change, "relocate-replicas -i sibling -d candidate", {0, serve, obey | keep_up, moves}, leaf, candidate},
+    {"relocate-replicas", change, "relocate-replicas -i sibling -d candidate",
+     {0, serve, obey | keep_up, moves}, leaf, candidate},
     {"move-up", change, "move-up -i leaf", {serve, 0, obey | keep_up, moves}, leaf, master},
     {"move-below", change, "move-below -i candidate -d sibling", {0, moves, serve}, candidate, sibling},
     {"match", change, "match -i sibling -d candidate", {0, serve, moves | serve}, sibling, candidate},
@@ -35,7 +39,8 @@ const std::vector<Action> action_table{
     {"take-master", change, "take-master -i leaf", {serve, 0, moves | serve, moves | serve}, sibling, leaf},
     {"regroup", change, "regroup-replicas -i master", {obey, moves, moves}},
     {"make-co-master", change, "make-co-master -i candidate", {obey | follow, obey | serve}, master, candidate},
-    {"co-master-takeover", takeover, "graceful-master-takeover-auto -i master -d candidate", {step_down, lead, follow}, candidate, {}, "make-co-master"},
+    {"co-master-takeover", takeover, "graceful-master-takeover-auto -i master -d candidate",
+     {step_down, lead, follow}, candidate, {}, "make-co-master"},
     {"delay", change, "delay-replication -i sibling -S 1", {serve, 0, obey | follow}},
     {"purge", change, "purge-binary-logs -i master -n latest", {obey, keep_up, keep_up}},
     {"rejoin", change, "rejoin -i master", {obey | follow, serve}, master, candidate, "forced-takeover"},

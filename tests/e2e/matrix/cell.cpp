@@ -2,6 +2,7 @@
 #include "matrix/cell.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "matrix/reading.hpp"
 #include "text.hpp"

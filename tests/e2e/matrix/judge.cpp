@@ -2,6 +2,7 @@
 #include "matrix/judge.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "failover/recorded_recoveries.hpp"
 #include "text.hpp"

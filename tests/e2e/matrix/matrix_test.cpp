@@ -1,4 +1,5 @@
 // Crosses states with actions on real servers; docs/how-to/contribute.md says how to select cells.
+#include <algorithm>
 #include <cstdio>
 #include <fstream>
 #include <random>
@@ -61,7 +62,7 @@ void assign_roles(Cell& cell, Node& writer) {
     ranks.emplace(node, -1);
   }
   ranks[&writer] = -4;
-  std::ranges::stable_sort(cell.roles, {}, [&](Node* node) { return ranks[node]; });
+  std::ranges::sort(cell.roles, {}, [&](Node* node) { return std::pair(ranks[node], node->server_id()); });
 }
 
 Outcome::End act(Cell& cell, Judge& judge, const Action& action) {

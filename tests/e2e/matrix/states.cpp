@@ -182,7 +182,8 @@ const std::vector<State> state_table{
        node.change_channel("PASSWORD = 'wrong'");
        rely_on_other_replica(cell, node);
        cell.lifts.emplace_back([&node] {
-         if (!read(node).source.empty()) node.change_channel("PASSWORD = '" + sandbox::replication_account().password + "'");
+         if (read(node).source.empty()) return;
+         node.change_channel("PASSWORD = '" + sandbox::replication_account().password + "'");
        });
      }},
     {.name = "refuses-replicas", .places = replicas, .impairs = lead | serve,
@@ -200,7 +201,8 @@ const std::vector<State> state_table{
        node.run("DROP EVENT app.tick");
        cell.without_events.insert(&node);
      }, .plant = let_events_be_read},
-    {.name = "maintenance", .places = anywhere, .impairs = everything & ~fail_over, .plant = [](Cell& cell, Node& node) {
+    {.name = "maintenance", .places = anywhere, .impairs = everything & ~fail_over,
+     .plant = [](Cell& cell, Node& node) {
        cell.require("begin-maintenance -r test -i " + node.name());
        if (&node == &cell[master]) cell.impaired[&node] = everything;
        cell.in_maintenance.insert(&node);
@@ -248,10 +250,12 @@ const std::vector<State> state_table{
      }},
     // "Replication and Temporary Tables"
     {.name = "temporary-table", .places = {master}, .prepare = [](Cell& cell, Node& node) {
-       cell.hold(node, sandbox::root_account(), "SET binlog_format = STATEMENT; CREATE TEMPORARY TABLE app.scratch (id INT)");
+       cell.hold(node, sandbox::root_account(),
+                 "SET binlog_format = STATEMENT; CREATE TEMPORARY TABLE app.scratch (id INT)");
      }},
     // "Replication and MEMORY Tables": after a restart the first read logs a statement that empties the table.
-    {.name = "memory-table", .places = replicas, .impairs = lead | serve | follow, .prepare = [](Cell& cell, Node& node) {
+    {.name = "memory-table", .places = replicas, .impairs = lead | serve | follow,
+     .prepare = [](Cell& cell, Node& node) {
        cell[master].run_logged("CREATE TABLE app.cache (id INT) ENGINE = MEMORY");
        await("the table arrives", [&] { return node.run("SELECT * FROM app.cache").empty(); });
        node.restart_with("");
@@ -266,7 +270,8 @@ const std::vector<State> state_table{
      }},
     // "Replication and Transaction Inconsistencies"
     {.name = "parallel-applier", .places = replicas, .prepare = [](Cell&, Node& node) {
-       set_while_stopped(node, node.pick("SET GLOBAL slave_parallel_threads = 4", "SET GLOBAL replica_preserve_commit_order = 0"));
+       set_while_stopped(node, node.pick("SET GLOBAL slave_parallel_threads = 4",
+                 "SET GLOBAL replica_preserve_commit_order = 0"));
      }},
     // MariaDB MDEV-30978
     {.name = "prepared-xa", .places = {master}, .impairs = step_down, .plant = prepare_xa},
