@@ -49,6 +49,7 @@ class IntermediateMasterRecovery {
     ReplicaSession* replica = nullptr;
     InstanceKey source;
     TransactionSet needed;  // of the source, before the replica can follow it
+    std::vector<InstanceKey> failed_sources{};
   };
 
   asio::awaitable<bool> claim();
@@ -56,10 +57,12 @@ class IntermediateMasterRecovery {
   asio::awaitable<bool> save_evidence();
   asio::awaitable<bool> ask_hooks();
   asio::awaitable<bool> choose_sources();
+  [[nodiscard]] NewSource next_source(const Move& move) const;
+  bool redirect(Move& move, const std::string& reason);
   Task wait_for_source(ReplicaSession& source, TransactionSet transactions);
   asio::awaitable<Result<BinlogCoordinates>> match(ReplicaSession& replica, InstanceKey source);
   asio::awaitable<Result<BinlogCoordinates>> find_coordinates(Move& move);
-  Task move(Move& move);
+  Task move(Move& move, std::vector<Move*>& redirected);
   asio::awaitable<Result<void>> drain(Move& move);
   Task move_together(std::vector<Move*> moves);
   Task move_all();
@@ -161,13 +164,39 @@ asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
   co_return recorded;
 }
 
+NewSource IntermediateMasterRecovery::next_source(const Move& move) const {
+  auto servers = servers_.contenders();
+  std::erase_if(servers, [&move](const Contender& server) {
+    return server.instance->key == move.source || std::ranges::count(move.failed_sources, server.instance->key) > 0;
+  });
+  return choose_new_source(failure_.lost, move.replica->contender(), servers);
+}
+
+// Gives the move the next best source; false when there is none.
+bool IntermediateMasterRecovery::redirect(Move& move, const std::string& reason) {
+  auto next = next_source(move);
+  if (!next.source) {
+    return false;
+  }
+  context_.done(Step::choose, steady_clock::now(), move.replica->key(),
+                "goes to " + next.source->to_string() + ", because " + reason);
+  move.failed_sources.push_back(std::exchange(move.source, *next.source));
+  move.needed = std::move(next.needed);
+  return true;
+}
+
 // On MariaDB a source turns a replica away that is ahead of what it has applied itself.
 asio::awaitable<void> IntermediateMasterRecovery::wait_for_source(ReplicaSession& source, TransactionSet transactions) {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::apply, source.key(), "applying what its new replicas have");
-  const auto applied = co_await source.wait_until_applied(std::move(transactions), keep_waiting);
-  if (!applied) {
+  const bool is_replaceable = std::ranges::all_of(
+      moves_, [&](const Move& each) { return each.source != source.key() || next_source(each).source.has_value(); });
+  const auto on_stall = is_replaceable ? ReplicaSession::OnStall::give_way : keep_waiting;
+  const auto applied = co_await source.wait_until_applied(std::move(transactions), on_stall);
+  if (!applied && !is_replaceable) {
     context_.failed(Step::apply, begun, source.key(), applied.error().message());
+  }
+  if (!applied) {
     source.exclude(applied.error().message());
   }
 }
@@ -200,21 +229,11 @@ asio::awaitable<Result<BinlogCoordinates>> IntermediateMasterRecovery::find_coor
   if (!applied) {
     co_return applied.error();
   }
-  auto servers = servers_.contenders();
   for (;;) {
-    const auto begun = steady_clock::now();
     auto matched = co_await match(replica, move.source);
-    if (matched) {
+    if (matched || !redirect(move, matched.error().context)) {
       co_return matched;
     }
-    std::erase_if(servers, [&move](const Contender& server) { return server.instance->key == move.source; });
-    const auto next = choose_new_source(failure_.lost, replica.contender(), servers).source;
-    if (!next) {
-      co_return matched;
-    }
-    context_.done(Step::choose, begun, replica.key(),
-                  "goes to " + next->to_string() + ", because " + matched.error().context);
-    move.source = *next;
   }
 }
 
@@ -235,7 +254,7 @@ asio::awaitable<Result<void>> IntermediateMasterRecovery::drain(Move& move) {
   co_return done;
 }
 
-asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
+asio::awaitable<void> IntermediateMasterRecovery::move(Move& move, std::vector<Move*>& redirected) {
   const auto begun = steady_clock::now();
   auto& replica = *move.replica;
   const auto running =
@@ -243,6 +262,7 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
   auto done = find_source(move.source)->is_usable()
                   ? Result<void>()
                   : Result<void>(make_error(Errc::timeout, move.source.to_string() + " has not applied enough"));
+  bool has_source_failed = !done;
   std::optional<BinlogCoordinates> coordinates;
   if (done && (lacks_gtids(replica.contender()) || lacks_gtids(find_source(move.source)->contender()))) {
     coordinates.emplace();  // a replica that an interrupted recovery has moved keeps its own
@@ -258,9 +278,16 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
   if (done) {
     done = co_await replica.follow(move.source, coordinates);
     is_pending = !done && done.error().code == Errc::timeout;
+    // Without GTIDs, the change has deleted the relay log that another match may need.
+    has_source_failed = !done && !coordinates && replica.is_usable() && replica.names_source(move.source) &&
+                        !replica.channel()->last_io_error.empty();
   }
   if (done) {
     replicas_.report_follower(replica, move.source, begun);
+    co_return;
+  }
+  if (has_source_failed && redirect(move, done.error().context)) {
+    redirected.push_back(&move);
     co_return;
   }
   report_.lost.push_back(replica.key());
@@ -274,21 +301,23 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move) {
 }
 
 asio::awaitable<void> IntermediateMasterRecovery::move_together(std::vector<Move*> moves) {
-  std::map<InstanceKey, TransactionSet> needed;
-  for (const auto* each : moves) {
-    auto& all = needed[each->source];
-    all = all.united(each->needed);
+  while (!moves.empty()) {
+    std::map<InstanceKey, TransactionSet> needed;
+    for (const auto* each : moves) {
+      auto& all = needed[each->source];
+      all = all.united(each->needed);
+    }
+    std::vector<Task> waits;
+    for (const auto& [source, transactions] : needed) {
+      waits.push_back(wait_for_source(*find_source(source), transactions));
+    }
+    co_await run_all(std::move(waits));
+    std::vector<Task> moving;
+    for (auto* each : std::exchange(moves, {})) {
+      moving.push_back(move(*each, moves));
+    }
+    co_await run_all(std::move(moving));
   }
-  std::vector<Task> waits;
-  for (const auto& [source, transactions] : needed) {
-    waits.push_back(wait_for_source(*find_source(source), transactions));
-  }
-  co_await run_all(std::move(waits));
-  std::vector<Task> moving;
-  for (auto* each : moves) {
-    moving.push_back(move(*each));
-  }
-  co_await run_all(std::move(moving));
 }
 
 // A replica becomes the source of others only after it has been seen to follow its own.
