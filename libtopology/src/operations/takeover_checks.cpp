@@ -285,10 +285,15 @@ boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation
   co_return setup;
 }
 
-boost::asio::awaitable<void> read_with_lock(Server& server) {
+// The only possible candidate may wait for a table or a row: it catches up before the master stops taking writes.
+boost::asio::awaitable<void> read_with_lock(Server& server, const Server* only_candidate) {
   const auto read = co_await server.read();
   if (read) {
     co_await server.read_lock();
+  }
+  if (&server == only_candidate && server.is_locked == true) {
+    const auto is_blocked = co_await server.ask(&mysql::ServerControl::is_commit_blocked);
+    server.is_locked = !is_blocked || *is_blocked;
   }
 }
 
@@ -305,13 +310,13 @@ mysql::SourceChange attachment_for(const Operation& operation, const TakeoverPla
 boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operation, Server& master) {
   auto replicas = operation.replicas_of(master.key());
   auto servers = replicas;
-  if (const auto& named = operation.request.destination;
-      named && std::ranges::count(servers, &operation.server(*named)) == 0) {
-    servers.push_back(&operation.server(*named));
+  auto* const named = operation.request.destination ? &operation.server(*operation.request.destination) : nullptr;
+  if (named != nullptr && std::ranges::count(servers, named) == 0) {
+    servers.push_back(named);
   }
   std::vector<boost::asio::awaitable<void>> readings;
   for (auto* server : servers) {
-    readings.push_back(read_with_lock(*server));
+    readings.push_back(read_with_lock(*server, servers.size() == 1 ? server : named));
   }
   co_await recovery::run_all(std::move(readings));
   auto done = co_await master.read();
