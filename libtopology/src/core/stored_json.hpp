@@ -28,6 +28,10 @@ BOOST_DESCRIBE_STRUCT(ReplicationTls, (),
 
 namespace topology::mysql {
 BOOST_DESCRIBE_STRUCT(ScheduledEvent, (), (schema, name, definer))
+BOOST_DESCRIBE_STRUCT(ChannelOptions, (),
+                      (connect_retry, heartbeat_period, retry_count, compression_algorithms, zstd_compression_level,
+                       privilege_checks_user, requires_row_format))
+
 }  // namespace topology::mysql
 
 namespace topology::stored {

@@ -7,9 +7,6 @@ namespace topology::mysql {
 BOOST_DESCRIBE_STRUCT(StartThreads, (), (channel, threads))
 BOOST_DESCRIBE_STRUCT(StopThreads, (), (channel, threads))
 BOOST_DESCRIBE_STRUCT(ApplyUntil, (), (channel, coordinates))
-BOOST_DESCRIBE_STRUCT(ChannelOptions, (),
-                      (connect_retry, heartbeat_period, retry_count, compression_algorithms, zstd_compression_level,
-                       privilege_checks_user, requires_row_format))
 // Without credentials.
 BOOST_DESCRIBE_STRUCT(SourceChange, (), (channel, source, positioning, tls, threads, coordinates, options))
 BOOST_DESCRIBE_STRUCT(ForgetSource, (), (channel))

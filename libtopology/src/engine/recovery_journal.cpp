@@ -8,6 +8,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "core/stored_json.hpp"
+#include "engine/forgotten_channel.hpp"
 #include "topology/recovery/journal.hpp"
 
 namespace topology::recovery {
@@ -21,6 +23,7 @@ constexpr std::string_view io_thread = "io_thread";
 constexpr std::string_view sql_thread = "sql_thread";
 constexpr std::string_view semi_sync_source = "semi_sync_source";
 constexpr std::string_view semi_sync_wait_count = "semi_sync_wait_count";
+constexpr std::string_view forgotten_options = "channel_options";
 
 constexpr std::array<std::pair<ThreadState, std::string_view>, 4> thread_states{{
     {ThreadState::none, "none"},
@@ -228,6 +231,24 @@ std::vector<std::pair<std::string, std::string>> journal_facts(const JournaledRe
     }
   }
   return facts;
+}
+
+JournalEntry forgotten_channel_entry(const InstanceKey& successor, const mysql::ChannelOptions& options) {
+  JournalEntry entry{.step = Step::forget_source, .instance = successor, .message = "saving its channel options"};
+  entry.facts.emplace_back(forgotten_options, stored::to_text(options));
+  return entry;
+}
+
+mysql::ChannelOptions read_forgotten_channel(std::span<const JournalEntry> entries) {
+  for (const auto& entry : entries) {
+    for (const auto& [name, value] : entry.facts) {
+      if (name == forgotten_options) {
+        const auto options = stored::from_text<mysql::ChannelOptions>(value);
+        return options ? *options : mysql::ChannelOptions();
+      }
+    }
+  }
+  return {};
 }
 
 std::vector<std::pair<std::string, std::string>> journal_facts(const ServerIdentity& master) {

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/forgotten_channel.hpp"
 #include "policy/recovery_history.hpp"
 
 namespace topology::supervisor {
@@ -84,11 +85,14 @@ void DeposedMaster::follow(const DeposedMaster& latest) {
   followers = latest.followers;
   successor_identity = latest.successor_identity;
   successor_tls = latest.successor_tls;
+  successor_options = latest.successor_options;
+
   is_replaced = latest.is_replaced;
 }
 
 std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vector<InstanceKey>& may_be_writable,
-                                      const recovery::InterruptedRecovery& journal) {
+                                      std::span<const recovery::JournalEntry> entries) {
+  const auto journal = read_journal(entries);
   DeposedMaster master{recovery.key, recovery.uid, recovery.cluster_id, recovery.key, recovery.participants};
   master.identity = master.successor_identity = journal.master_identity;
   master.is_replaced = recovery.successful;
@@ -98,6 +102,8 @@ std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vecto
     master.successor = recovery.successor;
     master.successor_identity = std::move(successor.identity);
     master.successor_tls = std::move(successor.tls);
+    master.successor_options = read_forgotten_channel(entries);
+
     master.rival_since = recovery.ended_at;
     servers.push_back(master);
   }
@@ -120,7 +126,7 @@ std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveri
   for (const auto& recovery : recoveries) {
     const bool is_of_master = recovery.type == "MasterRecovery";
     const auto steps = is_of_master && steps_of ? steps_of(recovery.uid) : std::vector<RecoveryStep>();
-    auto servers = is_of_master ? deposed_by(recovery, writable_candidates(steps), read_journal(journal_of(steps)))
+    auto servers = is_of_master ? deposed_by(recovery, writable_candidates(steps), journal_of(steps))
                                 : std::vector<DeposedMaster>();
     for (auto& server : servers) {
       if (server.is_replaced) {
@@ -188,6 +194,8 @@ recovery::RejoinRequest rejoin_request(const Topology& topology, const DeposedMa
   request.new_master = master.successor;
   request.siblings = master.followers;
   request.tls = master.successor_tls;
+  request.channel_options = master.successor_options;
+
   const auto successor = topology.find(master.successor);
   if (!successor) {
     return request;

@@ -45,7 +45,9 @@ struct DeposedMaster {
   std::optional<ServerIdentity> identity{};
   std::optional<ServerIdentity> successor_identity{};
   std::optional<ReplicationTls> successor_tls{};  // as a replica
-  bool was_master = true;                         // else a candidate
+  mysql::ChannelOptions successor_options{};
+
+  bool was_master = true;   // else a candidate
   bool is_replaced = true;  // else the recovery failed, and `successor` is the master that it was to replace
   bool is_settled = false;
   bool is_demoted = false;  // by a takeover, which has left its replication stopped on purpose
@@ -75,7 +77,7 @@ struct DeposedMaster {
 // be writable. Pure.
 [[nodiscard]] std::vector<DeposedMaster> deposed_by(const Recovery& recovery,
                                                     const std::vector<InstanceKey>& may_be_writable,
-                                                    const recovery::InterruptedRecovery& journal);
+                                                    std::span<const recovery::JournalEntry> entries);
 
 using StepsOf = std::function<std::vector<RecoveryStep>(const std::string& uid)>;
 

@@ -144,7 +144,7 @@ void tell_deposed(const RecoveryRun& run, const StoredJournal& journal, const Re
   recovery.successful = report.successful();
   recovery.successor = report.successor.value_or(InstanceKey{});
   recovery.participants = report.followers;
-  run.on_deposed(deposed_by(recovery, report.may_be_writable, read_journal(journal.entries())));
+  run.on_deposed(deposed_by(recovery, report.may_be_writable, journal.entries()));
 }
 
 HookTerms hook_terms(const Finding& finding, const RecoveryRun& run, const RecoveryTools& tools,

@@ -54,6 +54,7 @@ Result<void> choose_donor(operations::Request& request, const Topology& topology
     auto rejoin = rejoin_request(topology, *deposed);
     request.destination = request.destination.value_or(rejoin.new_master);
     request.tls = std::move(rejoin.tls);
+    request.channel_options = std::move(rejoin.channel_options);
   } else if (!index || !topology.node(*index).master || topology.node(*index).is_co_master) {
     if (!request.allows(Refusal::not_a_replica) || !request.destination) {
       return refusal(Refusal::not_a_replica, "{} is neither a replica nor a former master; name the donor with -d",
@@ -111,6 +112,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   request.destination = rejoin.new_master;
   request.siblings = std::move(rejoin.siblings);
   request.tls = std::move(rejoin.tls);
+  request.channel_options = std::move(rejoin.channel_options);
   if (!request.allows(Refusal::identity)) {
     options.connect_options = expecting(options, found->identities()).connect_options;
   }

@@ -192,7 +192,7 @@ asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& r
   if (!done) {
     co_return done;
   }
-  auto fenced = deposed_by(journal_.recovery(), result.may_be_writable, read_journal(journal_.entries()));
+  auto fenced = deposed_by(journal_.recovery(), result.may_be_writable, journal_.entries());
   for (auto& server : fenced) {
     server.is_demoted = server.was_master;
   }

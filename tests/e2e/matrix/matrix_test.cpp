@@ -194,6 +194,10 @@ const Names sample{
     "mariadb/async/receiver-stopped@sibling/purge",
     "mariadb/async/session-defaults@candidate/move-below",
     "mariadb/async/file-position@sibling/take-master",
+    "mariadb/semi-sync/refuses-replicas@candidate/kill-intermediate",
+    "mariadb/async/second-channel@master/rejoin",
+    "mariadb/semi-sync/delayed-and-purged@sibling/rejoin",
+
     "mysql/async/errant@candidate/make-co-master",
     "mysql/async/stopped-and-purged@sibling/takeover",
     "mysql/async/errant@candidate/kill-intermediate",

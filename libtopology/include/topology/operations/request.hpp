@@ -37,7 +37,8 @@ struct Request {
   std::optional<ReplicationTls> tls;
   // Of a repair, which Supervisor fills in: what the server needs, given its state just before.
   std::function<mysql::Changes(const ServerState&)> repair;
-  std::vector<std::string> allow;  // the names of single refusals to override: see topology/refusal.hpp
+  std::vector<std::string> allow;         // the names of single refusals to override: see topology/refusal.hpp
+  mysql::ChannelOptions channel_options;  // of a rejoin, like `tls`
 
   [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }
   [[nodiscard]] bool allows(Refusal refusal) const noexcept { return overrides().allows(refusal); }

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "topology/mysql/change.hpp"
 #include "topology/mysql/connect_options.hpp"
 #include "topology/server_state.hpp"
 #include "topology/views.hpp"
@@ -49,6 +50,7 @@ struct RejoinRequest {
   RejoinMode mode = RejoinMode::carry_out;
   // The TLS settings that the new master had as a replica; used when no sibling answers.
   std::optional<ReplicationTls> tls = std::nullopt;
+  mysql::ChannelOptions channel_options{};  // likewise
 };
 
 // Whether a server may replicate from a source of a later release series, whose binary log it may be unable to apply.

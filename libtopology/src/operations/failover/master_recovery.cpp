@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "core/pause.hpp"
+#include "engine/forgotten_channel.hpp"
 #include "engine/run_all.hpp"
 #include "operations/failover/living_master.hpp"
 #include "operations/failover/recovery_context.hpp"
@@ -68,6 +69,8 @@ class MasterRecovery {
   Task repoint_all();
   Task lose(ReplicaSession& replica, steady_clock::time_point begun, std::string reason);
   Task settle_successor();
+  Task save_channel_options();
+
   Task forget_source();
 
   [[nodiscard]] JournalEntry evidence() const;
@@ -294,6 +297,23 @@ asio::awaitable<void> MasterRecovery::lose(ReplicaSession& replica, steady_clock
   }
 }
 
+// A rejoin copies them from another replica, if there is one. The recovery does not depend on them.
+asio::awaitable<void> MasterRecovery::save_channel_options() {
+  auto& successor = succession_.successor();
+  const bool has_sibling = std::ranges::any_of(replicas_.all(), [&](const auto& each) {
+    return each.get() != &successor && each->is_usable() && (each->is_applying() || each->is_following());
+  });
+  if (has_sibling || successor.channel() == nullptr) {
+    co_return;
+  }
+  const auto name = successor.channel()->name;
+  const auto options = co_await successor.server().ask(&mysql::ServerControl::read_channel_options, name);
+  if (options && options->connect_retry) {
+    auto recording = context_.engine.record(forgotten_channel_entry(successor.key(), *options), {});
+    [[maybe_unused]] const auto recorded = co_await std::move(recording);
+  }
+}
+
 asio::awaitable<void> MasterRecovery::forget_source() {
   const auto begun = steady_clock::now();
   auto& successor = succession_.successor();
@@ -305,6 +325,8 @@ asio::awaitable<void> MasterRecovery::forget_source() {
       context_.show_running(Step::forget_source, successor.key(), "disconnecting it from the old master");
   auto forgotten = Result<void>();
   if (opened) {
+    co_await save_channel_options();
+
     forgotten = co_await successor.forget_source();
   } else {
     forgotten = co_await successor.detach();

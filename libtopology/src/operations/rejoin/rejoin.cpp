@@ -61,6 +61,19 @@ Changes replica_role(const ServerState& old_master, const ServerState& new_maste
   return changes;
 }
 
+// read_only does not stop an applier, so what it writes would be on this server only.
+Result<void> check_other_channels(const Operation& operation, const Server& server, std::string_view own) {
+  for (const auto& channel : server.state.channels) {
+    if (channel.name != own && is_started(channel.sql_thread)) {
+      return operation.refuse(
+          Refusal::outside_channel,
+          "{} replicates from {} on channel '{}', whose writes would not reach the master; stop that channel",
+          server.key(), channel.source, channel.name);
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Done check_joining(Operation& operation, Server& server, Server& master) {
@@ -111,6 +124,10 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
       operation, sibling == nullptr ? "" : recovery::channel_from(sibling->state, master.state)->name, master);
   change.positioning = mysql::Positioning::former_primary;
   change.tls = operation.request.tls;
+  if (server.state.channel(change.channel) == nullptr) {
+    change.options = operation.request.channel_options;
+  }
+
   const auto found = co_await find_account(operation, server, master, sibling, change);
   if (!found) {
     co_return found.error();
@@ -149,7 +166,7 @@ Done rejoin(Operation& operation, Server& old_master) {
     co_return done;
   }
   auto attachment = co_await plan_attachment(operation, old_master, new_master);
-  done = attachment ? done : attachment.error();
+  done = attachment ? check_other_channels(operation, old_master, attachment->change.channel) : attachment.error();
   // Nothing may be written between the last comparison and the change.
   if (done && !recovery::refuses_writes(old_master.state)) {
     done = co_await operation.fence(old_master);
@@ -188,6 +205,8 @@ boost::asio::awaitable<Result<RejoinReport>> detail::rejoin(RejoinRequest reques
   operations::Request wanted("rejoin", request.old_master, request.new_master);
   wanted.siblings = std::move(request.siblings);
   wanted.tls = std::move(request.tls);
+  wanted.channel_options = std::move(request.channel_options);
+
   operations::Options settings;
   static_cast<RejoinOptions&>(settings) = std::move(options);
   const auto unknown = std::make_shared<const Topology>();
