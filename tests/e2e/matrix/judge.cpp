@@ -76,7 +76,7 @@ void Judge::check_unchanged() {
 void Judge::check_effect(const Action& action, Node& old_writer) {
   if (action.kind == Action::Kind::change) {
     expect(writer_ == &old_writer, "effect: the master has changed");
-    if (!action.source) return;
+    if (!action.source || !cell_[*action.subject].running()) return;
     auto& replica = cell_[*action.subject];
     if (!cell_.retired.contains(cell_.source_of(replica))) {
       cell_.retired.erase(&replica);

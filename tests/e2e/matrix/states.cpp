@@ -161,12 +161,14 @@ const std::vector<State> state_table{
        set_while_stopped(node, node.pick("SET GLOBAL replicate_wild_ignore_table = 'side.%'",
                                          "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('side.%')"));
        cell.filtered.merge(cell.below(node));
+       for (auto* replica : cell.below(node)) cell.impaired[replica] |= follow;
        cell.filtered.insert(&node);
        cell.barred.insert(&node);
      }},
     {.name = "binlog-filter", .places = replicas, .impairs = lead | serve, .prepare = [](Cell& cell, Node& node) {
        node.restart_with("binlog-ignore-db=side");
        cell.filtered.merge(cell.below(node));
+       for (auto* replica : cell.below(node)) cell.impaired[replica] |= follow;
      }},
     {.name = "locked", .places = replicas, .impairs = lagging,
      .plant = [](Cell& cell, Node& node) { cell.hold(node, sandbox::root_account(), "FLUSH TABLES WITH READ LOCK"); }},
