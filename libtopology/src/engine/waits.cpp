@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "control/control_statements.hpp"
+#include "core/gtid_list.hpp"
 #include "core/pause.hpp"
+#include "engine/guards.hpp"
 #include "engine/log_scan.hpp"
 
 namespace topology::operations {
@@ -185,6 +187,30 @@ Done wait_until_applied(Operation& operation, Server& server, Target target, Clo
   }
 }
 
+// A MariaDB source ignores a replica's position in a domain that it has never logged (tried on 10.11).
+Done wait_until_able_to_serve(Operation& operation, Server& source, TransactionSet position) {
+  const auto deadline = Clock::now() + operation.options.catch_up_timeout;
+  const auto gtids = gtids_of(position.mariadb() == nullptr ? MariadbGtidPosition() : *position.mariadb());
+  const auto may_have = [](const Server& server, const MariadbGtid& gtid) {
+    return server.has_failed() || server.state.binlog_state.domain(gtid.domain).has_value();
+  };
+  if (!std::ranges::all_of(gtids, [&](const auto& gtid) { return may_have(source, gtid); })) {
+    auto chain = servers_above(operation, source);
+    co_await operation.read_all(chain);
+    chain.push_back(&source);
+    MariadbGtidPosition expected;
+    for (const auto& gtid : gtids) {
+      if (std::ranges::any_of(chain, [&](const Server* each) { return may_have(*each, gtid); })) {
+        expected.add(gtid);
+      }
+    }
+    position = TransactionSet(std::move(expected));
+  }
+  Target target(std::move(position));
+  const auto done = co_await wait_until_applied(operation, source, std::move(target), deadline);
+  co_return done;
+}
+
 // A receiver stops after any event, also in the middle of a transaction, and then the applier never reaches its
 // coordinates. One that was running fetches the rest.
 Done drain_relay_log(Operation& operation, Server& replica, std::string channel) {
@@ -241,7 +267,11 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
 Done verify_receiving(Operation& operation, Server& replica, std::string channel, Rollback rollback) {
   // The model connects a receiver only to a server that it has.
   if (const auto* now = replica.state.channel(channel); now != nullptr && replica.connect_options().model) {
-    [[maybe_unused]] const auto read = co_await operation.source_of(*now).read();
+    const bool has_connected_before = now->source_server_id != 0 && !has_thread_error(*now);
+    const auto read = co_await operation.source_of(*now).read();
+    if (!read && read.error().code == Errc::access_denied && has_connected_before) {
+      co_return Result<void>();  // the source is alive, and the replica has an account of its own
+    }
   }
   auto done = co_await await_connection(operation, replica, channel);
   // The applier stops when it cannot roll a half-received transaction back (tried with MyISAM on MySQL 8.4.2).

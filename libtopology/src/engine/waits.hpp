@@ -33,6 +33,8 @@ struct Target {
                                                                 std::chrono::milliseconds interval);
 // Polls until the deadline. After a success the server's state may be outdated.
 [[nodiscard]] Done wait_until_applied(Operation& operation, Server& server, Target target, Clock::time_point deadline);
+// Waits for the position of a future replica, except in the GTID domains that the source will never receive.
+[[nodiscard]] Done wait_until_able_to_serve(Operation& operation, Server& source, TransactionSet position);
 // See recovery::has_only_partial_transaction().
 [[nodiscard]] boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, Server& replica,
                                                                        std::string channel);

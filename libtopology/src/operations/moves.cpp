@@ -442,9 +442,7 @@ Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel chan
     const auto* now = replica.state.channel(channel.name);
     auto retrieved = TransactionSet::parse(flavour, now == nullptr ? "" : now->retrieved_gtid_set);
     if (done && retrieved && !transactions_of(target).contains(*retrieved)) {
-      Target passed(std::move(*retrieved));
-      const auto deadline = Clock::now() + operation.options.catch_up_timeout;
-      done = co_await wait_until_applied(operation, target, std::move(passed), deadline);
+      done = co_await wait_until_able_to_serve(operation, target, *retrieved);
     }
   }
   if (done) {

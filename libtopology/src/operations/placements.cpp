@@ -264,9 +264,7 @@ Done make_co_master(Operation& operation, Server& replica) {
   }
   // On MariaDB the master now stands at its own latest transaction, which its new source must have.
   if (done && channel->uses_gtid()) {
-    Target own(master.state.executed);
-    const auto deadline = Clock::now() + operation.options.catch_up_timeout;
-    done = co_await wait_until_applied(operation, replica, std::move(own), deadline);
+    done = co_await wait_until_able_to_serve(operation, replica, master.state.executed);
   }
   if (done) {
     Changes start{mysql::StartThreads{channel->name}};

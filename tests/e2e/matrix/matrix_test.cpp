@@ -196,6 +196,8 @@ const Names sample{
     "mariadb/async/file-position@sibling/take-master",
     "mariadb/semi-sync/refuses-replicas@candidate/kill-intermediate",
     "mariadb/async/second-channel@master/rejoin",
+    "mariadb/semi-sync/stale-domain@master/takeover-any,takeover-any,make-co-master",
+
     "mariadb/semi-sync/delayed-and-purged@sibling/rejoin",
 
     "mysql/async/errant@candidate/make-co-master",

@@ -212,7 +212,10 @@ const std::vector<State> state_table{
      }},
     {.name = "full", .places = anywhere, .impairs = lead | serve | step_down, .plant = fill_connections},
     {.name = "old-password", .places = anywhere, .impairs = everything,
-     .plant = [](Cell& cell, Node& node) { change_password(cell, node, sandbox::recovery_account()); }},
+     .plant = [](Cell& cell, Node& node) {
+       if (&node != &cell[master]) rely_on_other_replica(cell, node);  // an unreadable replica may not acknowledge
+       change_password(cell, node, sandbox::recovery_account());
+     }},
     {.name = "only-acknowledger", .places = replicas, .prepare = [](Cell& cell, Node& node) {
        rely_on_other_replica(cell, other_replica(cell, node));
        set_while_stopped(other_replica(cell, node),
