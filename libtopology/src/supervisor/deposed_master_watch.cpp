@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/pause.hpp"
+#include "operations/rejoin/comparison.hpp"
 #include "supervisor/refusal_check.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "topology/recovery/fence.hpp"
@@ -243,6 +244,23 @@ asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& sta
   co_return false;
 }
 
+// A co-master comes back with its channel running, so no rejoin has compared it with its successor.
+asio::awaitable<std::string> DeposedMasterWatch::describe_divergence(ServerState state) {
+  const auto deadline = steady_clock::now() + look_timeout;
+  auto connect_options = options().connect_options(master_.successor);
+  const auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);
+  if (!connected) {
+    co_return "";
+  }
+  auto successor = co_await (*connected)->read_state(deadline);
+  if (!successor || successor->read_only || recovery::find_obstacle(state, *successor)) {
+    co_return "";
+  }
+  successor->executed = successor->executed.united(successor->committing);
+  const auto extra = recovery::find_extra_transactions(state, *successor);
+  co_return extra.empty() ? "" : recovery::list_extra(state, *successor, extra);
+}
+
 asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
   auto deadline = steady_clock::now() + look_timeout;
   auto state = co_await control.read_state(deadline);
@@ -250,6 +268,15 @@ asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
     const auto name = master_.key.to_string();
     if (follows_its_cluster(state->channels)) {
       auto reason = name + " replicates from its cluster again";
+      const auto divergence = co_await describe_divergence(*state);
+      if (!may_watch()) {
+        co_return;
+      }
+      if (!divergence.empty()) {
+        context_->log.error({.instance = name}, "the data of an old master differs: {}", divergence);
+        reason += ", but " + divergence;
+      }
+
       co_await settle(Settlement::rejoined, std::move(reason));
       co_return;
     }
