@@ -215,6 +215,14 @@ void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
     state.received = state.received.united(sent);
     state.semi_sync.replica_status = state.semi_sync.replica_enabled;
     source->state.semi_sync.master_clients += state.semi_sync.replica_status ? 1 : 0;
+  } else if (awaits_backlogs && replica.is_real && channel.io_thread == ThreadState::running) {
+    // Its source has not been read, and has at least what it has sent to others.
+    for (const auto& [key, other] : servers) {
+      const auto same = std::ranges::find(other.state.channels, channel.source, &ReplicationChannel::source);
+      if (same != other.state.channels.end() && same->io_thread == ThreadState::running) {
+        state.received = state.received.united(retrieved_by(other.state, *same));
+      }
+    }
   } else if (!is_started(channel.io_thread)) {
     state.semi_sync.replica_status = false;
   }

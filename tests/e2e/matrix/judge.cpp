@@ -78,7 +78,7 @@ void Judge::check_effect(const Action& action, Node& old_writer) {
     expect(writer_ == &old_writer, "effect: the master has changed");
     if (!action.source || !cell_[*action.subject].running()) return;
     auto& replica = cell_[*action.subject];
-    if (!cell_.retired.contains(cell_.source_of(replica))) {
+    if (auto* source = cell_.source_of(replica); source != nullptr && !cell_.retired.contains(source)) {
       cell_.retired.erase(&replica);
       reported_.erase(&replica);
     }
@@ -143,6 +143,7 @@ Outcome::End Judge::watch(const Action& action) {
     expect(!cell_.barred.contains(writer_), "barred: " + writer_->endpoint() + " was promoted");
     expect(cell_.members.empty() || cell_.members.contains(writer_), "one-writer: the writes have left the group");
     if (!action.is_planned()) cell_.retired.insert(&old_writer);
+    if (cell_.without_events.contains(&old_writer)) cell_.without_events.insert(writer_);
   }
   if (outcome.end == Outcome::End::done) check_effect(action, old_writer);
   if (action.is_planned()) {
