@@ -115,6 +115,9 @@ std::string_view to_string(Kind kind) noexcept {
       return "not-receiving";
     case Kind::login_refused:
       return "login-refused";
+    case Kind::errant:
+      return "errant";
+
     case Kind::galera:
       return "galera";
   }

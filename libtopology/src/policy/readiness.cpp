@@ -9,6 +9,7 @@
 #include "core/error_numbers.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_rules.hpp"
+#include "recovery/master_history.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -172,7 +173,7 @@ class Assessment {
     return found == facts_.settings.end() || !found->second ? nullptr : &*found->second;
   }
 
-  [[nodiscard]] Choice choose() const {
+  [[nodiscard]] Choice choose() {
     const auto finding = death();
     const FailureDetails details{finding, facts_.policy, std::nullopt};
     auto failure = observed_master_failure(facts_.view, details, RecoveryOrder());
@@ -182,7 +183,26 @@ class Assessment {
         contender.veto = "the orchestrator's account lacks privileges there";
       }
     }
-    return choose_successor(failure.lost, failure.replicas, failure.policy);
+    auto choice = choose_successor(failure.lost, failure.replicas, failure.policy);
+    add_errant(failure.lost, failure.replicas, choice);
+    return choice;
+  }
+
+  // They only lower a rank, so a failover spreads them when no better replica is left.
+  void add_errant(const recovery::LostMaster& lost, std::span<const recovery::Contender> replicas,
+                  const Choice& choice) {
+    for (const auto& replica : replicas) {
+      if (replica.state.key != choice.successor) {
+        continue;
+      }
+      const std::array servers{&replica};
+      const auto errant = recovery::MasterHistory::make(lost, servers)->errant(replica).transactions;
+      if (!errant.empty()) {
+        add(Severity::weakens, Kind::errant, replica.state.key,
+            "it would be promoted with errant transactions, which other replicas may then apply: " + errant.to_string(),
+            "rebuild it, or make another replica fit for promotion");
+      }
+    }
   }
 
   void add_successor() {

@@ -339,6 +339,14 @@ TEST_CASE("A persisted read_only is named, since the option file cannot override
   CHECK(world.readiness().points.at(0).remedy == "SET PERSIST_ONLY read_only = ON");
 }
 
+TEST_CASE("Errant transactions are named when a failover would spread them") {
+  World world;
+  world.fleet["db2"].executed_gtid_set += ",eeeeeeee-0000-0000-0000-000000000002:1";
+  CHECK(summary(world.readiness()) == "ready db3");
+  world.fleet["db3"].executed_gtid_set += ",eeeeeeee-0000-0000-0000-000000000003:1";
+  CHECK(summary(world.readiness()) == "ready db2; weakens errant db2");
+}
+
 TEST_CASE("A cluster is not called ready where its recovery would not run or be refused") {
   World world;
   SECTION("no replica receives, and too much would be lost") {

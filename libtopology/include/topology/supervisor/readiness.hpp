@@ -80,6 +80,8 @@ struct ReadinessPoint {
     not_receiving,       // the replica gets no transactions from its source
     login_refused,       // a recovery could not log in
     galera,              // the master is a Galera node
+    errant,              // the successor has transactions that the master lacks
+
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
