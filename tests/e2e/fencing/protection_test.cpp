@@ -175,11 +175,15 @@ TEST_CASE("a receiver that gave up is started again, and timers that contradict 
   CHECK(shows(server, "failover-readiness", "receiver-gave-up"));
   CHECK(shows(server, "failover-readiness", "it gets no heartbeat within replica_net_timeout"));
 
+  // The failure detector restarts the receiver once when it starts, and must not be the one that succeeds.
+  REQUIRE(logs(server, "the repair has failed and is retried"));
+
   shop[0].execute("ALTER USER " + account + " ACCOUNT UNLOCK");
   const bool is_repaired = support::wait_until([&] { return sandbox::replication_runs(shop[1]); }, 60s);
+  const bool is_audited = logs(server, "auditType:automatic-repair") && logs(server, "; repaired: START");
   INFO(server.log());
   CHECK(is_repaired);
-  CHECK(logs(server, "auditType:automatic-repair"));
+  CHECK(is_audited);
 }
 
 TEST_CASE("a master with a full disk is fenced and replaced, and one under a backup lock is not") {
