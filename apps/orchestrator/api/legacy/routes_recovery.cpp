@@ -17,7 +17,7 @@ namespace asio = boost::asio;
 using topology::InstanceKey;
 using topology::Result;
 
-// The master of the cluster that the path means. Of two co-masters the one that it names, or else the writable one.
+// The master of the cluster that the path means. Of two co-masters the instance that the path names, if it is one.
 Result<InstanceKey> master_of(const Call& call, const RequestContext& context) {
   const auto index = exact_cluster_index(context.parameters, call.services.fleet, *call.topology);
   if (!index) {
@@ -37,14 +37,6 @@ Result<InstanceKey> master_of(const Call& call, const RequestContext& context) {
       return *named;
     }
   }
-  const auto is_writable = [&](const InstanceKey& key) {
-    const auto* const instance = call.topology->node(*call.topology->find(key)).instance();
-    return instance != nullptr && !instance->read_only;
-  };
-  if (std::ranges::count_if(masters, is_writable) == 1) {
-    return *std::ranges::find_if(masters, is_writable);
-  }
-
   std::string names;
   for (const auto& master : masters) {
     names += (names.empty() ? "" : " and ") + master.to_string();
