@@ -70,10 +70,9 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   boost::asio::awaitable<void> handle_other_server(std::string error);
   // Whether it refuses writes now.
   boost::asio::awaitable<bool> close(mysql::ServerControl& control);
-  // Until the session ends, or there is nothing more to do.
   // "" when the successor has all its transactions, or cannot be read.
   boost::asio::awaitable<std::string> describe_divergence(ServerState state);
-
+  // Until the session ends, or there is nothing more to do.
   boost::asio::awaitable<void> hold(mysql::ServerControl& control);
   // Somebody may have given it its old place back while nobody watched.
   boost::asio::awaitable<bool> is_master_again(const ServerState& state);
