@@ -19,7 +19,7 @@ set(orchestrator_test_environment "UBSAN_OPTIONS=halt_on_error=1:print_stacktrac
 set(orchestrator_mariadb_versions 10.5 11.8)
 set(orchestrator_mysql_versions 5.7.20 8.0.33 8.4.2)
 
-# The tests of the recovery library, which have the label "recovery"; .ci/run builds them with sanitizers.
+# The tests of failover and the supervisor, which have the label "recovery"; .ci/run builds them with sanitizers.
 add_custom_target(recovery_tests)
 
 # The command that runs the cases of a test, whichever program they end up in; it needs COMMAND_EXPAND_LISTS.
@@ -40,7 +40,7 @@ function(orchestrator_add_test name)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests"
     orchestrator_program ${name} orchestrator_own_program ${arg_OWN_PROGRAM})
   set_property(GLOBAL APPEND PROPERTY orchestrator_tests ${name})
-  if(CMAKE_CURRENT_SOURCE_DIR MATCHES "/tests/topology/(control|recovery|rejoin|workflow)$")
+  if(CMAKE_CURRENT_SOURCE_DIR MATCHES "/tests/topology/(control|recovery|operations/failover|operations/rejoin|supervisor)$")
     list(APPEND arg_LABELS recovery)
     set_property(GLOBAL APPEND PROPERTY orchestrator_recovery_tests ${name})
   endif()
@@ -97,7 +97,13 @@ function(orchestrator_add_version_runs vendor)
   endforeach()
 endfunction()
 
-foreach(part IN ITEMS net sandbox topology topology/mysql topology/discovery topology/analysis topology/detection topology/control topology/recovery topology/rejoin topology/operations topology/workflow kvstore consensus conformance mutants long orchestrator orchestrator/server orchestrator/leader orchestrator/settings orchestrator/hooks orchestrator/recovery client web e2e e2e/detection e2e/publishing e2e/fencing e2e/groups e2e/health orchestrator/service package fuzz consumer docs lint)
+foreach(part IN ITEMS net sandbox
+    topology topology/mysql topology/discovery topology/analysis topology/detection topology/control topology/recovery
+    topology/operations topology/operations/failover topology/operations/rejoin topology/policy topology/supervisor
+    kvstore consensus conformance mutants long
+    orchestrator client web
+    e2e e2e/detection e2e/publishing e2e/fencing e2e/groups e2e/health
+    package fuzz consumer docs lint)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
   endif()

@@ -1,6 +1,5 @@
-# Tests of the server's parts.
-foreach(part IN ITEMS configuration logging state group http api metrics monitoring doctor)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
-    add_subdirectory(${part})
-  endif()
+# The folders mirror those of liborchestrator/src and apps/orchestrator.
+foreach(part IN ITEMS configuration logging state group http api metrics leader settings hooks recovery node
+    server systemd doctor monitoring)
+  add_subdirectory(${part})
 endforeach()

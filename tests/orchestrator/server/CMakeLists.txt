@@ -1,5 +1,2 @@
-orchestrator_add_test(command_line_test LABELS unit SOURCES command_line_test.cpp DEPENDS orchestrator_server)
-orchestrator_add_test(node_registry_test LABELS unit SOURCES node_registry_test.cpp DEPENDS orchestrator_server)
-orchestrator_add_test(audit_file_test LABELS integration SOURCES audit_file_test.cpp DEPENDS orchestrator_server sandbox)
-orchestrator_add_test(housekeeping_test LABELS unit SOURCES housekeeping_test.cpp DEPENDS orchestrator_server)
-orchestrator_add_test(hook_examiner_test LABELS unit SOURCES hook_examiner_test.cpp DEPENDS orchestrator_server)
+orchestrator_add_test(command_line_test LABELS unit SOURCES command_line_test.cpp manual_page_test.cpp
+  DEPENDS orchestrator_server)

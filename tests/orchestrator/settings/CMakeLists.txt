@@ -1,2 +1,3 @@
 orchestrator_add_test(fleet_settings_test LABELS unit SOURCES fleet_settings_test.cpp DEPENDS orchestrator_settings)
 orchestrator_add_test(raft_addresses_test LABELS unit SOURCES raft_addresses_test.cpp DEPENDS orchestrator_settings)
+orchestrator_add_test(cluster_filter_test LABELS unit SOURCES cluster_filter_test.cpp DEPENDS orchestrator_settings)

@@ -17,7 +17,7 @@ foreach(server IN ITEMS mariadb mysql)
       events_test.cpp untidy_test.cpp
     DEPENDS topology::recovery sandbox TIMEOUT 480)
   target_include_directories(${name} PRIVATE
-    "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/workflow"
+    "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/operations/failover"
     "${PROJECT_SOURCE_DIR}/libtopology/src")
   orchestrator_add_long_test(operations_long_${server}
     "$<TARGET_FILE:$<TARGET_PROPERTY:${name},orchestrator_program>>" "[long]")

@@ -12,5 +12,6 @@ target_include_directories(recovery_choice_test PRIVATE "${PROJECT_SOURCE_DIR}/l
 
 # What a recovery may say of its losses: pure, too.
 orchestrator_add_test(recovery_certificate_test LABELS unit DEPENDS topology::recovery SOURCES
+  certificate_json_test.cpp
   certificate_property_test.cpp
   certificate_test.cpp)

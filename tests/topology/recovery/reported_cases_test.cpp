@@ -2,22 +2,22 @@
 //
 // What else went wrong elsewhere, and where it is tried:
 //
-//   replicas stop with a data error and go on receiving; their relay logs are deleted   workflow/uneven_replicas_test
-//   nobody applies in time, and all receivers stay stopped, or begin from nothing       workflow/uneven_replicas_test
-//   the failover waits for a replica that is hours behind, or delayed on purpose        workflow/uneven_replicas_test
-//   a write is in the relay log of the replica that has applied least                   workflow/uneven_replicas_test
-//   it is waited for relay logs that a stopped SQL thread would have to apply           workflow/uneven_replicas_test
-//   a reader without acknowledgements has received more than the new master             workflow/uneven_replicas_test
-//   a replica that answers late is stopped for good                                     workflow/late_servers_test
-//   a stalled master recovers while it is replaced, and acknowledges writes             workflow/late_servers_test
-//   a session on the old master hangs, and with it the failover                         workflow/late_servers_test
+//   replicas stop with a data error and go on receiving; their relay logs are deleted   failover/uneven_replicas_test
+//   nobody applies in time, and all receivers stay stopped, or begin from nothing       failover/uneven_replicas_test
+//   the failover waits for a replica that is hours behind, or delayed on purpose        failover/uneven_replicas_test
+//   a write is in the relay log of the replica that has applied least                   failover/uneven_replicas_test
+//   it is waited for relay logs that a stopped SQL thread would have to apply           failover/uneven_replicas_test
+//   a reader without acknowledgements has received more than the new master             failover/uneven_replicas_test
+//   a replica that answers late is stopped for good                                     failover/late_servers_test
+//   a stalled master recovers while it is replaced, and acknowledges writes             failover/late_servers_test
+//   a session on the old master hangs, and with it the failover                         failover/late_servers_test
 //   read-only waits for acknowledgements that nobody gives any more                     control/control_trouble_test
 //   a host vanishes without closing connections, and replicas wait for their time-out   detection/silent_servers_test
 //   only the manager has lost the master, and the SQL threads are stopped               detection/silent_servers_test
 //   a quarter of all servers is dead, and the death of another one is noticed late      detection/silent_servers_test
 //   a healthy semi-sync master under load is taken for stuck, a stuck one for healthy   analysis/semi_sync_master_test
 //   only a replica is left that is far behind                                           choice_data_test
-//   one of two writable masters dies, and any replica may follow                        orchestrator/recovery
+//   one of two writable masters dies, and any replica may follow                        policy/two_writers_test
 //   replicas are pointed to a dead host, which is then published                        orchestrator/leader
 //   a reader of the store sees the host of one master and the port of another           kvstore/consul_store_test
 //   a hook hangs, and a second recovery begins                                          e2e/recovery_limits_test

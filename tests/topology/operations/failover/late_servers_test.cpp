@@ -3,7 +3,7 @@
 #include <string>
 #include <thread>
 
-#include "../detection/cut_proxy.hpp"
+#include "../../detection/cut_proxy.hpp"
 #include "backlog.hpp"
 #include "eventful_recovery.hpp"
 

@@ -1,0 +1,16 @@
+# Decisions about failures, without a server. Some tests build their policy from configuration keys.
+orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
+  deposed_master_test.cpp
+  deposed_rival_test.cpp
+  failure_scope_test.cpp
+  obstacles_test.cpp
+  read_only_masters_test.cpp
+  readiness_log_test.cpp
+  readiness_test.cpp
+  recovery_history_test.cpp
+  recovery_pace_test.cpp
+  repair_rules_test.cpp
+  two_writers_test.cpp
+  DEPENDS orchestrator_recovery)
+target_include_directories(recovery_decisions_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology"
+  "${PROJECT_SOURCE_DIR}/libtopology/src")

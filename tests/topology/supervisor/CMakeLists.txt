@@ -1,0 +1,9 @@
+# The supervisor without a node. These tests also run under AddressSanitizer in CI, so they link libtopology only.
+orchestrator_add_test(certificate_settlement_test LABELS unit SOURCES certificate_settlement_test.cpp
+  DEPENDS topology::supervisor)
+target_include_directories(certificate_settlement_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology"
+  "${PROJECT_SOURCE_DIR}/libtopology/src")
+
+orchestrator_add_test(fence_list_test LABELS integration SOURCES fence_list_test.cpp DEPENDS topology::supervisor sandbox)
+target_include_directories(fence_list_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql"
+  "${PROJECT_SOURCE_DIR}/libtopology/src")
