@@ -5,5 +5,6 @@ orchestrator_add_test(net_test LABELS unit
     host_port_test.cpp
     http_connection_test.cpp
     resolve_test.cpp
+    tasks_test.cpp
     tls_test.cpp
   DEPENDS orchestrator::net OpenSSL::SSL)
