@@ -323,6 +323,8 @@ demo() {
     wanted+=(--haproxy) targets+=(example_follow_master)
   fi
   if [[ -z $demo_programs ]]; then
+    # shellcheck disable=SC2034 # setup reads it
+    local -a BUILD_PACKAGES=("${DEMO_PACKAGES[@]}")
     setup "${wanted[@]}"
     (cd "$ROOT" && OPTIMISE=lightly build release "${targets[@]}")
     demo_programs=$ROOT/build/bin

@@ -7,15 +7,17 @@ DISTRIBUTION=$(. /etc/os-release 2>/dev/null && printf '%s' "${VERSION_CODENAME:
 BOOST_SERIES=''
 [[ $DISTRIBUTION != bookworm ]] || BOOST_SERIES=1.81
 
-# Everything that building and running needs.
-BUILD_PACKAGES=(
+# What building and running the programs needs.
+DEMO_PACKAGES=(
   g++ cmake ninja-build ccache lld
   libboost{,-json,-program-options}"$BOOST_SERIES"-dev
   libfmt-dev libmariadb-dev libre2-dev libspdlog-dev prometheus-cpp-dev libsqlite3-dev libsqlitecpp-dev libssl-dev libzookeeper-mt-dev libzstd-dev
   zlib1g-dev
-  catch2 mariadb-server-core mariadb-client-core dnsmasq-base
+  mariadb-server-core mariadb-client-core dnsmasq-base
   ca-certificates curl jq procps
 )
+# A full build also compiles the tests.
+BUILD_PACKAGES=("${DEMO_PACKAGES[@]}" catch2)
 # None starts a service.
 TEST_PACKAGES=(chromium clang-19 galera-4 pkgconf zookeeper)
 LINT_PACKAGES=(clang-format-19 shellcheck)

@@ -6,6 +6,11 @@ add_library(test_support STATIC support/certificates.cpp support/scripted_server
 target_include_directories(test_support PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/support")
 target_link_libraries(test_support PUBLIC orchestrator::boost PRIVATE OpenSSL::SSL)
 orchestrator_set_test_options(test_support)
+# Catch2 3 is a library; version 2 is one header. Neither is required here, so that the demo builds without them.
+find_package(Catch2 3 QUIET CONFIG)
+if(Catch2_FOUND)
+  target_link_libraries(test_support PUBLIC Catch2::Catch2)
+endif()
 
 add_library(test_main STATIC support/catch_main.cpp)
 target_link_libraries(test_main PUBLIC test_support)
