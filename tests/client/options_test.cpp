@@ -1,6 +1,8 @@
 // Tests of the command line and the environment.
 #include "client/options.hpp"
 
+#include <sstream>
+
 #include "catch.hpp"
 
 using namespace orchestrator::client;
@@ -124,6 +126,29 @@ TEST_CASE("-s is -d, and a shortened name keeps its meaning beside newer options
   CHECK(problem({"-S", "-1"}) == "Invalid value of -S: expected a whole number");
   CHECK(parsed({"--pro", "prefer"}).promotion_rule == "prefer");
   CHECK(parsed({"--prog"}).progress);
+}
+
+// If a new option makes this fail, list the ambiguous abbreviations in the row of the older option.
+TEST_CASE("every released abbreviation is still accepted", "[client]") {
+  std::istringstream shortest(
+      "comm inst des si al patt ow re du pr ta po ho fi ke st qu bi se proc ch ex na ro cl ui kill- dr ac fo all"
+      " str prog def ap au hea to ti ca ce key- inse hel ve comp ma");
+  for (std::string abbreviation; shortest >> abbreviation;) {
+    CHECK_THAT(problem({"--" + abbreviation}), !Catch::StartsWith("Unknown option"));
+  }
+  CHECK(parsed({"--pr", "prefer"}).promotion_rule == "prefer");
+  CHECK(parsed({"--al", "a"}).alias == "a");
+  CHECK(parsed({"--ke", "k"}).key == "k");
+  CHECK(parsed({"--st", "s"}).store == "s");
+  CHECK(problem({"--b", "u:p"}) == "Unknown option '--b'. See orchestrator-client --help.");
+}
+
+TEST_CASE("a value may be empty or look like an option, and the last one wins", "[client]") {
+  for (const std::string value : {"", "-i", "--help", "--", "-=x", "--tag="}) {
+    CHECK(parsed({"-r", "first", "-r", value}).reason == value);
+    CHECK(parsed({"-r", "first", "--reason=" + value}).reason == value);
+  }
+  CHECK(parsed({"-in"}).instance == "n");  // ambiguous as a long name
 }
 
 TEST_CASE("an empty variable is no value", "[client]") {

@@ -1,4 +1,4 @@
-// Reads the server's command line.
+// Parses the server's command line with Boost.Program_options.
 #include "server/command_line.hpp"
 
 #include <fmt/format.h>
@@ -7,6 +7,8 @@
 #include <array>
 #include <boost/program_options/options_description.hpp>
 #include <boost/program_options/parsers.hpp>
+#include <boost/program_options/value_semantic.hpp>
+#include <functional>
 #include <optional>
 
 #include "shared/text.hpp"
@@ -15,33 +17,6 @@ namespace orchestrator {
 namespace {
 
 namespace po = boost::program_options;
-
-enum class Flag {
-  config,
-  quiet,
-  verbose,
-  debug,
-  log_format,
-  discovery,
-  command,
-  owner,
-  noop,
-  for_command,
-  without_effect,
-  version,
-  help,
-  completion,
-  manual
-};
-enum class Takes { nothing, text, yes_or_no };
-
-struct FlagRow {
-  std::string_view name;
-  Flag flag;
-  Takes takes;
-  std::string_view value = {};
-  std::string_view summary = {};
-};
 
 constexpr std::array commands{
     CommandDescription{"[flags] http", "http",
@@ -85,60 +60,6 @@ constexpr std::array commands{
                        "-c help lists them, and help COMMAND describes one"},
 };
 
-constexpr std::array flags{
-    FlagRow{"config", Flag::config, Takes::text, "FILE",
-            "configuration; without it these are read, later ones on top of earlier ones: /etc/orchestrator.conf.json, "
-            "conf/orchestrator.conf.json, orchestrator.conf.json"},
-    FlagRow{"discovery", Flag::discovery, Takes::yes_or_no, {}, "-discovery=false: serve what is known, probe nothing"},
-    FlagRow{"quiet", Flag::quiet, Takes::yes_or_no, {}, "log errors only"},
-    FlagRow{"verbose", Flag::verbose, Takes::yes_or_no, {}, "log more"},
-    FlagRow{"debug", Flag::debug, Takes::yes_or_no, {}, "log still more"},
-    FlagRow{"log-format", Flag::log_format, Takes::text, "FORMAT",
-            "text (the usual one) or json: one object a line; without it LogFormat decides"},
-    FlagRow{"c", Flag::command, Takes::text, "COMMAND", "the command to carry out"},
-    FlagRow{"i", Flag::for_command, Takes::text, "HOST[:PORT]",
-            "the instance, or several separated by commas; without it, this machine"},
-    FlagRow{"d", Flag::for_command, Takes::text, "HOST[:PORT]", "the destination"},
-    FlagRow{"s", Flag::for_command, Takes::text, "HOST[:PORT]", "the same as -d"},
-    FlagRow{"alias", Flag::for_command, Takes::text, "ALIAS", "the cluster"},
-    FlagRow{"owner", Flag::owner, Takes::text, "NAME",
-            "the owner of an access token, downtime or maintenance; without it, the calling user"},
-    FlagRow{"reason", Flag::for_command, Takes::text, "TEXT",
-            "the reason for downtime, maintenance or an acknowledgement"},
-    FlagRow{"duration", Flag::for_command, Takes::text, "TIME",
-            "how long downtime lasts: a number with s, m, h, d or w"},
-    FlagRow{"pattern", Flag::for_command, Takes::text, "PATTERN", "selects replicas, instances or a binary log event"},
-    FlagRow{"pool", Flag::for_command, Takes::text, "POOL", "the name of a pool"},
-    FlagRow{"hostname", Flag::for_command, Takes::text, "HOST", "the virtual name for register-hostname-unresolve"},
-    FlagRow{"tag", Flag::for_command, Takes::text, "TAG", "name or name=value"},
-    FlagRow{"binlog", Flag::for_command, Takes::text, "FILE[:POS]", "a binary log, or coordinates in one"},
-    FlagRow{"statement", Flag::for_command, Takes::text, "SQL", "the statement for restart-replica-statements"},
-    FlagRow{"promotion-rule", Flag::for_command, Takes::text, "RULE",
-            "prefer (the default), neutral, prefer_not or must_not"},
-    FlagRow{"channel", Flag::for_command, Takes::text, "NAME", "the replication channel"},
-    FlagRow{"expected-master", Flag::for_command, Takes::text, "HOST:PORT", "refuse a takeover of another master"},
-    FlagRow{"noop", Flag::noop, Takes::yes_or_no, {}, "change nothing; print what a recovery or an operation would do"},
-    FlagRow{"force", Flag::for_command, Takes::nothing, {}, "override refusals that lose no transaction"},
-    FlagRow{"allow", Flag::for_command, Takes::text, "NAME", "override only the refusal of this name"},
-    FlagRow{"accept-data-loss", Flag::for_command, Takes::nothing, {}, "continue even if transactions are lost"},
-    FlagRow{"completion", Flag::completion, Takes::text, "SHELL", "print a completion script; bash"},
-    FlagRow{"manual", Flag::manual, Takes::text, "PAGE",
-            "print the source of a manual page, orchestrator or orchestrator.conf.json, for man -l -"},
-    FlagRow{"version", Flag::version, Takes::nothing, {}, "print the version"},
-    FlagRow{"help", Flag::help, Takes::nothing, {}, "print this text"},
-    FlagRow{"h", Flag::help, Takes::nothing},
-    // Start scripts go on giving these.
-    FlagRow{"stack", Flag::without_effect, Takes::yes_or_no},
-    FlagRow{"strict", Flag::without_effect, Takes::yes_or_no},
-    FlagRow{"grab-election", Flag::without_effect, Takes::yes_or_no},
-    FlagRow{"enable-database-update", Flag::without_effect, Takes::yes_or_no},
-    FlagRow{"ignore-raft-setup", Flag::without_effect, Takes::yes_or_no},
-    FlagRow{"skip-continuous-registration", Flag::without_effect, Takes::yes_or_no},
-    FlagRow{"skip-binlog-search", Flag::without_effect, Takes::yes_or_no},
-    FlagRow{"skip-unresolve", Flag::without_effect, Takes::yes_or_no},
-    FlagRow{"skip-unresolve-check", Flag::without_effect, Takes::yes_or_no},
-};
-
 struct Parsed {
   ServeCommand serve;
   std::string command;  // of -c
@@ -150,127 +71,156 @@ struct Parsed {
   std::string manual;
   bool version = false;
   bool help = false;
-  std::vector<std::string_view> words;
+  std::vector<std::string> words;
 };
 
-std::optional<bool> parse_yes_or_no(std::string_view text) {
-  if (text == "true" || text == "1" || text == "t") {
-    return true;
+// A boolean as Go writes it. A flag's validator or notifier throws a po::error that says what the flag takes.
+struct Boolean {
+  bool is_on = true;
+};
+
+void validate(boost::any& result, const std::vector<std::string>& tokens, Boolean*, int) {
+  const auto& text = po::validators::get_single_string(tokens);
+  const bool is_on = text == "true" || text == "1" || text == "t";
+  if (!is_on && text != "false" && text != "0" && text != "f") throw po::error("true or false");
+  result = Boolean{is_on};
+}
+
+po::value_semantic* boolean_flag(const std::function<void(bool)>& set) {
+  return po::value<Boolean>()->implicit_value({}, "")->notifier([set](Boolean value) { set(value.is_on); });
+}
+
+// Any value turns it on.
+po::value_semantic* request_flag(bool& is_given) {
+  return po::value<std::string>()->implicit_value("")->notifier([&is_given](const auto&) { is_given = true; });
+}
+
+// These are passed on to the command of -c.
+void add_command_flags(po::options_description& flags, Parsed& parsed) {
+  const auto pass_on = [&parsed](std::string_view name) {
+    if (parsed.command_flags.empty()) parsed.first_command_flag = name;
+    parsed.command_flags.push_back(fmt::format("-{}", name == "statement" ? "query" : name));
+  };
+  const auto add = [&](const char* name, const char* value_name, const char* summary, std::string* copy = nullptr) {
+    const auto keep = [&parsed, pass_on, name](const std::string& value) {
+      pass_on(name);
+      parsed.command_flags.push_back(value);
+    };
+    flags.add_options()(name, po::value(copy)->value_name(value_name)->notifier(keep), summary);
+  };
+  const auto add_switch = [&](const char* name, const char* summary) {
+    flags.add_options()(name, po::bool_switch()->notifier([pass_on, name](bool) { pass_on(name); }), summary);
+  };
+  add("i", "HOST[:PORT]", "the instance, or several separated by commas; without it, this machine");
+  add("d", "HOST[:PORT]", "the destination");
+  add("s", "HOST[:PORT]", "the same as -d");
+  add("alias", "ALIAS", "the cluster");
+  add("owner", "NAME", "the owner of an access token, downtime or maintenance; without it, the calling user",
+      &parsed.owner);
+  add("reason", "TEXT", "the reason for downtime, maintenance or an acknowledgement");
+  add("duration", "TIME", "how long downtime lasts: a number with s, m, h, d or w");
+  add("pattern", "PATTERN", "selects replicas, instances or a binary log event");
+  add("pool", "POOL", "the name of a pool");
+  add("hostname", "HOST", "the virtual name for register-hostname-unresolve");
+  add("tag", "TAG", "name or name=value");
+  add("binlog", "FILE[:POS]", "a binary log, or coordinates in one");
+  add("statement", "SQL", "the statement for restart-replica-statements");
+  add("promotion-rule", "RULE", "prefer (the default), neutral, prefer_not or must_not");
+  add("channel", "NAME", "the replication channel");
+  add("expected-master", "HOST:PORT", "refuse a takeover of another master");
+  flags.add_options()("noop", boolean_flag([&parsed](bool is_on) { parsed.noop = is_on; }),
+                      "change nothing; print what a recovery or an operation would do");
+  add_switch("force", "override refusals that lose no transaction");
+  add("allow", "NAME", "override only the refusal of this name");
+  add_switch("accept-data-loss", "continue even if transactions are lost");
+}
+
+// The flags in the order of the help, each bound to its place in `parsed`.
+po::options_description bind_flags(Parsed& parsed) {
+  auto& serve = parsed.serve;
+  const auto verbosity = [&serve](Verbosity level) {
+    return boolean_flag([&serve, level](bool is_on) { serve.verbosity = is_on ? level : Verbosity::normal; });
+  };
+  const auto set_log_format = [&serve](const std::string& format) {
+    if (format != "text" && format != "json") throw po::error("text or json");
+    serve.log_format = format == "json" ? LogFormat::json : LogFormat::text;
+  };
+  po::options_description flags;
+  auto add = flags.add_options();
+  add("config", po::value(&serve.config_file)->value_name("FILE"),
+      "configuration; without it these are read, later ones on top of earlier ones: /etc/orchestrator.conf.json, "
+      "conf/orchestrator.conf.json, orchestrator.conf.json");
+  add("discovery", boolean_flag([&serve](bool is_on) { serve.discovery = is_on; }),
+      "-discovery=false: serve what is known, probe nothing");
+  add("quiet", verbosity(Verbosity::quiet), "log errors only");
+  add("verbose", verbosity(Verbosity::verbose), "log more");
+  add("debug", verbosity(Verbosity::debug), "log still more");
+  add("log-format", po::value<std::string>()->value_name("FORMAT")->notifier(set_log_format),
+      "text (the usual one) or json: one object a line; without it LogFormat decides");
+  add("c", po::value(&parsed.command)->value_name("COMMAND"), "the command to carry out");
+  add_command_flags(flags, parsed);
+  add("completion", po::value(&parsed.completion)->value_name("SHELL"), "print a completion script; bash");
+  add("manual", po::value(&parsed.manual)->value_name("PAGE"),
+      "print the source of a manual page, orchestrator or orchestrator.conf.json, for man -l -");
+  add("version", request_flag(parsed.version), "print the version");
+  add("help", request_flag(parsed.help), "print this text");
+  // Existing start scripts pass these.
+  for (const char* name :
+       {"stack", "strict", "grab-election", "enable-database-update", "ignore-raft-setup",
+        "skip-continuous-registration", "skip-binlog-search", "skip-unresolve", "skip-unresolve-check"}) {
+    add(name, boolean_flag([](bool) {}));
   }
-  if (text == "false" || text == "0" || text == "f") {
-    return false;
-  }
-  return std::nullopt;
+  return flags;
 }
 
-void set_verbosity(Parsed& parsed, Verbosity verbosity, bool on) {
-  parsed.serve.verbosity = on ? verbosity : Verbosity::normal;
-}
-
-void keep_for_command(Parsed& parsed, const FlagRow& row, std::string_view text) {
-  if (parsed.command_flags.empty()) parsed.first_command_flag = row.name;
-  parsed.command_flags.push_back(fmt::format("-{}", row.name == "statement" ? "query" : row.name));
-  if (row.takes == Takes::text) parsed.command_flags.emplace_back(text);
-}
-
-void apply(Parsed& parsed, const FlagRow& row, std::string_view text, bool on) {
-  switch (row.flag) {
-    case Flag::config:
-      parsed.serve.config_file = text;
-      return;
-    case Flag::quiet:
-      return set_verbosity(parsed, Verbosity::quiet, on);
-    case Flag::verbose:
-      return set_verbosity(parsed, Verbosity::verbose, on);
-    case Flag::debug:
-      return set_verbosity(parsed, Verbosity::debug, on);
-    case Flag::log_format:
-      parsed.serve.log_format = text == "json" ? LogFormat::json : LogFormat::text;
-      return;
-    case Flag::noop:
-      parsed.noop = on;
-      return;
-    case Flag::without_effect:
-      return;
-    case Flag::discovery:
-      parsed.serve.discovery = on;
-      return;
-    case Flag::command:
-      parsed.command = text;
-      return;
-    case Flag::owner:
-      parsed.owner = text;
-      return keep_for_command(parsed, row, text);
-    case Flag::for_command:
-      return keep_for_command(parsed, row, text);
-    case Flag::completion:
-      parsed.completion = text;
-      return;
-    case Flag::manual:
-      parsed.manual = text;
-      return;
-    case Flag::version:
-      parsed.version = true;
-      return;
-    case Flag::help:
-      parsed.help = true;
-      return;
-  }
-}
-
-const FlagRow* find_flag(std::string_view name) {
-  const auto row = std::ranges::find(flags, name, &FlagRow::name);
-  return row == flags.end() ? nullptr : &*row;
-}
-
-// Adapts Go's spellings: a name has one or two dashes, a text value may be empty or start with a dash, and a boolean
-// takes its value only after "=".
-std::vector<po::option> take_go_flag(std::vector<std::string>& tokens) {
-  if (tokens.front().size() < 2 || !tokens.front().starts_with('-')) return {};
-  const auto text = tokens.front().substr(tokens.front().starts_with("--") ? 2 : 1);
+// Adapts Go's spellings to Boost's long style: one dash is enough, a boolean never takes the next word as its value,
+// and the value after "=" may be empty.
+std::vector<po::option> adapt_go_flag(const po::options_description& flags, std::vector<std::string>& tokens) {
+  auto& token = tokens.front();
+  if (token.size() < 2 || !token.starts_with('-') || token == "--") return {};
+  if (token[1] != '-') token.insert(0, 1, '-');
+  const auto* flag = flags.find_nothrow(token.substr(2), /*approx=*/false);
+  if (flag != nullptr && flag->semantic()->min_tokens() < flag->semantic()->max_tokens()) token += "=true";
+  if (token.find('=') != token.size() - 1) return {};
+  po::option option(token.substr(2, token.size() - 3), {""});
+  option.original_tokens = {token};
   tokens.erase(tokens.begin());
-  const auto equals = text.find('=');
-  po::option option(text.substr(0, equals), {});
-  const auto* row = find_flag(option.string_key);
-  if (row == nullptr) {
-    throw po::error(fmt::format("unknown flag -{}; orchestrator -help lists the flags", option.string_key));
-  }
-  if (equals != std::string::npos) {
-    if (row->flag == Flag::for_command && row->takes == Takes::nothing) {
-      throw po::error(fmt::format("-{} takes no value", row->name));
-    }
-    option.value.push_back(text.substr(equals + 1));
-  } else if (row->takes == Takes::text) {
-    if (tokens.empty()) throw po::error(fmt::format("-{} needs a value", row->name));
-    option.value.push_back(std::move(tokens.front()));
-    tokens.erase(tokens.begin());
-  } else {
-    option.value.emplace_back("true");
-  }
   return {option};
 }
 
-// Returns flags and words in order, each with one value, because a later flag overrides an earlier one.
-std::variant<std::vector<po::option>, UsageError> read_options(std::span<const std::string_view> arguments) {
-  po::options_description description;
-  for (const auto& row : flags) {
-    description.add_options()(std::string(row.name).c_str(), po::value<std::string>());
-  }
-  const std::vector<std::string> tokens(arguments.begin(), arguments.end());
+std::optional<UsageError> read_arguments(std::span<const std::string_view> arguments, Parsed& parsed) {
+  namespace style = po::command_line_style;
+  auto flags = bind_flags(parsed);
+  flags.add_options()("h", request_flag(parsed.help));
+  po::command_line_parser parser(std::vector<std::string>(arguments.begin(), arguments.end()));
+  parser.options(flags).style(style::allow_long | style::long_allow_adjacent | style::long_allow_next);
+  parser.extra_style_parser([&flags](std::vector<std::string>& tokens) { return adapt_go_flag(flags, tokens); });
+  std::vector<po::option> options;
   try {
-    return po::command_line_parser(tokens).options(description).extra_style_parser(take_go_flag).run().options;
-  } catch (const po::error& error) {
-    return UsageError{error.what()};
+    options = parser.run().options;
+  } catch (const po::unknown_option& error) {
+    const auto token = error.get_option_name().substr(1);
+    return UsageError{
+        fmt::format("unknown flag {}; orchestrator -help lists the flags", token.substr(0, token.find('=')))};
+  } catch (const po::invalid_syntax& error) {
+    const bool is_missing = error.kind() == po::invalid_syntax::missing_parameter;
+    return UsageError{error.get_option_name().substr(1) + (is_missing ? " needs a value" : " takes no value")};
   }
-}
-
-std::optional<UsageError> read_flag(Parsed& parsed, const FlagRow& row, std::string_view value) {
-  if (row.flag == Flag::log_format && value != "text" && value != "json") {
-    return UsageError{fmt::format("-{} takes text or json, not '{}'", row.name, value)};
+  // Unlike po::store(), this keeps the order and accepts a flag again, so that a later flag overrides an earlier one.
+  for (const auto& option : options) {
+    if (option.string_key.empty()) {
+      parsed.words.push_back(option.original_tokens.front());
+      continue;
+    }
+    try {
+      const auto semantic = flags.find(option.string_key, /*approx=*/false).semantic();
+      boost::any value;
+      semantic->parse(value, option.value, /*utf8=*/false);
+      semantic->notify(value);
+    } catch (const po::error& error) {
+      return UsageError{fmt::format("-{} takes {}, not '{}'", option.string_key, error.what(), option.value.front())};
+    }
   }
-  const auto on = row.takes == Takes::yes_or_no ? parse_yes_or_no(value) : std::optional(true);
-  if (!on) return UsageError{fmt::format("-{} takes true or false, not '{}'", row.name, value)};
-  apply(parsed, row, value, *on);
   return std::nullopt;
 }
 
@@ -283,12 +233,12 @@ std::optional<CommandLine> command_of_flags(const Parsed& parsed) {
         return own.name == parsed.words[1] || own.name == fmt::format("-c {}", parsed.words[1]);
       };
       if (std::ranges::any_of(commands, is_it)) return HelpCommand{};
-      return ClientCommand{config_file, std::string(parsed.words[1]), {"-help"}};
+      return ClientCommand{config_file, parsed.words[1], {"-help"}};
     }
     if (parsed.command_flags.empty()) return std::nullopt;
     return UsageError{fmt::format("-{} needs a command: orchestrator -c <command>", parsed.first_command_flag)};
   }
-  const std::size_t accepted = !parsed.words.empty() && parsed.words.front() == "cli" ? 1 : 0;  // as ever
+  const std::size_t accepted = !parsed.words.empty() && parsed.words.front() == "cli" ? 1 : 0;
   if (parsed.words.size() > accepted) {
     return UsageError{fmt::format("unexpected '{}' with -c", parsed.words[accepted])};
   }
@@ -330,7 +280,7 @@ CommandLine command_of(const Parsed& parsed) {
     if (parsed.words.size() != 2) {
       return UsageError{"restore takes one backup file: orchestrator [-config FILE] restore BACKUP"};
     }
-    return RestoreCommand{parsed.serve.config_file, std::string(parsed.words[1])};
+    return RestoreCommand{parsed.serve.config_file, parsed.words[1]};
   }
   if (parsed.words.size() > 1) {
     return UsageError{
@@ -390,17 +340,8 @@ std::string entry(std::string_view term, std::string_view text) {
 }  // namespace
 
 CommandLine parse_command_line(std::span<const std::string_view> arguments) {
-  const auto options = read_options(arguments);
-  if (const auto* error = std::get_if<UsageError>(&options)) return *error;
   Parsed parsed;
-  for (const auto& option : std::get<std::vector<po::option>>(options)) {
-    const auto* row = find_flag(option.string_key);
-    if (row == nullptr) {
-      parsed.words.emplace_back(option.value.front());
-    } else if (auto error = read_flag(parsed, *row, option.value.front())) {
-      return std::move(*error);
-    }
-  }
+  if (auto error = read_arguments(arguments, parsed)) return std::move(*error);
   return command_of(parsed);
 }
 
@@ -409,11 +350,12 @@ std::span<const CommandDescription> describe_commands() noexcept {
 }
 
 std::vector<FlagDescription> describe_flags() {
+  Parsed unused;
+  const auto flags = bind_flags(unused);
   std::vector<FlagDescription> descriptions;
-  for (const auto& row : flags) {
-    if (!row.summary.empty() || row.flag == Flag::without_effect) {
-      descriptions.push_back({row.name, row.value, row.summary});
-    }
+  for (const auto& flag : flags.options()) {
+    const auto value = flag->semantic();
+    descriptions.push_back({flag->long_name(), value->min_tokens() > 0 ? value->name() : "", flag->description()});
   }
   return descriptions;
 }

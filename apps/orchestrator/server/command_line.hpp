@@ -107,9 +107,9 @@ struct CommandDescription {
 [[nodiscard]] std::span<const CommandDescription> describe_commands() noexcept;
 
 struct FlagDescription {
-  std::string_view name;     // without its dash
-  std::string_view value;    // what stands for its value; "" for a switch
-  std::string_view summary;  // "" for one that start scripts may give, without effect
+  std::string name;     // without its dash
+  std::string value;    // what stands for its value; "" for a switch
+  std::string summary;  // "" for one that start scripts may give, without effect
 };
 [[nodiscard]] std::vector<FlagDescription> describe_flags();
 

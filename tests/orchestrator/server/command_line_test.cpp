@@ -149,6 +149,9 @@ TEST_CASE("flags keep Go's spellings where Boost.Program_options has others") {
   CHECK(serve({"-config", "--", "http"}).config_file == "--");
   CHECK(serve({"-config=a", "http", "--config=b=c"}).config_file == "b=c");
   CHECK(serve({"-config=a", "--config=", "http"}).config_file.empty());
+  CHECK(serve({"-config=a", "--", "http"}).config_file == "a");
+  CHECK_FALSE(serve({"-discovery=f", "http"}).discovery);
+  CHECK(usage_error({"-noop=", "http"}) == "-noop takes true or false, not ''");
   CHECK(serve({"-debug", "-quiet", "http"}).verbosity == Verbosity::quiet);
   CHECK(usage_error({"--conf=a", "http"}) == "unknown flag -conf; orchestrator -help lists the flags");
 }
