@@ -4,6 +4,7 @@
 #include <boost/system/result.hpp>
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -29,6 +30,11 @@ struct HostPortRules {
 struct AddressError {
   std::string reason;
 };
+
+// Boost.System calls it when the value of a failed result is read.
+[[noreturn]] inline void throw_exception_from_error(const AddressError& error, const boost::source_location&) {
+  throw std::runtime_error(error.reason);
+}
 
 // Reads "host:port" and "[ipv6]:port"; with a default port "host", "[ipv6]" and "ipv6" too. A name may end with the dot
 // that keeps search domains away.

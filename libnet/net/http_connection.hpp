@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 
 #include "net/connect.hpp"
@@ -52,6 +53,11 @@ struct ExchangeError {
   boost::system::error_code code{};
   boost::system::error_code not_sent{};  // set when the request did not leave as a whole
 };
+
+// Boost.System calls it when the value of a failed result is read.
+[[noreturn]] inline void throw_exception_from_error(const ExchangeError& error, const boost::source_location&) {
+  throw std::runtime_error("no HTTP response: " + error.code.message());
+}
 
 // Connect once, then exchange one request at a time while is_reusable(). Its coroutines run on the executor, a strand,
 // and may be cancelled, after which the connection is of no more use. An exchange follows no redirect and passes over

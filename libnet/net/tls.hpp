@@ -4,6 +4,7 @@
 #include <boost/system/error_code.hpp>
 #include <boost/system/result.hpp>
 #include <memory>
+#include <stdexcept>
 #include <string>
 
 namespace boost::asio::ssl {
@@ -34,6 +35,11 @@ struct TlsFileError {
   std::string path;  // empty: the system's own
   boost::system::error_code code;
 };
+
+// Boost.System calls it when the value of a failed result is read.
+[[noreturn]] inline void throw_exception_from_error(const TlsFileError& error, const boost::source_location&) {
+  throw std::runtime_error(error.path + ": " + error.code.message());
+}
 
 // TLS 1.2 or later. A certificate is trusted when one above it, or itself, is in the CA file, which may hold the
 // issuing authority alone. Never asks for the password of an encrypted key: that is an error which says so.
