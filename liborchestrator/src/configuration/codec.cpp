@@ -67,7 +67,7 @@ std::string mismatch(std::string_view expected, const json::value& value) {
 }
 
 std::string read_integer(const json::value& value, const Limits& limits, std::int64_t& target) {
-  json::error_code error;
+  boost::system::error_code error;
   const auto number = value.is_number() ? value.to_number<std::int64_t>(error) : 0;  // 2.0 is 2
   if (!value.is_number() || error || number < limits.min || number > limits.max) {
     return mismatch(fmt::format("an integer from {} to {}", limits.min, limits.max), value);

@@ -20,7 +20,7 @@ std::size_t end_of_string(std::string_view text, std::size_t offset) {
 }
 
 std::string decode(std::string_view token) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto value = boost::json::parse(boost::json::string_view(token.data(), token.size()), error);
   return !error && value.is_string() ? std::string(std::string_view(value.get_string())) : std::string(token);
 }

@@ -19,7 +19,7 @@ namespace {
 
 namespace json = boost::json;
 
-std::string explain(const json::error_code& error, std::string_view text, std::size_t offset) {
+std::string explain(const boost::system::error_code& error, std::string_view text, std::size_t offset) {
   if (error == json::error::incomplete) return "the file ends in the middle of the JSON text";
   if (error == json::error::too_deep) return "lists and objects are nested too deeply";
   // The character itself is named only where it cannot be part of a secret.
@@ -51,7 +51,7 @@ std::string with_valid_utf8(std::string_view text) {
 }
 
 bool is_same_value(const MemberPlace& one, const MemberPlace& other) {
-  json::error_code error;
+  boost::system::error_code error;
   const auto parsed = [&error](std::string_view text) { return json::parse({text.data(), text.size()}, error); };
   return one.value == other.value || (parsed(one.value) == parsed(other.value) && !error);
 }
@@ -105,7 +105,7 @@ class FileReader {
       return std::nullopt;
     }
     json::parser parser;
-    json::error_code error;
+    boost::system::error_code error;
     const auto offset = parser.write_some(text_.data(), text_.size(), error);
     if (error) {
       report(Severity::error, {}, offset, explain(error, text_, offset));

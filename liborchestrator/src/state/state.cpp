@@ -176,7 +176,7 @@ class Conditions {
   // INSTR is the same in SQLite and MySQL, and unlike LIKE knows no wildcards.
   void any_contains(std::initializer_list<std::string_view> columns, const std::string& text) {
     if (text.empty()) return;
-    add(fmt::format("(INSTR(`{}`, ?) > 0)", fmt::join(columns, "`, ?) > 0 OR INSTR(`")), text);
+    add(fmt::format("(INSTR(`{}`, ?) > 0)", fmt::join(columns.begin(), columns.end(), "`, ?) > 0 OR INSTR(`")), text);
     parameters_.insert(parameters_.end(), columns.size() - 1, Storage<std::string>::to(text));
   }
   template <class... T>

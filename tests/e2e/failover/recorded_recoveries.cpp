@@ -25,7 +25,7 @@ constexpr std::string_view lost_in_recovery = "lost-in-recovery";
 
 json::array list_from(const RunningServer& node, const std::string& path) {
   const auto reply = node.get(path);
-  json::error_code error;
+  boost::system::error_code error;
   auto answer = json::parse(reply.body, error);
   if (error || !answer.is_array()) throw std::runtime_error(path + " is no list: " + reply.body);
   return std::move(answer.as_array());
