@@ -12,7 +12,7 @@ if(ORCHESTRATOR_BUILD_APPS OR ORCHESTRATOR_BUILD_TESTS)
   find_package(Boost 1.81...<2 REQUIRED CONFIG COMPONENTS program_options)
 endif()
 
-if(consensus IN_LIST ORCHESTRATOR_LIBRARIES OR ORCHESTRATOR_BUILD_APPS)
+if(consensus IN_LIST ORCHESTRATOR_LIBRARIES)
   find_package(SQLite3 REQUIRED)
   find_package(zstd REQUIRED CONFIG)
 endif()
@@ -42,14 +42,20 @@ if(kvstore IN_LIST ORCHESTRATOR_LIBRARIES AND NOT TARGET zookeeper::client)
 endif()
 
 if(ORCHESTRATOR_BUILD_APPS)
+  find_package(spdlog REQUIRED)
+endif()
+
+if(node IN_LIST ORCHESTRATOR_LIBRARIES)
   find_package(ZLIB REQUIRED)
   find_package(fmt REQUIRED)
-  find_package(spdlog REQUIRED)
+  find_package(prometheus-cpp REQUIRED CONFIG)
   find_package(SQLiteCpp REQUIRED)
   # RE2 has no CMake package in every release.
   find_path(RE2_INCLUDE_DIR re2/re2.h REQUIRED)
   find_library(RE2_LIBRARY re2 REQUIRED)
-  add_library(re2::re2 INTERFACE IMPORTED)
-  set_target_properties(re2::re2 PROPERTIES
-    INTERFACE_INCLUDE_DIRECTORIES "${RE2_INCLUDE_DIR}" INTERFACE_LINK_LIBRARIES "${RE2_LIBRARY}")
+  if(NOT TARGET re2::re2)
+    add_library(re2::re2 INTERFACE IMPORTED)
+    set_target_properties(re2::re2 PROPERTIES
+      INTERFACE_INCLUDE_DIRECTORIES "${RE2_INCLUDE_DIR}" INTERFACE_LINK_LIBRARIES "${RE2_LIBRARY}")
+  endif()
 endif()

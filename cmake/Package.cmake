@@ -16,6 +16,12 @@ foreach(library IN ITEMS consensus topology kvstore)
       COMPONENT simulators EXCLUDE_FROM_ALL)
   endif()
 endforeach()
+foreach(library IN ITEMS client node)
+  if(library IN_LIST ORCHESTRATOR_LIBRARIES)
+    list(APPEND installed_libraries ${library})
+    install(EXPORT ${library}-targets NAMESPACE orchestrator:: DESTINATION "${package_dir}")
+  endif()
+endforeach()
 configure_package_config_file(cmake/orchestrator-config.cmake.in
   "${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config.cmake" INSTALL_DESTINATION "${package_dir}")
 write_basic_package_version_file("${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config-version.cmake"

@@ -16,16 +16,15 @@
 #include "node/go_state.hpp"
 #include "node/local_access.hpp"
 #include "node/program_version.hpp"
+#include "node/state_directories.hpp"
 #include "server/client_command.hpp"
 #include "server/command_line.hpp"
 #include "server/disaster_commands.hpp"
-#include "server/logging.hpp"
 #include "server/manual.hpp"
 #include "server/server.hpp"
 #include "settings/raft_addresses.hpp"
 #include "shared/user_name.hpp"
 #include "state/sqlite/sqlite_database.hpp"
-#include "systemd/state_directories.hpp"
 
 namespace {
 
@@ -66,31 +65,11 @@ std::optional<Configuration> usable_configuration(const std::string& config_file
 }
 
 int execute(const ServeCommand& command) {
-  const auto files = files_of(command.config_file);
-  auto outcome = load_for_this_machine(files);
-  const auto format = command.log_format.value_or(outcome.log_format);
-  say(stderr, early_log_lines(outcome.diagnostics, format));
-  if (!outcome.configuration) {
-    return 1;
-  }
-  try {
-    if (command.is_private) {
-      listen_privately(*outcome.configuration);
-    }
-    const auto imported = import_go_state(*outcome.configuration);
-    if (!imported) {
-      say(stderr, early_log_line("cannot import the Go program's state: " + imported.error().message(), format));
-      return 1;
-    }
-    if (!imported->empty()) {
-      const Diagnostic note{.file = {}, .key = "SQLite3DataFile", .message = *imported};
-      say(stderr, early_log_lines({note}, format));
-    }
-    return serve(command, std::move(*outcome.configuration), files);
-  } catch (const std::exception& error) {
-    say(stderr, early_log_line(error.what(), format));
-    return 1;
-  }
+  const ServeOptions options{.is_quiet = command.verbosity == Verbosity::quiet,
+                             .discovers = command.discovery,
+                             .is_private = command.is_private,
+                             .log_format = command.log_format};
+  return serve(command.config_file, options);
 }
 
 // What keeps a server with a configuration that can be used from starting all the same.

@@ -45,7 +45,7 @@ endif()
 
 if(TARGET orchestrator_leader AND TARGET kvstore::zookeeper)
   orchestrator_add_bench(publishing_bench SOURCES publishing_bench.cpp
-    DEPENDS orchestrator_leader kvstore::consul kvstore::etcd kvstore::zookeeper sandbox test_support spdlog::spdlog)
+    DEPENDS orchestrator_leader kvstore::consul kvstore::etcd kvstore::zookeeper sandbox test_support)
   target_include_directories(publishing_bench PRIVATE ../kvstore ../topology)
 endif()
 

@@ -1,5 +1,4 @@
 // What publishing 1,000 clusters to three real stores costs at rest, and how soon an edit by hand is repaired.
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -8,6 +7,7 @@
 
 #include "fleet.hpp"
 #include "leader/publishing.hpp"
+#include "logging/log.hpp"
 #include "store_client.hpp"
 #include "three_stores.hpp"
 
@@ -51,7 +51,9 @@ void measure_repairs(kvstore_test::Loop& loop, kvstore::KvStore& store) {
 }  // namespace
 
 int main() {
-  spdlog::set_level(spdlog::level::warn);
+  const orchestrator::LogScope warnings_only([](const orchestrator::LogEntry& entry) {
+    if (entry.level != orchestrator::LogLevel::info) std::fprintf(stderr, "%s\n", std::string(entry.text).c_str());
+  });
   const kvstore_test::ThreeStores stores;
   topology_test::Fleet fleet;
   for (std::size_t port = 1; port <= clusters; ++port) fleet.add("127.0.0.1:" + std::to_string(port));

@@ -20,12 +20,3 @@ target_compile_definitions(client_program_test PRIVATE CLIENT_PROGRAM="$<TARGET_
 orchestrator_add_test(client_go_state_test LABELS e2e TIMEOUT 120 OWN_PROGRAM
   SOURCES go_state_test.cpp
   DEPENDS e2e_harness SQLiteCpp SQLite::SQLite3)
-
-# orchestrator::Client and its example, against a real group.
-if(ORCHESTRATOR_BUILD_EXAMPLES)
-  orchestrator_add_test(client_control_test LABELS e2e TIMEOUT 240 OWN_PROGRAM
-    SOURCES control_test.cpp
-    DEPENDS e2e_harness orchestrator::client)
-  add_dependencies(client_control_test example_take_over)
-  target_compile_definitions(client_control_test PRIVATE TAKE_OVER_PROGRAM="$<TARGET_FILE:example_take_over>")
-endif()

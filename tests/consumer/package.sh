@@ -32,7 +32,7 @@ configure() {
 cmake_minimum_required(VERSION 3.25)
 project(probe LANGUAGES CXX)
 find_package(orchestrator CONFIG $wanted)
-foreach(target IN ITEMS consensus::node topology::discovery kvstore::consul consensus::simulator)
+foreach(target IN ITEMS consensus::node topology::discovery kvstore::consul consensus::simulator orchestrator::client orchestrator::node)
   if(TARGET \${target})
     message(STATUS "has \${target}")
   endif()
@@ -54,7 +54,7 @@ install_component libraries || fail "the libraries cannot be installed: $(tail -
 [ ! -e "$work/libraries/bin" ] || fail "the libraries bring programs"
 
 configure everything REQUIRED || fail "all components are not found"
-for target in consensus::node topology::discovery kvstore::consul; do expect_text everything "has $target"; done
+for target in consensus::node topology::discovery kvstore::consul orchestrator::node; do expect_text everything "has $target"; done
 expect_no_text everything "has consensus::simulator"
 
 # Neither SQLite, zstd nor a MySQL client is there.
@@ -63,8 +63,23 @@ configure kvstore "REQUIRED COMPONENTS kvstore" -DCMAKE_DISABLE_FIND_PACKAGE_SQL
 expect_text kvstore "has kvstore::consul"
 expect_no_text kvstore "has consensus::node"
 
+# The client needs none of the node's packages.
+without_node=(-DCMAKE_DISABLE_FIND_PACKAGE_{SQLite3,SQLiteCpp,ZLIB,fmt,prometheus-cpp,spdlog,zstd}=ON)
+configure group_client "REQUIRED COMPONENTS client" "${without_node[@]}" || fail "client needs too much"
+expect_text group_client "has orchestrator::client"
+expect_no_text group_client "has orchestrator::node"
+
+# Neither does a parent project that takes the sources in for libtopology or the client.
+for library in topology client; do
+  mkdir "$work/parent_$library"
+  printf '%s\n' 'cmake_minimum_required(VERSION 3.25)' 'project(parent LANGUAGES CXX)' "set(ORCHESTRATOR_LIBRARIES $library)" \
+    "add_subdirectory($source_dir orchestrator)" >"$work/parent_$library/CMakeLists.txt"
+  cmake -G Ninja -S "$work/parent_$library" -B "$work/parent_$library/build" -DCMAKE_CXX_COMPILER="$compiler" \
+    "${without_node[@]}" >"$work/parent.log" 2>&1 || fail "a parent of $library needs too much: $(cat "$work/parent.log")"
+done
+
 configure unknown "REQUIRED COMPONENTS kvstore key-value" && fail "an unknown component is found"
-expect_text unknown "it has no component 'key-value'; there are consensus, topology, kvstore"
+expect_text unknown "it has no component 'key-value'; there are consensus, topology, kvstore, client, node"
 
 "$work/libraries/share/orchestrator/check_co_await.pl" "$source_dir/tests/consumer" || fail "the co_await script"
 exit "$((failures > 0))"

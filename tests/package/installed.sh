@@ -54,7 +54,7 @@ check_files() {
 
 check_libraries() {
   printf '%s\n' 'cmake_minimum_required(VERSION 3.25)' 'project(probe LANGUAGES CXX)' \
-    'find_package(orchestrator REQUIRED COMPONENTS consensus topology kvstore)' >"$work/CMakeLists.txt"
+    'find_package(orchestrator REQUIRED COMPONENTS consensus topology kvstore client node)' >"$work/CMakeLists.txt"
   expect "CMake finds the libraries" sh -c "cmake -S $work -B $work/probe >$work/cmake"
 }
 

@@ -9,7 +9,7 @@
 #include <system_error>
 
 #include "doctor/examination.hpp"
-#include "systemd/state_directories.hpp"
+#include "node/state_directories.hpp"
 
 namespace orchestrator::doctor {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "doctor/examination.hpp"
 #include "doctor/server_question.hpp"
-#include "systemd/state_directories.hpp"
+#include "node/state_directories.hpp"
 
 namespace orchestrator::doctor {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "configuration/address.hpp"
 #include "http/url_prefix.hpp"
-#include "settings/api_settings.hpp"
+#include "node/api_settings.hpp"
 #include "settings/raft_addresses.hpp"
 
 namespace orchestrator::doctor {

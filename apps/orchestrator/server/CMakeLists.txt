@@ -1,20 +1,20 @@
-# The program around a node: command line, signals, log sinks and offline commands.
+# Signals and log sinks around a node. It links no private part of the library, so it cannot include one.
+add_library(orchestrator_serve STATIC log_line.cpp logging.cpp process_limits.cpp server.cpp)
+orchestrator_configure_target(orchestrator_serve)
+target_include_directories(orchestrator_serve PUBLIC "${PROJECT_SOURCE_DIR}/apps/orchestrator")
+target_link_libraries(orchestrator_serve PUBLIC orchestrator::node PRIVATE orchestrator_service fmt::fmt spdlog::spdlog)
+
+# The command line and the offline commands.
 add_library(orchestrator_server STATIC
   client_command.cpp
   command_line.cpp
   disaster_commands.cpp
-  logging.cpp
   manual.cpp
-  process_limits.cpp
-  reloader.cpp
-  server.cpp
-  server_run.cpp
   temporary_server.cpp)
 orchestrator_configure_target(orchestrator_server)
-target_include_directories(orchestrator_server PUBLIC "${PROJECT_SOURCE_DIR}/apps/orchestrator")
 target_link_libraries(orchestrator_server
-  PUBLIC orchestrator_node
-  PRIVATE orchestrator_logging Boost::json Boost::program_options SQLiteCpp fmt::fmt spdlog::spdlog)
+  PUBLIC orchestrator_node orchestrator_serve
+  PRIVATE Boost::json Boost::program_options SQLiteCpp fmt::fmt)
 
 add_executable(orchestrator ../main.cpp)
 orchestrator_configure_target(orchestrator)

@@ -16,6 +16,7 @@
 #include "client/server_program.hpp"
 #include "configuration/address.hpp"
 #include "node/local_access.hpp"
+#include "node/settings_data.hpp"
 #include "server/temporary_server.hpp"
 #include "settings/raft_addresses.hpp"
 #include "shared/http_encoding.hpp"
@@ -60,17 +61,11 @@ bool needs_temporary_server(const Configuration& configuration) {
          is_nobody_listening(configuration, address.host, address.port);
 }
 
-// Empty when the server has no directory.
-std::string private_socket(const Configuration& configuration) {
-  const auto local = local_socket(configuration);
-  return local.empty() ? std::string() : (local.parent_path() / "api.socket").string();
-}
-
 // The socket of a server that was started with -c continuous, or else of one that is started for this command.
 std::string socket_without_listener(const Configuration& configuration, const ConfigurationFiles& files,
                                     std::optional<TemporaryServer>& temporary) {
   auto other = configuration;
-  other.http.listen_socket = private_socket(configuration);
+  other.http.listen_socket = private_socket(configuration).string();
   std::error_code ignored;
   if (std::filesystem::exists(other.http.listen_socket, ignored) && !is_nobody_listening(other, "", 0)) {
     return other.http.listen_socket;
@@ -188,17 +183,6 @@ int run_client_command(const ClientCommand& command, const ConfigurationFiles& f
   return result ? 0 : fatal(result.error().message);
 } catch (const std::exception& error) {
   return fatal(error.what());
-}
-
-void listen_privately(Configuration& configuration) {
-  if (configuration.raft.enabled) {
-    throw std::runtime_error("the nodes of a group need HTTP; start this one with: orchestrator http");
-  }
-  configuration.http.listen_socket = private_socket(configuration);
-  configuration.api_tls.use_ssl = configuration.api_tls.use_mutual_tls = false;
-  if (configuration.http.listen_socket.empty()) {
-    throw std::runtime_error("continuous needs a directory for its socket: name a writable one in SQLite3DataFile");
-  }
 }
 
 std::string command_names() {

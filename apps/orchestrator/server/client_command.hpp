@@ -1,9 +1,7 @@
 // orchestrator -c COMMAND: the client, pointed at the server that a configuration names.
 #pragma once
 
-#include <array>
 #include <string>
-#include <string_view>
 
 #include "configuration/loader.hpp"
 #include "server/command_line.hpp"
@@ -16,11 +14,5 @@ namespace orchestrator {
 
 // What may follow -c, separated by spaces.
 [[nodiscard]] std::string command_names();
-
-// For -c continuous: replaces the listener by a socket beside the log, where run_client_command() looks for it. Throws
-// std::runtime_error with RaftEnabled, and when the server has no directory.
-void listen_privately(Configuration& configuration);
-// The keys that it sets.
-inline constexpr std::array<std::string_view, 3> private_listener_keys{"ListenSocket", "UseSSL", "UseMutualTLS"};
 
 }  // namespace orchestrator

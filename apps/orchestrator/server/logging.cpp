@@ -6,36 +6,28 @@
 #include <spdlog/sinks/syslog_sink.h>
 #include <spdlog/spdlog.h>
 
-#include <chrono>
+#include <boost/asio/ip/host_name.hpp>
 #include <memory>
 #include <utility>
 #include <vector>
 
-#include "logging/dropped_lines_sink.hpp"
-#include "logging/log_line.hpp"
-#include "settings/group_settings.hpp"
+#include "server/dropped_lines_sink.hpp"
+#include "server/log_line.hpp"
 
 namespace orchestrator {
 namespace {
 
 constexpr std::size_t queue_lines = 1024;
 
-spdlog::level::level_enum level_of(Verbosity verbosity) {
-  switch (verbosity) {
-    case Verbosity::quiet:
-      return spdlog::level::err;
-    case Verbosity::normal:
-    case Verbosity::verbose:
-      return spdlog::level::info;
-    case Verbosity::debug:
-      return spdlog::level::debug;
-  }
-  return spdlog::level::info;
+std::string node_name() {
+  boost::system::error_code failed;
+  auto name = boost::asio::ip::host_name(failed);
+  return failed ? "localhost" : name;
 }
 
 }  // namespace
 
-void start_logging(const LogOptions& options) {
+LogSink start_logging(const LogOptions& options) {
   spdlog::init_thread_pool(queue_lines, 1);
   std::vector<spdlog::sink_ptr> sinks{std::make_shared<spdlog::sinks::ansicolor_stderr_sink_mt>()};
   if (options.syslog == Syslog::on) {
@@ -46,19 +38,11 @@ void start_logging(const LogOptions& options) {
   auto logger = std::make_shared<spdlog::async_logger>("orchestrator",
                                                        std::make_shared<DroppedLinesSink>(std::move(sinks), *pool),
                                                        pool, spdlog::async_overflow_policy::overrun_oldest);
-  spdlog::set_default_logger(std::move(logger));
-  spdlog::set_formatter(make_log_formatter(options.format, options.node));
-  spdlog::set_level(level_of(options.verbosity));
+  spdlog::set_default_logger(logger);
+  spdlog::set_formatter(make_log_formatter(options.format, node_name()));
+  spdlog::set_level(options.is_quiet ? spdlog::level::err : spdlog::level::info);
   spdlog::flush_on(spdlog::level::warn);
-}
-
-void log(const Diagnostics& diagnostics) {
-  for (const auto& diagnostic : diagnostics) {
-    const auto level = diagnostic.severity == Severity::error     ? spdlog::level::err
-                       : diagnostic.severity == Severity::warning ? spdlog::level::warn
-                                                                  : spdlog::level::info;
-    spdlog::log(level, "{}", diagnostic.to_log_message());
-  }
+  return make_log_sink(std::move(logger), options.format, node_name());
 }
 
 void finish_logging() {
@@ -69,7 +53,7 @@ std::string early_log_line(const std::string& error, LogFormat format) {
   if (format == LogFormat::text) {
     return "orchestrator: " + error + "\n";
   }
-  return json_log_line(std::chrono::system_clock::now(), "error", error, machine_name()) + "\n";
+  return to_json({LogLevel::error, error}, node_name()) + "\n";
 }
 
 std::string early_log_lines(const Diagnostics& diagnostics, LogFormat format) {
@@ -78,10 +62,8 @@ std::string early_log_lines(const Diagnostics& diagnostics, LogFormat format) {
   }
   std::string lines;
   for (const auto& diagnostic : diagnostics) {
-    const auto* const level = diagnostic.severity == Severity::error     ? "error"
-                              : diagnostic.severity == Severity::warning ? "warning"
-                                                                         : "info";
-    lines += json_log_line(std::chrono::system_clock::now(), level, diagnostic.to_log_message(), machine_name()) + "\n";
+    const auto message = diagnostic.to_log_message();
+    lines += to_json({level_of(diagnostic.severity), message}, node_name()) + "\n";
   }
   return lines;
 }

@@ -3,27 +3,24 @@
 
 #include <string>
 
-#include "configuration/diagnostic.hpp"
-#include "configuration/service_settings.hpp"
-#include "server/command_line.hpp"
+#include "orchestrator/diagnostic.hpp"
+#include "orchestrator/log.hpp"
 
 namespace orchestrator {
 
 enum class Syslog { off, on };
 
 struct LogOptions {
-  Verbosity verbosity = Verbosity::normal;
+  bool is_quiet = false;  // only errors
   LogFormat format = LogFormat::text;
   Syslog syslog = Syslog::off;
-  std::string node;  // the name of this machine, which lines of JSON carry
 };
 
-// Lines go to standard error as "date time level text", or as JSON (logging/log_line.hpp), through a bounded queue and
+// Lines go to standard error as "date time level text", or as JSON (server/log_line.hpp), through a bounded queue and
 // a thread of its own: a log nobody reads loses its oldest lines and never stops the server. With syslog on they go
 // there as well. Call once, before any thread is started.
-void start_logging(const LogOptions& options);
-// A line for each.
-void log(const Diagnostics& diagnostics);
+// The result is the sink for the node; the program's own lines go through spdlog's default logger.
+[[nodiscard]] LogSink start_logging(const LogOptions& options);
 // Writes what is queued; call at the end.
 void finish_logging();
 

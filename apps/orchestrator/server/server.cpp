@@ -1,74 +1,139 @@
-// Prepares the process, and runs the server again for as long as its end asks for that.
+// Prepares the process, and passes signals to the node and its states to the service manager.
 #include "server/server.hpp"
 
 #include <spdlog/spdlog.h>
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/signal_set.hpp>
 #include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <memory>
 #include <utility>
 
-#include "group/damaged_log.hpp"
-#include "node/backend.hpp"
-#include "node/program_version.hpp"
+#include "orchestrator/node.hpp"
 #include "server/logging.hpp"
 #include "server/process_limits.hpp"
-#include "server/server_run.hpp"
-#include "settings/group_settings.hpp"
+#include "systemd/service_notifier.hpp"
 
 namespace orchestrator {
 namespace {
 
-// Lets a waiting server, which checks five times a second, take the database first.
-constexpr std::chrono::seconds takeover_pause{2};
+// Runs on the main thread.
+class Server {
+ public:
+  explicit Server(const NotifySettings& service_manager)
+      : notifier_(context_.get_executor(), service_manager, [this] { return summary(); }) {}
 
-bool set_superseded_data_aside(const Configuration& configuration, const std::string& address) {
-  const auto log = group::prepare_to_rejoin(configuration.raft.data_dir, address);
-  if (!log) {
-    spdlog::error("cannot set the old log aside: {}; move RaftDataDir away and start this node", log.error().message());
-    return false;
-  }
-  spdlog::warn("this node joins the group as a new member; its old log is kept in {}", log->string());
-  const auto state = set_state_aside(configuration, machine_name());
-  if (state && !state->empty()) {
-    spdlog::warn("its old state is kept in {}", *state);
-  }
-  return true;  // a state that is still there is dealt with when it is opened
-}
-
-int run_until_stopped(const ServeCommand& command, Configuration configuration, const ConfigurationFiles& files,
-                      ServerStart start) {
-  bool has_joined_anew = false;
-  while (true) {
-    auto end = run_server(command, configuration, files, start);
-    configuration = std::move(end.configuration);
-    if (!end.superseded_at.empty() && !set_superseded_data_aside(configuration, end.superseded_at)) {
+  int run(const Settings& settings, NodeOptions options) {
+    options.on_state = [this](NodeState state) { boost::asio::post(context_, [this, state] { on_state(state); }); };
+    auto node = Node::launch(settings, std::move(options));
+    if (!node) {
+      spdlog::error("orchestrator cannot start: {}", node.error().message);
       return 1;
     }
-    start.delay = end.has_stepped_down ? takeover_pause : std::chrono::seconds(0);
-    if (end.begins_anew) {
-      start.attempt = StateAccess::Attempt::again;
-    } else if (end.may_join_anew && !has_joined_anew && prepare_to_join_anew(configuration)) {
-      has_joined_anew = true;
-    } else {
-      return end.exit_status;
+    node_ = std::move(*node);
+    notifier_.start();
+    wait_for_signal();
+    context_.run();
+    return node_->wait() ? 0 : 1;
+  }
+
+ private:
+  // Blocks while the node's event loop hangs, so that the watchdog is not fed.
+  std::string summary() {
+    auto status = node_->status();
+    return status ? std::move(status->summary) : std::string();
+  }
+
+  void on_state(NodeState state) {
+    switch (state) {
+      case NodeState::starting:
+        return notifier_.on_starting();
+      case NodeState::ready:
+        notifier_.on_ready();
+        if (is_reload_due_) reload();
+        return;
+      case NodeState::reloading:
+        return notifier_.on_reloading();
+      case NodeState::stopping:
+        is_stopping_ = true;
+        return notifier_.on_stopping();
+      case NodeState::stopped:
+      case NodeState::failed:
+        if (const auto end = node_->wait(); !end && end.error().code == NodeErrc::cannot_start) {
+          notifier_.on_failed(end.error().message);
+        }
+        notifier_.on_stopping();
+        return context_.stop();
     }
   }
+
+  // The node logs the outcome. One that is starting is reloaded when it is ready.
+  void reload() {
+    const auto reloaded = node_->reload();
+    is_reload_due_ = !reloaded && reloaded.error().code == NodeErrc::unavailable;
+  }
+
+  // Once the server is stopping, another signal ends all waiting, and one more the process.
+  void wait_for_signal() {
+    signals_.async_wait([this](const boost::system::error_code& cancelled, int number) {
+      if (cancelled) return;
+      if (number == SIGHUP) {
+        reload();
+      } else if (std::exchange(is_stopping_, true)) {
+        node_->request_stop(StopMode::immediate);
+        return signals_.clear();
+      } else {
+        node_->request_stop();
+      }
+      wait_for_signal();
+    });
+  }
+
+  boost::asio::io_context context_{1};
+  boost::asio::signal_set signals_{context_, SIGINT, SIGTERM, SIGHUP};
+  ServiceNotifier notifier_;
+  bool is_stopping_ = false;
+  bool is_reload_due_ = false;
+  std::unique_ptr<Node> node_;  // posts to the context until it is destroyed
+};
+
+int refuse(const std::string& lines) {
+  std::fputs(lines.c_str(), stderr);
+  return 1;
 }
 
 }  // namespace
 
-int serve(const ServeCommand& command, Configuration configuration, const ConfigurationFiles& files) {
-  // A client that goes away in the middle of an answer must not end the server.
-  std::signal(SIGPIPE, SIG_IGN);
+int serve(const Settings& settings, const ServeOptions& options) {
+  std::signal(SIGPIPE, SIG_IGN);  // the reader of the log may go away
+  std::signal(SIGCHLD, SIG_DFL);  // the parent process may have left it ignored
   prepare_for_many_connections();
-  ServerStart start{.service_manager = take_notify_settings()};
-  const auto& general = configuration.general;
-  start_logging({.verbosity = general.debug ? Verbosity::debug : command.verbosity,
-                 .format = command.log_format.value_or(general.log_format),
-                 .syslog = general.enable_syslog ? Syslog::on : Syslog::off,
-                 .node = machine_name()});
-  const int status = run_until_stopped(command, std::move(configuration), files, std::move(start));
+  Server server(take_notify_settings());
+  NodeOptions node{.discovers = options.discovers};
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment any more
+  if (const char* const socket = std::getenv("ORCHESTRATOR_CONTROL_SOCKET")) node.control_socket = socket;
+  node.log = start_logging({.is_quiet = options.is_quiet && !settings.logs_debug(),
+                            .format = options.log_format.value_or(settings.log_format()),
+                            .syslog = settings.logs_to_syslog() ? Syslog::on : Syslog::off});
+  const int status = server.run(settings, std::move(node));
   finish_logging();
   return status;
+}
+
+int serve(const std::filesystem::path& file, const ServeOptions& options) {
+  auto settings = file.empty() ? Settings::load_default_files() : Settings::load(file);
+  if (!settings) {
+    const auto error = settings.error();
+    return refuse(early_log_lines(error.diagnostics, options.log_format.value_or(error.log_format)));
+  }
+  const auto format = options.log_format.value_or(settings->log_format());
+  std::fputs(early_log_lines(settings->diagnostics(), format).c_str(), stderr);
+  if (options.is_private) settings = settings->with_private_socket();
+  if (!settings) return refuse(early_log_line(settings.error().diagnostics.front().message, format));
+  return serve(*settings, options);
 }
 
 }  // namespace orchestrator

@@ -18,6 +18,7 @@
 #include <thread>
 
 #include "node/go_state.hpp"
+#include "node/settings_data.hpp"
 #include "server/server.hpp"
 
 namespace orchestrator {
@@ -54,7 +55,7 @@ int serve_temporarily(Configuration configuration, const ConfigurationFiles& fil
   if (!imported) throw std::runtime_error(imported.error().message());
   if (imported->starts_with("imported")) std::fprintf(stderr, "%s\n", imported->c_str());
   configuration.general.debug = false;
-  return serve({.config_file = {}, .verbosity = Verbosity::quiet, .discovery = false}, std::move(configuration), files);
+  return serve(SettingsData{std::move(configuration), files}.to_settings(), {.is_quiet = true, .discovers = false});
 } catch (const std::exception& error) {
   std::fprintf(stderr, "orchestrator: %s\n", error.what());
   return 1;

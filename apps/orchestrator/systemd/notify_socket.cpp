@@ -7,10 +7,9 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <cstddef>
 #include <cstdlib>
-
-#include "shared/text.hpp"
 
 namespace orchestrator {
 namespace {
@@ -22,13 +21,20 @@ std::string take(const char* name) {
   return text;
 }
 
+// 0 if the text is not a number.
+long long number_in(std::string_view text) {
+  long long number = 0;
+  const auto* const end = text.data() + text.size();
+  return std::from_chars(text.data(), end, number).ptr == end ? number : 0;
+}
+
 }  // namespace
 
 NotifySettings take_notify_settings() {
   NotifySettings settings{.address = take("NOTIFY_SOCKET")};
-  const auto limit = parse_number<long long>(take("WATCHDOG_USEC")).value_or(0);
+  const auto limit = number_in(take("WATCHDOG_USEC"));
   const auto watched = take("WATCHDOG_PID");
-  if (limit > 0 && (watched.empty() || parse_number<pid_t>(watched) == ::getpid())) {
+  if (limit > 0 && (watched.empty() || number_in(watched) == ::getpid())) {
     settings.watchdog = std::chrono::microseconds(limit);
   }
   return settings;

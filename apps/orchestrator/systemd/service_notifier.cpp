@@ -91,7 +91,8 @@ std::string ServiceNotifier::status_now() const {
   if (!failure_.empty()) {
     return one_line(failure_);
   }
-  return phase_ == Phase::serving ? one_line(status_()) : told_status_;
+  const auto status = status_();
+  return phase_ == Phase::serving && !status.empty() ? one_line(status) : told_status_;
 }
 
 void ServiceNotifier::report() {

@@ -15,7 +15,8 @@ namespace orchestrator {
 // and the service manager ends the process. What could not be delivered is part of the next message.
 class ServiceNotifier {
  public:
-  // `status` says in one line what a server that serves does at the moment; asked once a second.
+  // `status` says in one line what a server that serves does at the moment, or "" for no change. It is asked before
+  // each message, so nothing is sent while it blocks.
   ServiceNotifier(const boost::asio::any_io_executor& executor, const NotifySettings& settings,
                   std::function<std::string()> status);
 
@@ -23,6 +24,8 @@ class ServiceNotifier {
   void start();
   void stop();
 
+  // The node restarts.
+  void on_starting() { enter(Phase::starting); }
   void on_ready() { enter(Phase::serving); }
   // The configuration is being read again; on_ready() ends that.
   void on_reloading() { enter(Phase::reloading); }

@@ -24,7 +24,7 @@ namespace client {
 class Exchange;
 }
 
-// Get one from Client::create(). The leader runs each call with the checks, locks, hooks and audit
+// Get one from Client::create() or Node::control(). The leader runs each call with the checks, locks, hooks and audit
 // entries of the HTTP API. An instance may be given by any name that the API accepts; a cluster by its name, its alias
 // or one of its instances.
 //

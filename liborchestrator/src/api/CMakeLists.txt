@@ -10,8 +10,7 @@ add_library(orchestrator_json STATIC
   quoted_message.cpp
   record_json.cpp
   recovery_json.cpp)
-orchestrator_configure_target(orchestrator_json)
-target_include_directories(orchestrator_json PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_json)
 target_link_libraries(orchestrator_json PUBLIC orchestrator_shared orchestrator_state orchestrator_views topology::core topology::recovery
   PRIVATE orchestrator_logging Boost::json fmt::fmt)
 
@@ -32,17 +31,19 @@ add_library(orchestrator_api STATIC
   control/history.cpp
   control/instances.cpp
   control/operation_order.cpp
+  control/pools.cpp
   control/predictions.cpp
   control/recoveries.cpp
-  control/reply.cpp
   control/stores.cpp
   control/tags.cpp
+  control/tokens.cpp
   envelope.cpp
   health_events.cpp
   health_query.cpp
   legacy/master_view.cpp
   legacy/missing_routes.cpp
   named_instances.cpp
+  operation_names.cpp
   plan_json.cpp
   legacy/probe_routes.cpp
   reachability.cpp
@@ -51,6 +52,7 @@ add_library(orchestrator_api STATIC
   recoveries.cpp
   legacy/reload_route.cpp
   owning_cluster.cpp
+  reply.cpp
   reply_json.cpp
   request_values.cpp
   route_rules.cpp
@@ -78,7 +80,6 @@ add_library(orchestrator_api STATIC
   simple_duration.cpp
   tag_expression.cpp
   token_scope.cpp)
-orchestrator_configure_target(orchestrator_api)
-target_include_directories(orchestrator_api PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/liborchestrator/include>")
+orchestrator_configure_part(orchestrator_api)
 target_link_libraries(orchestrator_api PUBLIC orchestrator_http orchestrator_json orchestrator_state topology::core
   PRIVATE orchestrator_configuration orchestrator_logging Boost::json topology::mysql OpenSSL::Crypto)

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "api/control/reply.hpp"
+#include "api/reply.hpp"
 #include "http/message.hpp"
 
 namespace orchestrator::api {

@@ -1,7 +1,7 @@
 // Writes a Reply in the format of /api/v3/.
 #pragma once
 
-#include "api/control/reply.hpp"
+#include "api/reply.hpp"
 #include "http/message.hpp"
 
 namespace orchestrator::api {

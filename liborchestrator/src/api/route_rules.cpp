@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "api/legacy/missing_routes.hpp"
+#include "api/operation_names.hpp"
 #include "api/reply_json.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"

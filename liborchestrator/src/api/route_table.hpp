@@ -100,7 +100,8 @@ class RouteTable {
     add(pattern, http::Access::authorized, http::Effect::writes, sync(std::move(handler)), answers);
   }
   // Routes of the legacy API that run a command: one that changes something, and one that only reads.
-  void alter(std::string_view pattern, const Command& command, http::Access access = http::Access::authorized);
+  void alter(std::string_view pattern, const Command& command, http::Access access = http::Access::authorized,
+             http::Answers answers = http::Answers::leader);
   void query(std::string_view pattern, const Command& command);
   // Routes whose handler is a coroutine; it gets the services, which outlive it, and makes its own Call.
   // awaitable<http::Response> handler(const ApiServices&, http::RequestContext)

@@ -21,7 +21,6 @@ add_library(orchestrator_configuration STATIC
   reference.cpp
   rules.cpp
   text_file.cpp)
-orchestrator_configure_target(orchestrator_configuration)
-target_include_directories(orchestrator_configuration PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_configuration)
 target_link_libraries(orchestrator_configuration PUBLIC orchestrator_shared Boost::headers orchestrator::net topology::core
   PRIVATE Boost::json fmt::fmt re2::re2)

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "configuration/configuration.hpp"
-#include "configuration/diagnostic.hpp"
+#include "orchestrator/diagnostic.hpp"
 
 namespace orchestrator {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "configuration/diagnostic.hpp"
 #include "configuration/secret.hpp"
+#include "orchestrator/diagnostic.hpp"
 
 namespace orchestrator {
 

@@ -1,5 +1,5 @@
 // Formats diagnostics as text lines.
-#include "configuration/diagnostic.hpp"
+#include "orchestrator/diagnostic.hpp"
 
 #include <algorithm>
 

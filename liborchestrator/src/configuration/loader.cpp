@@ -37,6 +37,7 @@ class Loader {
   Loader(const ConfigurationFiles& files, const Environment& environment) : files_(files), environment_(environment) {}
 
   LoadOutcome load() {
+    if (files_.text) parse(*files_.text, "(text)");
     for (const auto& path : files_.paths) read_file(path);
     auto& values = draft_.values;
     auto& backend = values.backend;
@@ -76,11 +77,15 @@ class Loader {
       diagnostics_.push_back({Severity::error, path.string(), {}, 0, 0, file.error});
       return;
     }
-    auto parsed = parse_configuration(file.text, path.string(), std::move(draft_));
+    parse(file.text, path.string());
+    if (file.world_readable) warn_of_readable_secrets(path.string());
+  }
+
+  void parse(const std::string& text, const std::string& file) {
+    auto parsed = parse_configuration(text, file, std::move(draft_));
     is_complete_ = is_complete_ && parsed.is_readable;
     draft_ = std::move(parsed.draft);
     append(std::move(parsed.diagnostics));
-    if (file.world_readable) warn_of_readable_secrets(path.string());
   }
 
   void warn_of_readable_secrets(const std::string& file) {
@@ -269,7 +274,11 @@ LoadOutcome load_configuration(const ConfigurationFiles& files, const Environmen
 
 LoadOutcome reload_configuration(const Configuration& current, const ConfigurationFiles& files,
                                  const Environment& environment, std::span<const std::string_view> overridden) {
-  auto outcome = load_configuration(files, environment);
+  return as_reload_of(current, load_configuration(files, environment), overridden);
+}
+
+LoadOutcome as_reload_of(const Configuration& current, LoadOutcome outcome,
+                         std::span<const std::string_view> overridden) {
   if (!outcome.configuration) return outcome;
   keep_own_name(current.raft, outcome.configuration->raft);
   std::string changed;

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "configuration/configuration.hpp"
-#include "configuration/diagnostic.hpp"
+#include "orchestrator/diagnostic.hpp"
 
 namespace orchestrator {
 
@@ -27,6 +27,7 @@ enum class MissingFile {
 struct ConfigurationFiles {
   std::vector<std::filesystem::path> paths;
   MissingFile missing = MissingFile::skip;
+  std::optional<std::string> text{};  // JSON that is read before the files
 };
 
 // /etc/orchestrator.conf.json, conf/orchestrator.conf.json, orchestrator.conf.json.
@@ -52,6 +53,9 @@ LoadOutcome load_configuration(const ConfigurationFiles& files, const Environmen
 // The overridden keys are those that the command line has set: they keep their value without a warning.
 LoadOutcome reload_configuration(const Configuration& current, const ConfigurationFiles& files,
                                  const Environment& environment, std::span<const std::string_view> overridden = {});
+// The same for a configuration that has been loaded already.
+LoadOutcome as_reload_of(const Configuration& current, LoadOutcome outcome,
+                         std::span<const std::string_view> overridden);
 
 // All diagnostics and advice_on() as lines, and a last line that says whether the configuration can be used.
 [[nodiscard]] std::string report_of(const LoadOutcome& outcome);

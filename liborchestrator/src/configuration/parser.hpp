@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "configuration/configuration.hpp"
-#include "configuration/diagnostic.hpp"
+#include "orchestrator/diagnostic.hpp"
 
 namespace orchestrator {
 

@@ -1,8 +1,8 @@
 // What has to hold between keys, and what follows from them.
 #pragma once
 
-#include "configuration/diagnostic.hpp"
 #include "configuration/parser.hpp"
+#include "orchestrator/diagnostic.hpp"
 
 namespace orchestrator {
 

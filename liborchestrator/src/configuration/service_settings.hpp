@@ -4,22 +4,23 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "configuration/pattern.hpp"
 #include "configuration/secret.hpp"
+#include "orchestrator/log.hpp"
+
+namespace kvstore {
+class KvStore;
+}
 
 namespace orchestrator {
 
 using Strings = std::vector<std::string>;
 using Patterns = std::vector<Pattern>;
 using NamesByAlias = std::map<std::string, std::string>;
-
-enum class LogFormat {
-  text,
-  json,
-};
 
 // ORCHESTRATOR_PROFILE
 enum class Profile {
@@ -186,6 +187,8 @@ struct KvSettings {
   std::chrono::seconds replica_max_lag{10};
   std::chrono::seconds replica_remove_after{3};
   std::chrono::seconds replica_add_after{10};
+  // NodeOptions::stores; no key sets them.
+  std::vector<std::shared_ptr<kvstore::KvStore>> own_stores;
 };
 
 struct GraphiteSettings {

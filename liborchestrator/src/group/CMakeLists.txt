@@ -15,8 +15,7 @@ add_library(orchestrator_group STATIC
   peer_watch.cpp
   state_client.cpp
   survivor_log.cpp)
-orchestrator_configure_target(orchestrator_group)
-target_include_directories(orchestrator_group PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_group)
 target_link_libraries(orchestrator_group
   PUBLIC orchestrator_shared consensus::node consensus::storage consensus::transport orchestrator::boost orchestrator_state
-  PRIVATE fmt::fmt OpenSSL::Crypto)
+  PRIVATE orchestrator_logging fmt::fmt OpenSSL::Crypto)

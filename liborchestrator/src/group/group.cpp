@@ -5,8 +5,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <map>
 #include <utility>
 
@@ -17,6 +15,7 @@
 #include "group/log_behind_state.hpp"
 #include "group/node_ports.hpp"
 #include "group/peer_watch.hpp"
+#include "logging/logged_tasks.hpp"
 
 namespace orchestrator::group {
 
@@ -88,6 +87,7 @@ class Group::Impl : public std::enable_shared_from_this<Group::Impl> {
   GroupOptions options_;
   GroupEvents events_;
   AsioRuntime runtime_;
+  net::Tasks tasks_ = logged_tasks(runtime_.executor());
   LossyNetwork policy_;  // of the network that connects a node without others to nobody
   MemoryNetwork nobody_;
   std::unique_ptr<LogStore> log_;
@@ -179,7 +179,7 @@ asio::awaitable<Result<void>> Group::Impl::start() {
 
 void Group::Impl::seek_group() {
   if (std::exchange(joining_, true)) return;
-  asio::co_spawn(runtime_.executor(), find_group(shared_from_this()), asio::detached);
+  tasks_.spawn_loop("finding the group", [self = shared_from_this()] { return find_group(self); });
 }
 
 asio::awaitable<void> Group::Impl::find_group(std::shared_ptr<Impl> self) {
@@ -247,12 +247,16 @@ void Group::Impl::on_role(const event::RoleChanged& changed) {
   if (changed.leader) watch_.wake();
   if (changed.role == Role::leader) {
     leader_since_ = runtime_.now();
-    asio::co_spawn(runtime_.executor(), take_office(shared_from_this(), changed.term), asio::detached);
+    tasks_.spawn_loop("becoming the leader",
+                      [self = shared_from_this(), term = changed.term] { return take_office(self, term); });
     return;
   }
   leaderless_since_ = changed.leader ? std::nullopt : std::optional(leaderless_since_.value_or(runtime_.now()));
   set_leads(false);
-  if (changed.leader) asio::co_spawn(runtime_.executor(), follow(shared_from_this(), sight_), asio::detached);
+  if (changed.leader) {
+    tasks_.spawn_loop("catching up with the leader",
+                      [self = shared_from_this(), sight = sight_] { return follow(self, sight); });
+  }
   if (changed.leader && has_others()) {
     events_.on_news(fmt::format("{} leads in term {}", member_name(*changed.leader), changed.term.value()));
   }

@@ -7,8 +7,7 @@ add_library(orchestrator_hooks STATIC
   hook_values.cpp
   placeholders.cpp
   spawn.cpp)
-orchestrator_configure_target(orchestrator_hooks)
-target_include_directories(orchestrator_hooks PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_hooks)
 target_link_libraries(orchestrator_hooks
   PUBLIC orchestrator_configuration topology::core orchestrator::boost
   PRIVATE orchestrator_logging fmt::fmt)

@@ -3,13 +3,12 @@
 
 #include <fmt/format.h>
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <utility>
 #include <vector>
 
 #include "hooks/hook_process.hpp"
 #include "hooks/placeholders.hpp"
+#include "logging/logged_tasks.hpp"
 #include "shared/text.hpp"
 #include "topology/text.hpp"
 
@@ -156,7 +155,8 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
     auto process = start(shell, no_limit, in_background_);
     HookResult result{.ending = HookEnding::in_background, .problem = process->result().problem};
     if (result.problem.empty()) {
-      asio::co_spawn(executor_, follow(shared_from_this(), std::move(process), label), asio::detached);
+      logged_tasks(executor_).spawn("following a background hook",
+                                    follow(shared_from_this(), std::move(process), label));
     }
     return result;
   }

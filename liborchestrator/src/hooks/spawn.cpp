@@ -107,15 +107,6 @@ class SpawnTerms {
   posix_spawnattr_t attributes_;
 };
 
-// Where SIGCHLD is ignored, which a process inherits from the one that started it, the kernel throws exit statuses
-// away.
-void keep_exit_statuses() {
-  struct sigaction action{};
-  if (::sigaction(SIGCHLD, nullptr, &action) != 0) return;
-  const bool thrown_away = action.sa_handler == SIG_IGN || (action.sa_flags & SA_NOCLDWAIT) != 0;
-  if (thrown_away) ::signal(SIGCHLD, SIG_DFL);
-}
-
 }  // namespace
 
 // A shell that kills a process group at the end of a pipe, which the kernel closes when the server dies.
@@ -153,7 +144,6 @@ class CrashGuard {
 };
 
 StartedCommand start_command(const ShellCommand& command) {
-  keep_exit_statuses();
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) return {.problem = problem_of("cannot make a pipe", errno)};
   Descriptor output(ends[0]);

@@ -19,6 +19,5 @@ add_library(orchestrator_http STATIC
   target.cpp
   tls.cpp
   url_prefix.cpp)
-orchestrator_configure_target(orchestrator_http)
-target_include_directories(orchestrator_http PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_http)
 target_link_libraries(orchestrator_http PUBLIC orchestrator::boost orchestrator_shared PRIVATE orchestrator::net OpenSSL::SSL ZLIB::ZLIB)

@@ -185,7 +185,11 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
         co_return;
       }
       if (!code) {
-        self->welcome(std::move(socket));
+        try {
+          self->welcome(std::move(socket));
+        } catch (const std::exception& error) {  // one connection must not end the listener
+          self->site_->options.log(std::string("cannot accept an HTTP connection: ") + error.what());
+        }
       } else if (!acceptor.is_open()) {
         co_return;
       } else if (code != asio::error::connection_aborted) {

@@ -21,10 +21,10 @@ add_library(orchestrator_leader STATIC
   store_status.cpp
   store_writes.cpp
   stored_observation.cpp)
-orchestrator_configure_target(orchestrator_leader)
+orchestrator_configure_part(orchestrator_leader)
 target_link_libraries(orchestrator_leader
-  PUBLIC orchestrator_group orchestrator_recovery orchestrator_settings orchestrator_state orchestrator_views topology::discovery kvstore::kvstore
-  PRIVATE orchestrator_logging kvstore::consul kvstore::etcd kvstore::kubernetes Boost::json fmt::fmt spdlog::spdlog)
+  PUBLIC orchestrator_group orchestrator_logging orchestrator_recovery orchestrator_settings orchestrator_state orchestrator_views topology::discovery kvstore::kvstore
+  PRIVATE kvstore::consul kvstore::etcd kvstore::kubernetes Boost::json fmt::fmt)
 if(TARGET kvstore::zookeeper)
   target_link_libraries(orchestrator_leader PRIVATE kvstore::zookeeper)
   target_compile_definitions(orchestrator_leader PRIVATE ORCHESTRATOR_WITH_ZOOKEEPER)

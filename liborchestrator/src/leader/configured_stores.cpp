@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -121,17 +122,35 @@ kvstore::Result<ConfiguredStore> kubernetes_store(const KvSettings& settings) {
   return store;
 }
 
+using MakeStore = kvstore::Result<ConfiguredStore> (*)(const KvSettings&);
+
+std::array<std::tuple<std::string_view, bool, MakeStore>, 4> built_in_stores(const KvSettings& settings) {
+  return {{
+      {"consul", !settings.consul_address.empty(), &consul_store},
+      {"etcd", !settings.etcd_addresses.empty(), &etcd_store},
+      {"zookeeper", !settings.zk_address.empty(), &zookeeper_store},
+      {"kubernetes", !settings.kubernetes_master_services.empty(), &kubernetes_store},
+  }};
+}
+
 }  // namespace
 
+kvstore::Result<void> check_own_stores(const KvSettings& settings) {
+  std::set<std::string_view> names{""};
+  for (const auto& [kind, is_configured, make] : built_in_stores(settings)) names.insert(kind);
+  for (const auto& store : settings.own_stores) {
+    if (!store) return kvstore::make_error(kvstore::Errc::invalid_argument, "a store is null");
+    if (!names.insert(store->name()).second) {
+      return kvstore::make_error(kvstore::Errc::invalid_argument, "the store name '" + std::string(store->name()) +
+                                                                      "' is empty, reserved or used twice");
+    }
+  }
+  return {};
+}
+
 kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings& settings) {
-  const std::array kinds{
-      std::tuple{std::string_view("consul"), !settings.consul_address.empty(), &consul_store},
-      std::tuple{std::string_view("etcd"), !settings.etcd_addresses.empty(), &etcd_store},
-      std::tuple{std::string_view("zookeeper"), !settings.zk_address.empty(), &zookeeper_store},
-      std::tuple{std::string_view("kubernetes"), !settings.kubernetes_master_services.empty(), &kubernetes_store},
-  };
   std::vector<ConfiguredStore> stores;
-  for (const auto& [kind, is_configured, make] : kinds) {
+  for (const auto& [kind, is_configured, make] : built_in_stores(settings)) {
     if (!is_configured) {
       continue;
     }
@@ -140,11 +159,16 @@ kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings
       return store.error();
     }
     store->kind = kind;
-    if (!store->replica_services && !settings.cluster_replicas_prefix.empty()) {
-      store->replica_store = store->store;
-      store->replica_prefix = settings.cluster_replicas_prefix;
-    }
     stores.push_back(std::move(*store));
+  }
+  for (const auto& own : settings.own_stores) {
+    stores.push_back({.store = own, .max_keys_per_write = keys_of_a_cluster, .kind = std::string(own->name())});
+  }
+  for (auto& store : stores) {
+    if (!store.replica_services && !settings.cluster_replicas_prefix.empty()) {
+      store.replica_store = store.store;
+      store.replica_prefix = settings.cluster_replicas_prefix;
+    }
   }
   return stores;
 }

@@ -26,6 +26,9 @@ struct ConfiguredStore {
   std::optional<std::chrono::milliseconds> timeout{};  // of one publication, if the usual one is too short
 };
 
+// Errors: one of KvSettings::own_stores is null or has no name of its own.
+[[nodiscard]] kvstore::Result<void> check_own_stores(const KvSettings& settings);
+
 // Reads TLS files and connects to nothing. Errors: an address, account or TLS file that cannot be used.
 [[nodiscard]] kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings& settings);
 

@@ -1,12 +1,14 @@
 // Proposes the rows that differ from those in the state.
 #include "leader/key_registry.hpp"
 
-#include <spdlog/spdlog.h>
-
-#include <boost/asio/detached.hpp>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <exception>
 #include <utility>
 
-#include "leader/gather.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/gather.hpp"
 
 namespace orchestrator {
 
@@ -16,9 +18,16 @@ using std::chrono::steady_clock;
 namespace {
 
 constexpr std::chrono::milliseconds addition_timeout{300};
+constexpr const char* task_name = "storing the list of published keys";
 
 topology::Result<void> no_change(PublishedKeys& /*keys*/) {
   return {};
+}
+
+// KeyRegistry::write() logs the error.
+asio::awaitable<void> save(KeyRegistry::Self registry) {
+  auto call = KeyRegistry::commit(std::move(registry), no_change);
+  [[maybe_unused]] const auto saved = co_await std::move(call);
 }
 
 }  // namespace
@@ -31,7 +40,7 @@ void KeyRegistry::load(const std::vector<state::KeyValue>& rows) {
     if (keys_.load(name, value)) {
       stored_.emplace(name, value);
     } else if (name.starts_with("published-")) {
-      spdlog::warn("row {} of the state's key_value table is damaged and is ignored; its key may not be updated", name);
+      log_warning("row {} of the state's key_value table is damaged and is ignored; its key may not be updated", name);
     }
   }
 }
@@ -39,7 +48,7 @@ void KeyRegistry::load(const std::vector<state::KeyValue>& rows) {
 void KeyRegistry::save_soon(Self self) {
   if (!self->is_writing_ && (self->stored_revision_ != self->keys_.revision() || !self->error_.empty())) {
     const auto executor = self->idle_.get_executor();
-    asio::co_spawn(executor, commit(std::move(self), no_change), asio::detached);
+    logged_tasks(executor).spawn(task_name, save(std::move(self)));
   }
 }
 
@@ -49,8 +58,9 @@ asio::awaitable<void> KeyRegistry::save_additions(Self self) {
   }
   std::vector<asio::awaitable<topology::Result<void>>> calls;
   calls.push_back(commit(self, no_change));
-  const GatherLimits<topology::Result<void>> limits{.deadline = steady_clock::now() + addition_timeout};
-  const auto saved = co_await gather(std::move(calls), limits);
+  const net::GatherLimits<topology::Result<void>> limits{.deadline = steady_clock::now() + addition_timeout};
+  const auto tasks = logged_tasks(self->idle_.get_executor());
+  const auto saved = co_await net::gather(tasks, task_name, std::move(calls), limits);
   if (!saved.front()) {
     self->latest_addition_ = 0;  // later writes do not wait again
   }
@@ -68,7 +78,14 @@ asio::awaitable<topology::Result<void>> KeyRegistry::commit(Self self, Change ch
   }
   auto rows = changed.rows();
   self->is_writing_ = true;
-  auto written = co_await self->write(std::move(rows));
+  topology::Result<void> written;
+  try {
+    written = co_await self->write(std::move(rows));
+  } catch (const std::exception& error) {  // later proposals must not wait for this one
+    self->error_ = std::string(task_name) + " failed: " + error.what();
+    log_error("{}; retrying", self->error_);
+    written = topology::make_error(topology::Errc::query_failed, self->error_);
+  }
   self->is_writing_ = false;
   self->idle_.cancel();
   if (!written) {
@@ -100,7 +117,7 @@ asio::awaitable<topology::Result<void>> KeyRegistry::write(PublishedKeys::Rows r
     if (!applied) {
       const auto error = "cannot store the list of published keys: " + applied.error().message();
       if (std::exchange(error_, error) != error && !stopped_) {
-        spdlog::warn("{}; retrying", error);
+        log_warning("{}; retrying", error);
       }
       co_return topology::make_error(topology::Errc::query_failed, error);
     }

@@ -1,16 +1,13 @@
 // Puts discovery, recording and publishing together for one term of leadership.
 #include "leader/leader_services.hpp"
 
-#include <spdlog/spdlog.h>
-
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <chrono>
 #include <utility>
 
 #include "leader/observation_log.hpp"
 #include "leader/renamed_instance.hpp"
 #include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
 #include "recovery/hook_port.hpp"
 #include "recovery/state_server.hpp"
 #include "settings/fleet_settings.hpp"
@@ -30,8 +27,7 @@ struct Renaming {
   topology::InstanceKey to;
 };
 
-asio::awaitable<void> rename_annotations(api::OperatorStore& operators,
-                                         [[maybe_unused]] std::shared_ptr<const void> held, Renaming renaming) {
+asio::awaitable<void> rename_annotations(api::OperatorStore& operators, Renaming renaming) {
   const auto now = std::chrono::time_point_cast<state::Time::duration>(std::chrono::system_clock::now());
   auto commands = move_annotations(*operators.annotations(), renaming.from, renaming.to, now);
   if (commands.empty()) {
@@ -39,8 +35,8 @@ asio::awaitable<void> rename_annotations(api::OperatorStore& operators,
   }
   const auto moved = co_await operators.apply(std::move(commands));
   if (!moved) {
-    spdlog::warn("downtime, tags and the like of {} cannot be moved to {}: {}", renaming.from.to_string(),
-                 renaming.to.to_string(), moved.error().message());
+    log_warning("downtime, tags and the like of {} cannot be moved to {}: {}", renaming.from.to_string(),
+                renaming.to.to_string(), moved.error().message());
   }
 }
 
@@ -67,8 +63,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
                                                         const topology::Observation* before) {
     metrics.probe_ended(now.check);
     for (const auto& line : lines_about(now, before)) {
-      log(line.level == LogLine::Level::info ? spdlog::level::info : spdlog::level::warn,
-          {.instance = now.key.to_string()}, line.text);
+      log(line.level == LogLine::Level::info ? LogLevel::info : LogLevel::warning, {.instance = now.key.to_string()},
+          line.text);
     }
     self->recorder_->observed(now);
     if (now.instance &&
@@ -80,11 +76,11 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
   events.on_forgotten = [self, executor, &operators = ports.operators](const topology::InstanceKey& key) {
     const auto name = self->discovery_->resolved(key);
     if (name == key) {
-      spdlog::info("{} is forgotten", key.to_string());
+      log_info("{} is forgotten", key.to_string());
     } else {
-      spdlog::info("{} is now called {}", key.to_string(), name.to_string());
-      asio::co_spawn(executor, rename_annotations(operators, self->weak_from_this().lock(), {key, name}),
-                     asio::detached);
+      log_info("{} is now called {}", key.to_string(), name.to_string());
+      logged_tasks(executor).spawn("moving annotations", rename_annotations(operators, {key, name}),
+                                   self->weak_from_this().lock());
     }
     self->recorder_->forgotten(key);
   };

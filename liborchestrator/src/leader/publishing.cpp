@@ -1,24 +1,22 @@
 // The duty of publishing masters.
 #include "leader/publishing.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <set>
 #include <utility>
 
 #include "leader/address_cache.hpp"
-#include "leader/gather.hpp"
 #include "leader/published_replicas.hpp"
 #include "leader/repair_prober.hpp"
 #include "leader/store_set.hpp"
 #include "leader/store_status.hpp"
 #include "leader/store_writes.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/gather.hpp"
 
 namespace orchestrator {
 
@@ -61,7 +59,8 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
                         std::chrono::system_clock::now()),
         addresses_(executor, settings.address_lifetime),
         timer_(executor),
-        datacenter_timer_(executor) {}
+        datacenter_timer_(executor),
+        tasks_(logged_tasks(executor)) {}
 
   [[nodiscard]] StoreSet& stores() { return stores_; }
   [[nodiscard]] KeyRegistry& registry() { return *registry_; }
@@ -100,6 +99,7 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   AddressCache addresses_;
   asio::steady_timer timer_;
   asio::steady_timer datacenter_timer_;
+  net::Tasks tasks_;
   std::uint64_t revision_ = 0;
   bool stopped_ = false;                  // another node publishes, and what shows the picture may be gone
   std::set<std::string> warnings_;        // whose cause is still there
@@ -123,7 +123,7 @@ StoreSet::Member Publishing::Impl::with_reconcilers(StoreSet::Member member, con
     return RepairProber::check(prober_, {std::move(repair), is_former}, prefix);
   };
   ports.log = [](kvstore::Severity severity, const std::string& message) {
-    spdlog::log(severity == kvstore::Severity::warning ? spdlog::level::warn : spdlog::level::info, "{}", message);
+    log(severity == kvstore::Severity::warning ? LogLevel::warning : LogLevel::info, {}, message);
   };
   ports.before_write = [this, member](const Masters& masters) { return announce(member, masters); };
   ports.on_report = [weak = weak_from_this()](const kvstore::PublishReport& report) {
@@ -165,8 +165,9 @@ asio::awaitable<void> Publishing::Impl::announce(const StoreSet::Member& member,
 
 void Publishing::Impl::start() {
   stores_.start();
-  asio::co_spawn(timer_.get_executor(), keep_up(shared_from_this()), asio::detached);
-  asio::co_spawn(timer_.get_executor(), follow_datacenters(shared_from_this()), asio::detached);
+  const auto self = shared_from_this();
+  tasks_.spawn_loop("updating the published keys", [self] { return keep_up(self); });
+  tasks_.spawn_loop("listing Consul's data centers", [self] { return follow_datacenters(self); });
 }
 
 void Publishing::Impl::stop() {
@@ -221,7 +222,7 @@ void Publishing::Impl::log_new_warnings(const topology::Topology& picture) {
   }
   for (const auto& warning : warnings) {
     if (!warnings_.contains(warning)) {
-      spdlog::warn("{}", warning);
+      log_warning("{}", warning);
     }
   }
   warnings_ = {warnings.begin(), warnings.end()};
@@ -244,8 +245,8 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::with_addresses(std:
   for (std::size_t at = 0; at < published.size(); ++at) {
     const auto& [alias, key, address] = published[at];
     if (!addresses[at].loopback.empty() && loopback_hosts_.insert(key.hostname).second) {
-      spdlog::warn("{} is {} on this machine, which is no address for others and is not published; see /etc/hosts",
-                   key.hostname, addresses[at].loopback);
+      log_warning("{} is {} on this machine, which is no address for others and is not published; see /etc/hosts",
+                  key.hostname, addresses[at].loopback);
     }
     masters.push_back({alias, (picture ? published_name(*picture, key) : key).hostname, key.port, addresses[at].ipv4,
                        addresses[at].ipv6, epoch});
@@ -375,14 +376,17 @@ asio::awaitable<std::vector<api::StoreStatus>> Publishing::Impl::status(Topology
       calls.push_back(std::move(call));
     }
   }
-  const GatherLimits<api::StoreStatus> no_limits;
-  auto answers = co_await gather(std::move(calls), no_limits);
+  const net::GatherLimits<api::StoreStatus> no_limits;
+  auto answers = co_await net::gather(tasks_, "reading a store", std::move(calls), no_limits);
   std::vector<api::StoreStatus> stores;
   for (std::size_t at = 0; at < members.size(); ++at) {
+    auto status = std::move(answers[at])
+                      .value_or(api::StoreStatus{.store = members[at].reconciler->name(),
+                                                 .error = "cannot be read; see the log"});
     if (!only) {
-      add_unused_services(*answers[at], members[at]);
+      add_unused_services(status, members[at]);
     }
-    merge_status(stores, members[at], std::move(*answers[at]));
+    merge_status(stores, members[at], std::move(status));
   }
   for (const auto& kind : stores_.unconfigured()) {
     stores.push_back({.store = kind, .error = unconfigured_store_text(kind)});
@@ -448,7 +452,7 @@ void Publishing::stop() {
 void Publishing::renew() {
   const auto opened = impl_->stores().open();
   if (!opened) {
-    spdlog::error("orchestrator goes on with the TLS files it has read before: {}", opened.error().message());
+    log_error("orchestrator goes on with the TLS files it has read before: {}", opened.error().message());
   }
 }
 

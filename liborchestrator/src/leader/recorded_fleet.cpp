@@ -1,11 +1,10 @@
 // Reads instances and clusters from this node's copy of the state.
 #include "leader/recorded_fleet.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <utility>
 
 #include "leader/stored_observation.hpp"
+#include "logging/log.hpp"
 
 namespace orchestrator {
 
@@ -21,7 +20,7 @@ void add_instance(const state::InstanceRecord& record, topology::DiscoveryMemory
     observation.warnings = std::move(stored->warnings);
     observation.not_receiving_since = stored->not_receiving_since;
   } else {
-    spdlog::warn("what was recorded of {} cannot be read: {}", record.key.to_string(), stored.error().message());
+    log_warning("what was recorded of {} cannot be read: {}", record.key.to_string(), stored.error().message());
   }
   observation.check.last_seen = record.last_seen;
   observation.check.error = "not probed since the start";

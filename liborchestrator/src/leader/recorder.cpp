@@ -1,17 +1,15 @@
 // Turns observations into commands.
 #include "leader/recorder.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
 #include "leader/recorded_fleet.hpp"
 #include "leader/stored_observation.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
 #include "state/layout.hpp"
 #include "state/proposal.hpp"
 
@@ -44,7 +42,7 @@ void add_if_valid(std::vector<state::Command>& commands, state::Command command,
   if (decoded) {
     commands.push_back(std::move(command));
   } else {
-    spdlog::error("cannot record {}: {}; it is skipped until it changes", subject, decoded.error().context);
+    log_error("cannot record {}: {}; it is skipped until it changes", subject, decoded.error().context);
   }
 }
 
@@ -267,9 +265,9 @@ void Recorder::Impl::tell(const state::Result<void>& result) {
   }
   trouble_ = trouble;
   if (trouble.empty()) {
-    spdlog::info("what is observed is recorded again");
+    log_info("what is observed is recorded again");
   } else {
-    spdlog::error("what is observed cannot be recorded; it is kept and tried again: {}", trouble);
+    log_error("what is observed cannot be recorded; it is kept and tried again: {}", trouble);
   }
 }
 
@@ -343,8 +341,9 @@ asio::awaitable<state::Result<topology::DiscoveryMemory>> Recorder::load() {
 }
 
 void Recorder::start() {
-  asio::co_spawn(impl_->executor(), Impl::run(impl_), asio::detached);
-  asio::co_spawn(impl_->executor(), Impl::record_positions(impl_), asio::detached);
+  const auto tasks = logged_tasks(impl_->executor());
+  tasks.spawn_loop("recording the topology", [impl = impl_] { return Impl::run(impl); });
+  tasks.spawn_loop("recording the positions of masters", [impl = impl_] { return Impl::record_positions(impl); });
 }
 
 void Recorder::observed(const topology::Observation& observation) {

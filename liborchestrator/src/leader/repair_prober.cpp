@@ -1,8 +1,11 @@
 // Probes the server that the store names, and then the master.
 #include "leader/repair_prober.hpp"
 
-#include "leader/gather.hpp"
+#include <boost/asio/this_coro.hpp>
+
 #include "leader/published_masters.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/gather.hpp"
 
 namespace orchestrator {
 
@@ -22,8 +25,10 @@ asio::awaitable<ObservationPtr> RepairProber::probe(topology::InstanceKey key) {
   if (!stopped_) {
     calls.push_back(settings_.inspect(std::move(key)));
   }
-  const GatherLimits<ObservationPtr> limits{.deadline = steady_clock::now() + repair_probe_timeout};
-  const auto seen = co_await gather(std::move(calls), limits);
+  const net::GatherLimits<ObservationPtr> limits{.deadline = steady_clock::now() + repair_probe_timeout};
+  const auto executor = co_await asio::this_coro::executor;
+  const auto tasks = logged_tasks(executor);
+  const auto seen = co_await net::gather(tasks, "a probe before a repair", std::move(calls), limits);
   co_return seen.empty() ? nullptr : seen.front().value_or(nullptr);
 }
 

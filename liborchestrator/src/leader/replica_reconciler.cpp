@@ -1,17 +1,15 @@
 // One coroutine watches the store; the other one writes once a second, if needed.
 #include "leader/replica_reconciler.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
 #include "leader/publishing.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
 
 namespace orchestrator {
 
@@ -22,6 +20,8 @@ namespace {
 constexpr std::chrono::seconds replica_interval{1};
 constexpr std::chrono::seconds replica_watch_timeout{30};
 constexpr std::chrono::seconds routing_check_timeout{2};
+
+constexpr const char* watch_name = "watching the published replicas";
 
 // The epoch grows with every entry of the log, and is no reason to write.
 bool has_same_replicas(const kvstore::ClusterReplicas& one, const kvstore::ClusterReplicas& other) {
@@ -42,21 +42,22 @@ ReplicaReconciler::ReplicaReconciler(const asio::any_io_executor& executor, std:
                   .may_write = [this, executor] { return asio::co_spawn(executor, may_write(), asio::use_awaitable); },
                   .timeout_per_cluster = options.timeout_per_cluster}),
       ports_(std::move(ports)),
-      timer_(executor) {}
+      timer_(executor),
+      tasks_(logged_tasks(executor)) {}
 
 void ReplicaReconciler::start() {
   if (std::exchange(started_, true)) {
     return;
   }
-  asio::co_spawn(timer_.get_executor(), reconcile(shared_from_this()), asio::detached);
-  const auto keep_alive = [self = shared_from_this()](const std::exception_ptr&) {};
-  asio::co_spawn(timer_.get_executor(), watch(), asio::bind_cancellation_slot(end_of_watch_.slot(), keep_alive));
+  const auto self = shared_from_this();
+  tasks_.spawn_loop("publishing replicas", [self] { return reconcile(self); });
+  end_of_watch_ = tasks_.spawn_cancellable(watch_name, watch(), self);
 }
 
 void ReplicaReconciler::stop() {
   if (!std::exchange(stopped_, true)) {
     timer_.cancel();
-    end_of_watch_.emit(asio::cancellation_type::terminal);
+    if (end_of_watch_) end_of_watch_->emit(asio::cancellation_type::terminal);
   }
 }
 
@@ -81,9 +82,14 @@ asio::awaitable<void> ReplicaReconciler::watch() {
   while (!stopped_) {
     const auto store = store_;
     const auto deadline = std::chrono::steady_clock::now() + replica_watch_timeout;
-    const auto revision = co_await store->watch(prefix_, seen, deadline);
-    must_compare_ = must_compare_ || !revision || *revision != seen;
-    seen = revision ? *revision : kvstore::Revision::none;
+    try {
+      const auto revision = co_await store->watch(prefix_, seen, deadline);
+      must_compare_ = must_compare_ || !revision || *revision != seen;
+      seen = revision ? *revision : kvstore::Revision::none;
+    } catch (...) {
+      if (stopped_) throw;
+      tasks_.report(watch_name, std::current_exception());
+    }
     pause.expires_after(replica_interval);
     co_await pause.async_wait(asio::use_awaitable);
   }
@@ -116,13 +122,13 @@ void ReplicaReconciler::take_report(const kvstore::PublishReport& report, const 
   for (std::size_t at = 0; at < clusters.size(); ++at) {
     if (clusters[at].outcome == PublishOutcome::published) {
       const auto list = kvstore::replica_pairs(prefix_, lists[at]).front().value;
-      spdlog::info("{}: healthy replicas of {}: {}", store_->name(), lists[at].alias, list.empty() ? "none" : list);
+      log_info("{}: healthy replicas of {}: {}", store_->name(), lists[at].alias, list.empty() ? "none" : list);
     } else if (clusters[at].outcome != PublishOutcome::unchanged) {
       must_compare_ = true;
     }
   }
   if (const auto error = trouble_of(report); std::exchange(error_, error) != error && !error.empty()) {
-    spdlog::warn("{}: replicas cannot be published: {}; retrying", store_->name(), error);
+    log_warning("{}: replicas cannot be published: {}; retrying", store_->name(), error);
   }
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "kvstore/master_publisher.hpp"
+#include "net/tasks.hpp"
 #include "views/store_status.hpp"
 
 namespace orchestrator {
@@ -50,7 +51,8 @@ class ReplicaReconciler : public std::enable_shared_from_this<ReplicaReconciler>
   kvstore::MasterPublisher publisher_;
   Ports ports_;
   boost::asio::steady_timer timer_;
-  boost::asio::cancellation_signal end_of_watch_;
+  net::Tasks tasks_;
+  std::shared_ptr<boost::asio::cancellation_signal> end_of_watch_;
   std::string error_;  // of the latest publication
   bool must_compare_ = true;
   bool started_ = false;

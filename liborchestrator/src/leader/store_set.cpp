@@ -1,11 +1,11 @@
 // Joins the configuration, Consul's list of data centers and the published keys.
 #include "leader/store_set.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <set>
 #include <utility>
+
+#include "logging/log.hpp"
 
 namespace orchestrator {
 
@@ -113,7 +113,7 @@ void StoreSet::update() {
         store.store = *opened;
         add(store, name, unused);
       } else if (const auto error = opened.error().message(); std::exchange(logged_error_, error) != error) {
-        spdlog::error("cannot publish to Consul data center {}: {}; retrying", name, error);
+        log_error("cannot publish to Consul data center {}: {}; retrying", name, error);
       }
     }
   }
@@ -163,7 +163,7 @@ asio::awaitable<void> StoreSet::refresh_datacenters() {
     }
     const bool has_returned = co_await is_available(name);
     if (has_returned) {
-      spdlog::info("retired Consul data center {} answers again; masters are published there", name);
+      log_info("retired Consul data center {} answers again; masters are published there", name);
       keys_.set_datacenter(name, Datacenter::in_use);
       update();
     }

@@ -2,10 +2,12 @@
 #include "leader/store_writes.hpp"
 
 #include <algorithm>
+#include <boost/asio/this_coro.hpp>
 #include <functional>
 
-#include "leader/gather.hpp"
 #include "leader/publishing.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/gather.hpp"
 
 namespace orchestrator {
 
@@ -31,12 +33,14 @@ asio::awaitable<kvstore::PublishReport> write_to_stores(StoreWrites writes) {
     late.error =
         kvstore::make_error(kvstore::Errc::timeout, late.store + " is not waited for, and is written when it answers");
   }
-  GatherLimits<kvstore::StoreReport> limits;
+  net::GatherLimits<kvstore::StoreReport> limits;
   if (writes.wait == StoreWrites::Wait::for_first) {
     limits.is_enough = has_taken_all;
     limits.grace_period = wait_for_late_stores;
   }
-  auto answers = co_await gather(std::move(calls), limits);
+  const auto executor = co_await asio::this_coro::executor;
+  const auto tasks = logged_tasks(executor);
+  auto answers = co_await net::gather(tasks, "writing to a store", std::move(calls), limits);
   for (std::size_t at = 0; at < answers.size(); ++at) {
     if (answers[at]) {
       report.stores[at] = std::move(*answers[at]);

@@ -1,13 +1,11 @@
 # What the server tells those who watch it.
-find_package(prometheus-cpp REQUIRED CONFIG)
 add_library(orchestrator_metrics STATIC
   legacy_metrics.cpp
   metrics.cpp
   node_figures.cpp
   process_figures.cpp
   recovery_times.cpp)
-orchestrator_configure_target(orchestrator_metrics)
-target_include_directories(orchestrator_metrics PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_metrics)
 target_link_libraries(orchestrator_metrics
   PUBLIC consensus::core kvstore::kvstore orchestrator_hooks orchestrator_http topology::core topology::recovery
   PRIVATE prometheus-cpp::core fmt::fmt)

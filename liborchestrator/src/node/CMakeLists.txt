@@ -1,6 +1,7 @@
 # Composes the parts into a node: leadership, the HTTP service and periodic work.
 add_library(orchestrator_node STATIC
   api_ports.cpp
+  api_settings.cpp
   audit_file.cpp
   backend.cpp
   backend_watch.cpp
@@ -25,13 +26,22 @@ add_library(orchestrator_node STATIC
   recovery_port.cpp
   recovery_watch.cpp
   request_drain.cpp
+  service_status.cpp
   standby_watch.cpp
   state_access.cpp
+  state_directories.cpp
   timed_state_machine.cpp
   voter_views.cpp
   write_metrics.cpp)
-orchestrator_configure_target(orchestrator_node)
+orchestrator_configure_part(orchestrator_node)
 set_source_files_properties(program_version.cpp PROPERTIES COMPILE_DEFINITIONS ORCHESTRATOR_VERSION="${PROJECT_VERSION}")
 target_link_libraries(orchestrator_node
-  PUBLIC orchestrator_leader
-  PRIVATE orchestrator_logging orchestrator_web Boost::json SQLiteCpp fmt::fmt spdlog::spdlog)
+  PUBLIC orchestrator_api orchestrator_leader
+  PRIVATE orchestrator_web Boost::json SQLiteCpp fmt::fmt)
+
+# Node and Settings. Whoever links only this target cannot include a private header.
+add_library(orchestrator_embedded STATIC node.cpp node_run.cpp own_request.cpp reloader.cpp settings.cpp)
+orchestrator_configure_public(orchestrator_embedded node diagnostic.hpp log.hpp node.hpp settings.hpp)
+target_link_libraries(orchestrator_embedded
+  PUBLIC orchestrator::client kvstore::kvstore
+  PRIVATE orchestrator_node)

@@ -2,7 +2,6 @@
 #include "node/backend.hpp"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,6 +12,7 @@
 #include "configuration/address.hpp"
 #include "group/damaged_log.hpp"
 #include "group/node_ports.hpp"
+#include "logging/log.hpp"
 #include "node/go_import.hpp"
 #include "node/go_state.hpp"
 #include "node/state_access.hpp"
@@ -96,8 +96,8 @@ state::Result<std::unique_ptr<state::State>> begin_anew(const Configuration& con
   if (!aside) {
     return aside.error();
   }
-  spdlog::warn("{}, so this node {}; the state it had is kept in {}", reason,
-               log_is_lost ? "rejoins its group" : "rebuilds its state from log and snapshots", *aside);
+  log_warning("{}, so this node {}; the state it had is kept in {}", reason,
+              log_is_lost ? "rejoins its group" : "rebuilds its state from log and snapshots", *aside);
   return state_in(open_database(configuration, owner));
 }
 
@@ -125,7 +125,7 @@ state::MysqlOptions database_options(const Configuration& configuration, const S
   options.node = owner.hostname;
   options.uri = own_uri(configuration, owner.hostname, listened ? listened->port : 0);
   options.lease_status = owner.lease;
-  options.on_warning = [](const std::string& line) { spdlog::warn("{}", line); };
+  options.on_warning = log_from_any_thread(LogLevel::warning);
   return options;
 }
 
@@ -176,7 +176,7 @@ state::Result<std::unique_ptr<state::State>> open_state(const Configuration& con
       return state::Error{imported.error().code, "cannot import the Go program's state: " + imported.error().context};
     }
     if (!imported->empty()) {
-      spdlog::warn("{}", *imported);
+      log_warning("{}", *imported);
     }
   }
   if (*applied == 0 || has_log(log_folder) || takes_turns(configuration)) {

@@ -6,8 +6,9 @@
 #include <chrono>
 
 #include "group/state_client.hpp"
+#include "logging/logged_tasks.hpp"
 #include "metrics/metrics.hpp"
-#include "node/periodic_task.hpp"
+#include "net/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -19,7 +20,10 @@ class BackendWatch {
   static constexpr std::chrono::seconds patience{3};
 
   BackendWatch(const boost::asio::any_io_executor& executor, StateClient& state, Metrics& metrics)
-      : state_(state), metrics_(metrics), task_(executor, std::chrono::seconds(1), [this] { return ask(); }) {}
+      : state_(state),
+        metrics_(metrics),
+        task_(logged_tasks(executor), "the check of the backend database", std::chrono::seconds(1),
+              [this] { return ask(); }) {}
 
   void start() { task_.start(); }
   void stop() { task_.stop(); }
@@ -31,7 +35,7 @@ class BackendWatch {
 
   StateClient& state_;
   Metrics& metrics_;
-  PeriodicTask task_;
+  net::PeriodicTask task_;
   Clock::time_point asked_ = Clock::time_point::max();  // max: no question is open
   bool has_failed_ = false;                             // the latest question that was answered
 };

@@ -1,13 +1,12 @@
 // Keeps the progress of the import in the state's key_value table.
 #include "node/go_migration.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include "group/node_ports.hpp"
+#include "logging/log.hpp"
 #include "node/go_state.hpp"
 #include "shared/text.hpp"
 
@@ -43,7 +42,7 @@ state::Result<void> GoMigration::read() {
   // An operator discovers its servers again, so a damaged file must not keep its group from starting.
   const bool is_needed = is_first_start_ && configuration_.general.profile != Profile::kubernetes_operator;
   if (is_needed || found.error().code == state::Errc::invalid_argument) return found.error();
-  spdlog::warn("cannot read the Go program's data: {}; continuing without it", found.error().message());
+  log_warning("cannot read the Go program's data: {}; continuing without it", found.error().message());
   return {};
 }
 
@@ -72,7 +71,7 @@ boost::asio::awaitable<state::Result<void>> GoMigration::import_as_leader() {
   commands.emplace_back(state::PutKeyValue{{go_import_key, "done"}});
   auto applied = co_await apply_in_batches(client_, commands, group::Proposer::leader);
   if (!applied) co_return applied;
-  spdlog::info("imported {} from the Go program's data on this node, which is unchanged", tables_->summary);
+  log_info("imported {} from the Go program's data on this node, which is unchanged", tables_->summary);
   co_await wait_for_other_nodes();
   co_return applied;
 }
@@ -101,8 +100,8 @@ boost::asio::awaitable<void> GoMigration::add_lost_servers() {
   commands.emplace_back(state::PutKeyValue{{go_import_key_of(configuration_.raft.advertise), "done"}});
   const auto applied = co_await apply_in_batches(client_, commands, group::Proposer::anybody);
   if (!applied) {
-    spdlog::error("cannot import this node's lost-in-recovery downtimes: {}; set them with begin-downtime",
-                  applied.error().message());
+    log_error("cannot import this node's lost-in-recovery downtimes: {}; set them with begin-downtime",
+              applied.error().message());
   }
 }
 
@@ -117,8 +116,7 @@ boost::asio::awaitable<void> GoMigration::reconcile() {
   constexpr auto remedy = "repeat the missing changes, or see \"Importing again\" in migrate.md";
   const auto imported_at = parse_number<std::int64_t>(time);
   if (!imported_at) {
-    if (is_first_start_)
-      spdlog::warn("the group has not imported the Go program's data that this node has; {}", remedy);
+    if (is_first_start_) log_warning("the group has not imported the Go program's data that this node has; {}", remedy);
     co_return;
   }
   const auto heartbeat = co_await stored(go_import_heartbeat_key);
@@ -128,7 +126,7 @@ boost::asio::awaitable<void> GoMigration::reconcile() {
   const bool is_migrating =
       configuration_.raft.enabled && done.empty() && tables_->read_at - *imported_at < migration_seconds;
   if (is_migrating ? newer_by > migration_seconds : tables_->active_at > *imported_at) {
-    spdlog::warn(
+    log_warning(
         "the Go program's data is newer than what was imported, so downtimes, aliases, tags and the recovery switch "
         "may differ; {}",
         remedy);

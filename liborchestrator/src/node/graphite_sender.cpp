@@ -2,12 +2,12 @@
 #include "node/graphite_sender.hpp"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <boost/asio/write.hpp>
 #include <boost/json/parse.hpp>
 
+#include "logging/log.hpp"
 #include "net/as_result.hpp"
 #include "net/connect.hpp"
 
@@ -60,7 +60,7 @@ asio::awaitable<void> GraphiteSender::send_if_configured() {
   if (is_wanted) {
     const auto error = co_await send();
     if (std::exchange(last_error_, error) != error && !error.empty()) {
-      spdlog::warn("cannot send metrics to GraphiteAddr {}: {}; retrying", settings_.address, error);
+      log_warning("cannot send metrics to GraphiteAddr {}: {}; retrying", settings_.address, error);
     }
   }
   task_.set_pause(is_wanted ? settings_.poll_interval : idle_pause);

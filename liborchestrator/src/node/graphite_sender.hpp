@@ -6,7 +6,8 @@
 #include <utility>
 
 #include "configuration/configuration.hpp"
-#include "node/periodic_task.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -19,7 +20,8 @@ class GraphiteSender {
       : settings_(settings),
         hostname_(std::move(hostname)),
         figures_(std::move(figures)),
-        task_(executor, idle_pause, [this] { return send_if_configured(); }) {}
+        task_(logged_tasks(executor), "sending metrics to Graphite", idle_pause,
+              [this] { return send_if_configured(); }) {}
 
   void start() { task_.start(); }
   void stop() { task_.stop(); }
@@ -36,7 +38,7 @@ class GraphiteSender {
   std::string hostname_;
   std::function<std::string()> figures_;
   std::string last_error_;
-  PeriodicTask task_;
+  net::PeriodicTask task_;
 };
 
 }  // namespace orchestrator

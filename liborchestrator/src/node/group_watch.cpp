@@ -1,16 +1,14 @@
 // One round of requests and one look at the findings each second.
 #include "node/group_watch.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <chrono>
 
 #include "api/group_json.hpp"
 #include "http/url_prefix.hpp"
-#include "settings/api_settings.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
+#include "node/api_settings.hpp"
 
 namespace orchestrator {
 
@@ -67,7 +65,8 @@ void GroupWatch::ask_members(const api::GroupStatus& status) {
     if (!is_wanted(member)) continue;
     auto& link = links_[member.name];
     if (!link) link = std::make_shared<Link>();
-    if (!std::exchange(link->is_busy, true)) asio::co_spawn(task_.executor(), ask(link, member), asio::detached);
+    if (std::exchange(link->is_busy, true)) continue;
+    task_.tasks().spawn_loop("a status request to a member", [this, link, member] { return ask(link, member); });
   }
 }
 
@@ -103,13 +102,13 @@ void GroupWatch::log(const api::GroupReport& report) {
   for (const auto& finding : report.findings) {
     const std::pair key(finding.kind, finding.address);
     const int age = ages[key] = std::min(ages_[key], rounds_to_log) + 1;
-    if (age == rounds_to_log) spdlog::warn("group: {}; {}", finding.message, finding.remedy);
+    if (age == rounds_to_log) log_warning("group: {}; {}", finding.message, finding.remedy);
   }
   for (const auto& [key, age] : ages_) {
     // Without the leader's view most findings are unknown, which is not the same as resolved.
     if (age >= rounds_to_log && !ages.contains(key) && report.failure_tolerance) {
-      spdlog::info("group: resolved: {}{}{}; {}", to_string(key.first), key.second.empty() ? "" : " ", key.second,
-                   report.summary);
+      log_info("group: resolved: {}{}{}; {}", to_string(key.first), key.second.empty() ? "" : " ", key.second,
+               report.summary);
     }
   }
   ages_ = std::move(ages);

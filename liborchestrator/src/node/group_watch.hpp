@@ -11,8 +11,9 @@
 #include "api/group_findings.hpp"
 #include "configuration/configuration.hpp"
 #include "http/leader_client.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/periodic_task.hpp"
 #include "node/node_health.hpp"
-#include "node/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -24,7 +25,8 @@ class GroupWatch {
   GroupWatch(const boost::asio::any_io_executor& executor, const Configuration& configuration, NodeHealth& health)
       : configuration_(configuration),
         health_(health),
-        task_(executor, std::chrono::seconds(1), [this] { return check(); }) {}
+        task_(logged_tasks(executor), "the check of the group's members", std::chrono::seconds(1),
+              [this] { return check(); }) {}
 
   void start() { task_.start(); }
   void stop() { task_.stop(); }
@@ -43,7 +45,7 @@ class GroupWatch {
 
   const Configuration& configuration_;
   NodeHealth& health_;
-  PeriodicTask task_;
+  net::PeriodicTask task_;
   std::map<std::string, std::shared_ptr<Link>> links_;                   // by the member's name
   std::map<std::pair<api::GroupFinding::Kind, std::string>, int> ages_;  // of findings, in rounds
 };

@@ -1,10 +1,10 @@
 // Proposes what is to be forgotten.
 #include "node/housekeeping.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <utility>
+
+#include "logging/log.hpp"
 
 namespace orchestrator {
 
@@ -61,7 +61,7 @@ asio::awaitable<void> Housekeeping::look() {
   }
   const auto applied = co_await operators_.apply(std::move(commands));
   if (!applied) {
-    spdlog::warn("cannot purge expired records: {}", applied.error().message());
+    log_warning("cannot purge expired records: {}", applied.error().message());
   } else if (now >= next_of_the_rest_) {
     next_of_the_rest_ = now + interval_of_the_rest;
   }

@@ -6,8 +6,9 @@
 #include <functional>
 
 #include "configuration/configuration.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/periodic_task.hpp"
 #include "node/operator_store.hpp"
-#include "node/periodic_task.hpp"
 #include "state/annotations.hpp"
 
 namespace orchestrator {
@@ -27,9 +28,9 @@ class Housekeeping {
       : operators_(operators),
         leads_(std::move(leads)),
         configuration_(configuration),
-        task_(executor, interval, [this] { return look(); }) {}
+        task_(logged_tasks(executor), "housekeeping", interval, [this] { return look(); }) {}
 
-  void start() { task_.start(PeriodicTask::FirstRound::after_pause); }
+  void start() { task_.start(net::PeriodicTask::FirstRound::after_pause); }
   void stop() { task_.stop(); }
 
  private:
@@ -42,7 +43,7 @@ class Housekeeping {
   GroupOperatorStore& operators_;
   std::function<bool()> leads_;
   const Configuration& configuration_;
-  PeriodicTask task_;
+  net::PeriodicTask task_;
   Clock::time_point next_of_the_rest_ = Clock::now() + interval;
   Clock::time_point last_picture_ = Clock::now();
 };

@@ -1,12 +1,6 @@
 // Makes the routes' services, listens, and stops without losing a request.
 #include "node/http_service.hpp"
 
-#include <spdlog/spdlog.h>
-
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <utility>
 
@@ -17,11 +11,13 @@
 #include "api/legacy/probe_routes.hpp"
 #include "api/legacy/routes_events.hpp"
 #include "api/v3/api_v3.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
+#include "node/api_settings.hpp"
 #include "node/backend.hpp"
 #include "node/program_version.hpp"
 #include "node/state_access.hpp"
 #include "node/write_metrics.hpp"
-#include "settings/api_settings.hpp"
 #include "web/web_pages.hpp"
 
 namespace orchestrator {
@@ -40,7 +36,8 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       operations_([this] { return parts_.controller.leader_services(); }),
       control_(parts.group, parts.configuration.raft.default_port),
       queue_(static_cast<std::size_t>(parts.configuration.discovery.queue_max_statistics_size)),
-      tick_(executor_),
+      tick_(logged_tasks(executor_), "sampling the discovery queue", std::chrono::seconds(1),
+            [this] { return count_queue(); }),
       backend_(executor_, parts.state, parts.metrics),
       group_watch_(executor_, parts.configuration, parts.health),
       recovery_watch_(
@@ -96,13 +93,13 @@ http::Result<void> HttpService::start() {
     metrics.request_answered(request.route, status, std::chrono::steady_clock::now() - request.since);
   };
   hooks.problems_below = configuration.http.url_prefix + "/api/v3/";
-  hooks.log_failure = [](const std::string& line) { spdlog::error("{}", line); };
+  hooks.log_failure = [](const std::string& line) { log_error("{}", line); };
   auto router = make_router();
   auto events = api::add_event_routes(router, services_, configuration.http.url_prefix);
   application_.emplace(std::move(router), authentication_policy(configuration), std::move(hooks),
                        std::move(*forwarding));
   auto options = http_options(configuration);
-  options.log = [](const std::string& line) { spdlog::warn("{}", line); };
+  options.log = [](const std::string& line) { log_warning("{}", line); };
   options.events = std::move(events);
   options.admit = [this](const http::Request& request) { return application_->admit(request); };
   auto server = http::Server::start(executor_, std::move(options),
@@ -113,8 +110,8 @@ http::Result<void> HttpService::start() {
   server_ = std::move(*server);
   parts_.health.serves_on(server_->port());
   listen_locally(local_socket(configuration));
-  listen_locally(control_socket());
-  asio::co_spawn(executor_, count_queue(), asio::detached);
+  listen_locally(parts_.control_socket);
+  tick_.start(net::PeriodicTask::FirstRound::after_pause);
   backend_.start();
   recovery_watch_.start(services_);
   graphite_.start();
@@ -162,8 +159,8 @@ void HttpService::listen_locally(const std::filesystem::path& socket) {
   if (access) {
     local_access_.push_back(std::move(*access));
   } else {
-    spdlog::warn("orchestrator -c access-token and orchestrator reload will not work here: {}",
-                 access.error().message());
+    log_warning("orchestrator -c access-token and orchestrator reload will not work here: {}",
+                access.error().message());
   }
 }
 
@@ -176,17 +173,10 @@ void HttpService::reconfigure() {
 
 // One sample a second, for the legacy queue metrics.
 asio::awaitable<void> HttpService::count_queue() {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  for (;;) {
-    tick_.expires_after(std::chrono::seconds(1));
-    const auto [code] = co_await tick_.async_wait(token);
-    if (code) {
-      co_return;
-    }
-    if (const auto leader_services = parts_.controller.leader_services()) {
-      queue_.record({leader_services->discovery().active_probes(), leader_services->discovery().waiting_probes()});
-    }
+  if (const auto leader_services = parts_.controller.leader_services()) {
+    queue_.record({leader_services->discovery().active_probes(), leader_services->discovery().waiting_probes()});
   }
+  co_return;
 }
 
 asio::awaitable<void> HttpService::finish_present_requests() {
@@ -202,7 +192,7 @@ asio::awaitable<void> HttpService::finish_present_requests() {
 }
 
 asio::awaitable<void> HttpService::stop() {
-  tick_.cancel();
+  tick_.stop();
   backend_.stop();
   group_watch_.stop();
   recovery_watch_.stop();

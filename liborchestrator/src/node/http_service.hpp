@@ -3,8 +3,8 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -54,6 +54,8 @@ class HttpService {
     std::function<std::string()> restart_keys = [] { return std::string(); };
     // Gives a shared database up for a waiting server.
     std::function<void()> step_down = [] {};
+    // See NodeOptions.
+    std::filesystem::path control_socket{};
   };
 
   HttpService(boost::asio::any_io_executor executor, const Parts& parts);
@@ -64,6 +66,8 @@ class HttpService {
   [[nodiscard]] http::Result<void> start();
   // For people: where it serves.
   [[nodiscard]] std::string description() const { return server_->description(); }
+  // Only after start().
+  [[nodiscard]] http::Application& application() { return *application_; }
   void reconfigure();
 
   // Two steps to the end, each of which lasts as long as RequestDrain has patience: first what is being carried out is
@@ -92,7 +96,7 @@ class HttpService {
   ServerGroup control_;
   SharedDatabaseControl shared_control_{control_, parts_.step_down};
   api::QueueHistory queue_;
-  boost::asio::steady_timer tick_;  // of the queue's samples
+  net::PeriodicTask tick_;  // of the queue's samples
   BackendWatch backend_;
   GroupWatch group_watch_;
   RecoveryWatch recovery_watch_;

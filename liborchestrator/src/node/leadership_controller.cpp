@@ -1,17 +1,15 @@
 // Follows the group's word on who leads.
 #include "node/leadership_controller.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <string>
 #include <utility>
 
 #include "leader/recorded_fleet.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
 #include "node/go_migration.hpp"
 #include "settings/fleet_settings.hpp"
 
@@ -43,7 +41,7 @@ kvstore::Result<void> LeadershipController::check() const {
 }
 
 void LeadershipController::start() {
-  asio::co_spawn(executor_, follow_leadership(), asio::detached);
+  logged_tasks(executor_).spawn_loop("following the leadership", [this] { return follow_leadership(); });
 }
 
 void LeadershipController::on_other_leader(std::string_view name) {
@@ -97,7 +95,7 @@ asio::awaitable<void> LeadershipController::start_leading() {
     if (known && seen && group_.leads() && !stopping_) {
       leader_services_ = leader_services;
       leader_services_->discovery().set_alias_overrides(operators_.annotations()->cluster_aliases);
-      spdlog::info("this node leads; {} instances known", *known);
+      log_info("this node leads; {} instances known", *known);
       notice();
       co_return;
     }
@@ -109,14 +107,14 @@ asio::awaitable<void> LeadershipController::start_leading() {
     trouble = made ? imported.error().message() : made.error().message();
   }
   if (!trouble.empty()) {
-    spdlog::error("this node leads and cannot take up its duties: {}", trouble);
+    log_error("this node leads and cannot take up its duties: {}", trouble);
     asio::steady_timer pause(executor_, retry_pause);
     [[maybe_unused]] const auto [code] = co_await pause.async_wait(token);
   }
 }
 
 void LeadershipController::stop_leading() {
-  spdlog::warn("this node does not lead any more and lays its duties down");
+  log_warning("this node does not lead any more and lays its duties down");
   standby_ = leader_services_->discovery().topology();
   is_standby_old_ = is_led_by_other_;
   leader_services_->stop();
@@ -144,7 +142,7 @@ asio::awaitable<void> LeadershipController::finish() {
   if (leader_services_) {
     const auto recorded = co_await leader_services_->finish();
     if (!recorded) {
-      spdlog::error("the latest changes could not be recorded: {}", recorded.error().message());
+      log_error("the latest changes could not be recorded: {}", recorded.error().message());
     }
   }
   stop();

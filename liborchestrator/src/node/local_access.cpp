@@ -1,12 +1,9 @@
 // Listens on a unix socket for the server's own user, and asks there.
 #include "node/local_access.hpp"
 
-#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -23,6 +20,8 @@
 
 #include "api/access_token.hpp"
 #include "api/legacy/api.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
 #include "settings/group_settings.hpp"
 #include "shared/http_encoding.hpp"
 
@@ -38,13 +37,13 @@ using boost::system::error_code;
 constexpr std::chrono::seconds patience{15};  // longer than the group's own
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 
-void log_warning(const std::string& line) {
-  spdlog::warn("{}", line);
+void warn(const std::string& line) {
+  log_warning("{}", line);
 }
 
 http::ApplicationHooks hooks_with(const std::shared_ptr<const api::ApiServices>& services) {
   auto hooks = api::make_hooks(services);
-  hooks.log_failure = log_warning;
+  hooks.log_failure = warn;
   return hooks;
 }
 
@@ -86,7 +85,7 @@ http::Result<std::string> ask_locally(const std::filesystem::path& socket, const
   with->target = target;
   with->path = socket.string();
   asio::io_context context;
-  asio::co_spawn(context, exchange(with), asio::detached);
+  logged_tasks(context.get_executor()).spawn("a request to the local socket", exchange(with));
   context.run_for(patience);
   if (with->code) {
     return http::Error{with->code, "no server of this configuration can be asked at " + socket.string()};
@@ -123,7 +122,7 @@ http::Result<std::unique_ptr<LocalAccess>> LocalAccess::start(asio::any_io_execu
   options.unix_socket = socket.string();
   options.unix_socket_access = http::SocketAccess::owner;
   options.limits.connections = 16;
-  options.log = log_warning;
+  options.log = warn;
   auto& application = access->application_;
   auto server = http::Server::start(std::move(executor), std::move(options), [&application](http::Request request) {
     return application.handle(std::move(request));

@@ -10,6 +10,62 @@
 namespace orchestrator {
 namespace {
 
+api::GroupRole to_api(const group::GroupStatus& status) {
+  switch (status.role) {
+    case consensus::Role::leader:
+      return api::GroupRole::leader;
+    case consensus::Role::follower:
+      return status.members.empty() ? api::GroupRole::candidate : api::GroupRole::follower;
+    case consensus::Role::pre_candidate:
+    case consensus::Role::candidate:
+      return api::GroupRole::candidate;
+  }
+  return api::GroupRole::shutdown;
+}
+
+// With RaftEnabled, add_contacts() adds what is learned over HTTP, and the healthy members.
+api::GroupStatus to_api(const group::GroupStatus& status, const Configuration& configuration, std::string leader_uri) {
+  const auto& raft = configuration.raft;
+  api::GroupStatus group;
+  group.role = to_api(status);
+  group.bind = raft.bind;
+  group.advertise = raft.advertise;
+  group.leader_uri = std::move(leader_uri);
+  group.quorum = status.is_part_of_quorum ? api::GroupStatus::Quorum::present : api::GroupStatus::Quorum::lost;
+  if (!raft.enabled) {
+    group.leader = status.leader_address.empty() ? "" : raft.advertise;
+    group.peers = {raft.advertise};
+    group.healthy_members = {raft.advertise};
+    if (status.led_by) {
+      group.leader = status.led_by->uri;
+      auto& active = group.active_node.emplace();
+      active.hostname = status.led_by->name;
+      active.started_at = status.led_by->since;
+    }
+    return group;
+  }
+  group.leader = status.leader_address;
+  group.name = status.name;
+  group.group_id = status.group_id;
+  group.configured_nodes = status.configured.nodes;
+  group.has_leader_view = status.role == consensus::Role::leader;
+  group.leader_prefix = configuration.http.url_prefix;
+  for (const auto& other : status.foreign_nodes) {
+    group.foreign_nodes.push_back({other.name, other.address});
+  }
+  for (const auto& member : status.members) {
+    const bool is_voter = member.kind == group::GroupMember::Kind::voter;
+    group.members.push_back({member.name, member.address, is_voter, member.heard, member.lag});
+    if (member.silent_for && !member.heard) {
+      group.members.back().silent_for = std::chrono::duration_cast<std::chrono::seconds>(*member.silent_for);
+    }
+    if (is_voter) {
+      group.peers.push_back(member.address);
+    }
+  }
+  return group;
+}
+
 const api::MemberStatus* member_named(const api::GroupStatus& group, const std::string& name) {
   const auto found = std::ranges::find(group.members, name, &api::MemberStatus::name);
   return found == group.members.end() ? nullptr : &*found;

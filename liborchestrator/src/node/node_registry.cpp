@@ -1,11 +1,11 @@
 // Tells the group of this node, and remembers what the others have told.
 #include "node/node_registry.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <utility>
 #include <vector>
+
+#include "logging/log.hpp"
 
 namespace orchestrator {
 
@@ -48,7 +48,7 @@ asio::awaitable<void> NodeRegistry::synchronize() {
     commands.emplace_back(state::RecordNode{self_});
     const auto told = co_await state_.apply(std::move(commands));
     if (!told && !task_.is_stopped()) {
-      spdlog::warn("the group could not be told where this node serves: {}", told.error().message());
+      log_warning("the group could not be told where this node serves: {}", told.error().message());
     }
   }
   const auto common = common_version(group_.status(), nodes_);
@@ -81,9 +81,9 @@ asio::awaitable<void> NodeRegistry::raise_version(std::uint64_t version) {
   commands.emplace_back(state::RaiseVersion{version});
   const auto raised = co_await state_.apply(std::move(commands));
   if (raised) {
-    spdlog::info("the group goes to version {} of the state, which all its nodes know", version);
+    log_info("the group goes to version {} of the state, which all its nodes know", version);
   } else if (!task_.is_stopped()) {
-    spdlog::warn("the group could not be taken to version {} of the state: {}", version, raised.error().message());
+    log_warning("the group could not be taken to version {} of the state: {}", version, raised.error().message());
   }
 }
 

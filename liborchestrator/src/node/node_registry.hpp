@@ -11,7 +11,8 @@
 #include <utility>
 
 #include "group/state_client.hpp"
-#include "node/periodic_task.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/periodic_task.hpp"
 #include "state/records.hpp"
 
 namespace orchestrator {
@@ -31,7 +32,8 @@ class NodeRegistry {
       : state_(state),
         group_(group),
         leads_(std::move(leads)),
-        task_(executor, poll_interval, [this] { return synchronize(); }) {}
+        task_(logged_tasks(executor), "the registration of this node", poll_interval,
+              [this] { return synchronize(); }) {}
 
   void start(state::GroupNode self);
   void stop() { task_.stop(); }
@@ -52,7 +54,7 @@ class NodeRegistry {
   StateClient& state_;
   const group::Group& group_;
   std::function<bool()> leads_;
-  PeriodicTask task_;
+  net::PeriodicTask task_;
   state::GroupNode self_;
   std::map<std::string, state::GroupNode> nodes_;  // by name
 };

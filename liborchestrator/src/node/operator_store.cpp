@@ -2,11 +2,11 @@
 #include "node/operator_store.hpp"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 #include <syslog.h>
 
 #include <utility>
 
+#include "logging/log.hpp"
 #include "shared/text.hpp"
 #include "state/state.hpp"
 #include "topology/text.hpp"
@@ -30,7 +30,7 @@ std::string log_line(const state::Audit& audit) {
 }  // namespace
 
 GroupOperatorStore::GroupOperatorStore(StateClient& state, const GeneralSettings& settings)
-    : state_(state), audit_file_([](const std::string& trouble) { spdlog::error("{}", trouble); }) {
+    : state_(state), audit_file_(log_from_any_thread(LogLevel::error)) {
   reconfigure(settings);
 }
 
@@ -42,15 +42,15 @@ void GroupOperatorStore::tell(const state::Audit& audit) {
   if (!settings_.audit_log_file.empty()) {
     const bool taken = audit_file_.append(settings_.audit_log_file, file_line(audit));
     if (!taken) {
-      spdlog::error("the audit line is not appended to {}, for which too many wait already: {}",
-                    settings_.audit_log_file, log_line(audit));
+      log_error("the audit line is not appended to {}, for which too many wait already: {}", settings_.audit_log_file,
+                log_line(audit));
     }
   }
   if (settings_.audit_to_syslog) {
     syslog(LOG_INFO, "%s", log_line(audit).c_str());
   }
   if (settings_.audit_log_file.empty() && !settings_.audit_to_syslog) {
-    spdlog::info("{}", log_line(audit));
+    log_info("{}", log_line(audit));
   }
 }
 
@@ -86,7 +86,7 @@ GroupOperatorStore::Outcome<std::vector<state::Answer>> GroupOperatorStore::appl
     given = std::move(*applied);
     const auto seen = co_await refresh();
     if (!seen) {
-      spdlog::warn("what operators have said cannot be read again: {}", seen.error().message());
+      log_warning("what operators have said cannot be read again: {}", seen.error().message());
     }
   }
   for (const auto& line : lines) {

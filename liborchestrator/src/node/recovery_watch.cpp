@@ -1,8 +1,6 @@
 // Counts blocked recoveries and clusters by their verdicts.
 #include "node/recovery_watch.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <chrono>
 
@@ -70,13 +68,13 @@ asio::awaitable<void> RecoveryWatch::record(std::vector<api::ProtectionEvent> ev
   auto commands = api::commands_for(events, topology::supervisor::stored_now());
   const auto applied = co_await operators_.apply(std::move(commands));
   if (!applied) {
-    spdlog::warn("cannot record the protection of {} clusters: {}; retrying", events.size(), applied.error().message());
+    log_warning("cannot record the protection of {} clusters: {}; retrying", events.size(), applied.error().message());
   }
   for (const auto& event : events) {
     if (event.type.empty()) continue;
-    const auto level = event.protection == api::Protection::lost        ? spdlog::level::err
-                       : event.protection == api::Protection::suspended ? spdlog::level::warn
-                                                                        : spdlog::level::info;
+    const auto level = event.protection == api::Protection::lost        ? LogLevel::error
+                       : event.protection == api::Protection::suspended ? LogLevel::warning
+                                                                        : LogLevel::info;
     log(level, {.cluster = event.cluster.alias}, "cluster " + event.cluster.alias + ": " + event.message);
   }
 }

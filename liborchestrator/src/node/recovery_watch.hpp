@@ -6,9 +6,10 @@
 #include <utility>
 
 #include "api/health_events.hpp"
+#include "logging/logged_tasks.hpp"
 #include "metrics/node_figures.hpp"
+#include "net/periodic_task.hpp"
 #include "node/api_ports.hpp"
-#include "node/periodic_task.hpp"
 
 namespace orchestrator {
 
@@ -20,7 +21,8 @@ class RecoveryWatch {
                 api::OperatorStore& operators)
       : leader_services_(std::move(leader_services)),
         operators_(operators),
-        task_(executor, std::chrono::seconds(3), [this] { return read(); }) {}
+        task_(logged_tasks(executor), "the check of failover protection", std::chrono::seconds(3),
+              [this] { return read(); }) {}
 
   void start(std::shared_ptr<const api::ApiServices> api) {
     api_ = std::move(api);
@@ -38,7 +40,7 @@ class RecoveryWatch {
   api::OperatorStore& operators_;
   std::shared_ptr<const api::ApiServices> api_;
   api::ProtectionEvents events_;
-  PeriodicTask task_;
+  net::PeriodicTask task_;
   RecoveryFigures figures_;
 };
 

@@ -2,12 +2,13 @@
 #include "node/request_drain.hpp"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <utility>
+
+#include "logging/log.hpp"
 
 namespace orchestrator {
 
@@ -57,13 +58,13 @@ asio::awaitable<void> RequestDrain::wait(Which which) {
   for (auto text = waited_for(which, begun); !text.empty(); text = waited_for(which, begun)) {
     const auto now = Clock::now();
     if (now >= end_) {
-      spdlog::warn("orchestrator waits no longer for what it is carrying out, which may be done or not: {}", text);
+      log_warning("orchestrator waits no longer for what it is carrying out, which may be done or not: {}", text);
       co_return;
     }
     if (now >= next_word) {
       next_word = now + between_reminders;
-      spdlog::info("orchestrator still carries out, and waits for at most {} s more (a second signal ends that): {}",
-                   left().count() / 1000, text);
+      log_info("orchestrator still carries out, and waits for at most {} s more (a second signal ends that): {}",
+               left().count() / 1000, text);
     }
     timer_.expires_after(pause_between_looks);
     [[maybe_unused]] const auto [code] = co_await timer_.async_wait(token);

@@ -7,7 +7,8 @@
 
 #include "configuration/configuration.hpp"
 #include "group/state_client.hpp"
-#include "node/periodic_task.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/periodic_task.hpp"
 #include "recovery/supervisor_events.hpp"
 
 namespace orchestrator {
@@ -21,7 +22,8 @@ class StandbyWatch {
       : state_(state),
         configuration_(configuration),
         monitor_(monitor),
-        task_(executor, std::chrono::seconds(1), [this] { return check(); }) {}
+        task_(logged_tasks(executor), "the follower's check of masters", std::chrono::seconds(1),
+              [this] { return check(); }) {}
 
   void start() { task_.start(); }
   void stop() { task_.stop(); }
@@ -33,7 +35,7 @@ class StandbyWatch {
   StateClient& state_;
   const Configuration& configuration_;
   MasterMonitor& monitor_;
-  PeriodicTask task_;
+  net::PeriodicTask task_;
   std::uint64_t seen_ = 0;  // up to where the state had been applied when it was read
 };
 

@@ -1,11 +1,10 @@
 // Follows the lease on the state's database, or the server that holds it.
 #include "node/state_access.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <boost/asio/post.hpp>
 #include <utility>
 
+#include "logging/log.hpp"
 #include "node/backend.hpp"
 #include "state/sqlite/sqlite_database.hpp"
 
@@ -41,7 +40,7 @@ state::Result<std::unique_ptr<state::State>> StateAccess::open(const Configurati
   if (!must_wait || !takes_turns(configuration)) {
     return opened;
   }
-  spdlog::info("{}; this server waits for its turn, and forwards requests", opened.error().message());
+  log_info("{}; this server waits for its turn, and forwards requests", opened.error().message());
   watch_ = std::make_shared<state::MysqlOwnerWatch>(database_options(configuration, self), [this] {
     asio::post(executor_, [this] { events_.on_owner_changed("the state's database is free"); });
   });

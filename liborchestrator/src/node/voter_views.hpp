@@ -29,7 +29,6 @@ class VoterViews {
                                                                              topology::mysql::Deadline deadline);
 
  private:
-  struct Round;
   [[nodiscard]] std::shared_ptr<http::LeaderClient> client_of(const std::string& voter);
 
   boost::asio::any_io_executor executor_;

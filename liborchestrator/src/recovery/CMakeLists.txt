@@ -5,8 +5,8 @@ add_library(orchestrator_recovery STATIC
   replicated_store.cpp
   state_server.cpp
   supervisor_events.cpp)
-orchestrator_configure_target(orchestrator_recovery)
+orchestrator_configure_part(orchestrator_recovery)
 target_link_libraries(orchestrator_recovery
   PUBLIC orchestrator_group orchestrator_hooks orchestrator_metrics orchestrator_settings
     orchestrator_state topology::supervisor
-  PRIVATE orchestrator_logging fmt::fmt spdlog::spdlog)
+  PRIVATE orchestrator_logging fmt::fmt)

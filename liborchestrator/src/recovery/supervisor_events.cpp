@@ -1,12 +1,8 @@
 // An operator's order is audited by its route.
 #include "recovery/supervisor_events.hpp"
 
-#include <spdlog/spdlog.h>
-
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-
 #include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {
@@ -41,19 +37,20 @@ state::Command recovery_line(std::string type, const topology::Finding& finding,
 boost::asio::awaitable<void> audit_in_background(api::OperatorStore& operators, std::vector<state::Command> lines) {
   const auto written = co_await operators.apply(std::move(lines));
   if (!written) {
-    spdlog::warn("cannot audit a recovery: {}", written.error().message());
+    log_warning("cannot audit a recovery: {}", written.error().message());
   }
 }
 
 }  // namespace
 
 void log_supervisor(supervisor::LogLevel level, const supervisor::LogFields& fields, const std::string& text) {
-  constexpr std::array levels{spdlog::level::info, spdlog::level::warn, spdlog::level::err};
+  constexpr std::array levels{LogLevel::info, LogLevel::warning, LogLevel::error};
   log(levels.at(static_cast<std::size_t>(level)), {fields.cluster, fields.instance, fields.recovery_uid}, text);
 }
 
 supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executor& executor, Metrics& metrics,
                                                api::OperatorStore& operators) {
+  const auto tasks = logged_tasks(executor);
   supervisor::SupervisorEvents events;
   events.on_log = log_supervisor;
   events.on_analyzed = [&metrics](const auto& findings, auto lasted) { metrics.fleet_analysed(findings, lasted); };
@@ -63,9 +60,9 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
                 "recovery of cluster {} begins: {} of {}", finding.cluster.alias, to_string(finding.code),
                 finding.key.to_string());
   };
-  events.on_recovery_ended = [executor, &metrics, &operators](const topology::Finding& finding,
-                                                              const topology::recovery::RecoveryReport& report,
-                                                              bool is_automatic) {
+  events.on_recovery_ended = [tasks, &metrics, &operators](const topology::Finding& finding,
+                                                           const topology::recovery::RecoveryReport& report,
+                                                           bool is_automatic) {
     metrics.recovery_ended(finding, report);
     std::vector<state::Command> lines;
     if (auto type = legacy_audit_type(finding); !type.empty()) {
@@ -75,18 +72,18 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
       lines.push_back(recovery_line("automatic-recovery", finding, report));
     }
     if (!lines.empty() && report.epoch != 0 && report.end != topology::recovery::RecoveryEnd::unfinished) {
-      boost::asio::co_spawn(executor, audit_in_background(operators, std::move(lines)), boost::asio::detached);
+      tasks.spawn("auditing a recovery", audit_in_background(operators, std::move(lines)));
     }
   };
-  events.on_repair = [executor, &operators](const topology::ClusterInfo& cluster, const topology::InstanceKey& server,
-                                            const std::string& message) {
+  events.on_repair = [tasks, &operators](const topology::ClusterInfo& cluster, const topology::InstanceKey& server,
+                                         const std::string& message) {
     const state::RecordAudit line{{.at = supervisor::stored_now(),
                                    .type = "automatic-repair",
                                    .key = server,
                                    .cluster_name = cluster.name,
                                    .message = topology::log_text(message),
                                    .cluster_id = cluster.id}};
-    boost::asio::co_spawn(executor, audit_in_background(operators, {line}), boost::asio::detached);
+    tasks.spawn("auditing a repair", audit_in_background(operators, {line}));
   };
   return events;
 }

@@ -1,11 +1,10 @@
 # Turns the configuration into the options of the parts.
 add_library(orchestrator_settings STATIC
-  api_settings.cpp
   fleet_settings.cpp
   group_settings.cpp
   raft_addresses.cpp
   recovery_policies.cpp)
-orchestrator_configure_target(orchestrator_settings)
+orchestrator_configure_part(orchestrator_settings)
 target_link_libraries(orchestrator_settings
-  PUBLIC orchestrator_api orchestrator_configuration orchestrator_group topology::supervisor
-  PRIVATE orchestrator_hooks fmt::fmt spdlog::spdlog)
+  PUBLIC orchestrator_configuration orchestrator_group topology::supervisor
+  PRIVATE orchestrator_hooks orchestrator_logging fmt::fmt)

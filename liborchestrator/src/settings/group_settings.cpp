@@ -1,7 +1,6 @@
 // The conversion of Raft settings.
 #include "settings/group_settings.hpp"
 
-#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <array>
@@ -11,24 +10,9 @@
 #include "configuration/address.hpp"
 #include "group/damaged_log.hpp"
 #include "group/node_name.hpp"
+#include "logging/log.hpp"
 
 namespace orchestrator {
-namespace {
-
-api::GroupRole to_api(const group::GroupStatus& status) {
-  switch (status.role) {
-    case consensus::Role::leader:
-      return api::GroupRole::leader;
-    case consensus::Role::follower:
-      return status.members.empty() ? api::GroupRole::candidate : api::GroupRole::follower;
-    case consensus::Role::pre_candidate:
-    case consensus::Role::candidate:
-      return api::GroupRole::candidate;
-  }
-  return api::GroupRole::shutdown;
-}
-
-}  // namespace
 
 std::filesystem::path lone_log_folder(const BackendSettings& settings) {
   const bool keeps_nothing = settings.sqlite_file == ":memory:";
@@ -101,10 +85,10 @@ bool has_others(const Configuration& configuration) {
 bool prepare_to_join_anew(const Configuration& configuration) {
   const auto aside = group::set_log_aside(configuration.raft.data_dir);
   if (aside) {
-    spdlog::warn("log and snapshots, which cannot be used, are kept in {}; this node rejoins its group",
-                 aside->string());
+    log_warning("log and snapshots, which cannot be used, are kept in {}; this node rejoins its group",
+                aside->string());
   } else {
-    spdlog::error("log and snapshots, which cannot be used, cannot be set aside: {}", aside.error().message());
+    log_error("log and snapshots, which cannot be used, cannot be set aside: {}", aside.error().message());
   }
   return aside.has_value();
 }
@@ -121,48 +105,6 @@ std::string own_uri(const Configuration& configuration, const std::string& hostn
     address.host = listened->host;
   }
   return (configuration.api_tls.use_ssl ? "https://" : "http://") + to_text(address);
-}
-
-api::GroupStatus to_api(const group::GroupStatus& status, const Configuration& configuration, std::string leader_uri) {
-  const auto& raft = configuration.raft;
-  api::GroupStatus group;
-  group.role = to_api(status);
-  group.bind = raft.bind;
-  group.advertise = raft.advertise;
-  group.leader_uri = std::move(leader_uri);
-  group.quorum = status.is_part_of_quorum ? api::GroupStatus::Quorum::present : api::GroupStatus::Quorum::lost;
-  if (!raft.enabled) {
-    group.leader = status.leader_address.empty() ? "" : raft.advertise;
-    group.peers = {raft.advertise};
-    group.healthy_members = {raft.advertise};
-    if (status.led_by) {
-      group.leader = status.led_by->uri;
-      auto& active = group.active_node.emplace();
-      active.hostname = status.led_by->name;
-      active.started_at = status.led_by->since;
-    }
-    return group;
-  }
-  group.leader = status.leader_address;
-  group.name = status.name;
-  group.group_id = status.group_id;
-  group.configured_nodes = status.configured.nodes;
-  group.has_leader_view = status.role == consensus::Role::leader;
-  group.leader_prefix = configuration.http.url_prefix;
-  for (const auto& other : status.foreign_nodes) {
-    group.foreign_nodes.push_back({other.name, other.address});
-  }
-  for (const auto& member : status.members) {
-    const bool is_voter = member.kind == group::GroupMember::Kind::voter;
-    group.members.push_back({member.name, member.address, is_voter, member.heard, member.lag});
-    if (member.silent_for && !member.heard) {
-      group.members.back().silent_for = std::chrono::duration_cast<std::chrono::seconds>(*member.silent_for);
-    }
-    if (is_voter) {
-      group.peers.push_back(member.address);
-    }
-  }
-  return group;
 }
 
 }  // namespace orchestrator

@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <string>
 
-#include "api/objects.hpp"
 #include "configuration/configuration.hpp"
 #include "group/group.hpp"
 
@@ -30,10 +29,5 @@ namespace orchestrator {
 
 // HTTPAdvertise, else http or https, the host of RaftAdvertise (of this machine without RaftEnabled) and the port.
 [[nodiscard]] std::string own_uri(const Configuration& configuration, const std::string& hostname, std::uint16_t port);
-
-// The group in the words of the legacy interface. With RaftEnabled, NodeHealth adds what is learned over HTTP, and the
-// healthy members.
-[[nodiscard]] api::GroupStatus to_api(const group::GroupStatus& status, const Configuration& configuration,
-                                      std::string leader_uri);
 
 }  // namespace orchestrator

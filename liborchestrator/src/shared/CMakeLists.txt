@@ -8,6 +8,5 @@ add_library(orchestrator_shared STATIC
   manual_page.cpp
   text.cpp
   utf16.cpp)
-orchestrator_configure_target(orchestrator_shared)
-target_include_directories(orchestrator_shared PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_shared)
 target_link_libraries(orchestrator_shared PRIVATE OpenSSL::Crypto)

@@ -33,8 +33,7 @@ add_library(orchestrator_state STATIC
   topology_history.cpp
   value.cpp
   version.cpp)
-orchestrator_configure_target(orchestrator_state)
-target_include_directories(orchestrator_state PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_state)
 target_link_libraries(orchestrator_state
   PUBLIC consensus::core topology::mysql orchestrator::boost
   PRIVATE orchestrator_configuration orchestrator_shared SQLiteCpp SQLite::SQLite3 fmt::fmt)

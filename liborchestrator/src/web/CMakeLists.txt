@@ -34,5 +34,5 @@ add_library(orchestrator_web STATIC web_pages.cpp
 # The compiler does not tell what the assembler includes.
 set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cpp" PROPERTIES
   OBJECT_DEPENDS "${asset_files}" SKIP_UNITY_BUILD_INCLUSION ON)
-orchestrator_configure_target(orchestrator_web)
+orchestrator_configure_part(orchestrator_web)
 target_link_libraries(orchestrator_web PUBLIC orchestrator_api PRIVATE Boost::json)

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "api/legacy/missing_routes.hpp"
+#include "api/operation_names.hpp"
 #include "api_fixture.hpp"
 #include "catch.hpp"
 

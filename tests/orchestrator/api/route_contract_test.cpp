@@ -2,6 +2,7 @@
 #include <set>
 
 #include "api/legacy/missing_routes.hpp"
+#include "api/operation_names.hpp"
 #include "api_fixture.hpp"
 #include "catch.hpp"
 

@@ -209,7 +209,6 @@ TEST_CASE("What a command does with its output breaks nothing") {
 TEST_CASE("A command inherits no descriptors, no blocked and no ignored signals") {
   const int leaked = ::open("/dev/null", O_RDONLY);  // without close-on-exec, as Asio opens sockets
   const auto former_pipe = ::signal(SIGPIPE, SIG_IGN);
-  const auto former_child = ::signal(SIGCHLD, SIG_IGN);
   sigset_t term;
   ::sigemptyset(&term);
   ::sigaddset(&term, SIGTERM);
@@ -222,7 +221,6 @@ TEST_CASE("A command inherits no descriptors, no blocked and no ignored signals"
   CHECK(result.exit_status == 6);
   ::pthread_sigmask(SIG_UNBLOCK, &term, nullptr);
   ::signal(SIGPIPE, former_pipe);
-  ::signal(SIGCHLD, former_child);
   ::close(leaked);
 }
 

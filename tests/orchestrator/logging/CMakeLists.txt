@@ -1,1 +1,1 @@
-orchestrator_add_test(log_line_test LABELS unit SOURCES log_line_test.cpp shell_word_test.cpp DEPENDS orchestrator_logging Boost::json)
+orchestrator_add_test(shell_word_test LABELS unit SOURCES shell_word_test.cpp DEPENDS topology::core)

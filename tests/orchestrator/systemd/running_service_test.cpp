@@ -61,3 +61,9 @@ TEST_CASE("a server that cannot start says why, with the key and what to do") {
   CHECK(checked.exit_status == 0);
   CHECK(e2e::contains(checked.output, "warning: " + wanted));
 }
+
+TEST_CASE("a server starts although its parent has left SIGCHLD ignored") {
+  e2e::RunningServer server;
+  server.start({"/usr/bin/env", "--ignore-signal=CHLD"});
+  CHECK(server.stop() == 0);
+}

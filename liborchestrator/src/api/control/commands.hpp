@@ -45,13 +45,25 @@ AsyncCommand refresh;
 AsyncCommand forget;
 AsyncCommand forget_cluster;
 AsyncCommand set_cluster_alias;
+AsyncCommand snapshot_topologies;
+ImmediateCommand reset_resolve_cache;
+
+// pools.cpp
+ImmediateCommand submit_pool_instances;
+
+// tokens.cpp
+AsyncCommand create_api_token;
+AsyncCommand revoke_api_token;
+ImmediateCommand generate_access_token;
 
 // group.cpp
 [[nodiscard]] boost::asio::awaitable<Reply> reelect(const ApiServices& services, const RequestContext& context);
 AsyncCommand grab_election;
 [[nodiscard]] boost::asio::awaitable<Reply> raft_yield(const ApiServices& services, const RequestContext& context);
 [[nodiscard]] boost::asio::awaitable<Reply> raft_yield_hint(const ApiServices& services, const RequestContext& context);
+AsyncCommand raft_add_peer;
 AsyncCommand raft_remove_peer;
+AsyncCommand raft_snapshot;
 
 // stores.cpp
 AsyncCommand kv_status;

@@ -5,6 +5,7 @@
 #include "api/audit_line.hpp"
 #include "api/control/commands.hpp"
 #include "api/request_values.hpp"
+#include "api/simple_duration.hpp"
 
 namespace orchestrator::api::control {
 
@@ -151,6 +152,25 @@ asio::awaitable<Reply> set_cluster_alias(const ApiServices& services, RequestCon
     co_return Reply::unconfirmed(recorded.error());
   }
   co_return Reply::done("Cluster " + context.parameters["clusterName"] + " now has alias '" + alias + "'" + taken);
+}
+
+asio::awaitable<Reply> snapshot_topologies(const ApiServices& services, RequestContext) {
+  const auto start = std::chrono::steady_clock::now();
+  const Call before(services);
+  const auto now = request_time(before);
+  std::vector<state::Command> commands;
+  commands.emplace_back(state::TakeTopologyPicture{now, now - state::picture_lifetime});
+  const auto taken = co_await services.operators.apply(std::move(commands));
+  const auto took = json_text("Took " + go_duration(std::chrono::steady_clock::now() - start));
+  if (!taken) {
+    co_return Reply::unconfirmed(taken.error(), took);
+  }
+  co_return Reply::done("Topology Snapshot completed", took);
+}
+
+Wanted reset_resolve_cache(const Call& call, const RequestContext& /*context*/) {
+  call.services.fleet.expire_resolved_names();
+  return Reply::done("Hostname cache cleared");
 }
 
 }  // namespace orchestrator::api::control

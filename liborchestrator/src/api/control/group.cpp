@@ -67,4 +67,21 @@ asio::awaitable<Reply> raft_remove_peer(const ApiServices& services, RequestCont
   co_return Reply::data(json_text(*removed));
 }
 
+asio::awaitable<Reply> raft_add_peer(const ApiServices& services, RequestContext context) {
+  std::string address = context.parameters["addr"];
+  const auto added = co_await services.control.add(address);
+  if (!added) {
+    co_return Reply::unconfirmed(added.error());
+  }
+  co_return Reply::data(json_text(*added));
+}
+
+asio::awaitable<Reply> raft_snapshot(const ApiServices& services, RequestContext) {
+  const auto taken = co_await services.control.take_snapshot();
+  if (!taken) {
+    co_return Reply::unconfirmed(taken.error());
+  }
+  co_return Reply::data(json_text("snapshot created"));
+}
+
 }  // namespace orchestrator::api::control

@@ -19,8 +19,8 @@ boost::asio::awaitable<Response> answer_in_envelope(const Command& command, cons
 
 }  // namespace
 
-void RouteTable::alter(std::string_view pattern, const Command& command, http::Access access) {
-  add_async(pattern, access, Effect::writes, std::bind_front(answer_in_envelope, command));
+void RouteTable::alter(std::string_view pattern, const Command& command, http::Access access, http::Answers answers) {
+  add_async(pattern, access, Effect::writes, std::bind_front(answer_in_envelope, command), answers);
 }
 
 void RouteTable::query(std::string_view pattern, const Command& command) {

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "api/envelope.hpp"
+#include "api/operation_names.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -49,22 +50,6 @@ void add_with_values(http::Router& router, std::string pattern, const http::Hand
 }
 
 }  // namespace
-
-std::string with_slave(std::string_view name) {
-  constexpr std::string_view word = "-replica";
-  const auto at = name.find(word);
-  const bool has_word = at != std::string_view::npos && !name.substr(at + word.size()).starts_with('t');
-  return has_word ? std::string(name).replace(at, word.size(), "-slave") : std::string();
-}
-
-const topology::operations::OperationRow* operation_of_route(std::string_view pattern) {
-  const auto name = pattern.substr(0, pattern.find('/'));
-  const auto& table = topology::operations::table;
-  const auto* const found = std::ranges::find_if(table, [name](const auto& row) {
-    return name == row.name || name == row.synonym || name == with_slave(row.name) || name == with_slave(row.synonym);
-  });
-  return name.empty() || found == table.end() ? nullptr : found;
-}
 
 void add_missing_routes(http::Router& router, const std::shared_ptr<const ApiServices>& services,
                         const std::string& url_prefix) {

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "api/access_token.hpp"
-#include "api/audit_line.hpp"
+#include "api/control/commands.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
 
@@ -14,21 +14,6 @@ namespace asio = boost::asio;
 Response not_kept(Response response) {
   response.headers.add("Cache-Control", "no-store");
   return response;
-}
-
-// Until it is acquired the public token is as good as a password, so it is told to nobody but the caller.
-Wanted generate(const Call& call, const RequestContext& context) {
-  const auto& asked = query_value(context, "owner");
-  const auto owner = asked.empty() ? context.user : asked;
-  const auto public_token = new_random_text();
-  const state::AccessToken token{.public_token = public_token, .owner = owner, .generated_at = request_time(call)};
-  return Change{
-      {state::AddAccessToken{token}, audit_line(call, "access-token", {}, "generated for owner: " + owner)},
-      [public_token](const state::Answers& answers) {
-        return answers.front().outcome == state::Outcome::done
-                   ? Reply{.message = "Access token generated", .details = json_text(public_token), .is_secret = true}
-                   : Reply::failure(ControlErrc::failed, "Cannot generate an access token; ask again");
-      }};
 }
 
 // As the legacy program has it, an error with status 200.
@@ -57,7 +42,7 @@ asio::awaitable<Response> acquire(const ApiServices& services, RequestContext co
 }  // namespace
 
 void add_access_routes(RouteTable& routes, RouteTable& pages, const ApiPaths& paths) {
-  routes.alter("access-token", generate);
+  routes.alter("access-token", control::generate_access_token);
   const auto run = [paths](const ApiServices& services, RequestContext context) {
     return acquire(services, std::move(context), paths);
   };
@@ -65,7 +50,7 @@ void add_access_routes(RouteTable& routes, RouteTable& pages, const ApiPaths& pa
 }
 
 void add_local_routes(RouteTable& routes) {
-  routes.alter("access-token", generate, Access::anyone);
+  routes.alter("access-token", control::generate_access_token, Access::anyone);
 }
 
 }  // namespace orchestrator::api

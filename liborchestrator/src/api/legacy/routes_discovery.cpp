@@ -59,10 +59,7 @@ void add_discovery_routes(RouteTable& routes) {
   routes.alter("forget-cluster/:clusterHint", control::forget_cluster);
   routes.add_async("resolve/:host/:port", Access::anyone, Effect::reads, resolve);
   routes.read("hostname-resolve-cache", resolved_names);
-  routes.change("reset-hostname-resolve-cache", [](const Call& call, const RequestContext&) {
-    call.services.fleet.expire_resolved_names();
-    return call.envelope.ok("Hostname cache cleared");
-  });
+  routes.alter("reset-hostname-resolve-cache", control::reset_resolve_cache);
 }
 
 }  // namespace orchestrator::api

@@ -10,23 +10,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-asio::awaitable<Response> raft_add_peer(const ApiServices& services, RequestContext context) {
-  std::string address = context.parameters["addr"];
-  const auto added = co_await services.control.add(address);
-  if (!added) {
-    co_return Call(services).envelope.error(added.error().message());
-  }
-  co_return json_response(json_text(*added));
-}
-
-asio::awaitable<Response> raft_snapshot(const ApiServices& services, RequestContext) {
-  const auto taken = co_await services.control.take_snapshot();
-  if (!taken) {
-    co_return Call(services).envelope.error(taken.error().message());
-  }
-  co_return json_response(json_text("snapshot created"));
-}
-
 // It contains the hashes of access tokens, so it needs the right to make changes.
 asio::awaitable<Response> raft_backup(const ApiServices& services, RequestContext context) {
   auto bytes = co_await services.control.backup();
@@ -57,9 +40,9 @@ void add_group_routes(RouteTable& routes) {
   routes.alter("grab-election", control::grab_election);
   routes.alter("raft-yield/:node", control::raft_yield);
   routes.alter("raft-yield-hint/:hint", control::raft_yield_hint);
-  routes.add_async("raft-add-peer/:addr", Access::authorized, Effect::writes, raft_add_peer);
+  routes.alter("raft-add-peer/:addr", control::raft_add_peer);
   routes.alter("raft-remove-peer/:addr", control::raft_remove_peer);
-  routes.add_async("raft-snapshot", Access::anyone, Effect::writes, raft_snapshot, http::Answers::here);
+  routes.alter("raft-snapshot", control::raft_snapshot, Access::anyone, http::Answers::here);
   routes.add_async("raft-backup", Access::authorized, Effect::writes, raft_backup, http::Answers::here);
   routes.read("raft-follower-health-report/:authenticationToken/:raftBind/:raftAdvertise", health_report,
               http::Answers::here);

@@ -5,50 +5,16 @@
 #include <utility>
 
 #include "api/addressing.hpp"
-#include "api/audit_line.hpp"
+#include "api/control/commands.hpp"
 #include "api/record_json.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
-#include "shared/text.hpp"
 
 namespace orchestrator::api {
 namespace {
 
 using topology::InstanceKey;
 using topology::NodeIndex;
-
-topology::Result<InstanceKey> pool_instance(const Call& call, std::string_view text) {
-  const auto key = topology::parse_instance_key(without_blanks_around(text), call.settings->default_port);
-  if (!key) {
-    return key.error();
-  }
-  return call.settings->pool_hosts == ApiSettings::PoolHosts::fuzzy
-             ? known_key(*key, call.services.fleet, *call.topology)
-             : call.services.fleet.resolved(*key);
-}
-
-topology::Result<std::vector<InstanceKey>> pool_instances(const Call& call, std::string_view list) {
-  std::vector<InstanceKey> keys;
-  for (const auto text : split(list, ',')) {
-    const auto key = pool_instance(call, text);
-    if (!key) {
-      return key.error();
-    }
-    keys.push_back(*key);
-  }
-  return keys;
-}
-
-Wanted submit_pool_instances(const Call& call, const RequestContext& context) {
-  const auto& pool = context.parameters["pool"];
-  const auto keys = pool_instances(call, query_value(context, "instances"));
-  if (!keys) {
-    return Reply::rejected(keys.error());
-  }
-  return Change{{state::SubmitPool{pool, *keys, request_time(call)}}, [pool](const state::Answers&) {
-                  return Reply::done("Applied " + pool + " pool instances", json_text(pool));
-                }};
-}
 
 // The instances of a cluster in its pools, or only in one, by pool.
 std::map<std::string, std::vector<NodeIndex>> pools_of(const Call& call, const std::string& only,
@@ -162,7 +128,7 @@ Response heuristic_pool_lag(const Call& call, const RequestContext& context, top
 }  // namespace
 
 void add_pool_routes(RouteTable& routes) {
-  routes.alter("submit-pool-instances/:pool", submit_pool_instances);
+  routes.alter("submit-pool-instances/:pool", control::submit_pool_instances);
   routes.read_authorized("cluster-pool-instances", all_pool_instances);
   for (const auto* tail : {"/:clusterName", "/:clusterName/:pool"}) {
     const std::string rest(tail);

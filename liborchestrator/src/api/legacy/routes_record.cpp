@@ -2,11 +2,9 @@
 #include <utility>
 
 #include "api/addressing.hpp"
-#include "api/audit_line.hpp"
 #include "api/control/commands.hpp"
 #include "api/record_json.hpp"
 #include "api/request_values.hpp"
-#include "api/simple_duration.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -28,21 +26,6 @@ asio::awaitable<Response> audit(const ApiServices& services, RequestContext cont
     co_return call.envelope.error(lines.error().message());
   }
   co_return json_response(audits_json(*lines));
-}
-
-asio::awaitable<Response> snapshot_topologies(const ApiServices& services, RequestContext) {
-  const auto start = std::chrono::steady_clock::now();
-  const Call before(services);
-  const auto now = request_time(before);
-  std::vector<state::Command> commands;
-  commands.emplace_back(state::TakeTopologyPicture{now, now - state::picture_lifetime});
-  const auto taken = co_await services.operators.apply(std::move(commands));
-  const auto took = json_text("Took " + go_duration(std::chrono::steady_clock::now() - start));
-  const Call call(services);
-  if (!taken) {
-    co_return call.envelope.error(taken.error().message(), took);
-  }
-  co_return call.envelope.ok("Topology Snapshot completed", took);
 }
 
 Response bulk_instances(const Call& call, const RequestContext&) {
@@ -74,7 +57,7 @@ void add_record_routes(RouteTable& routes, const ApiPaths& paths) {
   routes.alter("enable-global-recoveries", control::enable_recoveries);
   routes.query("check-global-recoveries", control::check_recoveries);
   routes.alter("set-cluster-alias/:clusterName", control::set_cluster_alias);
-  routes.add_async("snapshot-topologies", paths.submission, Effect::writes, snapshot_topologies);
+  routes.alter("snapshot-topologies", control::snapshot_topologies, paths.submission);
   routes.read_authorized("bulk-instances", bulk_instances);
   routes.read_authorized("bulk-promotion-rules", bulk_promotion_rules);
 }

@@ -1,5 +1,5 @@
 // Asks the file system, and composes commands for a shell.
-#include "systemd/state_directories.hpp"
+#include "node/state_directories.hpp"
 
 #include <fmt/format.h>
 #include <pwd.h>

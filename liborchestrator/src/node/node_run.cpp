@@ -1,24 +1,20 @@
 // Puts the parts together, starts and stops them.
-#include "server/server_run.hpp"
-
-#include <spdlog/spdlog.h>
+#include "node/node_run.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/use_awaitable.hpp>
-#include <csignal>
 #include <memory>
 #include <optional>
-#include <span>
 #include <utility>
 
 #include "group/group.hpp"
+#include "logging/log.hpp"
+#include "logging/logged_tasks.hpp"
+#include "net/as_result.hpp"
+#include "net/tasks.hpp"
 #include "node/backend.hpp"
 #include "node/go_migration.hpp"
 #include "node/housekeeping.hpp"
@@ -27,22 +23,20 @@
 #include "node/node_health.hpp"
 #include "node/node_registry.hpp"
 #include "node/operator_store.hpp"
+#include "node/own_request.hpp"
 #include "node/program_version.hpp"
+#include "node/reloader.hpp"
+#include "node/service_status.hpp"
 #include "node/standby_watch.hpp"
 #include "node/state_access.hpp"
+#include "node/state_directories.hpp"
 #include "node/timed_state_machine.hpp"
 #include "node/voter_views.hpp"
-#include "server/client_command.hpp"
-#include "server/logging.hpp"
-#include "server/reloader.hpp"
 #include "settings/group_settings.hpp"
 #include "settings/raft_addresses.hpp"
 #include "settings/recovery_policies.hpp"
 #include "state/replicated_state.hpp"
 #include "state/state_service.hpp"
-#include "systemd/service_notifier.hpp"
-#include "systemd/service_status.hpp"
-#include "systemd/state_directories.hpp"
 
 namespace orchestrator {
 
@@ -50,7 +44,7 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr std::chrono::seconds patience_with_successor{1};
+constexpr std::chrono::seconds handover_timeout{1};
 
 bool has_other_voters(const group::GroupStatus& status) {
   return std::ranges::any_of(status.members, [&](const group::GroupMember& member) {
@@ -58,29 +52,23 @@ bool has_other_voters(const group::GroupStatus& status) {
   });
 }
 
-std::span<const std::string_view> overridden_keys(const ServeCommand& command) {
-  if (command.is_private) return private_listener_keys;
-  return {};
-}
-
-}  // namespace
-
 // Everything lives on one event loop, except what blocks: the state's database and the group's log have threads of
 // their own.
-class Server {
+class Run final : public NodeRun {
  public:
-  Server(const ServeCommand& command, Configuration configuration, ConfigurationFiles files,
-         StateAccess::Attempt attempt, const NotifySettings& service_manager)
-      : command_(command),
-        configuration_(std::move(configuration)),
+  Run(SettingsData& settings, const NodeOptions& options, StateAccess::Attempt attempt)
+      : options_(options),
+        configuration_(settings.configuration),
         hostname_(machine_name()),
         attempt_(attempt),
-        signals_(context_, SIGINT, SIGTERM, SIGHUP),
-        notifier_(context_.get_executor(), service_manager,
-                  [this] { return service_status(health_->group_status(), http_->description(), health_->trouble()); }),
-        reloader_(configuration_, std::move(files), overridden_keys(command), notifier_, [this] { reconfigure(); }) {}
+        reloader_(settings, [this](NodeState state) { on_reload_state(state); }, [this] { reconfigure(); }) {}
 
-  ServerEnd run(std::chrono::seconds start_delay);
+  RunEnd run(Mailbox<NodeRun>& mailbox, std::chrono::seconds start_delay);
+
+  [[nodiscard]] NodeStatus status() const override;
+  NodeResult<std::string> reload(const std::optional<Settings>& settings) override;
+  void request_stop(StopMode mode) override;
+  void send(std::shared_ptr<client::Exchange> exchange) override;
 
  private:
   void serve_state();
@@ -97,25 +85,29 @@ class Server {
   void step_down();
   asio::awaitable<void> hand_over();
   asio::awaitable<void> stop();
-  asio::awaitable<void> watch_for_haste();
+  void hurry();
   void fail(const std::string& reason);
+  void enter(NodeState state);
+  void on_reload_state(NodeState state);
 
-  ServeCommand command_;
-  Configuration configuration_;  // what the parts have of it is this, and changes with it
+  const NodeOptions& options_;
+  const Configuration& configuration_;  // the parts refer to it; a reload changes it
   std::string hostname_;
   StateAccess::Attempt attempt_;
-  int exit_status_ = 0;
+  NodeState node_state_ = NodeState::starting;
+  std::optional<NodeError> error_;
   bool hasty_ = false;  // nothing more is waited for
   bool may_join_anew_ = false;
   bool begins_anew_ = false;
+  bool is_stop_requested_ = false;
   bool is_ending_ = false;
   bool has_stepped_down_ = false;
   std::string superseded_at_;
 
   Metrics metrics_{program_version()};
   asio::io_context context_{1};
-  asio::signal_set signals_;
-  ServiceNotifier notifier_;
+  asio::steady_timer wake_{context_};  // cancelled when the run has to end
+  net::Tasks tasks_ = logged_tasks(context_.get_executor());
   Reloader reloader_;
   StateAccess access_{context_.get_executor(),
                       {.on_owner_changed = [this](const std::string& reason) { begin_anew(reason); },
@@ -141,19 +133,62 @@ class Server {
   std::optional<HttpService> http_;
 };
 
-void Server::fail(const std::string& reason) {
+void Run::fail(const std::string& reason) {
   std::string text = reason;
   for (const auto& problem : examine_state_directories(configuration_)) {
     text += "; " + problem.key + ": " + problem.message;
   }
-  spdlog::error("orchestrator cannot start: {}", text);
-  notifier_.on_failed(text);
-  exit_status_ = 1;
+  log_error("orchestrator cannot start: {}", text);
+  error_ = NodeError{NodeErrc::cannot_start, text};
+}
+
+void Run::enter(NodeState state) {
+  node_state_ = state;
+  options_.on_state(state);
+}
+
+// The API accepts a reload while the node stops.
+void Run::on_reload_state(NodeState state) {
+  if (!is_ending_) enter(state);
+}
+
+// ---- calls of the owner --------------------------------------------------------------------------------------------
+
+NodeStatus Run::status() const {
+  if (node_state_ != NodeState::ready) return {.state = node_state_};
+  const auto error = health_->trouble();
+  return {.state = node_state_,
+          .is_leader = controller_->leader_services() != nullptr,
+          .url = health_->own_uri(),
+          .error = error,
+          .summary = service_status(health_->group_status(), http_->description(), error)};
+}
+
+NodeResult<std::string> Run::reload(const std::optional<Settings>& settings) {
+  if (node_state_ != NodeState::ready) return NodeError{NodeErrc::unavailable, "the node is starting or stopping"};
+  const auto errors = settings ? reloader_.replace(SettingsData::of(*settings)) : reloader_.reload();
+  if (!errors.empty()) return NodeError{NodeErrc::invalid_argument, errors};
+  return reloader_.restart_keys();
+}
+
+void Run::request_stop(StopMode mode) {
+  if (!std::exchange(is_stop_requested_, true)) log_info("orchestrator stops");
+  if (mode == StopMode::immediate && !hasty_) {
+    log_warning("orchestrator stops at once");
+    hurry();
+  }
+  wake_.cancel();
+}
+
+void Run::send(std::shared_ptr<client::Exchange> exchange) {
+  if (node_state_ != NodeState::ready) return;
+  tasks_.spawn("a call of Control",
+               answer_own_request(http_->application(), configuration_, options_.token, std::move(exchange)));
 }
 
 // ---- making the parts ----------------------------------------------------------------------------------------------
 
-void Server::serve_state() {
+void Run::serve_state() {
   const auto on_trouble = [this](const std::string& trouble) {
     asio::post(context_, [this, trouble] { tell_backend_trouble(trouble); });
   };
@@ -162,60 +197,58 @@ void Server::serve_state() {
   queries_ = std::make_unique<state::StateService>(*state_);
 }
 
-void Server::tell_backend_trouble(const std::string& trouble) {
+void Run::tell_backend_trouble(const std::string& trouble) {
   if (trouble.empty()) {
-    spdlog::info("the state's database can be written again");
+    log_info("the state's database can be written again");
   } else {
-    spdlog::error("the state's database cannot be written; what is committed waits for it: {}", trouble);
+    log_error("the state's database cannot be written; what is committed waits for it: {}", trouble);
   }
   health_->backend_is(trouble);
 }
 
-// Nothing that is under way can end well; the next server of this process opens the state, or waits for it.
-void Server::begin_anew(const std::string& reason) {
+// Nothing that is under way can end well; the next run opens the state, or waits for it.
+void Run::begin_anew(const std::string& reason) {
   if (begins_anew_ || is_ending_) {
     return;
   }
-  spdlog::warn("{}, so this server restarts", reason);
-  begins_anew_ = hasty_ = true;
+  log_warning("{}, so this server restarts", reason);
+  begins_anew_ = true;
   if (controller_) {
     controller_->on_failed();
   }
-  if (http_) {
-    http_->hurry();
-  }
-  signals_.cancel();
+  hurry();
+  wake_.cancel();
 }
 
-// Stops as for SIGTERM, which finishes requests and recoveries and releases the lease, and then starts again.
-void Server::step_down() {
+// Stops gracefully, which finishes requests and recoveries and releases the lease, and then starts again.
+void Run::step_down() {
   if (begins_anew_ || is_ending_) {
     return;
   }
-  spdlog::info("this server gives the state's database up for a waiting one");
+  log_info("this server gives the state's database up for a waiting one");
   begins_anew_ = has_stepped_down_ = true;
-  signals_.cancel();
+  wake_.cancel();
 }
 
-void Server::on_group_failed(const group::Error& error) {
+void Run::on_group_failed(const group::Error& error) {
   if (access_.is_lost()) {
     return begin_anew(error.message());
   }
   may_join_anew_ = has_others(configuration_) && error.code == consensus::Errc::corrupt;
-  spdlog::critical("this node can take no further part in its group, and exits so that it can be restarted: {}",
-                   error.message());
-  exit_status_ = 1;
+  log(LogLevel::critical, {},
+      "this node can take no further part in its group, and exits so that it can be restarted: " + error.message());
+  error_ = NodeError{NodeErrc::failed, error.message()};
   health_->has_failed(error.message());
   controller_->on_failed();
-  signals_.cancel();
+  wake_.cancel();
 }
 
-group::GroupEvents Server::group_events() {
+group::GroupEvents Run::group_events() {
   group::GroupEvents events;
   events.on_leading = [this](bool) { controller_->on_leading(); };
   events.on_other_leader = [this](std::string_view name) { controller_->on_other_leader(name); };
-  events.on_news = [](const std::string& line) { spdlog::info("group: {}", line); };
-  events.on_warning = [](const std::string& line) { spdlog::warn("group: {}", line); };
+  events.on_news = [](const std::string& line) { log_info("group: {}", line); };
+  events.on_warning = [](const std::string& line) { log_warning("group: {}", line); };
   events.on_superseded = [this](const std::string& reason, const std::string& address) {
     begin_anew(reason);
     superseded_at_ = begins_anew_ ? address : "";
@@ -224,7 +257,7 @@ group::GroupEvents Server::group_events() {
   return events;
 }
 
-bool Server::make_group() {
+bool Run::make_group() {
   auto options = named_group_options(configuration_, hostname_);
   if (!options) {
     fail(options.error().message());
@@ -248,7 +281,7 @@ bool Server::make_group() {
       log_supervisor);
   controller_.emplace(executor, LeadershipParts{*group_, *state_client_, *operators_, *monitor_, metrics_, *migration_},
                       configuration_,
-                      command_.discovery ? topology::Probing::continuous : topology::Probing::on_request);
+                      options_.discovers ? topology::Probing::continuous : topology::Probing::on_request);
   const auto leads = [this] { return controller_->leader_services() != nullptr; };
   node_registry_.emplace(executor, *state_client_, *group_, leads);
   voter_views_.emplace(executor, configuration_, *group_, *node_registry_);
@@ -260,7 +293,7 @@ bool Server::make_group() {
 
 // ---- starting ------------------------------------------------------------------------------------------------------
 
-asio::awaitable<bool> Server::start() {
+asio::awaitable<bool> Run::start() {
   auto opened = access_.open(configuration_, hostname_, group_options(configuration_).folder, attempt_);
   if (!opened) {
     fail(opened.error().message());
@@ -280,7 +313,7 @@ asio::awaitable<bool> Server::start() {
   co_return serves;
 }
 
-asio::awaitable<bool> Server::start_group() {
+asio::awaitable<bool> Run::start_group() {
   const auto usable = controller_->check();
   if (!usable) {
     fail(usable.error().message());
@@ -299,24 +332,24 @@ asio::awaitable<bool> Server::start_group() {
     fail(problem ? started.error().context + "; " + problem->text() : started.error().message());
     co_return false;
   }
-  asio::co_spawn(context_, migration_->reconcile(), asio::detached);
+  tasks_.spawn("the import of the Go program's data", migration_->reconcile());
   controller_->start();
   housekeeping_->start();
   co_return true;
 }
 
-asio::awaitable<bool> Server::serve() {
+asio::awaitable<bool> Run::serve() {
   if (!configuration_.raft.enabled && !access_.waits()) {
     co_await controller_->wait_until_leading();
     co_await node_registry_->raise_version(static_cast<std::uint64_t>(state::state_version));
   } else {
     co_await controller_->look_at_state();
   }
-  http_.emplace(
-      context_.get_executor(),
-      HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
-                         [this](const std::string& file) { return reloader_.reload_as_asked(file); }, *state_client_,
-                         metrics_, [this] { return reloader_.restart_keys(); }, [this] { step_down(); }});
+  http_.emplace(context_.get_executor(),
+                HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
+                                   [this](const std::string& file) { return reloader_.reload_as_asked(file); },
+                                   *state_client_, metrics_, [this] { return reloader_.restart_keys(); },
+                                   [this] { step_down(); }, options_.control_socket});
   const auto serves = http_->start();
   if (!serves) {
     fail(serves.error().message());
@@ -325,17 +358,17 @@ asio::awaitable<bool> Server::serve() {
   if (configuration_.raft.enabled) {
     node_registry_->start({group_->status().name, health_->own_uri(), hostname_, program_version(),
                            static_cast<std::uint64_t>(state::state_version)});
-    if (command_.discovery) {
+    if (options_.discovers) {
       standby_watch_->start();
     }
   }
-  spdlog::info("orchestrator {} serves on {}; state in {}", program_version(), http_->description(),
-               backend_name(configuration_));
-  notifier_.on_ready();
+  log_info("orchestrator {} serves on {}; state in {}", program_version(), http_->description(),
+           backend_name(configuration_));
+  enter(NodeState::ready);
   co_return true;
 }
 
-void Server::reconfigure() {
+void Run::reconfigure() {
   operators_->reconfigure(configuration_.general);
   controller_->reconfigure();
   monitor_->reconfigure(supervisor_policy(configuration_));
@@ -345,7 +378,7 @@ void Server::reconfigure() {
 // ---- stopping ------------------------------------------------------------------------------------------------------
 
 // Lets another node lead at once, rather than after an election timeout, and while this one still answers or forwards.
-asio::awaitable<void> Server::hand_over() {
+asio::awaitable<void> Run::hand_over() {
   if (!group_ || !group_->leads() || hasty_ || !has_other_voters(group_->status())) {
     co_return;
   }
@@ -353,35 +386,21 @@ asio::awaitable<void> Server::hand_over() {
     [[maybe_unused]] const auto recorded = co_await leader_services->recorder().flush();
   }
   std::string anybody;
-  const auto yielded = co_await group_->yield(std::move(anybody), patience_with_successor);
+  const auto yielded = co_await group_->yield(std::move(anybody), handover_timeout);
   if (!yielded) {
-    spdlog::warn("nobody takes over from this node before it stops: {}", yielded.error().message());
+    log_warning("nobody takes over from this node before it stops: {}", yielded.error().message());
   }
 }
 
-// Once the server is told to stop, another signal ends all waiting, and one more the process.
-asio::awaitable<void> Server::watch_for_haste() {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  while (!hasty_) {
-    const auto [code, number] = co_await signals_.async_wait(token);
-    if (code) {
-      co_return;
-    }
-    if (number == SIGHUP) {
-      continue;
-    }
-    spdlog::warn("orchestrator stops at once");
-    begins_anew_ = false;
-    hasty_ = true;
-    if (http_) {
-      http_->hurry();
-    }
+void Run::hurry() {
+  hasty_ = true;
+  if (http_) {
+    http_->hurry();
   }
-  signals_.clear();
 }
 
 // What takes long is finished before this node gives the leadership away that it is done with; meanwhile it serves.
-asio::awaitable<void> Server::stop() {
+asio::awaitable<void> Run::stop() {
   if (http_) {
     co_await http_->finish_present_requests();
   }
@@ -414,35 +433,27 @@ asio::awaitable<void> Server::stop() {
   }
 }
 
-asio::awaitable<void> Server::live(std::chrono::seconds start_delay) {
-  constexpr auto token = asio::as_tuple(asio::use_awaitable);
-  asio::steady_timer delay(context_, start_delay);
-  [[maybe_unused]] const auto [delay_code] = co_await delay.async_wait(token);
-  notifier_.start();
-  const bool started = co_await start();
-  bool ended = !started;
-  while (!ended && health_->failure().empty() && !begins_anew_) {
-    const auto [code, number] = co_await signals_.async_wait(token);
-    if (!code && number == SIGHUP) {
-      reloader_.reload();
-    } else if (!code) {
-      spdlog::info("orchestrator stops");
-      ended = true;
-    }
+asio::awaitable<void> Run::live(std::chrono::seconds start_delay) {
+  enter(NodeState::starting);
+  if (!is_stop_requested_) {
+    wake_.expires_after(start_delay);
+    co_await wake_.async_wait(net::as_result);
+  }
+  bool is_started = false;
+  if (!is_stop_requested_) is_started = co_await start();
+  wake_.expires_at(asio::steady_timer::time_point::max());
+  while (is_started && !is_stop_requested_ && !error_ && !begins_anew_) {
+    co_await wake_.async_wait(net::as_result);
   }
   is_ending_ = true;
-  if (!begins_anew_) {
-    notifier_.on_stopping();
-  }
-  if (!begins_anew_ || has_stepped_down_) {
-    asio::co_spawn(context_, watch_for_haste(), asio::detached);
-  }
+  const bool may_restart = (begins_anew_ || may_join_anew_) && !is_stop_requested_;
+  enter(may_restart ? NodeState::starting : NodeState::stopping);
   co_await stop();
-  notifier_.stop();
   context_.stop();
 }
 
-ServerEnd Server::run(std::chrono::seconds start_delay) {
+RunEnd Run::run(Mailbox<NodeRun>& mailbox, std::chrono::seconds start_delay) {
+  const Mailbox<NodeRun>::Attachment attachment(mailbox, *this, context_);
   asio::co_spawn(context_, live(start_delay), [this](const std::exception_ptr& failure) {
     if (failure) {
       context_.stop();
@@ -450,18 +461,17 @@ ServerEnd Server::run(std::chrono::seconds start_delay) {
     }
   });
   context_.run();
-  return {.exit_status = exit_status_,
-          .may_join_anew = may_join_anew_,
-          .begins_anew = begins_anew_,
-          .has_stepped_down = has_stepped_down_ && begins_anew_,
-          .superseded_at = superseded_at_,
-          .configuration = configuration_};
+  return {.error = error_,
+          .may_join_anew = may_join_anew_ && !is_stop_requested_,
+          .begins_anew = begins_anew_ && !is_stop_requested_,
+          .has_stepped_down = has_stepped_down_,
+          .superseded_at = superseded_at_};
 }
 
-ServerEnd run_server(const ServeCommand& command, Configuration configuration, const ConfigurationFiles& files,
-                     const ServerStart& start) {
-  Server server(command, std::move(configuration), files, start.attempt, start.service_manager);
-  return server.run(start.delay);
+}  // namespace
+
+RunEnd run_node(SettingsData& settings, const NodeOptions& options, Mailbox<NodeRun>& mailbox, const RunStart& start) {
+  return Run(settings, options, start.attempt).run(mailbox, start.delay);
 }
 
 }  // namespace orchestrator

@@ -1,5 +1,5 @@
 // Directories that are missing or cannot be written, as a user without special rights finds them.
-#include "systemd/state_directories.hpp"
+#include "node/state_directories.hpp"
 
 #include <sys/stat.h>
 #include <sys/wait.h>

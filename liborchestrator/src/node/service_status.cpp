@@ -1,5 +1,5 @@
 // Words for each role.
-#include "systemd/service_status.hpp"
+#include "node/service_status.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // The line that systemctl status shows.
-#include "systemd/service_status.hpp"
+#include "node/service_status.hpp"
 
 #include "catch.hpp"
 

@@ -1,5 +1,5 @@
 // Gives each error its kind.
-#include "api/control/reply.hpp"
+#include "api/reply.hpp"
 
 #include <utility>
 

@@ -1,9 +1,11 @@
-// What is to be said about a configuration file: errors, warnings and remarks with their place.
+// Errors, warnings and notes about a configuration, with their place in its file.
 #pragma once
 
 #include <cstddef>
 #include <string>
 #include <vector>
+
+#include "orchestrator/log.hpp"
 
 namespace orchestrator {
 
@@ -12,6 +14,11 @@ enum class Severity {
   warning,
   error,
 };
+
+[[nodiscard]] constexpr LogLevel level_of(Severity severity) {
+  if (severity == Severity::info) return LogLevel::info;
+  return severity == Severity::warning ? LogLevel::warning : LogLevel::error;
+}
 
 // file, key and line may be empty or 0 when they are not known. Never holds the value of a secret.
 struct Diagnostic {

@@ -1,5 +1,5 @@
 // Lines of the log as text and as JSON, whatever servers and users put into them.
-#include "logging/log_line.hpp"
+#include "server/log_line.hpp"
 
 #include <spdlog/async.h>
 #include <spdlog/sinks/ostream_sink.h>
@@ -10,8 +10,8 @@
 #include <sstream>
 
 #include "catch.hpp"
-#include "logging/dropped_lines_sink.hpp"
 #include "logging/log.hpp"
+#include "server/dropped_lines_sink.hpp"
 
 using namespace orchestrator;
 
@@ -25,6 +25,7 @@ std::string logged(LogFormat format, Function function) {
   auto logger = std::make_shared<spdlog::logger>("test", std::make_shared<spdlog::sinks::ostream_sink_st>(stream));
   logger->set_formatter(make_log_formatter(format, "node\"1"));
   spdlog::set_default_logger(logger);
+  const LogScope scope(make_log_sink(logger, format, "node\"1"));
   function();
   spdlog::set_default_logger(before);
   return stream.str();
@@ -44,13 +45,14 @@ TEST_CASE("a line of JSON has the time, the level, the text and the node") {
   CHECK(line.at("level") == "warning");
   CHECK(line.at("msg") == "db1:3306 is away");
   CHECK(line.at("node") == "node\"1");
-  CHECK(json_log_line(std::chrono::system_clock::time_point(std::chrono::milliseconds(1'700'000'000'042)), "info", "x",
-                      "n") == R"({"ts":"2023-11-14T22:13:20.042Z","level":"info","msg":"x","node":"n"})");
+  CHECK(to_json({.text = "x"}, "n",
+                std::chrono::system_clock::time_point(std::chrono::milliseconds(1'700'000'000'042))) ==
+        R"({"ts":"2023-11-14T22:13:20.042Z","level":"info","msg":"x","node":"n"})");
 }
 
 TEST_CASE("fields are members of the object, and no part of the text") {
   const LogFields fields{.cluster = "shop", .instance = "db1:3306", .recovery_uid = "a:1"};
-  const auto write = [&] { orchestrator::log(spdlog::level::err, fields, "db1:3306 cannot be promoted"); };
+  const auto write = [&] { orchestrator::log(LogLevel::error, fields, "db1:3306 cannot be promoted"); };
   const auto line = object_of(logged(LogFormat::json, write));
   CHECK(line.size() == 7);
   CHECK(line.at("msg") == "db1:3306 cannot be promoted");

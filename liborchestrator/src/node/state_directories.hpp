@@ -5,7 +5,7 @@
 #include <string>
 
 #include "configuration/configuration.hpp"
-#include "configuration/diagnostic.hpp"
+#include "orchestrator/diagnostic.hpp"
 
 namespace orchestrator {
 

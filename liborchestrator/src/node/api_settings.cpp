@@ -1,5 +1,5 @@
 // The conversion of HTTP settings.
-#include "settings/api_settings.hpp"
+#include "node/api_settings.hpp"
 
 #include <sys/resource.h>
 

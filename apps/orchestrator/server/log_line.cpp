@@ -1,34 +1,29 @@
 // The two formatters of spdlog.
-#include "logging/log_line.hpp"
+#include "server/log_line.hpp"
 
-#include <fmt/chrono.h>
-#include <fmt/format.h>
 #include <spdlog/details/log_msg.h>
 #include <spdlog/pattern_formatter.h>
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
-#include "shared/json_writer.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {
 
-const char* const fields_follow = "fields follow the text";
-
 namespace {
 
-struct Payload {
-  std::string_view text;
-  std::string_view members;
-};
+// spdlog carries only a text, so an entry with fields is passed as finished JSON. The name of the source file marks
+// such a message; it is compared by its address, so that no text can pass for it.
+const char* const finished_json = "finished JSON";
 
-Payload payload_of(const spdlog::details::log_msg& message) {
-  const std::string_view all(message.payload.data(), message.payload.size());
-  if (message.source.filename != fields_follow) {
-    return {all, {}};
-  }
-  const auto end = static_cast<std::size_t>(message.source.line);
-  return {all.substr(0, end), all.substr(end)};
+// In the order of LogLevel.
+constexpr std::array spdlog_levels{spdlog::level::info, spdlog::level::warn, spdlog::level::err,
+                                   spdlog::level::critical};
+
+std::string_view text_of(const spdlog::details::log_msg& message) {
+  return {message.payload.data(), message.payload.size()};
 }
 
 void append(spdlog::memory_buf_t& to, std::string_view text) {
@@ -39,7 +34,7 @@ void append(spdlog::memory_buf_t& to, std::string_view text) {
 class TextFlag final : public spdlog::custom_flag_formatter {
  public:
   void format(const spdlog::details::log_msg& message, const std::tm&, spdlog::memory_buf_t& to) override {
-    append(to, topology::log_text(payload_of(message).text));
+    append(to, topology::log_text(text_of(message)));
   }
   [[nodiscard]] std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<TextFlag>(); }
 };
@@ -49,9 +44,14 @@ class JsonFormatter final : public spdlog::formatter {
   explicit JsonFormatter(std::string node) : node_(std::move(node)) {}
 
   void format(const spdlog::details::log_msg& message, spdlog::memory_buf_t& to) override {
-    const auto level = spdlog::level::to_string_view(message.level);
-    const auto [text, members] = payload_of(message);
-    append(to, json_log_line(message.time, {level.data(), level.size()}, text, node_, members) + "\n");
+    const auto level =
+        static_cast<LogLevel>(std::ranges::lower_bound(spdlog_levels, message.level) - spdlog_levels.begin());
+    if (message.source.filename == finished_json) {
+      append(to, text_of(message));
+    } else {
+      append(to, to_json({level, text_of(message)}, node_, message.time));
+    }
+    append(to, "\n");
   }
   [[nodiscard]] std::unique_ptr<spdlog::formatter> clone() const override {
     return std::make_unique<JsonFormatter>(node_);
@@ -63,13 +63,12 @@ class JsonFormatter final : public spdlog::formatter {
 
 }  // namespace
 
-std::string json_log_line(std::chrono::system_clock::time_point at, std::string_view level, std::string_view text,
-                          std::string_view node, std::string_view members) {
-  const auto milliseconds = std::chrono::floor<std::chrono::milliseconds>(at.time_since_epoch()).count();
-  const auto time = fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", fmt::gmtime(std::chrono::system_clock::to_time_t(at)),
-                                milliseconds % 1000);
-  return fmt::format(R"({{"ts":"{}","level":"{}","msg":{},"node":{}{}}})", time, level, api::json_text(text),
-                     api::json_text(node), members);
+LogSink make_log_sink(std::shared_ptr<spdlog::logger> logger, LogFormat format, std::string node) {
+  return [logger = std::move(logger), format, node = std::move(node)](const LogEntry& entry) {
+    const auto level = spdlog_levels.at(static_cast<std::size_t>(entry.level));
+    if (format == LogFormat::text) return logger->log(level, spdlog::string_view_t(entry.text));
+    logger->log({finished_json, 1, ""}, level, spdlog::string_view_t(to_json(entry, node)));
+  };
 }
 
 std::unique_ptr<spdlog::formatter> make_log_formatter(LogFormat format, std::string node) {

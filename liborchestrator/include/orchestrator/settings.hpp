@@ -1,0 +1,73 @@
+// The checked configuration of a node.
+#pragma once
+
+#include <boost/system/result.hpp>
+#include <filesystem>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "orchestrator/diagnostic.hpp"
+#include "orchestrator/log.hpp"
+
+namespace orchestrator {
+
+// Why a configuration cannot be used.
+struct SettingsError {
+  Diagnostics diagnostics{};               // at least one has Severity::error
+  LogFormat log_format = LogFormat::text;  // as far as the key LogFormat could be read
+
+  // The errors, on one line.
+  [[nodiscard]] std::string message() const;
+
+  // Makes SettingsResult::value() throw std::runtime_error.
+  [[noreturn]] friend void throw_exception_from_error(const SettingsError& error, const boost::source_location&) {
+    throw std::runtime_error(error.message());
+  }
+};
+
+class Settings;
+struct SettingsData;
+using SettingsResult = boost::system::result<Settings, SettingsError>;
+
+// An immutable value with the keys of the configuration file (docs/reference/configuration.md). Cheap to copy, and
+// usable from any thread.
+//
+// The functions that make one block while they read files and look up the names in RaftNodes. Like the server, they
+// read credentials files and replace "${NAME}" from the environment.
+// Errors: a file that cannot be read, malformed JSON, a value of the wrong type or range, keys that contradict.
+class Settings {
+ public:
+  [[nodiscard]] static SettingsResult load(const std::filesystem::path& file);
+  // Reads those that exist of /etc/orchestrator.conf.json, conf/orchestrator.conf.json and orchestrator.conf.json.
+  [[nodiscard]] static SettingsResult load_default_files();
+  // The text is one JSON object.
+  [[nodiscard]] static SettingsResult parse(std::string_view json);
+
+  // The same settings, but the node opens no port: its API is at the Unix socket api.socket beside its log, without
+  // TLS. Errors: RaftEnabled is set, or the node keeps nothing on disk.
+  [[nodiscard]] SettingsResult with_private_socket() const;
+
+  // Warnings and notes, such as an unknown key. The node does not log them when it starts.
+  [[nodiscard]] const Diagnostics& diagnostics() const noexcept;
+
+  // The keys LogFormat, Debug and EnableSyslog. The node ignores them; they are for the owner of its LogSink.
+  [[nodiscard]] LogFormat log_format() const noexcept;
+  [[nodiscard]] bool logs_debug() const noexcept;
+  [[nodiscard]] bool logs_to_syslog() const noexcept;
+
+  // There is no move, so that no Settings is ever empty.
+  Settings(const Settings&) = default;
+  Settings& operator=(const Settings&) = default;
+  ~Settings() = default;
+
+ private:
+  friend struct SettingsData;
+  explicit Settings(std::shared_ptr<const SettingsData> data) : data_(std::move(data)) {}
+
+  std::shared_ptr<const SettingsData> data_;
+};
+
+}  // namespace orchestrator

@@ -1,0 +1,9 @@
+# orchestrator::Client and its example, against a real group.
+if(ORCHESTRATOR_BUILD_EXAMPLES)
+  orchestrator_add_test(client_control_test LABELS e2e TIMEOUT 240 OWN_PROGRAM
+    SOURCES control_test.cpp
+    DEPENDS e2e_harness orchestrator::client)
+  add_dependencies(client_control_test example_take_over)
+  target_compile_definitions(client_control_test PRIVATE TAKE_OVER_PROGRAM="$<TARGET_FILE:example_take_over>")
+  target_include_directories(client_control_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/client")
+endif()

@@ -1,0 +1,73 @@
+// What every Control must do with a master and two replicas.
+#pragma once
+
+#include <algorithm>
+#include <string>
+
+#include "catch.hpp"
+#include "orchestrator/control.hpp"
+#include "wait_until.hpp"
+
+namespace control_contract {
+
+using namespace std::chrono_literals;
+using orchestrator::blocking;
+using orchestrator::Control;
+using orchestrator::InstanceSummary;
+using topology::InstanceKey;
+using topology::operations::Request;
+
+template <class T>
+std::string kind_of(Control::Pending<T> call) {
+  const auto result = blocking(std::move(call));
+  UNSCOPED_INFO(result);
+  return result ? "ok" : std::string(name_of(result.error().code));
+}
+
+inline bool has_two_replicas(Control& control, const InstanceKey& master) {
+  const auto follows = [&](const InstanceSummary& each) { return each.source == master && each.is_replicating; };
+  return support::wait_until(
+      [&] {
+        const auto instances = blocking(control.topology());
+        return instances && std::ranges::count_if(*instances, follows) == 2;
+      },
+      30s, 50ms);
+}
+
+inline void check_contract(Control& control, const InstanceKey& master, const InstanceKey& one,
+                           const InstanceKey& other) {
+  CHECK(blocking(control.topology(master.to_string())).value().size() == 3);
+  CHECK(blocking(control.readiness(master.to_string())).value().at(0).master == master);
+  CHECK(blocking(control.what_if({one})).value().at(0).dead.at(0) == one);
+  CHECK(kind_of(control.findings()) == "ok");
+  CHECK(kind_of(control.topology("nonsense")) == "not-found");
+  CHECK(kind_of(control.acknowledge("nonsense", "seen")) == "not-found");
+  CHECK(kind_of(control.forget({"127.0.0.1", 0})) == "invalid-argument");
+  CHECK(kind_of(control.run(Request("relocat", one, other))) == "invalid-argument");
+  CHECK(kind_of(control.tag(one, std::string(2000, 'x'))) == "invalid-argument");
+  CHECK(kind_of(control.recover(master)) == "refused");
+
+  const Request move("relocate", one, other);
+  CHECK_FALSE(blocking(control.dry_run(move)).value().statements.empty());
+  REQUIRE(kind_of(control.begin_maintenance(one, "ann", "disk")) == "ok");
+  CHECK(blocking(control.run(move)).error().refusal == "maintenance");
+  CHECK(kind_of(control.end_maintenance(one)) == "ok");
+
+  CHECK(kind_of(control.tag(one, "role=a/b")) == "ok");
+  CHECK(blocking(control.annotations()).value().at(0).tags.at(0) == "role=a/b");
+  CHECK(kind_of(control.untag(one, "role")) == "ok");
+  CHECK(kind_of(control.begin_downtime(one, "ann", "disk", 1h)) == "ok");
+  CHECK(std::ranges::count_if(blocking(control.topology()).value(), &InstanceSummary::is_downtimed) == 1);
+  CHECK(kind_of(control.end_downtime(one)) == "ok");
+  CHECK(kind_of(control.set_promotion_rule(one, topology::PromotionRule::prefer)) == "ok");
+  CHECK(kind_of(control.disable_recoveries()) == "ok");
+  CHECK(kind_of(control.enable_recoveries()) == "ok");
+
+  orchestrator::RecoverOptions plan;
+  plan.dry_run = true;
+  plan.candidate = other;
+  CHECK(blocking(control.force_failover(master.to_string(), plan)).value().successor == other);
+  CHECK(has_two_replicas(control, master));
+}
+
+}  // namespace control_contract
