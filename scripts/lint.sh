@@ -15,9 +15,10 @@ lint_format() {
 }
 
 lint_rules() {
-  say "house rules (coroutines, length, names, sleeps)"
+  say "house rules (coroutines, length, names, sleeps, layers)"
   perl "$ROOT/tests/lint/house_rules.pl" --self-test "$ROOT/tests/lint/samples" &&
-    perl "$ROOT/tests/lint/house_rules.pl" "$ROOT"
+    perl "$ROOT/tests/lint/house_rules.pl" "$ROOT" &&
+    perl "$ROOT/tests/lint/layers.pl" "$ROOT"
 }
 
 lint_shell() {

@@ -6,5 +6,8 @@ add_test(NAME lint_catches_bad_code
   COMMAND "${PERL_PROGRAM}" "${CMAKE_CURRENT_SOURCE_DIR}/house_rules.pl" --self-test
     "${CMAKE_CURRENT_SOURCE_DIR}/samples")
 set_tests_properties(lint_house_rules lint_catches_bad_code PROPERTIES LABELS lint TIMEOUT 60)
+add_test(NAME lint_layers COMMAND "${PERL_PROGRAM}" "${CMAKE_CURRENT_SOURCE_DIR}/layers.pl" "${CMAKE_SOURCE_DIR}")
+add_test(NAME lint_catches_bad_layers COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/layers_test.sh")
+set_tests_properties(lint_layers lint_catches_bad_layers PROPERTIES LABELS lint TIMEOUT 60)
 
 orchestrator_schedule_this_folder()
