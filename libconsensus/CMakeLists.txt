@@ -175,7 +175,8 @@ orchestrator_add_component(consensus node
     src/node/restoring.cpp
     src/node/running.cpp
     src/node/starting.cpp
-  DEPENDS consensus::core consensus::transport orchestrator::boost)
+  DEPENDS consensus::core consensus::transport orchestrator::boost
+  PRIVATE_DEPENDS orchestrator::net)
 
 # Whole nodes on simulated disks and an in-process network, under virtual time.
 orchestrator_add_component(consensus node_simulator SIMULATOR

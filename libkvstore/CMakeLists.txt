@@ -28,7 +28,8 @@ orchestrator_add_component(kvstore kvstore
     src/replica_layout.cpp
     src/store_publication.cpp
     src/transaction.cpp
-  DEPENDS orchestrator::boost)
+  DEPENDS orchestrator::boost
+  PRIVATE_DEPENDS orchestrator::net)
 
 orchestrator_add_component(kvstore http
   HEADERS

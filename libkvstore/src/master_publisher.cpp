@@ -2,13 +2,15 @@
 #include "kvstore/master_publisher.hpp"
 
 #include <algorithm>
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/strand.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <mutex>
 #include <set>
 #include <utility>
 
+#include "net/tasks.hpp"
 #include "publish_tickets.hpp"
-#include "run_all.hpp"
 #include "store_publication.hpp"
 
 namespace kvstore {
@@ -81,7 +83,7 @@ awaitable<PublishReport> publish_to_all(const Stores& stores, const PublishWork&
     publications.push_back(std::make_unique<StorePublication>(stores[i], work, tickets, epochs, options));
     parts.push_back(publish_to(*publications[i], report.stores[i]));
   }
-  co_await run_all(std::move(parts));
+  co_await net::run_all(std::move(parts), net::Cancellation::forwarded);
   co_return report;
 }
 
@@ -100,7 +102,7 @@ awaitable<std::vector<StoreState>> look_at_all(const Stores& stores, const Publi
     publications.push_back(std::make_unique<StorePublication>(stores[i], work, tickets, epochs, options));
     parts.push_back(look_at(*publications[i], states[i]));
   }
-  co_await run_all(std::move(parts));
+  co_await net::run_all(std::move(parts), net::Cancellation::forwarded);
   co_return states;
 }
 

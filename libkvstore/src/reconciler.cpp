@@ -3,10 +3,8 @@
 
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <iterator>
@@ -14,8 +12,8 @@
 #include <set>
 #include <utility>
 
+#include "net/tasks.hpp"
 #include "publication_history.hpp"
-#include "run_all.hpp"
 
 namespace kvstore {
 
@@ -62,6 +60,15 @@ PublisherOptions with_may_write(PublisherOptions options, std::function<asio::aw
   return options;
 }
 
+net::TaskOwner logging_to(const Log& log, const std::string& store) {
+  if (!log) {
+    return {};
+  }
+  return {.on_failure = [log, store](const std::string& message) {
+    log(Severity::warning, store + ": " + message + "; retrying");
+  }};
+}
+
 }  // namespace
 
 // Its coroutines keep it alive.
@@ -74,6 +81,7 @@ class Reconciler::Impl : public std::enable_shared_from_this<Impl> {
 
   void start();
   void stop();
+  static asio::awaitable<void> shutdown(Self self);
   [[nodiscard]] std::string name() const { return std::string(store_->name()); }
   [[nodiscard]] const std::string& prefix() const noexcept { return prefix_; }
   [[nodiscard]] ReconcilerHealth health() const;
@@ -93,6 +101,7 @@ class Reconciler::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<Written> write(Self self, Masters masters);
   // Reports the clusters that were written or have an error.
   static asio::awaitable<StoreReport> repair(Self self, Repairs repairs);
+  static asio::awaitable<void> repair_in_background(Self self, Repairs repairs);
   void start_due_repairs(Repairs repairs);
   void log_repair(const ClusterReport& cluster);
   // Counts and logs a conflict with another writer.
@@ -116,7 +125,8 @@ class Reconciler::Impl : public std::enable_shared_from_this<Impl> {
   MasterPublisher publisher_;
   Ports ports_;
   asio::steady_timer timer_;
-  asio::cancellation_signal end_of_watch_;
+  net::Tasks tasks_;
+  std::shared_ptr<asio::cancellation_signal> end_of_watch_;
   steady_clock::time_point compare_at_{};  // even if the masters are the same
   PublicationHistory history_;
   std::set<std::string> repairing_;              // aliases
@@ -145,22 +155,30 @@ Reconciler::Impl::Impl(const asio::any_io_executor& executor, std::shared_ptr<Kv
                  with_may_write(
                      options, [this, executor] { return asio::co_spawn(executor, may_write(), asio::use_awaitable); })),
       ports_(std::move(ports)),
-      timer_(executor) {}
+      timer_(executor),
+      tasks_(executor, logging_to(ports_.log, name())) {}
 
 void Reconciler::Impl::start() {
   if (std::exchange(started_, true)) {
     return;
   }
-  asio::co_spawn(timer_.get_executor(), reconcile(shared_from_this()), asio::detached);
-  const auto keep_alive = [self = shared_from_this()](const std::exception_ptr&) {};
-  asio::co_spawn(timer_.get_executor(), watch(), asio::bind_cancellation_slot(end_of_watch_.slot(), keep_alive));
+  const auto self = shared_from_this();
+  tasks_.spawn_loop("comparison", [self] { return reconcile(self); });
+  end_of_watch_ = tasks_.spawn_cancellable("watch", tasks_.restarting("watch", [self] { return self->watch(); }));
 }
 
 void Reconciler::Impl::stop() {
   if (!std::exchange(stopped_, true)) {
     timer_.cancel();
-    end_of_watch_.emit(asio::cancellation_type::terminal);
+    if (end_of_watch_) {
+      end_of_watch_->emit(asio::cancellation_type::terminal);
+    }
   }
+}
+
+asio::awaitable<void> Reconciler::Impl::shutdown(Self self) {
+  self->stop();
+  co_await self->tasks_.join();
 }
 
 void Reconciler::Impl::reconnect(std::shared_ptr<KvStore> store) {
@@ -347,6 +365,7 @@ void Reconciler::Impl::take_report(const StoreReport& report) {
 }
 
 asio::awaitable<StoreReport> Reconciler::Impl::force(Self self, Masters masters) {
+  const net::Tasks::Guest guest(self->tasks_);
   for (auto& master : masters) {
     if (!master.replaces) {
       self->history_.force(master);
@@ -363,6 +382,7 @@ asio::awaitable<StoreReport> Reconciler::Impl::force(Self self, Masters masters)
 }
 
 asio::awaitable<StoreReport> Reconciler::Impl::publish(Self self, Masters masters) {
+  const net::Tasks::Guest guest(self->tasks_);
   auto written = co_await write(self, std::move(masters));
   if (!written.repairs.empty()) {
     const auto repaired = co_await repair(self, std::move(written.repairs));
@@ -389,12 +409,16 @@ void Reconciler::Impl::start_due_repairs(Repairs repairs) {
   if (due.empty()) {
     return;
   }
-  const auto on_end = [self = shared_from_this(), due](const std::exception_ptr&, const StoreReport&) {
-    for (const auto& each : due) {
+  tasks_.spawn("repair", repair_in_background(shared_from_this(), std::move(due)));
+}
+
+asio::awaitable<void> Reconciler::Impl::repair_in_background(Self self, Repairs repairs) {
+  const auto release_aliases = net::on_release([&] {
+    for (const auto& each : repairs) {
       self->repairing_.erase(each.master.alias);
     }
-  };
-  asio::co_spawn(timer_.get_executor(), repair(shared_from_this(), std::move(due)), on_end);
+  });
+  co_await repair(self, repairs);
 }
 
 asio::awaitable<void> Reconciler::Impl::check(Repair repair, RepairDecision& decision) {
@@ -413,7 +437,7 @@ asio::awaitable<StoreReport> Reconciler::Impl::repair(Self self, Repairs repairs
   for (std::size_t at = 0; at < repairs.size(); ++at) {
     checks.push_back(self->check(repairs[at], decisions[at]));
   }
-  co_await run_all(std::move(checks));
+  co_await net::run_all(std::move(checks), net::Cancellation::forwarded);
   if (self->stopped_) {
     co_return report;
   }
@@ -488,6 +512,7 @@ void Reconciler::Impl::log_outcome(const StoreReport& report) {
 }
 
 asio::awaitable<StoreState> Reconciler::Impl::look(Self self, Masters masters) {
+  const net::Tasks::Guest guest(self->tasks_);
   auto states = co_await self->publisher_.look(std::move(masters));
   if (!states.front().error) {
     co_await self->check_store();
@@ -511,6 +536,10 @@ void Reconciler::start() {
 
 void Reconciler::stop() {
   impl_->stop();
+}
+
+asio::awaitable<void> Reconciler::shutdown() {
+  return Impl::shutdown(impl_);
 }
 
 std::string Reconciler::name() const {

@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "run_all.hpp"
+#include "net/tasks.hpp"
 
 namespace kvstore {
 
@@ -117,7 +117,7 @@ awaitable<void> StorePublication::publish_all() {
   const std::size_t count = std::min(std::max<std::size_t>(options_.max_parallel_writes, 1), pending_.size());
   std::vector<awaitable<void>> workers;
   for (std::size_t i = 0; i < count; ++i) workers.push_back(publish_next_ones());
-  co_await run_all(std::move(workers));
+  co_await net::run_all(std::move(workers), net::Cancellation::forwarded);
 }
 
 awaitable<void> StorePublication::publish_next_ones() {

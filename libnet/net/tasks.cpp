@@ -40,14 +40,16 @@ bool is_cancellation(const std::exception_ptr& thrown) {
 }
 
 asio::awaitable<void> restart_until_done(Tasks tasks, const char* name, Tasks::Loop loop) {
-  WakeUp delay(tasks.executor());
+  const asio::cancellation_state state = co_await asio::this_coro::cancellation_state;
   for (;;) {
     try {
       co_await loop();
       co_return;
     } catch (...) {
+      if (state.cancelled() != asio::cancellation_type::none) throw;
       tasks.report(name, std::current_exception());
     }
+    WakeUp delay(tasks.executor());
     co_await delay.wait_for(Tasks::restart_delay);
   }
 }
@@ -68,6 +70,15 @@ void Tasks::spawn(const char* name, asio::awaitable<void> work, std::shared_ptr<
   asio::co_spawn(executor(), std::move(work), std::move(on_end));
 }
 
+void Tasks::spawn_critical(const char* name, asio::awaitable<void> work) const {
+  auto on_end = [tasks = *this, name, guest = Guest(*this)](const std::exception_ptr& thrown) {
+    if (!thrown) return;
+    if (tasks.state_->owner.on_failure) tasks.report(name, thrown);
+    std::rethrow_exception(thrown);
+  };
+  asio::co_spawn(executor(), std::move(work), std::move(on_end));
+}
+
 std::shared_ptr<asio::cancellation_signal> Tasks::spawn_cancellable(const char* name, asio::awaitable<void> work,
                                                                     std::shared_ptr<const void> kept) const {
   auto signal = std::make_shared<asio::cancellation_signal>();
@@ -81,13 +92,16 @@ std::shared_ptr<asio::cancellation_signal> Tasks::spawn_cancellable(const char* 
   return signal;
 }
 
-void Tasks::spawn_loop(const char* name, Loop loop) const {
-  spawn(name, restart_until_done(*this, name, std::move(loop)));
+asio::awaitable<void> Tasks::restarting(const char* name, Loop loop) const {
+  return restart_until_done(*this, name, std::move(loop));
 }
 
 void Tasks::report(const char* name, const std::exception_ptr& thrown) const {
-  if (!state_->owner.on_failure) std::rethrow_exception(thrown);
-  state_->owner.on_failure(std::string(name) + " failed: " + message_of(thrown));
+  if (state_->owner.on_failure) {
+    state_->owner.on_failure(std::string(name) + " failed: " + message_of(thrown));
+  } else {
+    asio::post(executor(), [thrown] { std::rethrow_exception(thrown); });
+  }
 }
 
 asio::awaitable<void> Tasks::wait_until_idle(std::shared_ptr<State> state) {

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace net {
@@ -37,12 +38,15 @@ class Tasks {
 
   // Starts a coroutine. `name` is a string literal. `kept` is released after the coroutine has ended.
   void spawn(const char* name, boost::asio::awaitable<void> work, std::shared_ptr<const void> kept = nullptr) const;
+  // For work that would leave locks behind: its exception is reported and also thrown from the executor's run().
+  void spawn_critical(const char* name, boost::asio::awaitable<void> work) const;
   // Emitting the result cancels the coroutine; the operation_aborted that ends it then is not a failure.
   [[nodiscard]] std::shared_ptr<boost::asio::cancellation_signal> spawn_cancellable(
       const char* name, boost::asio::awaitable<void> work, std::shared_ptr<const void> kept = nullptr) const;
-  // Runs a loop until it returns. If it throws, the owner is told and the loop is started again after restart_delay.
-  // The loop must therefore return at once when it is started after a stop.
-  void spawn_loop(const char* name, Loop loop) const;
+  // Runs a loop until it returns or is cancelled. If it throws, the owner is told and the loop is started again after
+  // restart_delay. The loop must therefore return at once when it is started after a stop.
+  [[nodiscard]] boost::asio::awaitable<void> restarting(const char* name, Loop loop) const;
+  void spawn_loop(const char* name, Loop loop) const { spawn(name, restarting(name, std::move(loop))); }
   static constexpr std::chrono::seconds restart_delay{1};
 
   // Tells the owner of an exception that the caller has caught.
@@ -70,6 +74,12 @@ class Tasks {
 
   std::shared_ptr<State> state_;
 };
+
+// Calls the function when the last copy of the result is released, so also when a task ends with an exception.
+template <class Function>
+[[nodiscard]] std::shared_ptr<const void> on_release(Function function) {
+  return {nullptr, [function = std::move(function)](const void*) { function(); }};
+}
 
 // The what() of an exception of any type.
 [[nodiscard]] std::string message_of(const std::exception_ptr& thrown);

@@ -82,6 +82,22 @@ TEST_CASE_METHOD(Fixture, "a reconciler that is destroyed leaves no work on its 
   CHECK(loop.wait_until([&] { return store.use_count() == 1; }));
 }
 
+TEST_CASE_METHOD(Fixture, "a reconciler continues after an exception, and has no work left after its shutdown") {
+  bool has_thrown = false;
+  ports.wanted = [&] {
+    if (!std::exchange(has_thrown, true)) throw std::runtime_error("a bug");
+    return at_once(masters);
+  };
+  {
+    Reconciler reconciler(loop.context().get_executor(), store, {}, ports);
+    reconciler.start();
+    REQUIRE(comes_to_have("db1:3306"));
+    loop.run(reconciler.shutdown());
+  }
+  CHECK(store.use_count() == 1);
+  CHECK(log.front() == "memory: comparison failed: a bug; retrying");
+}
+
 TEST_CASE("own changes are written at once, and repairs back off while they repeat") {
   PublicationHistory history;
   const auto replaces = [&](const std::string& host) {

@@ -1,4 +1,4 @@
-// Counts a transport's coroutines and ends them.
+// Ends the waits of a transport's coroutines.
 #include "async/tasks.hpp"
 
 #include <boost/asio/error.hpp>
@@ -7,20 +7,6 @@
 namespace consensus::async {
 
 namespace asio = boost::asio;
-
-void Tasks::spawn(std::shared_ptr<void> owner, asio::awaitable<void> work) {
-  ++running_;
-  const auto on_end = [this, owner = std::move(owner)](const std::exception_ptr& thrown) {
-    ended();
-    if (thrown) std::rethrow_exception(thrown);
-  };
-  asio::co_spawn(executor_, std::move(work), on_end);
-}
-
-void Tasks::ended() {
-  --running_;
-  if (running_ == 0 && idle_) idle_->wake();
-}
 
 void Tasks::close_all(const Error& reason) {
   is_closed_ = true;
@@ -32,22 +18,14 @@ void Tasks::close_all(const Error& reason) {
   }
 }
 
-asio::awaitable<void> Tasks::wait_until_idle() {
-  while (running_ > 0) {
-    if (!idle_) idle_.emplace(executor_);
-    co_await idle_->wait();
-  }
-  idle_.reset();
-}
-
 Error error_of(const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) return make_error(Errc::stopped, "cancelled");
     return make_error(Errc::state_machine_failed, error.what());
-  } catch (const std::exception& error) {
-    return make_error(Errc::state_machine_failed, error.what());
+  } catch (...) {
+    return make_error(Errc::state_machine_failed, net::message_of(thrown));
   }
 }
 

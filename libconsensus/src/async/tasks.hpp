@@ -1,4 +1,4 @@
-// Counts a transport's coroutines and ends them.
+// Ends the waits of a transport's coroutines.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
@@ -7,7 +7,6 @@
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
-#include <cstddef>
 #include <cstdint>
 #include <exception>
 #include <map>
@@ -15,8 +14,9 @@
 #include <optional>
 #include <utility>
 
-#include "async/wake_up.hpp"
 #include "consensus/error.hpp"
+#include "net/tasks.hpp"
+#include "net/wake_up.hpp"
 
 namespace consensus::async {
 
@@ -27,27 +27,12 @@ class Closable {
   virtual void close(const Error& reason) = 0;
 };
 
-// One thread at a time. Outlives the coroutines (they own what owns it).
-class Tasks {
+using net::WakeUp;
+
+// One thread at a time. Outlives the coroutines, each of which keeps the object that owns it.
+class Tasks : public net::Tasks {
  public:
-  explicit Tasks(boost::asio::any_io_executor executor) : executor_(std::move(executor)) {}
-
-  [[nodiscard]] const boost::asio::any_io_executor& executor() const noexcept { return executor_; }
-
-  // Starts a coroutine; `owner` keeps this object.
-  void spawn(std::shared_ptr<void> owner, boost::asio::awaitable<void> work);
-
-  // Counts a coroutine that someone else started, while it lives.
-  class Guest {
-   public:
-    explicit Guest(Tasks& tasks) : tasks_(tasks) { ++tasks_.running_; }
-    Guest(const Guest&) = delete;
-    Guest& operator=(const Guest&) = delete;
-    ~Guest() { tasks_.ended(); }
-
-   private:
-    Tasks& tasks_;
-  };
+  using net::Tasks::Tasks;
 
   // close_all() closes what is registered.
   class Registration {
@@ -66,8 +51,6 @@ class Tasks {
 
   [[nodiscard]] bool is_closed() const noexcept { return is_closed_; }
   void close_all(const Error& reason);
-  // Until no coroutine is left.
-  boost::asio::awaitable<void> wait_until_idle();
 
   // Runs a coroutine of the transport's user; close_all() cancels it. What it throws becomes an error.
   template <class T>
@@ -76,12 +59,7 @@ class Tasks {
  private:
   template <class T>
   struct Call;
-  void ended();
 
-  boost::asio::any_io_executor executor_;
-  // Only while somebody waits: one that is kept by others may outlive its executor, which no timer may.
-  std::optional<WakeUp> idle_;
-  std::size_t running_ = 0;
   bool is_closed_ = false;
   std::uint64_t last_number_ = 0;
   std::map<std::uint64_t, Closable*> closables_;  // in the order of their registration
@@ -108,7 +86,7 @@ struct Tasks::Call : Closable, std::enable_shared_from_this<Tasks::Call<T>> {
 template <class T>
 boost::asio::awaitable<Result<T>> Tasks::call(boost::asio::awaitable<Result<T>> work) {
   if (is_closed_) co_return make_error(Errc::stopped, "not begun");
-  const auto call = std::make_shared<Call<T>>(executor_);
+  const auto call = std::make_shared<Call<T>>(executor());
   const Registration registration(*this, *call);
   const auto on_end = [call](const std::exception_ptr& thrown, Result<T> result) {
     if (thrown) {
@@ -118,7 +96,7 @@ boost::asio::awaitable<Result<T>> Tasks::call(boost::asio::awaitable<Result<T>> 
     }
     call->done.wake();
   };
-  boost::asio::co_spawn(executor_, std::move(work), boost::asio::bind_cancellation_slot(call->cancel.slot(), on_end));
+  boost::asio::co_spawn(executor(), std::move(work), boost::asio::bind_cancellation_slot(call->cancel.slot(), on_end));
   while (!call->result) {
     co_await call->done.wait();
   }

@@ -87,7 +87,7 @@ class Conversation {
 template <class T>
 boost::asio::awaitable<Result<T>> Conversation::let_do(boost::asio::awaitable<Result<T>> work) {
   const auto awaited = std::make_shared<Awaited<T>>();
-  other_->tasks.spawn(other_, do_there<T>(other_, awaited, std::move(work)));
+  other_->tasks.spawn("remote call", do_there<T>(other_, awaited, std::move(work)), other_);
   auto result = co_await wait_for<T>(*self_, awaited);
   if (self_->is_up() && !other_->is_up()) co_return broken();
   co_return result;

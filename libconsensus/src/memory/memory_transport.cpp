@@ -238,7 +238,7 @@ awaitable<Result<std::string>> MemoryTransport::request(std::string address, std
   const async::Tasks::Guest guest(self->tasks);
   if (!self->is_up()) co_return make_error(Errc::stopped, address);
   const auto exchange = std::make_shared<Exchange>();
-  self->tasks.spawn(self, exchange_request(network_, self, exchange, address, std::move(request)));
+  self->tasks.spawn("request", exchange_request(network_, self, exchange, address, std::move(request)), self);
   const memory::Alarm alarm(network_, timeout, [&exchange, &address] {
     const Errc code = exchange->is_sent ? Errc::outcome_unknown : Errc::timeout;
     exchange->set(make_error(code, address + ": no answer in time"));
@@ -254,7 +254,7 @@ awaitable<Result<std::string>> MemoryTransport::request(std::string address, std
 awaitable<void> MemoryTransport::stop() {
   const auto self = endpoint_;
   take_down(*network_, *self);
-  co_await self->tasks.wait_until_idle();
+  co_await self->tasks.join();
 }
 
 }  // namespace consensus

@@ -3,7 +3,6 @@
 
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/post.hpp>
 #include <exception>
 #include <stdexcept>
@@ -107,14 +106,16 @@ Network::Plan::iterator Network::plan(TimePoint due, std::function<void()> actio
 
 void Network::at(TimePoint due, std::function<void()> action) {
   plan(due, std::move(action));
-  asio::co_spawn(executor_, wake_at(shared_from_this(), due), asio::detached);
+  deliveries_.spawn("delivery", wake_at(shared_from_this(), due));
 }
 
 Network::Ticket Network::set_alarm(Duration delay, std::function<void()> action) {
   const auto planned = plan(runtime_.now() + delay, std::move(action));
   const auto sleeper = std::make_shared<asio::cancellation_signal>();
   planned->second.sleeper = sleeper;
-  const auto on_end = [sleeper](const std::exception_ptr&) {};
+  const auto on_end = [sleeper](const std::exception_ptr& thrown) {
+    if (thrown && async::error_of(thrown).code != Errc::stopped) std::rethrow_exception(thrown);
+  };
   asio::co_spawn(executor_, wake_at(shared_from_this(), planned->first.first),
                  asio::bind_cancellation_slot(sleeper->slot(), on_end));
   return planned->first;

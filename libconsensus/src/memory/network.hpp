@@ -80,6 +80,7 @@ class Network : public std::enable_shared_from_this<Network> {
 
   Runtime& runtime_;
   boost::asio::any_io_executor executor_;  // may be used when the runtime has ended
+  net::Tasks deliveries_{executor_};
   NetworkPolicy& policy_;
   std::map<std::string, std::shared_ptr<Endpoint>> endpoints_;
   Plan pending_;

@@ -10,6 +10,8 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
+#include "async/tasks.hpp"
+
 namespace consensus {
 namespace {
 
@@ -298,17 +300,18 @@ void Node::Running::expire_requests(TimePoint time) {
 void Node::Running::spawn(boost::asio::awaitable<void> task) {
   ++tasks_;
   boost::asio::co_spawn(ports_.runtime.executor(), std::move(task),
-                        [self = shared_from_this()](std::exception_ptr) { self->task_ended(); });
+                        [self = shared_from_this()](const std::exception_ptr& thrown) { self->task_ended(thrown); });
 }
 
 // Each has a signal of its own: a slot that is bound again takes the state of the coroutine before it away.
 Node::Running::Signal Node::Running::spawn_cancellable(boost::asio::awaitable<void> task) {
   auto signal = std::make_shared<boost::asio::cancellation_signal>();
   ++tasks_;
-  boost::asio::co_spawn(
-      ports_.runtime.executor(), std::move(task),
-      boost::asio::bind_cancellation_slot(
-          signal->slot(), [self = shared_from_this(), signal](std::exception_ptr) { self->task_ended(); }));
+  boost::asio::co_spawn(ports_.runtime.executor(), std::move(task),
+                        boost::asio::bind_cancellation_slot(
+                            signal->slot(), [self = shared_from_this(), signal](const std::exception_ptr& thrown) {
+                              self->task_ended(thrown);
+                            }));
   return signal;
 }
 
@@ -316,7 +319,11 @@ void Node::Running::cancel(const Signal& signal) {
   if (signal) signal->emit(boost::asio::cancellation_type::terminal);
 }
 
-void Node::Running::task_ended() {
+// The work of a task that has thrown is half done, so the node must not continue.
+void Node::Running::task_ended(const std::exception_ptr& thrown) {
+  if (thrown) {
+    if (auto error = async::error_of(thrown); error.code != Errc::stopped) fail(std::move(error));
+  }
   --tasks_;
   if (tasks_ == 0 && stopping_) all_ended_.give(true);
 }

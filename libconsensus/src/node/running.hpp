@@ -93,7 +93,7 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   void spawn(boost::asio::awaitable<void> task);
   Signal spawn_cancellable(boost::asio::awaitable<void> task);
   static void cancel(const Signal& signal);
-  void task_ended();
+  void task_ended(const std::exception_ptr& thrown);
   void fail(Error error);
   void end_requests(const Error& reason);
   void tell(const NodeEvent& event) const;

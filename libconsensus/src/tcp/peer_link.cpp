@@ -41,7 +41,7 @@ PeerLink::PeerLink(std::shared_ptr<Hub> hub, Member peer)
 
 void PeerLink::start() {
   const auto self = shared_from_this();
-  hub_->tasks.spawn(self, run(self));
+  hub_->tasks.spawn("peer connection", run(self), self);
 }
 
 void PeerLink::send(const Message& message) {
@@ -115,7 +115,7 @@ awaitable<void> PeerLink::run(std::shared_ptr<PeerLink> self) {
     const auto connected = co_await connect();
     if (connected) {
       const TimePoint since = hub_->runtime.now();
-      hub_->tasks.spawn(self, read_until_over(self, channel_));
+      hub_->tasks.spawn("peer reader", read_until_over(self, channel_), self);
       co_await write_until_over(channel_);
       if (hub_->runtime.now() - since >= good_life) failures_ = 0;
       problem_ = channel_->reason();

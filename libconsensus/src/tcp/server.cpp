@@ -69,7 +69,7 @@ awaitable<Result<void>> Server::listen() {
   acceptor_.listen(asio::socket_base::max_listen_connections, error);
   if (error) co_return listen_error(text, error);
   const auto self = shared_from_this();
-  hub_->tasks.spawn(self, accept(self));
+  hub_->tasks.spawn("listener", accept(self), self);
   co_return Result<void>();
 }
 
@@ -106,7 +106,7 @@ awaitable<void> Server::accept(std::shared_ptr<Server> self) {
     error_code ignored;
     std::string from = socket.remote_endpoint(ignored).address().to_string();
     auto channel = hub_->make_channel(std::move(socket), wire::max_hello_size);
-    hub_->tasks.spawn(self, serve(self, std::move(channel), std::move(from)));
+    hub_->tasks.spawn("incoming connection", serve(self, std::move(channel), std::move(from)), self);
   }
 }
 

@@ -152,7 +152,7 @@ awaitable<Result<std::string>> TcpTransport::request(std::string address, std::s
 awaitable<void> TcpTransport::stop() {
   const auto parts = parts_;
   parts->close();
-  co_await parts->hub->tasks.wait_until_idle();
+  co_await parts->hub->tasks.join();
 }
 
 awaitable<Result<void>> try_tcp_peer(Runtime& runtime, TcpTransportOptions options, NodeId self, std::string address) {
@@ -161,7 +161,7 @@ awaitable<Result<void>> try_tcp_peer(Runtime& runtime, TcpTransportOptions optio
   tcp::Destination destination{.purpose = wire::Purpose::requests, .address = std::move(address)};
   auto opened = co_await tcp::open_channel(hub, std::move(destination), hub->options.connect_timeout);
   hub->tasks.close_all(make_error(Errc::stopped, "it was only tried"));
-  co_await hub->tasks.wait_until_idle();
+  co_await hub->tasks.join();
   if (!opened) co_return opened.error();
   co_return Result<void>();
 }

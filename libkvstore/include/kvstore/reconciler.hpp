@@ -52,11 +52,12 @@ struct ReconcilerHealth {
 // another cluster's master. Repairs that repeat back off for up to a minute. Use one reconciler for each store, so
 // that a store that hangs delays no other.
 //
-// Confined to one executor, which must run one handler at a time. Calls in progress may outlive it.
+// Confined to one executor, which must run one handler at a time. Calls in progress may outlive it; see shutdown().
 class Reconciler {
  public:
   using Masters = std::vector<ClusterMaster>;
-  // Only `wanted` is required. None may block or throw.
+  // Only `wanted` is required. None may block or throw. If one throws in the background, that is logged and the work
+  // is repeated; without `log` the exception is thrown from the executor's run().
   struct Ports {
     std::function<boost::asio::awaitable<Masters>()> wanted{};  // asked once a second; not after stop()
     // Ends within seconds. Without it every foreign value is replaced.
@@ -77,6 +78,9 @@ class Reconciler {
   // Does nothing the second time.
   void start();
   void stop();
+  // Stops it, and returns when its loops and all calls in progress have ended; the ports are not called afterwards.
+  // It does not fail.
+  [[nodiscard]] boost::asio::awaitable<void> shutdown();
   [[nodiscard]] std::string name() const;
   [[nodiscard]] const std::string& prefix() const noexcept;  // with its final slash
   [[nodiscard]] ReconcilerHealth health() const;
