@@ -7,6 +7,10 @@ add_executable(example_discover_topology discover_topology.cpp)
 orchestrator_configure_target(example_discover_topology)
 target_link_libraries(example_discover_topology PRIVATE topology::discovery)
 
+add_executable(example_list_lagging_replicas list_lagging_replicas.cpp)
+orchestrator_configure_target(example_list_lagging_replicas)
+target_link_libraries(example_list_lagging_replicas PRIVATE topology::supervisor)
+
 add_executable(example_simulate_state_machine simulate_state_machine.cpp)
 orchestrator_configure_target(example_simulate_state_machine)
 target_link_libraries(example_simulate_state_machine PRIVATE consensus::simulator)

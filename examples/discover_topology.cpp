@@ -2,6 +2,7 @@
 //   ORCHESTRATOR_USER=… ORCHESTRATOR_PASSWORD=… example_discover_topology HOST:PORT
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/use_future.hpp>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -9,6 +10,7 @@
 #include <string>
 #include <topology/discovery.hpp>
 #include <topology/topology_text.hpp>
+#include <utility>
 
 using namespace std::chrono_literals;
 
@@ -19,14 +21,14 @@ std::string environment(const char* name) {
   return value == nullptr ? std::string() : std::string(value);
 }
 
-// True when every instance in the picture has been measured.
-bool is_complete(const topology::Topology& picture) {
-  for (const auto& node : picture.nodes()) {
-    if (!node.observation->check.last_check_valid) {
-      return false;
-    }
+boost::asio::awaitable<topology::Result<void>> discover_all(topology::Discovery& discovery,
+                                                            topology::InstanceKey seed) {
+  const auto seen = co_await discovery.discover(std::move(seed));
+  if (!seen) {
+    co_return seen.error();
   }
-  return !picture.nodes().empty();
+  const auto deadline = std::chrono::steady_clock::now() + 30s;
+  co_return co_await discovery.settled(deadline);
 }
 
 }  // namespace
@@ -43,33 +45,19 @@ int main(int argc, char* argv[]) {
   // A discovery lives on one event loop; this program lends it its only thread.
   boost::asio::io_context loop(1);
   topology::Discovery discovery(loop.get_executor(), {}, settings, {});
-  std::string error;
-  boost::asio::co_spawn(loop, discovery.discover(*seed), [&error](const std::exception_ptr&, const auto& seen) {
-    error = seen ? "" : seen.error().message();
-  });
-
-  // Follow replication until a second has brought nothing new; a server that is down is not waited for.
-  const auto latest = std::chrono::steady_clock::now() + 10s;
-  auto quiet_since = std::chrono::steady_clock::now();
-  std::size_t known = 0;
-  while (error.empty() && std::chrono::steady_clock::now() < latest &&
-         std::chrono::steady_clock::now() - quiet_since < 1s) {
-    loop.run_for(20ms);
-    const auto picture = discovery.topology();
-    if (picture->nodes().size() != known || !is_complete(*picture)) {
-      known = picture->nodes().size();
-      quiet_since = std::chrono::steady_clock::now();
-    }
+  auto discovered = boost::asio::co_spawn(loop, discover_all(discovery, *seed), boost::asio::use_future);
+  while (discovered.wait_for(0s) != std::future_status::ready) {
+    loop.run_one();
   }
-  if (!error.empty()) {
-    std::fprintf(stderr, "%s\n", error.c_str());
+  if (const auto result = discovered.get(); !result) {
+    std::fprintf(stderr, "%s\n", result.error().message().c_str());
     return 1;
   }
-  const auto picture = discovery.topology();
-  for (const auto& cluster : picture->clusters()) {
+  const auto snapshot = discovery.topology();
+  for (const auto& cluster : snapshot->clusters()) {
     topology::TopologyTextOptions options;
     options.now = std::chrono::system_clock::now();
-    std::puts(topology::topology_text(*picture, cluster, options).c_str());
+    std::puts(topology::topology_text(*snapshot, cluster, options).c_str());
   }
   return 0;
 }

@@ -1,7 +1,6 @@
 // Replaces a dead master by its best replica, with a journal in memory:
 //   ORCHESTRATOR_USER=… ORCHESTRATOR_PASSWORD=… example_recover_topology MASTER REPLICA…
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <cstdio>
@@ -101,7 +100,9 @@ int main(int argc, char* argv[]) {
   }
   int status = 1;
   asio::io_context loop(1);
-  asio::co_spawn(loop, recover(std::move(servers), status), asio::detached);
+  asio::co_spawn(loop, recover(std::move(servers), status), [](const std::exception_ptr& thrown) {
+    if (thrown) std::rethrow_exception(thrown);
+  });
   loop.run();
   return status;
 }

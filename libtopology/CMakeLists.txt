@@ -116,13 +116,17 @@ orchestrator_add_component(topology discovery
     src/discovery/places.cpp
     src/discovery/poll_schedule.cpp
     src/discovery/snapshot_schedule.cpp
+    src/discovery/stored_memory.cpp
+    src/discovery/stored_observation.cpp
   HEADERS
     topology/discovery.hpp
-  DEPENDS topology::core topology::mysql orchestrator::boost)
+    topology/stored_observation.hpp
+  DEPENDS topology::core topology::mysql orchestrator::boost
+  PRIVATE_DEPENDS Boost::json orchestrator::net)
 
 orchestrator_add_component(topology recovery
   DEPENDS topology::core topology::mysql orchestrator::boost
-  PRIVATE_DEPENDS Boost::json)
+  PRIVATE_DEPENDS Boost::json orchestrator::net)
 
 orchestrator_add_component(topology supervisor
   DEPENDS topology::discovery topology::recovery

@@ -78,7 +78,7 @@ foreach(server IN ITEMS mariadb mysql)
 endforeach()
 if(TARGET example_supervise_topology)
   orchestrator_add_test(example_supervise_topology_test LABELS e2e SOURCES operations/supervisor_example_test.cpp
-    DEPENDS failover_harness TIMEOUT 180)
+    DEPENDS sandbox TIMEOUT 180)
   target_compile_definitions(example_supervise_topology_test PRIVATE
     EXAMPLE_PROGRAM="$<TARGET_FILE:example_supervise_topology>")
   add_dependencies(example_supervise_topology_test example_supervise_topology)

@@ -19,8 +19,7 @@ add_library(orchestrator_leader STATIC
   replica_reconciler.cpp
   store_set.cpp
   store_status.cpp
-  store_writes.cpp
-  stored_observation.cpp)
+  store_writes.cpp)
 orchestrator_configure_part(orchestrator_leader)
 target_link_libraries(orchestrator_leader
   PUBLIC orchestrator_group orchestrator_logging orchestrator_recovery orchestrator_settings orchestrator_state orchestrator_views topology::discovery kvstore::kvstore

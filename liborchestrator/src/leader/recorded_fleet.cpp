@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "leader/stored_observation.hpp"
 #include "logging/log.hpp"
+#include "topology/stored_observation.hpp"
 
 namespace orchestrator {
 
@@ -15,7 +15,7 @@ namespace {
 void add_instance(const state::InstanceRecord& record, topology::DiscoveryMemory& memory) {
   topology::Observation observation;
   observation.key = record.key;
-  if (auto stored = from_stored(record.record)) {
+  if (auto stored = topology::from_stored(record.record)) {
     observation.instance = std::move(stored->instance);
     observation.warnings = std::move(stored->warnings);
     observation.not_receiving_since = stored->not_receiving_since;

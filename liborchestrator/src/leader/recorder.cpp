@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "leader/recorded_fleet.hpp"
-#include "leader/stored_observation.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
 #include "state/layout.hpp"
 #include "state/proposal.hpp"
+#include "topology/stored_observation.hpp"
 
 namespace orchestrator {
 
@@ -193,7 +193,7 @@ void Recorder::Impl::add_instances(const topology::Topology& picture, Batch& bat
     }
     const auto& check = node.observation->check;
     records.push_back({node.key(), id, node.instance()->master_key(), node.instance()->server_uuid,
-                       to_state_time(check.last_seen), to_stored(*node.observation)});
+                       to_state_time(check.last_seen), topology::to_stored(*node.observation)});
     statuses.emplace(node.key(), instance_status(*node.observation));
     const auto& seen = *node.observation;
     batch.rows.emplace_back(

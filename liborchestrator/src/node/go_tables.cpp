@@ -12,12 +12,12 @@
 #include <thread>
 #include <utility>
 
-#include "leader/stored_observation.hpp"
 #include "state/layout.hpp"
 #include "state/mysql/mysql_connection.hpp"
 #include "state/mysql/mysql_schema.hpp"
 #include "state/mysql/mysql_settings.hpp"
 #include "state/proposal.hpp"
+#include "topology/stored_observation.hpp"
 
 namespace orchestrator {
 namespace {
@@ -70,7 +70,7 @@ state::Command instance_of_go_row(GoRow& row) {
   if (instance.is_replica() || number_at(row, 7) == 0) {
     observation.instance = std::make_shared<const topology::Instance>(std::move(instance));
   }
-  record.record = to_stored(observation);
+  record.record = topology::to_stored(observation);
   return state::RecordInstance{.instance = std::move(record)};
 }
 

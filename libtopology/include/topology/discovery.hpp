@@ -87,9 +87,12 @@ struct DiscoveryEvents {
   // Soon after such a change, and for each master that is new; after restore() only what has changed since. Costs next
   // to nothing while nothing changes, where Discovery::topology() after each probe makes a new picture each time.
   std::function<void(const MasterChange&)> on_master_changed{};
+  // An exception has ended background work; a loop is restarted after a second. If this is empty, the exception is
+  // thrown from the executor's run(). It may be called until shutdown() has returned.
+  std::function<void(const std::string& message)> on_error{};
 };
 
-// What is known from an earlier run.
+// What is known from an earlier run. topology/stored_observation.hpp has its stored form.
 struct DiscoveryMemory {
   std::vector<Observation> observations;
   std::unordered_map<InstanceKey, ClusterId> cluster_ids;
@@ -121,10 +124,14 @@ class Discovery {
 
   // Takes up where an earlier run ended: every remembered instance is known at once, and probed.
   void restore(DiscoveryMemory memory);
+  // What restore() needs, so that a master that is dead at the next start can be recovered. It does not fail. After
+  // stop() it has no observations.
+  [[nodiscard]] DiscoveryMemory memory();
 
   // Probes the instance now and registers it; its replicas and master follow in the background. The deadline is the
   // policy's. The answer may have another key: the name that the fleet knows the server by. Errors: those of the probe
-  // (an instance that was not known before is then not registered), or Errc::invalid_argument when a filter ignores it.
+  // (an instance that was not known before is then not registered); Errc::invalid_argument when a filter ignores it;
+  // Errc::canceled after stop().
   boost::asio::awaitable<Result<std::shared_ptr<const Observation>>> discover(InstanceKeyView key) {
     return discover_instance(key);
   }
@@ -134,6 +141,13 @@ class Discovery {
   }
   // The same in the background.
   void discover_later(const InstanceKey& key);
+  // Returns when every known instance, and every one that is found meanwhile, has answered or failed once. topology()
+  // then shows them. It starts these probes also with Probing::on_request. A server that is down is no error.
+  // Errors: Errc::timeout, naming an instance that is still being probed; Errc::invalid_argument if no instance is
+  // known; Errc::canceled after stop().
+  [[nodiscard]] boost::asio::awaitable<Result<void>> settled(mysql::Deadline deadline);
+  // The same for the instances that replication connects with this one, so that other clusters cause no delay.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> settled(InstanceKey member, mysql::Deadline deadline);
   // Registers an instance for good: it is tried again and again until it answers.
   void add_seed(const InstanceKey& key);
   // Probes a known instance now. Errors: as discover(); Errc::invalid_argument for an unknown one.
@@ -194,6 +208,9 @@ class Discovery {
   // New policy and settings from now on; connections are renewed only where the settings need it.
   void reconfigure(DiscoveryPolicy policy, std::shared_ptr<const mysql::ProbeSettings> settings);
   void stop();
+  // Stops it, and returns when its probes have ended, which takes at most probe_deadline. No event follows. It does not
+  // fail.
+  [[nodiscard]] boost::asio::awaitable<void> shutdown();
 
  private:
   boost::asio::awaitable<Result<std::shared_ptr<const Observation>>> discover_instance(InstanceKey key);

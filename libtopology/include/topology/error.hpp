@@ -23,6 +23,8 @@ enum class Errc {
   unsupported,           // the server cannot do it
   canceled,              // given up by the caller
   wrong_server,          // the name or address leads to another server than the expected one
+  busy,                  // an operation was refused because of a recovery, another operation or maintenance
+  unsafe,                // an operation was refused because it is unsafe or impossible for the servers as they are
 };
 
 const std::error_category& error_category() noexcept;

@@ -60,6 +60,9 @@ struct DetectionEvents {
   std::function<void(const MasterJudged&)> on_undecided = [](const auto&) {};
   // After an on_dead without Judgement::is_proven: the proof has come since.
   std::function<void(const MasterJudged&)> on_proven = [](const auto&) {};
+  // An exception has ended background work; a loop is restarted after a second. If this is empty, the exception is
+  // thrown from the executor's run(). It may be called until shutdown() has returned.
+  std::function<void(const std::string& message)> on_error{};
 };
 
 // Asks the other voters of the orchestrators' group what they see (their FailureDetector::sees). Called on the
@@ -116,6 +119,8 @@ class FailureDetector {
   // From now on; held connections are renewed only when the account or TLS changed.
   void reconfigure(DetectionPolicy policy, std::shared_ptr<const mysql::ProbeSettings> settings);
   void stop();
+  // Stops it, and returns when its connections are closed. It does not fail.
+  [[nodiscard]] boost::asio::awaitable<void> shutdown();
 
  private:
   boost::asio::awaitable<Judgement> investigate_master(InstanceKey master, mysql::Deadline deadline);

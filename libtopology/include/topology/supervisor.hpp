@@ -23,6 +23,9 @@ struct RecoveryPlan {
 
 // One object serves one term of leadership. Confined to the discovery's executor, which must run one handler at a time.
 // Work that has begun goes on when its caller is cancelled.
+//
+// An exception in the background is logged as an error, and a loop that it has ended is restarted after a second. It is
+// thrown from the executor's run() if there is no on_log, or if it has interrupted a recovery or an operation.
 class Supervisor {
  public:
   Supervisor(boost::asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy,
@@ -35,6 +38,10 @@ class Supervisor {
   void lead();
   // For good. Work that has begun goes on for as long as the store says that this program leads.
   void stop();
+  // Stops it, and returns when nothing of it runs: recoveries, operations and their hooks have ended. The store, the
+  // discovery and the ports may then be destroyed; call nothing but the destructor afterwards. Keep discovery running
+  // until then. Do not await it from a hook or port, which it would wait for. It does not fail.
+  [[nodiscard]] boost::asio::awaitable<void> shutdown();
   void reconfigure(SupervisorPolicy policy);
   // Analyzes now instead of within a second.
   void fleet_has_changed();
@@ -59,10 +66,12 @@ class Supervisor {
   // The plan for the cluster's worst failure, or else for the death of its master. Errors: it has no replicas.
   [[nodiscard]] boost::asio::awaitable<Result<RecoveryPlan>> explain(ClusterId cluster);
   // Runs the recoveries that the death of these servers would start on a model of the latest probes, for each cluster
-  // that has one of them. Connects to no server, so it does not see locks.
+  // that has one of them. Connects to no server, so it does not see locks. Unknown servers are ignored.
   [[nodiscard]] boost::asio::awaitable<std::vector<WhatIf>> what_if(std::set<InstanceKey> dead);
 
   // Waits for other operations on the same servers. A failover of the cluster cancels it, or refuses it.
+  // An operation on several servers first waits up to three seconds for the discovery of their cluster.
+  // Errors are in the report, as for operations::run().
   [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request);
   [[nodiscard]] boost::asio::awaitable<OperationResult> dry_run(operations::Request request);
 

@@ -37,6 +37,10 @@ class Category final : public std::error_category {
         return "canceled";
       case Errc::wrong_server:
         return "another server answers there";
+      case Errc::busy:
+        return "busy";
+      case Errc::unsafe:
+        return "unsafe or impossible";
     }
     return "unknown error " + std::to_string(value);
   }
@@ -58,7 +62,8 @@ std::string Error::message() const {
     return code.message();
   }
   // These contexts are complete sentences.
-  const bool is_refusal = code == Errc::invalid_argument || code == Errc::canceled;
+  const bool is_refusal =
+      code == Errc::invalid_argument || code == Errc::canceled || code == Errc::busy || code == Errc::unsafe;
   return is_refusal ? context : context + ": " + code.message();
 }
 

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "discovery/places.hpp"
+#include "net/tasks.hpp"
 #include "topology/failure_detector.hpp"
 
 namespace topology {
@@ -17,6 +18,7 @@ struct DetectionContext {
   AskVoters ask_voters;
   // First connections, made without haste; those of a suspicion do not wait for a place.
   Places connecting;
+  net::Tasks tasks{executor, {.on_failure = events.on_error}};
 };
 
 }  // namespace topology

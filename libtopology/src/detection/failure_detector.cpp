@@ -55,6 +55,11 @@ class FailureDetector::Impl {
     watch({});
   }
 
+  static asio::awaitable<void> shutdown(std::shared_ptr<Impl> self) {
+    self->stop();
+    co_await self->context_->tasks.join();
+  }
+
  private:
   std::shared_ptr<DetectionContext> context_;
   std::unordered_map<InstanceKey, std::shared_ptr<MasterWatch>> watches_;
@@ -118,6 +123,10 @@ void FailureDetector::reconfigure(DetectionPolicy policy, std::shared_ptr<const 
 
 void FailureDetector::stop() {
   impl_->stop();
+}
+
+asio::awaitable<void> FailureDetector::shutdown() {
+  return Impl::shutdown(impl_);
 }
 
 }  // namespace topology

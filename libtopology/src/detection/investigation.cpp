@@ -1,7 +1,5 @@
 // Gathers evidence on a suspected master from all sides at once.
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <utility>
 
 #include "core/pause.hpp"
@@ -104,12 +102,15 @@ void MasterWatch::begin_afresh() {
 }
 
 void MasterWatch::gather(const SuspicionPtr& suspicion, Attempt kind) {
-  asio::co_spawn(context_->executor, contact(shared_from_this(), suspicion, kind), asio::detached);
+  context_->tasks.spawn_loop("liveness check",
+                             [self = shared_from_this(), suspicion, kind] { return contact(self, suspicion, kind); });
 }
 
 void MasterWatch::ask(const SuspicionPtr& suspicion, Repeat repeat) {
   if (context_->ask_voters) {
-    asio::co_spawn(context_->executor, ask_voters(shared_from_this(), suspicion, repeat), asio::detached);
+    context_->tasks.spawn_loop("query of the voters", [self = shared_from_this(), suspicion, repeat] {
+      return ask_voters(self, suspicion, repeat);
+    });
   }
 }
 
@@ -140,7 +141,7 @@ asio::awaitable<void> MasterWatch::contact(std::shared_ptr<MasterWatch> self, Su
       break;
     }
     if (contact == Contact::timed_out && !is_full) {
-      asio::co_spawn(executor, listen_for_greeting(self, suspicion), asio::detached);
+      self->context_->tasks.spawn("wait for a greeting", listen_for_greeting(self, suspicion));
     }
     const auto interval = is_full ? milliseconds(1000) : contact_interval(*suspicion, contact);
     const auto rest = std::chrono::ceil<milliseconds>(began + interval - Clock::now());

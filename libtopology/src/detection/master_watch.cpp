@@ -2,8 +2,6 @@
 #include "detection/master_watch.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <utility>
 
 #include "core/pause.hpp"
@@ -23,7 +21,7 @@ MasterWatch::MasterWatch(std::shared_ptr<DetectionContext> context, WatchedMaste
 
 void MasterWatch::start() {
   follow_replicas();
-  asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached);
+  context_->tasks.spawn_loop("master watch", [self = shared_from_this()] { return run(self); });
 }
 
 void MasterWatch::retire() {
@@ -192,7 +190,7 @@ void MasterWatch::send_ping() {
       self->suspect(sent, Suspicion::Cause::ping_unanswered);
     }
   });
-  asio::co_spawn(context_->executor, ping(shared_from_this(), session_), asio::detached);
+  context_->tasks.spawn("ping", ping(shared_from_this(), session_));
 }
 
 // Waits beyond the timeout: a late answer is a sign of life, too.

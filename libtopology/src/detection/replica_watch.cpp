@@ -3,8 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <utility>
 
 #include "core/pause.hpp"
@@ -38,7 +36,7 @@ ReplicaWatch::ReplicaWatch(std::shared_ptr<DetectionContext> context, InstanceKe
       interval_(usual_interval) {}
 
 void ReplicaWatch::start() {
-  asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached);
+  context_->tasks.spawn_loop("replica watch", [self = shared_from_this()] { return run(self); });
 }
 
 void ReplicaWatch::retire() {

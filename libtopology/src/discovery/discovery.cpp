@@ -34,6 +34,18 @@ asio::awaitable<ObservationResult> Discovery::discover_instance(InstanceKey key)
   return fleet_->discover(std::move(key));
 }
 
+DiscoveryMemory Discovery::memory() {
+  return fleet_->memory();
+}
+
+asio::awaitable<Result<void>> Discovery::settled(mysql::Deadline deadline) {
+  return Fleet::settled(fleet_, std::nullopt, deadline);
+}
+
+asio::awaitable<Result<void>> Discovery::settled(InstanceKey member, mysql::Deadline deadline) {
+  return Fleet::settled(fleet_, std::move(member), deadline);
+}
+
 void Discovery::discover_later(const InstanceKey& key) {
   fleet_->discover_later(key);
 }
@@ -113,6 +125,10 @@ void Discovery::reconfigure(DiscoveryPolicy policy, std::shared_ptr<const mysql:
 
 void Discovery::stop() {
   fleet_->stop();
+}
+
+asio::awaitable<void> Discovery::shutdown() {
+  return Fleet::shutdown(fleet_);
 }
 
 }  // namespace topology

@@ -19,6 +19,7 @@
 #include "discovery/name_resolver.hpp"
 #include "discovery/places.hpp"
 #include "discovery/snapshot_schedule.hpp"
+#include "net/tasks.hpp"
 #include "topology/discovery.hpp"
 
 namespace topology {
@@ -38,6 +39,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
         policy_(std::move(policy)),
         settings_(std::move(settings)),
         events_(std::move(events)),
+        tasks_(executor, {.on_failure = events_.on_error}),
         resolver_(executor),
         places_(executor, policy_.max_concurrent_probes),
         dead_places_(executor, policy_.max_concurrent_dead_probes),
@@ -45,7 +47,12 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
 
   void start();
   void stop();
+  static boost::asio::awaitable<void> shutdown(std::shared_ptr<Fleet> self);
+  // Without a member, of the whole fleet.
+  static boost::asio::awaitable<Result<void>> settled(std::shared_ptr<Fleet> self, std::optional<InstanceKey> member,
+                                                      mysql::Deadline deadline);
   void restore(DiscoveryMemory memory);
+  DiscoveryMemory memory();
   void reconfigure(DiscoveryPolicy policy, std::shared_ptr<const mysql::ProbeSettings> settings);
 
   boost::asio::awaitable<ObservationResult> discover(InstanceKey key);
@@ -102,6 +109,10 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   std::optional<InstanceKey> find_source(const Instance& replica, const ReplicationChannel& channel);
   boost::asio::awaitable<ObservationResult> fresh_look(FleetEntryPtr entry);
   boost::asio::awaitable<InstanceKey> instance_at(InstanceKey name);
+  static boost::asio::awaitable<void> discover_in_background(std::shared_ptr<Fleet> self, InstanceKey key);
+  [[nodiscard]] std::vector<FleetEntryPtr> entries_around(const std::optional<InstanceKey>& member) const;
+  [[nodiscard]] std::optional<InstanceKey> settle(const std::vector<FleetEntryPtr>& entries,
+                                                  std::set<InstanceKey>& probed_again);
 
   boost::asio::awaitable<mysql::ProbeOutcome> look_at(InstanceKey key);
   static boost::asio::awaitable<void> check_name(std::shared_ptr<Fleet> self, InstanceKey name);
@@ -138,6 +149,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   DiscoveryPolicy policy_;
   std::shared_ptr<const mysql::ProbeSettings> settings_;
   DiscoveryEvents events_;
+  net::Tasks tasks_;
   NameResolver resolver_;
   Places places_;
   Places dead_places_;
@@ -147,6 +159,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   std::unordered_map<InstanceKey, FleetEntryPtr> entries_;
   InstanceNames names_;
   std::set<InstanceKey> names_being_checked_;
+  std::multiset<InstanceKey> being_discovered_;
   std::unordered_map<std::string, std::set<InstanceKey>> by_uuid_;                          // entries that once had it
   std::unordered_map<InstanceKey, std::chrono::steady_clock::time_point> forgotten_until_;  // by plain name
   std::deque<StoredSample> samples_;

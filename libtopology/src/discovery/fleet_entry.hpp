@@ -49,6 +49,7 @@ struct FleetEntry {
   std::optional<std::chrono::steady_clock::time_point> other_server_since;  // another server answers at its name
   std::chrono::steady_clock::time_point reconnect_until{};  // each probe resolves the name and connects again
   unsigned searches = 0;
+  unsigned running_searches = 0;
   unsigned failures = 0;
   bool naming = false;     // a better name is being tried; `named` ends with it, or when nobody is to wait any longer
   bool restored = false;   // from an earlier run
@@ -56,6 +57,8 @@ struct FleetEntry {
   bool seed = false;
   bool is_named_by_address = false;  // by a replica
   bool probed = false;               // at least once since the start
+  bool has_result = false;           // a probe has ended, and Discovery::settled() waits for no other
+  bool defers_search = false;        // for listed replicas, until the names that they report have been probed
   bool probing = false;
   bool wanted_again = false;  // asked for while a probe was under way
   bool stopped = false;

@@ -1,7 +1,5 @@
 // One server has one entry, whatever names lead to it.
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <tuple>
 #include <utility>
 
@@ -227,7 +225,7 @@ asio::awaitable<void> Fleet::check_name(std::shared_ptr<Fleet> self, InstanceKey
 
 void Fleet::check_names(std::vector<InstanceKey> names) {
   for (auto& name : names) {
-    asio::co_spawn(executor_, check_name(shared_from_this(), std::move(name)), asio::detached);
+    tasks_.spawn("name check", check_name(shared_from_this(), std::move(name)));
   }
 }
 
@@ -242,7 +240,7 @@ void Fleet::check_moved_sources(const Instance& replica) {
     const bool has_moved = channel.source_uuid.empty() ? channel.source_server_id != source.server_id
                                                        : channel.source_uuid != source.server_uuid;
     if (has_moved) {
-      asio::co_spawn(executor_, check_name(shared_from_this(), channel.source), asio::detached);
+      tasks_.spawn("name check", check_name(shared_from_this(), channel.source));
     }
   }
 }

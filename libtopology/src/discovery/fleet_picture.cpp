@@ -1,7 +1,5 @@
 // The picture of a fleet, what it remembers, and what it forgets by itself.
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <set>
 #include <utility>
 
@@ -128,7 +126,7 @@ std::shared_ptr<const Topology> Fleet::current_topology() {
 }
 
 void Fleet::start() {
-  asio::co_spawn(executor_, sweep(shared_from_this()), asio::detached);
+  tasks_.spawn_loop("cleanup", [self = shared_from_this()] { return sweep(self); });
 }
 
 void Fleet::restore(DiscoveryMemory memory) {
@@ -162,6 +160,15 @@ void Fleet::restore(DiscoveryMemory memory) {
   picture_is_old_ = true;
   // Before anything is probed: whoever was a master then stays one as long as he can be written to.
   static_cast<void>(topology());
+}
+
+DiscoveryMemory Fleet::memory() {
+  const auto snapshot = current_topology();
+  DiscoveryMemory memory{{}, cluster_ids_, aliases_, domains_, inputs_.alias_overrides, inputs_.masters};
+  for (const auto& node : snapshot->nodes()) {
+    memory.observations.push_back(*node.observation);
+  }
+  return memory;
 }
 
 void Fleet::reconfigure(DiscoveryPolicy policy, std::shared_ptr<const mysql::ProbeSettings> settings) {
@@ -218,6 +225,11 @@ void Fleet::stop() {
   while (!entries_.empty()) {
     retire(entries_.begin()->second);
   }
+}
+
+asio::awaitable<void> Fleet::shutdown(std::shared_ptr<Fleet> self) {
+  self->stop();
+  co_await self->tasks_.join();
 }
 
 }  // namespace topology

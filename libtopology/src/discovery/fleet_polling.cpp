@@ -1,7 +1,5 @@
 // The poll loop of each instance, from the probe to the observation.
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <iterator>
 #include <utility>
 
@@ -63,9 +61,13 @@ FleetEntryPtr Fleet::add_entry(const InstanceKey& key, std::unique_ptr<mysql::In
       self->probe_soon(*lost);
     }
   });
+  if (stopped_) {
+    entry->stopped = true;
+    return entry;
+  }
   entries_.emplace(key, entry);
   names_.add_instance(key);
-  asio::co_spawn(executor_, poll(shared_from_this(), entry), asio::detached);
+  tasks_.spawn_loop("polling", [self = shared_from_this(), entry] { return poll(self, entry); });
   return entry;
 }
 
@@ -126,6 +128,11 @@ asio::awaitable<void> Fleet::probe(FleetEntryPtr entry) {
   }
   entry->probed = true;
   entry->probing = true;
+  const auto end_probe = net::on_release([&entry] {
+    entry->probing = false;
+    entry->has_result = entry->has_result || !entry->wanted_again;
+    entry->probe_ended.cancel();
+  });
   const auto started = system_clock::now();
   const auto deadline = steady_clock::now() + policy_.probe_deadline;
   entry->prober->set_known_server(entry->observation->instance);
@@ -144,8 +151,6 @@ asio::awaitable<void> Fleet::probe(FleetEntryPtr entry) {
     record_sample(*entry, outcome, started);
     co_await absorb(entry, std::move(outcome), started);
   }
-  entry->probing = false;
-  entry->probe_ended.cancel();
 }
 
 asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome outcome, SystemTime started) {
@@ -213,7 +218,7 @@ void Fleet::try_name(const FleetEntryPtr& entry, std::shared_ptr<const Instance>
   entry->better_name_tried = steady_clock::now();
   entry->naming = true;
   entry->named.expires_after(naming_patience);
-  asio::co_spawn(executor_, take_name(shared_from_this(), entry, std::move(instance), std::move(name)), asio::detached);
+  tasks_.spawn("renaming", take_name(shared_from_this(), entry, std::move(instance), std::move(name)));
 }
 
 void Fleet::follow(const Instance& instance) {

@@ -1,8 +1,6 @@
 // Replicas that do not say where they are, or say it wrongly: report_host may be missing, unknown here, copied from
 // another server. Their source knows their ids and to which hosts it sends the binary log; the rest is found by trying.
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <utility>
 
 #include "discovery/fleet.hpp"
@@ -91,11 +89,16 @@ std::shared_ptr<const Instance> Fleet::with_found_replicas(const FleetEntryPtr& 
     std::erase(outcome.warnings, outcome.listing.doubt);
     source->searches = 0;
   }
+  source->defers_search = std::ranges::any_of(missing.replicas, [this](const auto& listed) {
+    return !is_to_be_sought(listed) && !policy_.ignore(listed.reported) && !policy_.ignore_replica(listed.reported);
+  });
   std::erase_if(missing.replicas, [this](const auto& listed) { return !is_to_be_sought(listed); });
   if (!missing.replicas.empty() && !outcome.listing.receivers.empty() && steady_clock::now() >= source->next_search) {
     missing.receivers = std::move(outcome.listing.receivers);
     source->next_search = steady_clock::now() + first_pause * (1U << std::min(source->searches++, most_doublings));
-    asio::co_spawn(executor_, seek_replicas(shared_from_this(), source, std::move(missing)), asio::detached);
+    ++source->running_searches;
+    tasks_.spawn("replica search", seek_replicas(shared_from_this(), source, std::move(missing)),
+                 net::on_release([source] { --source->running_searches; }));
   }
   if (misnamed.empty()) {
     return instance;

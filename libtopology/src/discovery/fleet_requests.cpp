@@ -1,7 +1,6 @@
-// What users ask of a fleet: discover, refresh, forget.
+// What users ask of a fleet: discover, refresh, wait, forget.
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
+#include <iterator>
 #include <utility>
 
 #include "core/pause.hpp"
@@ -14,7 +13,18 @@ namespace asio = boost::asio;
 using std::chrono::steady_clock;
 using std::chrono::system_clock;
 
+namespace {
+
+Error stopped_error() {
+  return make_error(Errc::canceled, "discovery has been stopped");
+}
+
+}  // namespace
+
 asio::awaitable<ObservationResult> Fleet::fresh_look(FleetEntryPtr entry) {
+  if (stopped_) {
+    co_return stopped_error();
+  }
   if (!entry->probing) {
     probe_soon(*entry);
   }
@@ -48,6 +58,7 @@ asio::awaitable<ObservationResult> Fleet::fresh_look(FleetEntryPtr entry) {
 }
 
 asio::awaitable<ObservationResult> Fleet::discover(InstanceKey key) {
+  const net::Tasks::Guest guest(tasks_);
   if (!key.is_valid()) {
     co_return make_error(Errc::invalid_argument, "instance '" + key.to_string() + "' has no usable host and port");
   }
@@ -91,6 +102,7 @@ void Fleet::take_other_name(const InstanceKey& name, const Observation& seen) {
 }
 
 asio::awaitable<ObservationResult> Fleet::refresh(InstanceKey key) {
+  const net::Tasks::Guest guest(tasks_);
   const auto entry = find(resolved(key));
   if (!entry) {
     co_return make_error(Errc::invalid_argument, "instance " + key.to_string() + " is not known");
@@ -100,6 +112,7 @@ asio::awaitable<ObservationResult> Fleet::refresh(InstanceKey key) {
 }
 
 asio::awaitable<std::shared_ptr<const Observation>> Fleet::inspect(std::shared_ptr<Fleet> self, InstanceKey key) {
+  const net::Tasks::Guest guest(self->tasks_);
   const auto asked = system_clock::now();
   if (const auto entry = self->find(self->resolved(key))) {
     // The first probe may have been under way already.
@@ -121,13 +134,97 @@ asio::awaitable<std::shared_ptr<const Observation>> Fleet::inspect(std::shared_p
 }
 
 void Fleet::discover_later(InstanceKey key) {
-  asio::co_spawn(
-      executor_,
-      [](std::shared_ptr<Fleet> self, InstanceKey wanted) -> asio::awaitable<void> {
-        const auto ignored = co_await self->discover(std::move(wanted));
-        static_cast<void>(ignored.has_value());
-      }(shared_from_this(), std::move(key)),
-      asio::detached);
+  const auto self = shared_from_this();
+  const auto listed = being_discovered_.insert(key);
+  tasks_.spawn("discovery", discover_in_background(self, std::move(key)),
+               net::on_release([self, listed] { self->being_discovered_.erase(listed); }));
+}
+
+asio::awaitable<void> Fleet::discover_in_background(std::shared_ptr<Fleet> self, InstanceKey key) {
+  [[maybe_unused]] const auto seen = co_await self->discover(std::move(key));
+}
+
+// The member and all instances that replication connects it with.
+std::vector<FleetEntryPtr> Fleet::entries_around(const std::optional<InstanceKey>& member) const {
+  std::vector<FleetEntryPtr> found;
+  if (!member) {
+    std::ranges::transform(entries_, std::back_inserter(found), [](const auto& each) { return each.second; });
+    return found;
+  }
+  std::set<InstanceKey> visited;
+  for (std::vector<InstanceKey> next{*member}; !next.empty();) {
+    const auto entry = find(resolved(next.back()));
+    next.pop_back();
+    if (!entry || !visited.insert(entry->key).second) {
+      continue;
+    }
+    found.push_back(entry);
+    if (entry->measured()) {
+      const auto neighbours = neighbours_of(*entry->observation->instance);
+      next.insert(next.end(), neighbours.masters.begin(), neighbours.masters.end());
+      next.insert(next.end(), neighbours.replicas.begin(), neighbours.replicas.end());
+    }
+    for (const auto& [server_id, replica] : entry->found_replicas) {
+      next.push_back(replica);
+    }
+  }
+  return found;
+}
+
+// Starts the probes that are missing, and returns an instance to wait for. When all have a result, a source whose
+// replicas may report wrong names is probed once more, which starts the search for them.
+std::optional<InstanceKey> Fleet::settle(const std::vector<FleetEntryPtr>& entries,
+                                         std::set<InstanceKey>& probed_again) {
+  std::optional<InstanceKey> pending;
+  for (const auto& entry : entries) {
+    if (!entry->probed && policy_.probing == Probing::on_request) {
+      probe_soon(*entry);
+    }
+    if (!entry->has_result || entry->naming || entry->running_searches > 0) {
+      pending = entry->key;
+    }
+  }
+  if (pending) {
+    return pending;
+  }
+  for (const auto& entry : entries) {
+    if (entry->defers_search && entry->observation->check.last_check_valid && probed_again.insert(entry->key).second) {
+      entry->has_result = false;
+      probe_soon(*entry);
+      pending = entry->key;
+    }
+  }
+  return pending;
+}
+
+asio::awaitable<Result<void>> Fleet::settled(std::shared_ptr<Fleet> self, std::optional<InstanceKey> member,
+                                             mysql::Deadline deadline) {
+  constexpr std::chrono::milliseconds check_interval{5};
+  const net::Tasks::Guest guest(self->tasks_);
+  std::set<InstanceKey> probed_again;
+  bool has_waited = false;
+  while (!self->stopped_) {
+    const auto entries = self->entries_around(member);
+    auto pending = self->settle(entries, probed_again);
+    if (!pending && !member && !self->being_discovered_.empty()) {
+      pending = *self->being_discovered_.begin();
+    }
+    if (!pending && entries.empty()) {
+      co_return make_error(Errc::invalid_argument, member ? "instance " + member->to_string() + " is not known"
+                                                          : "no instance is known; call discover() first");
+    }
+    if (!pending) {
+      // The schedule must not keep the results from the next snapshot.
+      self->picture_is_old_ = self->picture_is_old_ || has_waited || !member;
+      co_return Result<void>();
+    }
+    if (steady_clock::now() >= deadline) {
+      co_return make_error(Errc::timeout, "discovery of " + pending->to_string() + " has not finished");
+    }
+    has_waited = true;
+    co_await pause_for(check_interval);
+  }
+  co_return stopped_error();
 }
 
 bool Fleet::forget(const InstanceKey& key) {

@@ -2,12 +2,16 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <utility>
 #include <vector>
+
+#include "net/tasks.hpp"
 
 namespace topology::recovery {
 
-// They run on the caller's executor, which must run one handler at a time. Returns when the last one has ended, even
-// if the caller is cancelled, and then throws the first exception of a task.
-boost::asio::awaitable<void> run_all(std::vector<boost::asio::awaitable<void>> tasks);
+// Ignores the cancellation of the caller, because a change that has been sent to a server is always awaited.
+inline boost::asio::awaitable<void> run_all(std::vector<boost::asio::awaitable<void>> tasks) {
+  return net::run_all(std::move(tasks), net::Cancellation::ignored);
+}
 
 }  // namespace topology::recovery

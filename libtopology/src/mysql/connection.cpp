@@ -5,8 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -15,6 +13,7 @@
 #include "core/error_numbers.hpp"
 #include "mysql/blocking_calls.hpp"
 #include "mysql/server_error.hpp"
+#include "net/tasks.hpp"
 
 namespace topology::mysql {
 
@@ -356,7 +355,7 @@ void Session::Connection::wait_for_deadline(Deadline deadline) {
           return;
         }
         if (checks) {
-          asio::co_spawn(connection->executor_, check_liveness(connection, number, deadline), asio::detached);
+          net::Tasks(connection->executor_).spawn("liveness check", check_liveness(connection, number, deadline));
         } else {
           connection->expire();
         }

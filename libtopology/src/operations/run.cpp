@@ -4,6 +4,7 @@
 #include <set>
 
 #include "operations/functions.hpp"
+#include "operations/refusal_kind.hpp"
 #include "topology/mysql/server_model.hpp"
 
 namespace topology::operations {
@@ -92,31 +93,88 @@ Function function_of(Kind kind) {
   return {};
 }
 
-Result<void> check_arguments(const Request& request, const OperationRow* row) {
+template <class... Values>
+Error bad_argument(std::string_view pattern, const Values&... values) {
+  return make_error(Errc::invalid_argument, format(pattern, values...));
+}
+
+Result<void> check_arguments(const Request& request) {
+  const auto* const row = find_operation(request.operation);
   if (row == nullptr) {
-    return refusal("there is no operation '{}'", request.operation);
+    return bad_argument("there is no operation '{}'", request.operation);
   }
   // Supervisor supplies the destination of these.
   const auto destination = row->kind == Kind::rejoin || row->kind == Kind::rebuild ? Given::required : row->destination;
   if (destination == (request.destination ? Given::none : Given::required)) {
-    return refusal("{} {} destination", row->name, request.destination ? "takes no" : "needs a");
+    return bad_argument("{} {} destination", row->name, request.destination ? "takes no" : "needs a");
   }
   if (row->value == (request.value.empty() ? Given::required : Given::none)) {
-    return refusal("{} {} value", row->name, request.value.empty() ? "needs a" : "takes no");
+    return bad_argument("{} {} value", row->name, request.value.empty() ? "needs a" : "takes no");
+  }
+  for (const auto& key : {request.instance, request.destination.value_or(request.instance)}) {
+    if (key.hostname.empty() || key.port == 0) {
+      return bad_argument("instance '{}' has no usable host and port", key);
+    }
   }
   return check_refusal_names(request.allow);
 }
 
+Result<void> check_inputs(const Topology* topology, const Options& options) {
+  if (topology == nullptr) {
+    return bad_argument("the topology is null");
+  }
+  if (!options.connect_options) {
+    return bad_argument("Options::connect_options is empty; it must give the account for each server");
+  }
+  if (!options.resolve || !options.unresolve || !options.describe || !options.maintenance) {
+    return bad_argument("Options::resolve, unresolve, describe and maintenance must not be empty");
+  }
+  return {};
+}
+
+Result<void> check_call(const Request& request, const Topology* topology, const Options& options) {
+  const auto checked = check_arguments(request);
+  return checked ? check_inputs(topology, options) : checked;
+}
+
+Ports with_handle(Ports ports) {
+  if (!ports.handle) {
+    ports.handle = std::make_shared<Handle>();
+  }
+  return ports;
+}
+
+// A filter may hide such a replica, or the snapshot was taken before its first probe.
+void warn_of_unknown_replicas(Report& report, const Topology& topology, const InstanceKey& master) {
+  const auto index = topology.find(master);
+  const auto* const instance = index ? topology.node(*index).instance() : nullptr;
+  if (instance == nullptr || instance->replicas.size() <= topology.node(*index).replicas.size()) {
+    return;
+  }
+  for (const auto& replica : instance->replicas) {
+    if (!topology.find(replica)) {
+      report.warnings.push_back(format("{} stays below {}: it has not been discovered", replica, master));
+    }
+  }
+}
+
+RefusalKind kind_of_refusal(const Error& error) {
+  const auto is = [&error](Refusal name) { return error.refusal == info(name).name; };
+  if (error.code == Errc::invalid_argument || error.code == Errc::parse_error) {
+    return RefusalKind::argument;
+  }
+  if (error.code == Errc::busy || is(Refusal::busy) || is(Refusal::interrupted_takeover) || is(Refusal::maintenance)) {
+    return RefusalKind::busy;
+  }
+  return is(Refusal::unreachable) && error.code != Errc::wrong_server ? RefusalKind::unreachable : RefusalKind::unsafe;
+}
+
 Done perform(Operation& operation) {
   const auto& request = operation.request;
-  auto done = check_arguments(request, operation.row);
-  if (!done) {
-    co_return done;
-  }
   auto& server = operation.server(request.instance);
   const auto function = function_of(operation.row->kind);
   operation.check_undo = function.check_undo;
-  done = co_await server.read();
+  auto done = co_await server.read();
   if (done || !function.needs_instance) {
     done = co_await function.call(operation, server);
   }
@@ -149,15 +207,38 @@ void add_branch(const std::multimap<InstanceKey, std::pair<InstanceKey, std::str
 
 }  // namespace
 
+Report classified(Report report) {
+  if (report.end != End::refused) {
+    return report;
+  }
+  report.refusal_kind = kind_of_refusal(report.error);
+  return report;
+}
+
+Report refused_report(const Error& error) {
+  return classified(
+      {.message = error.code == Errc::unsupported ? error.context : error.message(), .error = named(error)});
+}
+
 asio::awaitable<Report> run(Request request, std::shared_ptr<const Topology> topology, Options options, Ports ports) {
+  if (const auto checked = check_call(request, topology.get(), options); !checked) {
+    co_return refused_report(checked.error());
+  }
   const auto executor = co_await asio::this_coro::executor;
-  Operation operation(executor, std::move(request), std::move(topology), std::move(options), std::move(ports));
+  Operation operation(executor, std::move(request), std::move(topology), std::move(options),
+                      with_handle(std::move(ports)));
   auto done = co_await perform(operation);
   auto report = co_await operation.end(std::move(done));
-  co_return report;
+  if (operation.row->kind == Kind::takeover && report.is_promoted) {
+    warn_of_unknown_replicas(report, *operation.topology, operation.request.instance);
+  }
+  co_return classified(std::move(report));
 }
 
 asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology> topology, Options options) {
+  if (const auto checked = check_call(request, topology.get(), options); !checked) {
+    co_return refused_report(checked.error());
+  }
   const auto model = std::make_shared<mysql::ServerModel>();
   const auto member = request.instance;
   options.connect_options = [model, real = std::move(options.connect_options)](const InstanceKey& key) {
@@ -176,15 +257,19 @@ asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology>
 
 asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topology> topology, Options options,
                                Ports ports) {
+  if (const auto checked = check_inputs(topology.get(), options); !checked) {
+    co_return refused_report(checked.error());
+  }
   const auto executor = co_await asio::this_coro::executor;
   auto loaded = decode_journal(journal);
-  Operation operation(executor, loaded ? loaded->request : Request(), std::move(topology), std::move(options),
-                      std::move(ports));
-  operation.load(loaded ? std::move(*loaded) : OperationJournal());
+  if (!loaded) {
+    co_return refused_report(loaded.error());
+  }
+  Operation operation(executor, loaded->request, std::move(topology), std::move(options),
+                      with_handle(std::move(ports)));
+  operation.load(std::move(*loaded));
   operation.check_undo = operation.row == nullptr ? nullptr : function_of(operation.row->kind).check_undo;
-  Result<void> done = loaded
-                          ? refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance)
-                          : loaded.error();
+  Result<void> done = refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance);
   co_await operation.read_peers();
   if (const auto is_ours = operation.yield_to_other_writer(); !is_ours) {
     done = is_ours;
@@ -192,7 +277,7 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
     done = co_await resume_takeover(operation, operation.server(operation.request.instance));
   }
   auto report = co_await operation.end(std::move(done));
-  co_return report;
+  co_return classified(std::move(report));
 }
 
 Result<JournalSummary> summarize(std::string_view journal) {

@@ -6,6 +6,7 @@ target_sources(topology_supervisor PRIVATE
   deposed_master_watch.cpp
   deposed_masters.cpp
   file_store.cpp
+  inspector.cpp
   live_steps.cpp
   lost_replicas.cpp
   marker_injection.cpp
@@ -30,5 +31,5 @@ target_sources(topology_supervisor PRIVATE
   supervisor.cpp
   takeover_record.cpp
   what_if.cpp)
-orchestrator_add_headers(topology supervisor supervisor.hpp supervisor/log.hpp supervisor/master_monitor.hpp
+orchestrator_add_headers(topology supervisor inspector.hpp supervisor.hpp supervisor/log.hpp supervisor/master_monitor.hpp
   supervisor/order.hpp supervisor/policy.hpp supervisor/ports.hpp supervisor/store.hpp)

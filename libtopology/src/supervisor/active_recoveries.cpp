@@ -2,7 +2,6 @@
 #include "supervisor/active_recoveries.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <optional>
 #include <utility>
@@ -55,14 +54,6 @@ void ActiveRecoveries::reconfigure() {
   deposed_masters_->reconfigure(policy_);
 }
 
-void ActiveRecoveries::spawn(Task task) {
-  asio::co_spawn(executor_, std::move(task), [](const std::exception_ptr& failure) {
-    if (failure) {
-      std::rethrow_exception(failure);  // rather than a cluster that stays busy for ever
-    }
-  });
-}
-
 // ---- The past ------------------------------------------------------------------------------------------------------
 
 asio::awaitable<void> ActiveRecoveries::learn_history() {
@@ -79,7 +70,9 @@ asio::awaitable<void> ActiveRecoveries::learn_history() {
   knows_history_ = true;
   for (const auto& unfinished : *history) {
     if (unfinished.has_ended()) {
-      spawn(finish_hooks_of(shared_from_this(), std::make_shared<const UnfinishedRecovery>(unfinished)));
+      parts_.tasks.spawn_critical(
+          "recovery hooks",
+          finish_hooks_of(shared_from_this(), std::make_shared<const UnfinishedRecovery>(unfinished)));
     } else if (!is_busy(unfinished.recovery.cluster_id)) {
       resume(unfinished);
     }
@@ -94,12 +87,11 @@ void ActiveRecoveries::resume(const UnfinishedRecovery& unfinished) {
   RecoveryRun resumed{.order = unfinished.order, .unfinished = std::make_shared<const UnfinishedRecovery>(unfinished)};
   auto finding = failure_of(recovery, *parts_.discovery.topology());
   busy_.insert(finding.cluster.id);
-  spawn(run(shared_from_this(), nullptr, std::move(finding), std::move(resumed)));
+  parts_.tasks.spawn_critical("recovery", run(shared_from_this(), nullptr, std::move(finding), std::move(resumed)));
 }
 
 asio::awaitable<void> ActiveRecoveries::finish_hooks_of(std::shared_ptr<ActiveRecoveries> self,
                                                         std::shared_ptr<const UnfinishedRecovery> unfinished) {
-  const auto held = self->parts_.hold();
   co_await finish_hooks(self->tools(), std::move(unfinished));
 }
 
@@ -225,7 +217,7 @@ void ActiveRecoveries::begin(Finding finding) {
   }
   RecoveryRun automatic;
   automatic.order.may_live = finding.facts.is_replaced_as_stuck;
-  spawn(run(shared_from_this(), nullptr, std::move(finding), std::move(automatic)));
+  parts_.tasks.spawn_critical("recovery", run(shared_from_this(), nullptr, std::move(finding), std::move(automatic)));
 }
 
 asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding finding, RecoveryOrder order) {
@@ -237,7 +229,7 @@ asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding findin
   }
   const auto waiter = std::make_shared<Waiter>(executor_);
   RecoveryRun ordered{.order = std::move(order)};
-  spawn(run(shared_from_this(), waiter, std::move(finding), std::move(ordered)));
+  parts_.tasks.spawn_critical("recovery", run(shared_from_this(), waiter, std::move(finding), std::move(ordered)));
   while (!waiter->report) {
     co_await wait_on(waiter->ended);
   }
@@ -246,7 +238,6 @@ asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding findin
 
 asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> self, std::shared_ptr<Waiter> waiter,
                                             Finding finding, RecoveryRun recovery) {
-  const auto held = self->parts_.hold();
   const bool was_taken_over = co_await self->parts_.preempt(finding.cluster.id);
   if (was_taken_over && !recovery.unfinished) {
     self->busy_.erase(finding.cluster.id);
@@ -335,7 +326,7 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
   if (report.successful() && kind_of(finding) == RecoveredKind::intermediate_master) {
     deposed_masters_->remove(*report.successor);
   }
-  clean_up_after(executor_, parts_, policy_, finding, report);
+  clean_up_after(parts_, policy_, finding, report);
   busy_.erase(finding.cluster.id);
   on_ended_();
 }

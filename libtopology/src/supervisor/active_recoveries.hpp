@@ -88,7 +88,6 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
                               std::shared_ptr<const UnfinishedRecovery> unfinished);
   boost::asio::awaitable<HookOutcome> admit_during(ClusterId cluster, RunningHook hook,
                                                    boost::asio::awaitable<HookOutcome> hooks);
-  void spawn(Task task);
   void resume(const UnfinishedRecovery& unfinished);
   void ended(const Finding& finding, const recovery::RecoveryReport& report, bool is_automatic);
   void back_off(const Finding& finding, const recovery::RecoveryReport& report);

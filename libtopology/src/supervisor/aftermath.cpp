@@ -1,8 +1,6 @@
 // Each of these may fail without harm to the recovery, and says so in the log.
 #include "supervisor/aftermath.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -19,8 +17,7 @@ namespace {
 
 constexpr std::chrono::hours a_year{24 * 365};
 
-asio::awaitable<void> propose(OperationStore& store, Log log, [[maybe_unused]] std::shared_ptr<const void> held,
-                              std::vector<Command> commands) {
+asio::awaitable<void> propose(OperationStore& store, Log log, std::vector<Command> commands) {
   const auto applied = co_await store.apply(std::move(commands));
   if (!applied) {
     log.warning({}, "downtimes of instances that a recovery lost cannot be recorded: {}", applied.error().message());
@@ -29,8 +26,8 @@ asio::awaitable<void> propose(OperationStore& store, Log log, [[maybe_unused]] s
 
 }  // namespace
 
-void clean_up_after(const asio::any_io_executor& executor, const RecoveryParts& parts, const SupervisorPolicy& policy,
-                    const Finding& finding, const recovery::RecoveryReport& report) {
+void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, const Finding& finding,
+                    const recovery::RecoveryReport& report) {
   if (!report.successful()) {
     return;
   }
@@ -53,12 +50,11 @@ void clean_up_after(const asio::any_io_executor& executor, const RecoveryParts& 
     commands.emplace_back(BeginDowntime{std::move(downtime)});
   }
   if (!commands.empty()) {
-    asio::co_spawn(executor, propose(parts.store, parts.log, parts.hold(), std::move(commands)), asio::detached);
+    parts.tasks.spawn("downtime update", propose(parts.store, parts.log, std::move(commands)));
   }
 }
 
-void end_lost_downtimes(const asio::any_io_executor& executor, const RecoveryParts& parts,
-                        const std::vector<InstanceKey>& found_again) {
+void end_lost_downtimes(const RecoveryParts& parts, const std::vector<InstanceKey>& found_again) {
   std::vector<Command> commands;
   for (const auto& key : found_again) {
     parts.log.info({.instance = key.to_string()},
@@ -66,7 +62,7 @@ void end_lost_downtimes(const asio::any_io_executor& executor, const RecoveryPar
     commands.emplace_back(EndDowntime{key});
   }
   if (!commands.empty()) {
-    asio::co_spawn(executor, propose(parts.store, parts.log, parts.hold(), std::move(commands)), asio::detached);
+    parts.tasks.spawn("downtime update", propose(parts.store, parts.log, std::move(commands)));
   }
 }
 

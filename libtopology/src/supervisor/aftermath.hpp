@@ -1,7 +1,6 @@
 // What is left to do when a recovery has ended: downtimes of lost instances, and a fresh look.
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <vector>
 
 #include "supervisor/recovery_run.hpp"
@@ -10,11 +9,10 @@ namespace topology::supervisor {
 
 // In the background. The old master and the replicas that were lost are downtimed as "lost-in-recovery", so that
 // nothing is recovered because of them. DeposedMasters keeps the old master from taking writes.
-void clean_up_after(const boost::asio::any_io_executor& executor, const RecoveryParts& parts,
-                    const SupervisorPolicy& policy, const Finding& finding, const recovery::RecoveryReport& report);
+void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, const Finding& finding,
+                    const recovery::RecoveryReport& report);
 
 // In the background, too: see found_again().
-void end_lost_downtimes(const boost::asio::any_io_executor& executor, const RecoveryParts& parts,
-                        const std::vector<InstanceKey>& found_again);
+void end_lost_downtimes(const RecoveryParts& parts, const std::vector<InstanceKey>& found_again);
 
 }  // namespace topology::supervisor

@@ -31,6 +31,14 @@ class Log {
     write(LogLevel::error, fields, format(pattern, values...));
   }
 
+  // For net::TaskOwner::on_failure. Empty without a sink, so that no exception is lost.
+  [[nodiscard]] std::function<void(const std::string&)> failure_handler(const char* component) const {
+    if (!sink_) {
+      return nullptr;
+    }
+    return [log = *this, component](const std::string& message) { log.error({}, "{}: {}", component, message); };
+  }
+
  private:
   LogSink sink_;
 };

@@ -1,8 +1,6 @@
 // Whom a replica should follow is read from the recorded recoveries, so any leader can do it.
 #include "supervisor/lost_replicas.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <utility>
 
 #include "policy/deposed_master.hpp"
@@ -37,9 +35,8 @@ std::map<InstanceKey, InstanceKey> returned_replicas(const FleetView& view) {
 
 }  // namespace
 
-LostReplicas::LostReplicas(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
-                           IsBusy is_busy)
-    : executor_(std::move(executor)), policy_(policy), parts_(std::move(parts)), is_busy_(std::move(is_busy)) {}
+LostReplicas::LostReplicas(const SupervisorPolicy& policy, RecoveryParts parts, IsBusy is_busy)
+    : policy_(policy), parts_(std::move(parts)), is_busy_(std::move(is_busy)) {}
 
 void LostReplicas::look_at(const FleetView& view) {
   const auto returned =
@@ -52,7 +49,7 @@ void LostReplicas::look_at(const FleetView& view) {
     auto& attempt = attempts_.try_emplace(replica, Attempt{source}).first->second;
     if (!attempt.is_running && steady_clock::now() >= attempt.retry_at) {
       attempt.is_running = true;
-      asio::co_spawn(executor_, run(shared_from_this(), parts_.hold(), replica), asio::detached);
+      parts_.tasks.spawn("move of a lost replica", run(shared_from_this(), replica));
     }
   }
 }
@@ -62,13 +59,14 @@ bool LostReplicas::is_pending(const InstanceKey& replica) const {
   return found != attempts_.end() && found->second.outcome == Outcome::postponed;
 }
 
-asio::awaitable<void> LostReplicas::run(std::shared_ptr<LostReplicas> self,
-                                        [[maybe_unused]] std::shared_ptr<const void> held, InstanceKey replica) {
+asio::awaitable<void> LostReplicas::run(std::shared_ptr<LostReplicas> self, InstanceKey replica) {
   auto& attempt = self->attempts_.at(replica);
+  const auto end_attempt = net::on_release([&attempt] {
+    attempt.retry_at = steady_clock::now() + std::chrono::seconds(attempt.outcome == Outcome::postponed ? 1 : 10);
+    attempt.is_running = false;
+  });
   const auto outcome = co_await self->repoint(replica, attempt);
   attempt.outcome = outcome;
-  attempt.retry_at = steady_clock::now() + std::chrono::seconds(outcome == Outcome::postponed ? 1 : 10);
-  attempt.is_running = false;
 }
 
 asio::awaitable<LostReplicas::Outcome> LostReplicas::repoint(InstanceKey replica, Attempt& attempt) {

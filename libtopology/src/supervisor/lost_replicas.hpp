@@ -20,8 +20,7 @@ class LostReplicas : public std::enable_shared_from_this<LostReplicas> {
   // Whether a recovery of the cluster runs, which nothing may disturb.
   using IsBusy = std::function<bool(const ClusterId&)>;
 
-  LostReplicas(boost::asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
-               IsBusy is_busy);
+  LostReplicas(const SupervisorPolicy& policy, RecoveryParts parts, IsBusy is_busy);
 
   // Begins, in the background and in parallel, to move those that answer again.
   void look_at(const FleetView& view);
@@ -38,11 +37,9 @@ class LostReplicas : public std::enable_shared_from_this<LostReplicas> {
     std::string last_error{};  // that the log has
   };
 
-  static boost::asio::awaitable<void> run(std::shared_ptr<LostReplicas> self, std::shared_ptr<const void> held,
-                                          InstanceKey replica);
+  static boost::asio::awaitable<void> run(std::shared_ptr<LostReplicas> self, InstanceKey replica);
   boost::asio::awaitable<Outcome> repoint(InstanceKey replica, Attempt& attempt);
 
-  boost::asio::any_io_executor executor_;
   const SupervisorPolicy& policy_;
   RecoveryParts parts_;
   IsBusy is_busy_;

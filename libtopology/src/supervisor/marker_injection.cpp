@@ -1,8 +1,6 @@
 // A marker on any server but the master would be an errant transaction, so the role is read just before.
 #include "supervisor/marker_injection.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <random>
 
 #include "topology/mysql/server_control.hpp"
@@ -21,16 +19,13 @@ void MarkerInjection::look_at(const Topology& topology) {
   for (const auto& cluster : topology.clusters()) {
     const auto index = topology.writable_master(cluster);
     if (index && cluster.members.size() > 1 && topology.node(*index).observation->check.last_check_valid) {
-      asio::co_spawn(
-          executor_,
-          inject(shared_from_this(), tools.parts.hold(), topology.node(*index).observation->instance, cluster.id),
-          asio::detached);
+      tools.parts.tasks.spawn("Pseudo-GTID injection",
+                              inject(shared_from_this(), topology.node(*index).observation->instance, cluster.id));
     }
   }
 }
 
 asio::awaitable<void> MarkerInjection::inject(std::shared_ptr<MarkerInjection> self,
-                                              [[maybe_unused]] std::shared_ptr<const void> held,
                                               std::shared_ptr<const Instance> master, ClusterId cluster) {
   const auto tools = self->active_->tools();
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(4);

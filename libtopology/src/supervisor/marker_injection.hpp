@@ -19,7 +19,7 @@ class MarkerInjection : public std::enable_shared_from_this<MarkerInjection> {
   void look_at(const Topology& topology);
 
  private:
-  static boost::asio::awaitable<void> inject(std::shared_ptr<MarkerInjection> self, std::shared_ptr<const void> held,
+  static boost::asio::awaitable<void> inject(std::shared_ptr<MarkerInjection> self,
                                              std::shared_ptr<const Instance> master, ClusterId cluster);
 
   boost::asio::any_io_executor executor_;

@@ -2,8 +2,6 @@
 #include "supervisor/master_inspection.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 
 #include "core/pause.hpp"
 
@@ -68,7 +66,8 @@ void MasterInspection::watch(const Topology& topology) {
       wanted.insert(masters_.extract(known));
     } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {
       const auto added = wanted.emplace(node->key(), std::make_shared<Master>(executor_, *node->instance())).first;
-      asio::co_spawn(executor_, run(shared_from_this(), tools_.parts.hold(), added->second), asio::detached);
+      tools_.parts.tasks.spawn_loop("master inspection",
+                                    [self = shared_from_this(), master = added->second] { return run(self, master); });
     }
   }
   stop();
@@ -82,9 +81,7 @@ void MasterInspection::stop() {
 }
 
 // A session that hung may linger on the server, so the next one comes only after a while.
-MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> self,
-                                             [[maybe_unused]] std::shared_ptr<const void> held,
-                                             std::shared_ptr<Master> master) {
+MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> self, std::shared_ptr<Master> master) {
   while (!master->is_retired) {
     const auto& options = self->tools_.policy.operations;
     auto connect = options.connect_options(master->key);

@@ -26,8 +26,7 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
   struct Master;
   using Task = boost::asio::awaitable<void>;
 
-  static Task run(std::shared_ptr<MasterInspection> self, std::shared_ptr<const void> held,
-                  std::shared_ptr<Master> master);
+  static Task run(std::shared_ptr<MasterInspection> self, std::shared_ptr<Master> master);
   Task inspect(Master& master, mysql::ServerControl& control);
 
   boost::asio::any_io_executor executor_;

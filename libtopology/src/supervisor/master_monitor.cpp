@@ -130,6 +130,7 @@ DetectionEvents MasterMonitor::events() {
       listener_->on_change();
     }
   };
+  events.on_error = Log(log_).failure_handler("failure detection");
   return events;
 }
 

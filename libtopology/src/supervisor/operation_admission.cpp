@@ -54,7 +54,9 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
     }
     job->locks = locks_of(request, *tools_.parts.discovery.topology());
     if (is_stopped_ || !is_loaded_) {
-      co_return refusal("{}", is_stopped_ ? "this node no longer leads" : "the state cannot be read");
+      co_return Error{.code = Errc::busy,
+                      .context = is_stopped_ ? "this node no longer leads" : "the state cannot be read",
+                      .refusal = info(Refusal::precondition).name};
     }
     if (has_waited && request.is_wanted && !request.is_wanted()) {
       const auto error = refusal(Refusal::busy, "{} of {} is not started: its client has disconnected while waiting",

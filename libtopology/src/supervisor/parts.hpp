@@ -1,6 +1,7 @@
 // What the parts of a supervisor share.
 #pragma once
 
+#include "net/tasks.hpp"
 #include "policy/readiness.hpp"
 #include "supervisor/log.hpp"
 #include "topology/discovery.hpp"
@@ -9,10 +10,11 @@
 
 namespace topology::supervisor {
 
-// Valid while the result of hold() is held.
+// Valid while one of `tasks` runs, or a guest of them lives.
 struct RecoveryParts : SupervisorPorts {
-  RecoveryParts(SupervisorPorts ports, Discovery& fleet, MasterMonitor& masters)
-      : SupervisorPorts(std::move(ports)), discovery(fleet), monitor(masters), log(events.on_log) {}
+  RecoveryParts(const boost::asio::any_io_executor& executor, SupervisorPorts ports, Discovery& fleet,
+                MasterMonitor& masters)
+      : SupervisorPorts(std::move(ports)), discovery(fleet), monitor(masters), log(events.on_log), tasks(executor) {}
 
   [[nodiscard]] FleetView view() const {
     return {discovery.topology(), store.annotations(), std::chrono::system_clock::now()};
@@ -21,6 +23,7 @@ struct RecoveryParts : SupervisorPorts {
   Discovery& discovery;
   MasterMonitor& monitor;
   Log log;
+  net::Tasks tasks;
   // Ends the planned operations in a cluster. True if a takeover had to be finished instead.
   std::function<boost::asio::awaitable<bool>(ClusterId)> preempt;
   // A planned operation is changing the server.

@@ -1,12 +1,11 @@
 // An interrupted operation keeps its journal and is tried again, until something else has changed its servers.
 #include "supervisor/planned_operations.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-
 #include "core/pause.hpp"
 #include "core/stored_json.hpp"
 #include "engine/operation.hpp"
 #include "engine/run_all.hpp"
+#include "operations/refusal_kind.hpp"
 #include "policy/contenders.hpp"
 #include "supervisor/planned_job.hpp"
 #include "supervisor/takeover_record.hpp"
@@ -23,10 +22,7 @@ BOOST_DESCRIBE_STRUCT(StoredOperation, (), (clusters, begun_at, journal, request
 namespace {
 
 OperationResult refusal_of(const Error& error) {
-  OperationResult result;
-  result.report.error = operations::named(error);
-  result.report.message = error.code == Errc::unsupported ? error.context : error.message();
-  return result;
+  return {operations::refused_report(error), {}};
 }
 
 OperationResult with_remedy(OperationResult result, const operations::Request& request) {
@@ -47,6 +43,22 @@ asio::awaitable<void> probe_if_unreachable(Discovery& discovery, InstanceKey key
   if (const auto index = topology->find(key); index && !topology->node(*index).observation->check.last_check_valid) {
     co_await probe_again(discovery, std::move(key));
   }
+}
+
+// An operation on several servers takes them from the topology, which lacks those whose first probe has not ended.
+// Returns warnings: a server that hangs must not prevent the operation.
+asio::awaitable<std::vector<std::string>> await_discovery(Discovery& discovery, const operations::Request& request) {
+  using operations::Scope;
+  std::vector<std::string> warnings;
+  const auto* const row = operations::find_operation(request.operation);
+  if (row != nullptr && row->scope != Scope::none && row->scope != Scope::instance) {
+    const auto deadline = steady_clock::now() + 3s;
+    const auto settled = co_await discovery.settled(request.instance, deadline);
+    if (!settled && settled.error().code == Errc::timeout) {
+      warnings.push_back(settled.error().context + "; the topology may be incomplete");
+    }
+  }
+  co_return warnings;
 }
 
 // Of a rebuild the server and its donor; of take-master the former master and the replica that took its place.
@@ -91,7 +103,8 @@ operations::Options PlannedOperations::options() const {
 }
 
 asio::awaitable<OperationResult> PlannedOperations::dry_run(operations::Request request) {
-  const auto held = tools_.parts.hold();
+  const net::Tasks::Guest guest(tools_.parts.tasks);
+  const auto warnings = co_await await_discovery(tools_.parts.discovery, request);
   auto chosen = options();
   const auto allowed = co_await check(request, chosen);
   if (!allowed) {
@@ -99,12 +112,13 @@ asio::awaitable<OperationResult> PlannedOperations::dry_run(operations::Request 
   }
   OperationResult result;
   result.report = co_await operations::dry_run(request, tools_.parts.discovery.topology(), std::move(chosen));
+  std::ranges::copy(warnings, std::back_inserter(result.report.warnings));
   co_return with_remedy(std::move(result), request);
 }
 
 asio::awaitable<OperationResult> PlannedOperations::run(operations::Request request) {
   if (operations::find_operation(request.operation) == nullptr) {
-    co_return refusal_of(refusal("there is no operation '{}'", request.operation));
+    co_return refusal_of(make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation)));
   }
   const auto job = jobs_.emplace_back(std::make_shared<Job>(executor_, tools_.parts.store, std::move(request)));
   spawn(job);
@@ -115,11 +129,7 @@ asio::awaitable<OperationResult> PlannedOperations::run(operations::Request requ
 }
 
 void PlannedOperations::spawn(const JobPtr& job) {
-  asio::co_spawn(executor_, work(shared_from_this(), tools_.parts.hold(), job), [](const std::exception_ptr& failure) {
-    if (failure) {
-      std::rethrow_exception(failure);  // rather than servers that stay locked for ever
-    }
-  });
+  tools_.parts.tasks.spawn_critical("operation", work(shared_from_this(), job));
 }
 
 // The job is about to change a server. Undoing an interrupted operation there later would undo this one.
@@ -275,11 +285,12 @@ PlannedOperations::Task PlannedOperations::refresh(const Job& job) {
   }
 }
 
-PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperations> self,
-                                                [[maybe_unused]] std::shared_ptr<const void> held, JobPtr job) {
+PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperations> self, JobPtr job) {
   auto options = self->options();
   auto allowed = Result<void>();
+  std::vector<std::string> warnings;
   if (job->stage == Job::Stage::waiting) {
+    warnings = co_await await_discovery(self->tools_.parts.discovery, job->request);
     co_await probe_if_unreachable(self->tools_.parts.discovery, job->request.instance);
     allowed = co_await self->check(job->request, options);
     if (allowed) {
@@ -291,6 +302,7 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
   }
   if (allowed) {
     co_await self->execute(*job, std::move(options));
+    std::ranges::move(warnings, std::back_inserter(job->result.report.warnings));
   } else {
     job->result = refusal_of(allowed.error());
   }

@@ -39,7 +39,7 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   using Task = boost::asio::awaitable<void>;
 
   void spawn(const JobPtr& job);
-  static Task work(std::shared_ptr<PlannedOperations> self, std::shared_ptr<const void> held, JobPtr job);
+  static Task work(std::shared_ptr<PlannedOperations> self, JobPtr job);
   [[nodiscard]] operations::Options options() const;
   // Applies what the fence list and operators' maintenance say.
   [[nodiscard]] boost::asio::awaitable<Result<void>> check(operations::Request& request, operations::Options& options);

@@ -1,9 +1,6 @@
 // A repair is an ordinary planned operation, so it is journaled, read back and undone like any other.
 #include "supervisor/repairs.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-
 #include "policy/recovery_order.hpp"
 
 namespace topology::supervisor {
@@ -24,10 +21,9 @@ bool is_about_events(const Repair& repair) {
 
 }  // namespace
 
-Repairs::Repairs(asio::any_io_executor executor, std::shared_ptr<ActiveRecoveries> active,
-                 std::shared_ptr<PlannedOperations> operations, std::shared_ptr<const MasterInspection> inspection)
-    : executor_(std::move(executor)),
-      active_(std::move(active)),
+Repairs::Repairs(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
+                 std::shared_ptr<const MasterInspection> inspection)
+    : active_(std::move(active)),
       operations_(std::move(operations)),
       inspection_(std::move(inspection)),
       tools_(active_->tools()) {}
@@ -139,12 +135,16 @@ Repairs::Task Repairs::save() {
 void Repairs::check_soon() {
   if (!is_checking_ && Clock::now() >= last_check_ + 200ms) {
     is_checking_ = true;
-    asio::co_spawn(executor_, check(shared_from_this(), tools_.parts.hold()), asio::detached);
+    tools_.parts.tasks.spawn("check for repairs", check(shared_from_this()));
   }
 }
 
-Repairs::Task Repairs::check(std::shared_ptr<Repairs> self, [[maybe_unused]] std::shared_ptr<const void> held) {
+Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
   const auto begun = Clock::now();
+  const auto end_check = net::on_release([&] {
+    self->last_check_ = begun;
+    self->is_checking_ = false;
+  });
   const bool is_loaded = co_await self->load();
   const auto view = self->tools_.parts.view();
   const auto clusters = is_loaded ? view.topology->clusters() : std::span<const Cluster>();
@@ -173,8 +173,6 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self, [[maybe_unused]] std
     }
   }
   std::erase_if(self->attempts_, [&](const auto& each) { return each.second.seen_at + longest_backoff < begun; });
-  self->last_check_ = begun;
-  self->is_checking_ = false;
 }
 
 // ---- Findings ------------------------------------------------------------------------------------------------------
@@ -232,14 +230,11 @@ void Repairs::consider(const Cluster& cluster, const FleetView& view, Repair rep
   attempts.backoff = std::clamp<Clock::duration>(2 * attempts.backoff, first_backoff, longest_backoff);
   attempts.next = now + attempts.backoff;
   repairing_.insert(cluster.id);
-  asio::co_spawn(
-      executor_,
-      attempt(shared_from_this(), tools_.parts.hold(), cluster_info(*view.topology, cluster), std::move(repair)),
-      asio::detached);
+  tools_.parts.tasks.spawn("repair",
+                           attempt(shared_from_this(), cluster_info(*view.topology, cluster), std::move(repair)));
 }
 
-Repairs::Task Repairs::attempt(std::shared_ptr<Repairs> self, [[maybe_unused]] std::shared_ptr<const void> held,
-                               ClusterInfo cluster, Repair repair) {
+Repairs::Task Repairs::attempt(std::shared_ptr<Repairs> self, ClusterInfo cluster, Repair repair) {
   const auto& point = repair.point;
   operations::Request request("repair", point.instance);
   request.repair = repair.changes;
@@ -291,7 +286,7 @@ operations::Request Repairs::completed(operations::Request request) const {
 }
 
 asio::awaitable<OperationResult> Repairs::run(operations::Request request) {
-  const auto held = tools_.parts.hold();
+  const net::Tasks::Guest guest(tools_.parts.tasks);
   request = completed(std::move(request));
   auto result = co_await operations_->run(request);
   const auto topology = tools_.parts.discovery.topology();

@@ -11,8 +11,8 @@ namespace topology::supervisor {
 // while recoveries are disabled. Belongs to one term of leadership, and is confined to one executor.
 class Repairs : public std::enable_shared_from_this<Repairs> {
  public:
-  Repairs(boost::asio::any_io_executor executor, std::shared_ptr<ActiveRecoveries> active,
-          std::shared_ptr<PlannedOperations> operations, std::shared_ptr<const MasterInspection> inspection);
+  Repairs(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
+          std::shared_ptr<const MasterInspection> inspection);
 
   // In the background, unless a check is running. Call it about once a second.
   void check_soon();
@@ -39,18 +39,16 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
     std::string error{};  // of the last one
   };
 
-  static Task check(std::shared_ptr<Repairs> self, std::shared_ptr<const void> held);
+  static Task check(std::shared_ptr<Repairs> self);
   [[nodiscard]] boost::asio::awaitable<bool> load();
   Task follow(const Cluster& cluster, const Topology& topology);
   Task save();
   void consider(const Cluster& cluster, const FleetView& view, Repair repair);
-  static Task attempt(std::shared_ptr<Repairs> self, std::shared_ptr<const void> held, ClusterInfo cluster,
-                      Repair repair);
+  static Task attempt(std::shared_ptr<Repairs> self, ClusterInfo cluster, Repair repair);
   void note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events);
   [[nodiscard]] bool is_busy(const ClusterId& cluster) const;
   [[nodiscard]] std::vector<Repair> find(const Cluster& cluster, const FleetView& view) const;
 
-  boost::asio::any_io_executor executor_;
   std::shared_ptr<ActiveRecoveries> active_;
   std::shared_ptr<PlannedOperations> operations_;
   std::shared_ptr<const MasterInspection> inspection_;

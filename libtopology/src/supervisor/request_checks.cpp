@@ -73,7 +73,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   using operations::Kind;
   const auto* const row = operations::find_operation(request.operation);
   if (row == nullptr) {
-    co_return refusal("there is no operation '{}'", request.operation);
+    co_return make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation));
   }
   const auto view = tools_.parts.view();
   if (const auto maintenance = options.maintenance(request.instance);

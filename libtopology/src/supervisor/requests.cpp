@@ -24,7 +24,7 @@ void presume_dead(Finding& finding) {
 
 asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervisor::Readiness> question,
                                                         std::shared_ptr<const ActiveRecoveries> active,
-                                                        [[maybe_unused]] std::shared_ptr<const void> held) {
+                                                        [[maybe_unused]] net::Tasks::Guest guest) {
   auto clusters = co_await std::move(question);
   if (!clusters) {
     co_return clusters;
@@ -80,6 +80,7 @@ Result<Finding> Supervisor::Impl::failure_at(const InstanceKey& key, bool may_li
 
 asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::Impl::recover(std::shared_ptr<Impl> self,
                                                                             InstanceKey failed, RecoveryOrder order) {
+  const net::Tasks::Guest guest(self->parts_.tasks);
   auto finding = self->failure_at(failed, order.may_live);
   if (!finding) {
     co_return finding.error();
@@ -103,7 +104,7 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Imp
   if (!failure) {
     co_return failure.error();
   }
-  const auto held = self->parts_.hold();
+  const net::Tasks::Guest guest(self->parts_.tasks);
   const auto recoveries = co_await self->global_recoveries();
   order.may_live = order.may_live || failure->facts.is_replaced_as_stuck;
   auto plan = co_await recover_on_model(self->active_->tools(), *failure, std::move(order));
@@ -143,6 +144,10 @@ void Supervisor::lead() {
 
 void Supervisor::stop() {
   impl_->stop();
+}
+
+asio::awaitable<void> Supervisor::shutdown() {
+  return Impl::shutdown(impl_);
 }
 
 void Supervisor::reconfigure(SupervisorPolicy policy) {
@@ -215,7 +220,7 @@ asio::awaitable<OperationResult> Supervisor::dry_run(operations::Request request
 
 asio::awaitable<Supervisor::Readiness> Supervisor::readiness(std::optional<ClusterId> cluster, SettingsAge settings) {
   return with_old_masters(impl_->readiness_->readiness(std::move(cluster), settings), impl_->active_,
-                          impl_->parts_.hold());
+                          net::Tasks::Guest(impl_->parts_.tasks));
 }
 
 asio::awaitable<Supervisor::Readiness> Supervisor::readiness_of_recovered_clusters() {

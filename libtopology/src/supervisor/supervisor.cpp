@@ -1,7 +1,5 @@
 // Looks at the fleet once a second, and at once when the monitor says that something has changed.
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <iterator>
 #include <map>
@@ -47,6 +45,20 @@ void regard_as_master(Finding& finding) {
   }
 }
 
+// An observer must not prevent or interrupt a failover.
+template <class... Arguments>
+void catch_exceptions(std::function<void(Arguments...)>& event, const char* name, const net::Tasks& tasks) {
+  event = [observer = std::move(event), name, tasks](Arguments... arguments) {
+    try {
+      if (observer) {
+        observer(arguments...);
+      }
+    } catch (...) {
+      tasks.report(name, std::current_exception());
+    }
+  };
+}
+
 }  // namespace
 
 Supervisor::Impl::Impl(asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy,
@@ -57,7 +69,7 @@ Supervisor::Impl::Impl(asio::any_io_executor executor, Discovery& discovery, Sup
                        ? std::make_unique<MasterMonitor>(executor_, policy_, nullptr, ports.events.on_log)
                        : nullptr),
       monitor_(own_monitor_ ? *own_monitor_ : *ports.shared_monitor),
-      parts_(std::move(ports), discovery, monitor_),
+      parts_(executor_, std::move(ports), discovery, monitor_),
       timer_(executor_) {}
 
 std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
@@ -98,10 +110,16 @@ void Supervisor::Impl::prepare() {
       self->wake();
     }
   };
-  parts_.hold = [weak = weak_from_this(), outer = parts_.hold] {
+  const auto keep_alive = [weak = weak_from_this(), outer = parts_.hold] {
     return std::make_shared<const std::array<std::shared_ptr<const void>, 2>>(
-        std::array<std::shared_ptr<const void>, 2>{outer(), weak.lock()});
+        std::array<std::shared_ptr<const void>, 2>{outer ? outer() : nullptr, weak.lock()});
   };
+  parts_.tasks = net::Tasks(executor_, {parts_.log.failure_handler("supervisor"), keep_alive});
+  parts_.hold = [tasks = parts_.tasks] { return std::make_shared<const net::Tasks::Guest>(tasks); };
+  catch_exceptions(parts_.events.on_analyzed, "on_analyzed", parts_.tasks);
+  catch_exceptions(parts_.events.on_recovery_begun, "on_recovery_begun", parts_.tasks);
+  catch_exceptions(parts_.events.on_recovery_ended, "on_recovery_ended", parts_.tasks);
+  catch_exceptions(parts_.events.on_repair, "on_repair", parts_.tasks);
   parts_.preempt = [this](ClusterId cluster) { return operations_->preempt(std::move(cluster)); };
   parts_.is_operated = [this](const InstanceKey& server) { return operations_->changes(server); };
   parts_.pending_successor = [this](const InstanceKey& master) { return operations_->pending_successor(master); };
@@ -116,8 +134,8 @@ void Supervisor::Impl::prepare() {
   };
   markers_ = std::make_shared<MarkerInjection>(executor_, active_, is_busy);
   inspection_ = std::make_shared<MasterInspection>(executor_, active_->tools(), wake_);
-  repairs_ = std::make_shared<Repairs>(executor_, active_, operations_, inspection_);
-  lost_replicas_ = std::make_shared<LostReplicas>(executor_, policy_, parts_, is_busy);
+  repairs_ = std::make_shared<Repairs>(active_, operations_, inspection_);
+  lost_replicas_ = std::make_shared<LostReplicas>(policy_, parts_, is_busy);
 }
 
 void Supervisor::Impl::start() {
@@ -125,13 +143,12 @@ void Supervisor::Impl::start() {
   parts_.monitor.lead({wake_, [this](const InstanceKey& master) { master_returned(master); }});
   active_->start();
   readiness_->start();
-  asio::co_spawn(executor_, run(shared_from_this()), asio::detached);
+  parts_.tasks.spawn_loop("analysis", [self = shared_from_this()] { return run(self); });
 }
 
 // However often it is woken, the analysis takes at most a third of the event loop. Otherwise the first discovery of a
 // large fleet, or the loss of a data center, delays probes until they time out, which wakes it again.
 asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
-  const auto held = self->parts_.hold();
   while (!self->stopped_) {
     // First, so that the recoveries that are resumed or begun find the interrupted operations at work.
     co_await self->operations_->resume_interrupted();
@@ -141,6 +158,9 @@ asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
     co_await self->active_->end_backoffs();
     const auto begun = steady_clock::now();
     self->look();
+    if (self->stopped_) {
+      break;
+    }
     const auto earliest_next = begun + 3 * (steady_clock::now() - begun);
     self->timer_.expires_after(self->active_->has_just_recovered() ? analysis_interval_after_recovery
                                                                    : analysis_interval);
@@ -183,11 +203,11 @@ void Supervisor::Impl::look() {
   std::erase_if(found, [this](const InstanceKey& key) {
     return lost_replicas_->is_pending(key) || active_->deposed().successor_of(key);
   });
-  end_lost_downtimes(executor_, parts_, found);
+  end_lost_downtimes(parts_, found);
   const auto lost_here = parts_.monitor.lost_only_here(isolation_limit);
   if (lost_here && steady_clock::now() >= next_hand_over_) {
     next_hand_over_ = steady_clock::now() + hand_over_interval;
-    asio::co_spawn(executor_, hand_over(shared_from_this(), *lost_here), asio::detached);
+    parts_.tasks.spawn("leadership transfer", hand_over(shared_from_this(), *lost_here));
   }
   if (active_->knows_history()) {
     reconnect_all_replicas();
@@ -237,7 +257,6 @@ void Supervisor::Impl::look_at_findings(const Topology& topology) {
 // Others see a master that this node has lost: they would notice its death, and this one would not.
 asio::awaitable<void> Supervisor::Impl::hand_over(std::shared_ptr<Impl> self, InstanceKey master) {
   constexpr std::chrono::seconds patience{1};
-  const auto held = self->parts_.hold();
   const auto deadline = steady_clock::now() + patience;
   const auto views = co_await self->parts_.monitor.ask_voters(master, deadline);
   const auto count = [&](VoterView::Word word) { return std::ranges::count(views, word, &VoterView::word); };
@@ -355,7 +374,7 @@ void Supervisor::Impl::consider(const Finding& finding) {
     return;
   }
   considered_.insert(finding.key);
-  asio::co_spawn(executor_, respond(shared_from_this(), finding), asio::detached);
+  parts_.tasks.spawn("response to a failure", respond(shared_from_this(), finding));
 }
 
 asio::awaitable<GlobalRecoveries> Supervisor::Impl::global_recoveries() {
@@ -368,10 +387,10 @@ asio::awaitable<GlobalRecoveries> Supervisor::Impl::global_recoveries() {
 }
 
 asio::awaitable<void> Supervisor::Impl::respond(std::shared_ptr<Impl> self, Finding finding) {
-  const auto held = self->parts_.hold();
+  auto considering = net::on_release([&] { self->considered_.erase(finding.key); });
   const auto recoveries = co_await self->global_recoveries();
   const auto obstacles = self->obstacles(finding, recoveries);
-  self->considered_.erase(finding.key);
+  considering.reset();
   if (self->stopped_ || self->active_->is_busy(finding.cluster.id)) {
     co_return;
   }
@@ -397,7 +416,7 @@ asio::awaitable<void> Supervisor::Impl::respond(std::shared_ptr<Impl> self, Find
   }
 }
 
-void Supervisor::Impl::stop() {
+void Supervisor::Impl::stop_loops() {
   if (std::exchange(stopped_, true)) {
     return;
   }
@@ -410,8 +429,21 @@ void Supervisor::Impl::stop() {
     parts_.monitor.follow();
   }
   active_->stop();
+}
+
+void Supervisor::Impl::stop() {
+  stop_loops();
   if (own_monitor_) {
     own_monitor_->stop();
+  }
+}
+
+// The monitor stops last, because a recovery checks the master again before it promotes a replica.
+asio::awaitable<void> Supervisor::Impl::shutdown(std::shared_ptr<Impl> self) {
+  self->stop_loops();
+  co_await self->parts_.tasks.join();
+  if (self->own_monitor_) {
+    co_await self->own_monitor_->shutdown();
   }
 }
 

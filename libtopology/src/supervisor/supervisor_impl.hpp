@@ -24,6 +24,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   void prepare();
   void start();
   void stop();
+  static boost::asio::awaitable<void> shutdown(std::shared_ptr<Impl> self);
   void reconfigure(SupervisorPolicy policy);
   void wake() { timer_.cancel(); }
 
@@ -48,6 +49,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   // Asked before a hook runs or the master is fenced.
   [[nodiscard]] Result<void> check_no_other_writer(const Finding& finding, const RecoveryOrder& order) const;
   [[nodiscard]] std::vector<Blocker> obstacles(const Finding& finding, GlobalRecoveries recoveries) const;
+  void stop_loops();
   void name_sources();
   void look();
   void master_returned(const InstanceKey& master);

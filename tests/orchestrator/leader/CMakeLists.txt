@@ -4,7 +4,6 @@ target_include_directories(recording_test PRIVATE "${PROJECT_SOURCE_DIR}/libtopo
 orchestrator_add_test(observation_log_test LABELS unit SOURCES observation_log_test.cpp DEPENDS orchestrator_leader)
 orchestrator_add_test(publishing_test LABELS integration SOURCES publishing_test.cpp DEPENDS orchestrator_leader sandbox)
 target_include_directories(publishing_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology" "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
-orchestrator_add_test(stored_observation_test LABELS unit SOURCES stored_observation_test.cpp DEPENDS orchestrator_leader)
 orchestrator_add_test(moved_replica_test LABELS unit SOURCES moved_replica_test.cpp DEPENDS orchestrator_leader)
 target_include_directories(moved_replica_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology")
 orchestrator_add_test(address_cache_test LABELS unit SOURCES address_cache_test.cpp DEPENDS orchestrator_leader)

@@ -1,4 +1,5 @@
-foreach(name IN ITEMS forgetting_test instance_names_test master_changes_test outside_names_test poll_schedule_test snapshot_schedule_test)
+foreach(name IN ITEMS forgetting_test instance_names_test master_changes_test outside_names_test poll_schedule_test snapshot_schedule_test
+    stored_observation_test)
   orchestrator_add_test(${name} LABELS unit SOURCES ${name}.cpp DEPENDS topology::discovery)
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/src")
 endforeach()
@@ -9,6 +10,8 @@ orchestrator_add_test(discovery_identity_test LABELS integration
 orchestrator_add_test(discovery_hidden_master_test LABELS integration SOURCES hidden_master_test.cpp
   DEPENDS topology::discovery sandbox TIMEOUT 240)
 target_include_directories(discovery_identity_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology")
+orchestrator_add_test(discovery_settled_test LABELS integration SOURCES settled_test.cpp
+  DEPENDS topology::discovery sandbox)
 orchestrator_add_test(master_event_test LABELS integration SOURCES master_event_test.cpp
   DEPENDS topology::discovery sandbox TIMEOUT 120)
 if(TARGET example_discover_topology)

@@ -1,8 +1,8 @@
 # Planned operations: every fault at every change on the model, and each operation on real servers under writes.
 orchestrator_add_test(operation_faults_test LABELS unit OWN_PROGRAM
-  SOURCES failover_faults_test.cpp guards_test.cpp operation_faults_test.cpp run_all_test.cpp
+  SOURCES failover_faults_test.cpp guards_test.cpp operation_faults_test.cpp refusals_test.cpp run_all_test.cpp
     "${PROJECT_SOURCE_DIR}/tests/support/virtual_time.cpp"
-  DEPENDS topology::recovery TIMEOUT 240)
+  DEPENDS topology::recovery orchestrator::net TIMEOUT 240)
 target_include_directories(operation_faults_test PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/libtopology/src")
 # It uses sockets, and therefore real time.

@@ -7,3 +7,15 @@ target_include_directories(certificate_settlement_test PRIVATE "${PROJECT_SOURCE
 orchestrator_add_test(fence_list_test LABELS integration SOURCES fence_list_test.cpp DEPENDS topology::supervisor sandbox)
 target_include_directories(fence_list_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql"
   "${PROJECT_SOURCE_DIR}/libtopology/src")
+
+orchestrator_add_test(supervisor_lifetime_test LABELS integration SOURCES lifetime_test.cpp
+  DEPENDS topology::supervisor sandbox TIMEOUT 120)
+target_include_directories(supervisor_lifetime_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql"
+  "${PROJECT_SOURCE_DIR}/libtopology/src")
+
+orchestrator_add_test(inspector_test LABELS integration SOURCES inspector_test.cpp DEPENDS topology::supervisor sandbox)
+target_include_directories(inspector_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")
+if(TARGET example_list_lagging_replicas)
+  target_compile_definitions(inspector_test PRIVATE LAG_EXAMPLE="$<TARGET_FILE:example_list_lagging_replicas>")
+  add_dependencies(inspector_test example_list_lagging_replicas)
+endif()

@@ -1,6 +1,7 @@
 // What an operator asks of the servers, and what came of it.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -47,6 +48,49 @@ struct Request {
   [[nodiscard]] bool allows(Refusal refusal) const noexcept { return overrides().allows(refusal); }
 };
 
+// Requests for the common operations; operations::table has all. These functions do not fail: the arguments are checked
+// when the request is run.
+
+// Makes a replica the master, and the old master its replica. Without a successor the best replica is chosen.
+[[nodiscard]] inline Request takeover(InstanceKey master, std::optional<InstanceKey> successor = std::nullopt) {
+  return {"graceful-master-takeover-auto", std::move(master), std::move(successor)};
+}
+[[nodiscard]] inline Request relocate(InstanceKey replica, InstanceKey source) {
+  return {"relocate", std::move(replica), std::move(source)};
+}
+[[nodiscard]] inline Request relocate_replicas(InstanceKey old_source, InstanceKey new_source) {
+  return {"relocate-replicas", std::move(old_source), std::move(new_source)};
+}
+// Chooses one replica of the source, and moves the others below it.
+[[nodiscard]] inline Request regroup_replicas(InstanceKey source) {
+  return {"regroup-replicas", std::move(source)};
+}
+// For a read-only server that has no source.
+[[nodiscard]] inline Request attach_replica(InstanceKey server, InstanceKey source) {
+  return {"attach-replica", std::move(server), std::move(source)};
+}
+[[nodiscard]] inline Request start_replica(InstanceKey replica) {
+  return {"start-replica", std::move(replica)};
+}
+[[nodiscard]] inline Request stop_replica(InstanceKey replica) {
+  return {"stop-replica", std::move(replica)};
+}
+[[nodiscard]] inline Request restart_replica(InstanceKey replica) {
+  return {"restart-replica", std::move(replica)};
+}
+[[nodiscard]] inline Request set_read_only(InstanceKey server) {
+  return {"set-read-only", std::move(server)};
+}
+[[nodiscard]] inline Request set_writable(InstanceKey server) {
+  return {"set-writeable", std::move(server)};
+}
+// Sets SOURCE_DELAY; zero removes the delay.
+[[nodiscard]] inline Request delay(InstanceKey replica, std::chrono::seconds time) {
+  Request request("delay-replication", std::move(replica));
+  request.value = std::to_string(time.count());
+  return request;
+}
+
 enum class End {
   done,
   refused,     // nothing was changed
@@ -56,6 +100,15 @@ enum class End {
 };
 
 [[nodiscard]] std::string_view to_string(End end) noexcept;
+
+// Why an operation was refused, with the codes that Report::error then has. Error::refusal names the exact check.
+enum class RefusalKind {
+  none,         // it was not refused
+  argument,     // the request or the options are invalid: Errc::invalid_argument or parse_error
+  busy,         // a recovery, another operation or maintenance is in the way: Errc::busy or canceled
+  unsafe,       // unsafe or impossible for the servers as they are: Errc::unsafe, wrong_server or query_failed
+  unreachable,  // a server or the store cannot be used: the code of that failure, such as Errc::connection_failed
+};
 
 struct Statement {
   InstanceKey server;
@@ -93,6 +146,8 @@ struct Report {
   std::optional<ReplicationTls> tls{};     // that the successor had as a replica
   bool is_co_master = false;               // the successor keeps its source
   std::uint32_t semi_sync_wait_count = 0;  // of the successor; 0 without semi-sync
+
+  RefusalKind refusal_kind = RefusalKind::none;  // set with End::refused
 };
 
 }  // namespace topology::operations

@@ -71,14 +71,19 @@ struct Ports {
 // do is read from them.
 //
 // These run on the caller's executor, which must run one handler at a time; the caller must not be cancelled.
+//
+// Errors are in the report: see End and RefusalKind. A null topology, or options without connect_options, are refused
+// as RefusalKind::argument. Call Discovery::settled() before taking the topology: a replica that it lacks is not moved,
+// and a takeover warns of it.
 [[nodiscard]] boost::asio::awaitable<Report> run(Request request, std::shared_ptr<const Topology> topology,
                                                  Options options, Ports ports);
 
-// The same operation on a model of the servers, which are only read.
+// The same operation on a model of the servers, which are only read. Errors: as run().
 [[nodiscard]] boost::asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology> topology,
                                                      Options options);
 
 // Ends the sessions of an interrupted operation, then undoes it or, if it was committed, finishes it.
+// Errors: as run(); Errc::parse_error for a journal that cannot be read.
 [[nodiscard]] boost::asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topology> topology,
                                                     Options options, Ports ports);
 

@@ -39,6 +39,8 @@ class MasterMonitor {
   void watch(const Topology& topology, const SupervisorPolicy& policy);
   void reconfigure(const SupervisorPolicy& policy);
   void stop() { detector_.stop(); }
+  // Stops it, and returns when its connections are closed. It does not fail.
+  [[nodiscard]] boost::asio::awaitable<void> shutdown() { return detector_.shutdown(); }
 
   // Of masters that do not answer as they should; the newest of each.
   [[nodiscard]] const Judgements& judgements() const noexcept { return judgements_; }

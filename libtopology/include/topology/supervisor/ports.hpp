@@ -30,7 +30,8 @@ struct HookPort {
   std::function<boost::asio::awaitable<HookOutcome>(HookMoment, HookValues, Show)> run{};
 };
 
-// Called on the supervisor's executor. They must not block or throw.
+// Called on the supervisor's executor. They must not block. on_log must not throw; an exception of the others is
+// logged, and interrupts nothing.
 struct SupervisorEvents {
   LogSink on_log{};
   // After each analysis, without the findings about replaced masters.
@@ -62,7 +63,7 @@ struct SupervisorPorts {
   // The same for a recovery or takeover that an operator has asked for. If it is empty, `describe` is used.
   std::function<std::string(const Finding&, const RecoveryOrder&)> describe_order;
   // Keeps the store, discovery and these functions alive while its result is held: work may outlast Supervisor::stop().
-  // Not needed when they live until the executor has stopped.
+  // Not needed when they live until Supervisor::shutdown() has returned or the executor has stopped.
   std::function<std::shared_ptr<const void>()> hold = [] { return nullptr; };
 
   // For readiness: the stores that masters are published to, and the database server that holds the OperationStore.

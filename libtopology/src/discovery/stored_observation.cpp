@@ -1,5 +1,5 @@
 // Writes and reads stored observations by the list of their fields.
-#include "leader/stored_observation.hpp"
+#include "topology/stored_observation.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -9,9 +9,9 @@
 #include <optional>
 #include <utility>
 
-#include "leader/stored_fields.hpp"
+#include "discovery/stored_fields.hpp"
 
-namespace orchestrator {
+namespace topology {
 namespace {
 
 namespace json = boost::json;
@@ -27,17 +27,17 @@ struct Range {
   Enum first;
   Enum last;
 };
-constexpr Range<topology::ThreadState> range_of(topology::ThreadState) noexcept {
-  return {topology::ThreadState::none, topology::ThreadState::other};
+constexpr Range<ThreadState> range_of(ThreadState) noexcept {
+  return {ThreadState::none, ThreadState::other};
 }
-constexpr Range<topology::PromotionRule> range_of(topology::PromotionRule) noexcept {
-  return {topology::PromotionRule::must, topology::PromotionRule::must_not};
+constexpr Range<PromotionRule> range_of(PromotionRule) noexcept {
+  return {PromotionRule::must, PromotionRule::must_not};
 }
-constexpr Range<topology::Flavour> range_of(topology::Flavour) noexcept {
-  return {topology::Flavour::mysql, topology::Flavour::maxscale};
+constexpr Range<Flavour> range_of(Flavour) noexcept {
+  return {Flavour::mysql, Flavour::maxscale};
 }
-constexpr Range<topology::LogType> range_of(topology::LogType) noexcept {
-  return {topology::LogType::binary, topology::LogType::relay};
+constexpr Range<LogType> range_of(LogType) noexcept {
+  return {LogType::binary, LogType::relay};
 }
 
 // --- Writing ----------------------------------------------------------------------------------------------------
@@ -175,19 +175,19 @@ class Reader {
 
 }  // namespace
 
-std::string to_stored(const topology::Observation& observation) {
+std::string to_stored(const Observation& observation) {
   json::object record;
   if (observation.instance) {
     record["instance"] = written(*observation.instance);
   }
   record["warnings"] = written(observation.warnings);
-  if (const auto since = observation.not_receiving_since; since != topology::SystemTime{}) {
+  if (const auto since = observation.not_receiving_since; since != SystemTime{}) {
     record["not_receiving_since"] = written(std::chrono::floor<std::chrono::microseconds>(since.time_since_epoch()));
   }
   return json::serialize(record);
 }
 
-topology::Result<StoredObservation> from_stored(std::string_view text) {
+Result<StoredObservation> from_stored(std::string_view text) {
   json::parse_options options;
   options.allow_invalid_utf8 = true;  // servers' texts come in any character set
   boost::system::error_code code;
@@ -195,27 +195,27 @@ topology::Result<StoredObservation> from_stored(std::string_view text) {
   const auto* record = code ? nullptr : value.if_object();
   const auto* warnings = record == nullptr ? nullptr : record->if_contains("warnings");
   if (warnings == nullptr) {
-    return topology::make_error(topology::Errc::parse_error, "it is not in the form of a stored observation");
+    return make_error(Errc::parse_error, "it is not in the form of a stored observation");
   }
   Reader reader;
   StoredObservation observation;
   bool good = true;
   if (const auto* instance = record->if_contains("instance")) {
-    auto measured = std::make_shared<topology::Instance>();
+    auto measured = std::make_shared<Instance>();
     good = reader.read(*instance, *measured);
     observation.instance = std::move(measured);
   }
   if (!good || !reader.read(*warnings, observation.warnings)) {
-    return topology::make_error(topology::Errc::parse_error,
-                                "the value of '" + std::string(reader.wrong()) + "' has the wrong type or range");
+    return make_error(Errc::parse_error,
+                      "the value of '" + std::string(reader.wrong()) + "' has the wrong type or range");
   }
   const auto* stored_since = record->if_contains("not_receiving_since");
-  constexpr auto latest = std::chrono::floor<std::chrono::microseconds>(topology::SystemTime::duration::max()) / 2;
+  constexpr auto latest = std::chrono::floor<std::chrono::microseconds>(SystemTime::duration::max()) / 2;
   std::chrono::microseconds since{0};
   if (stored_since != nullptr && reader.read(*stored_since, since) && since.count() > 0 && since < latest) {
-    observation.not_receiving_since = topology::SystemTime(since);
+    observation.not_receiving_since = SystemTime(since);
   }
   return observation;
 }
 
-}  // namespace orchestrator
+}  // namespace topology

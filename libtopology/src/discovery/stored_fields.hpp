@@ -6,7 +6,7 @@
 
 #include "topology/observation.hpp"
 
-namespace orchestrator::stored {
+namespace topology::stored {
 
 template <class T, class Of>
 concept Is = std::same_as<std::remove_const_t<T>, Of>;
@@ -14,27 +14,27 @@ concept Is = std::same_as<std::remove_const_t<T>, Of>;
 // each_field(value, visit) calls visit(name, member) for every member, const as the value is. The structured bindings
 // refuse to compile when a member was added that is not listed.
 
-void each_field(Is<topology::InstanceKey> auto& value, auto&& visit) {
+void each_field(Is<InstanceKey> auto& value, auto&& visit) {
   auto& [hostname, port] = value;
   visit("hostname", hostname);
   visit("port", port);
 }
 
-void each_field(Is<topology::BinlogCoordinates> auto& value, auto&& visit) {
+void each_field(Is<BinlogCoordinates> auto& value, auto&& visit) {
   auto& [file, position, type] = value;
   visit("file", file);
   visit("position", position);
   visit("type", type);
 }
 
-void each_field(Is<topology::VersionNumber> auto& value, auto&& visit) {
+void each_field(Is<VersionNumber> auto& value, auto&& visit) {
   auto& [major_number, minor_number, patch] = value;
   visit("major", major_number);
   visit("minor", minor_number);
   visit("patch", patch);
 }
 
-void each_field(Is<topology::ServerVersion> auto& value, auto&& visit) {
+void each_field(Is<ServerVersion> auto& value, auto&& visit) {
   auto& [flavour, number, text, comment] = value;
   visit("flavour", flavour);
   visit("number", number);
@@ -42,7 +42,7 @@ void each_field(Is<topology::ServerVersion> auto& value, auto&& visit) {
   visit("comment", comment);
 }
 
-void each_field(Is<topology::ReplicationTls> auto& value, auto&& visit) {
+void each_field(Is<ReplicationTls> auto& value, auto&& visit) {
   auto& [allowed, ca_file, ca_path, certificate, cipher, crl_file, crl_path, key, verify_server_certificate,
          tls_version, ciphersuites, source_public_key_path, get_source_public_key] = value;
   visit("allowed", allowed);
@@ -60,7 +60,7 @@ void each_field(Is<topology::ReplicationTls> auto& value, auto&& visit) {
   visit("get_source_public_key", get_source_public_key);
 }
 
-void each_field(Is<topology::ReplicationChannel> auto& value, auto&& visit) {
+void each_field(Is<ReplicationChannel> auto& value, auto&& visit) {
   auto& [name, source, source_uuid, source_server_id, user, io_thread, sql_thread, read_coordinates, exec_coordinates,
          relay_coordinates, last_io_errno, last_io_error, last_sql_errno, last_sql_error, behind_source, sql_delay,
          auto_position, mariadb_using_gtid, retrieved_gtid_set, has_filters, tls, filters, has_until_condition] = value;
@@ -89,7 +89,7 @@ void each_field(Is<topology::ReplicationChannel> auto& value, auto&& visit) {
   visit("has_until_condition", has_until_condition);
 }
 
-void each_field(Is<topology::SemiSync> auto& value, auto&& visit) {
+void each_field(Is<SemiSync> auto& value, auto&& visit) {
   auto& [available, master_plugin_new_words, replica_plugin_new_words, master_enabled, replica_enabled, master_timeout,
          master_wait_for_replica_count, wait_point, master_status, master_clients, replica_status,
          master_no_transactions, priority] = value;
@@ -108,7 +108,7 @@ void each_field(Is<topology::SemiSync> auto& value, auto&& visit) {
   visit("priority", priority);
 }
 
-void each_field(Is<topology::GroupReplication> auto& value, auto&& visit) {
+void each_field(Is<GroupReplication> auto& value, auto&& visit) {
   auto& [name, single_primary, member_state, member_role, members, primary] = value;
   visit("name", name);
   visit("single_primary", single_primary);
@@ -118,7 +118,7 @@ void each_field(Is<topology::GroupReplication> auto& value, auto&& visit) {
   visit("primary", primary);
 }
 
-void each_field(Is<topology::InstanceAttributes> auto& value, auto&& visit) {
+void each_field(Is<InstanceAttributes> auto& value, auto&& visit) {
   auto& [instance_alias, cluster_alias, cluster_domain, data_center, region, physical_environment, promotion_rule,
          has_pseudo_gtid] = value;
   visit("instance_alias", instance_alias);
@@ -131,7 +131,7 @@ void each_field(Is<topology::InstanceAttributes> auto& value, auto&& visit) {
   visit("has_pseudo_gtid", has_pseudo_gtid);
 }
 
-void each_field(Is<topology::Instance> auto& value, auto&& visit) {
+void each_field(Is<Instance> auto& value, auto&& visit) {
   auto& [key, version, server_uuid, server_id, hostname, report_host, report_port, uptime, read_only, super_read_only,
          log_bin, log_replica_updates, binlog_format, binlog_row_image, self_coordinates, gtid_mode, executed_gtid_set,
          purged_gtid_set, gtid_binlog_state, channels, replicas, lag, replication_credentials_available,
@@ -172,10 +172,10 @@ void each_field(Is<topology::Instance> auto& value, auto&& visit) {
   visit("source_hostname", source_hostname);
 }
 
-void each_field(Is<topology::ProbeWarning> auto& value, auto&& visit) {
+void each_field(Is<ProbeWarning> auto& value, auto&& visit) {
   auto& [part, message] = value;
   visit("part", part);
   visit("message", message);
 }
 
-}  // namespace orchestrator::stored
+}  // namespace topology::stored

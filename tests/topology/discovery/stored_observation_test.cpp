@@ -1,5 +1,5 @@
 // Tests that an observation read back is the one that was stored, whatever a probe may have measured.
-#include "leader/stored_observation.hpp"
+#include "topology/stored_observation.hpp"
 
 #include <limits>
 #include <random>
@@ -7,8 +7,6 @@
 #include "catch.hpp"
 
 using namespace topology;
-using orchestrator::from_stored;
-using orchestrator::to_stored;
 
 namespace {
 

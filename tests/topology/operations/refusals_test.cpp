@@ -1,0 +1,62 @@
+// Typed requests, and the reasons for which they are refused.
+#include "modeled_cluster.hpp"
+
+using namespace topology;
+using namespace topology::operations;
+using namespace topology::operations::modeled;
+
+TEST_CASE("Default options and a null topology are refused as arguments") {
+  test::Loop loop;
+  const auto empty = std::make_shared<const Topology>();
+  const auto request = relocate(db(2), db(1));
+  Options usable;
+  usable.connect_options = [](const InstanceKey&) { return mysql::ConnectOptions(); };
+  for (const auto& report : {loop.run(run(request, empty, {}, {})), loop.run(dry_run(request, empty, {})),
+                             loop.run(resume("", empty, {}, {})), loop.run(run(request, nullptr, usable, {})),
+                             loop.run(dry_run(request, nullptr, usable))}) {
+    CHECK(report.end == End::refused);
+    CHECK(report.refusal_kind == RefusalKind::argument);
+    CHECK(report.error.code == Errc::invalid_argument);
+  }
+  const auto damaged = loop.run(resume("not a journal", empty, usable, {}));
+  CHECK(damaged.refusal_kind == RefusalKind::argument);
+  CHECK(damaged.error.code == Errc::parse_error);
+}
+
+TEST_CASE("A malformed request is refused as an argument") {
+  Modeled cluster({});
+  const auto request = GENERATE(Request("relocat", db(2), db(1)), Request("delay-replication", db(2)),
+                                Request("relocate", db(2)), relocate(db(2), {}), stop_replica({}));
+  CAPTURE(request.operation);
+  const auto report = cluster.run(request);
+  CHECK(report.refusal_kind == RefusalKind::argument);
+  CHECK(report.error.code == Errc::invalid_argument);
+  CHECK(report.error.refusal == "precondition");
+  CHECK(cluster.changes == 0);
+}
+
+TEST_CASE("An impossible move and a dead server are different refusals") {
+  Modeled cluster({});
+  cluster.ports.handle = nullptr;
+  CHECK(cluster.run(relocate(db(2), db(1))).refusal_kind == RefusalKind::none);
+  cluster.discover();
+  const auto cycle = cluster.run(relocate(db(1), db(2)));
+  CHECK(cycle.refusal_kind == RefusalKind::unsafe);
+
+  cluster.model->servers.at(db(2)).is_dead = true;
+  const auto dead = cluster.run(stop_replica(db(2)));
+  CHECK(dead.refusal_kind == RefusalKind::unreachable);
+  CHECK(is_retryable(dead.error));
+}
+
+TEST_CASE("Each request function names an operation that accepts its arguments") {
+  Modeled cluster({});
+  const auto request =
+      GENERATE(takeover(db(0)), takeover(db(0), db(2)), relocate(db(2), db(1)), relocate_replicas(db(0), db(1)),
+               regroup_replicas(db(0)), start_replica(db(1)), stop_replica(db(1)), restart_replica(db(1)),
+               set_read_only(db(0)), set_writable(db(0)), delay(db(1), std::chrono::hours(1)));
+  const auto report = cluster.run(request);
+  INFO(request.operation << ": " << report.message);
+  CHECK(report.end == End::done);
+  CHECK(find_operation(attach_replica(db(1), db(0)).operation)->kind == Kind::rejoin);
+}
