@@ -22,7 +22,7 @@ std::string shortened(std::string_view text) {
   return std::string(text.substr(0, end)) + "…";
 }
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   return json::serialize(json::string(shortened(text)));
 }
 
@@ -56,7 +56,7 @@ std::string plain_number(const json::value& value) {
 }
 
 std::string describe(const json::value& value) {
-  if (value.is_string()) return "the string " + quoted(value.get_string());
+  if (value.is_string()) return "the string " + in_quotes(value.get_string());
   if (value.is_number()) return "the number " + plain_number(value);
   if (value.is_bool()) return value.get_bool() ? "true" : "false";
   return std::string(kind_of(value));
@@ -143,7 +143,7 @@ std::string read_pattern(const json::value& value, Pattern& target) {
   const std::string_view text = value.get_string();
   if (text.empty()) return "an empty regular expression would match everything";
   auto compiled = Pattern::compile(text);
-  if (!compiled.pattern) return fmt::format("{} is not a regular expression: {}", quoted(text), compiled.error);
+  if (!compiled.pattern) return fmt::format("{} is not a regular expression: {}", in_quotes(text), compiled.error);
   target = std::move(*compiled.pattern);
   return {};
 }
@@ -290,7 +290,7 @@ std::string Codec<ClusterAliases>::read(const json::value& value, const Limits& 
       auto& [pattern, text] = aliases.emplace_back();
       auto problem = read_pattern(json::value(key), pattern);
       if (problem.empty()) problem = Codec<std::string>::read(alias, allowed, text);
-      if (!problem.empty()) return fmt::format("{}: {}", quoted(key), problem);
+      if (!problem.empty()) return fmt::format("{}: {}", in_quotes(key), problem);
     }
   }
   target = std::move(aliases);
@@ -308,7 +308,7 @@ std::string Codec<NamesByAlias>::read(const json::value& value, const Limits& al
   NamesByAlias names;
   for (const auto& [alias, name] : *object) {
     const auto problem = Codec<std::string>::read(name, allowed, names[alias]);
-    if (!problem.empty()) return fmt::format("{}: {}", quoted(alias), problem);
+    if (!problem.empty()) return fmt::format("{}: {}", in_quotes(alias), problem);
   }
   target = std::move(names);
   return {};

@@ -64,7 +64,7 @@ std::string seconds_text(std::chrono::milliseconds time) {
   return text.data();
 }
 
-std::string quoted(std::string_view text) {
+std::string string_literal(std::string_view text) {
   std::string result = "'";
   for (const char letter : text) {
     if (letter == '\0') {

@@ -38,7 +38,9 @@ struct ControlStatement {
 using ControlStatements = std::vector<ControlStatement>;
 
 // A string literal; the session's sql_mode must be empty and its character set utf8mb4.
-[[nodiscard]] std::string quoted(std::string_view text);
+[[nodiscard]] std::string string_literal(std::string_view text);
+// A reference, because argument-dependent lookup would otherwise prefer std::quoted.
+inline constexpr auto& quoted = string_literal;
 [[nodiscard]] std::string identifier(std::string_view name);
 // "user@host" as statements take it. A MariaDB role has no host.
 [[nodiscard]] std::string account_name(std::string_view account);

@@ -19,8 +19,8 @@ template <class Value>
 }
 
 // Replaces each "{}" by the next value; values beyond them are left out.
-template <class... Values>
-[[nodiscard]] std::string format(std::string_view pattern, const Values&... values) {
+// An object, because argument-dependent lookup would otherwise also find std::format.
+inline constexpr auto format = [](std::string_view pattern, const auto&... values) -> std::string {
   std::string text;
   [[maybe_unused]] const auto add = [&](const std::string& value) {
     const auto at = pattern.find("{}");
@@ -31,7 +31,7 @@ template <class... Values>
   };
   (add(as_text(values)), ...);
   return text.append(pattern);
-}
+};
 
 template <class Range>
 [[nodiscard]] std::string join(const Range& values, std::string_view separator) {
