@@ -59,6 +59,16 @@ sub check_text {
   }
 }
 
+# A detached coroutine loses its exception, and nobody can wait for its end. Tests other than the samples may have them.
+sub check_owners {
+  my ($code) = @_;
+  my $path = substr($file, length $ARGV[-1]);
+  return if $path =~ m{^/?(?:tests|libnet)/};
+  while ($code =~ /\basio::detached\b/g) {
+    report(CoAwait::line_at($code, $-[0]), 'detached', 'asio::detached; start the coroutine with net::Tasks');
+  }
+}
+
 sub check_name {
   my ($name) = @_;
   $name =~ s/\..*//;
@@ -73,6 +83,7 @@ sub check_file {
   check_name($file =~ m{([^/]+)$});
   check_text($text, $code);
   check_awaits($code);
+  check_owners($code);
   return $text;
 }
 

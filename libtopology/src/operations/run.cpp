@@ -212,6 +212,11 @@ Report classified(Report report) {
     return report;
   }
   report.refusal_kind = kind_of_refusal(report.error);
+  if (report.error.code == Errc::unsupported) {
+    report.error.code = report.refusal_kind == RefusalKind::busy          ? Errc::busy
+                        : report.refusal_kind == RefusalKind::unreachable ? Errc::connection_failed
+                                                                          : Errc::unsafe;
+  }
   return report;
 }
 

@@ -22,7 +22,7 @@ Result<std::uint64_t> number_of(const Operation& operation, std::string_view wha
   std::uint64_t number = 0;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (code != std::errc() || end != text.data() + text.size() || number > largest) {
-    return refusal("{} must be a number from 0 to {}", what, largest);
+    return make_error(Errc::invalid_argument, format("{} must be a number from 0 to {}", what, largest));
   }
   return number;
 }

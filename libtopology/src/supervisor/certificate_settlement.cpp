@@ -1,8 +1,6 @@
 // The certificate is text to the state, so that it is read, revised and written whole.
 #include "supervisor/certificate_settlement.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <chrono>
 #include <utility>
 
@@ -42,9 +40,14 @@ EndedMaster end_of(const FencedMaster& master, SystemTime last_ping) {
   return ended;
 }
 
-CertificateSettlement::CertificateSettlement(const asio::any_io_executor& executor, OperationStore& store, Log log,
-                                             std::string uid, Watched watched)
-    : store_(store), log_(std::move(log)), uid_(std::move(uid)), watched_(watched), timer_(executor) {}
+CertificateSettlement::CertificateSettlement(net::Tasks tasks, OperationStore& store, Log log, std::string uid,
+                                             Watched watched)
+    : tasks_(std::move(tasks)),
+      store_(store),
+      log_(std::move(log)),
+      uid_(std::move(uid)),
+      watched_(watched),
+      timer_(tasks_.executor()) {}
 
 void CertificateSettlement::refused() {
   const auto now = system_clock::now();
@@ -87,7 +90,7 @@ void CertificateSettlement::add(Revision revision) {
   }
   pending_.push_back(std::move(revision));
   if (!std::exchange(is_writing_, true)) {
-    asio::co_spawn(timer_.get_executor(), write_all(shared_from_this()), asio::detached);
+    tasks_.spawn_loop("certificate update", [self = shared_from_this()] { return write_all(self); });
   }
 }
 

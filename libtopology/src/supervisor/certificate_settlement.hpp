@@ -1,7 +1,6 @@
 // Revises the certificate of a recovery as more becomes known of the old master.
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
@@ -10,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "net/tasks.hpp"
 #include "supervisor/log.hpp"
 #include "topology/recovery/certificate.hpp"
 #include "topology/server_state.hpp"
@@ -41,8 +41,7 @@ class CertificateSettlement : public std::enable_shared_from_this<CertificateSet
   // Refusals prove nothing about an unobserved period.
   enum class Watched { since_promotion, later };
 
-  CertificateSettlement(const boost::asio::any_io_executor& executor, OperationStore& store, Log log, std::string uid,
-                        Watched watched);
+  CertificateSettlement(net::Tasks tasks, OperationStore& store, Log log, std::string uid, Watched watched);
 
   // Whether it still matters why a connection fails.
   [[nodiscard]] bool counts_refusals() const noexcept { return counts_refusals_; }
@@ -67,6 +66,7 @@ class CertificateSettlement : public std::enable_shared_from_this<CertificateSet
   // False when it must be tried again.
   boost::asio::awaitable<bool> write(std::vector<Revision> revisions);
 
+  net::Tasks tasks_;
   OperationStore& store_;
   Log log_;
   std::string uid_;

@@ -2,8 +2,6 @@
 #include "supervisor/deposed_master_watch.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <utility>
 #include <vector>
 
@@ -43,7 +41,7 @@ DeposedMasterWatch::DeposedMasterWatch(std::shared_ptr<FencingContext> context, 
     : context_(std::move(context)),
       master_(std::move(master)),
       timer_(context_->executor),
-      certificate_(std::make_shared<CertificateSettlement>(context_->executor, context_->store, context_->log,
+      certificate_(std::make_shared<CertificateSettlement>(context_->tasks, context_->store, context_->log,
                                                            master_.recovery_uid, watched)) {
   if (!master_.was_master || over_) {
     certificate_->stop();
@@ -52,7 +50,7 @@ DeposedMasterWatch::DeposedMasterWatch(std::shared_ptr<FencingContext> context, 
 
 void DeposedMasterWatch::start() {
   running_ = true;
-  asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached);
+  context_->tasks.spawn_loop("fencing", [self = shared_from_this()] { return run(self); });
 }
 
 void DeposedMasterWatch::follow(const DeposedMaster& latest) {
@@ -264,7 +262,7 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   operations::Request request("rejoin", master_.key, rejoin_request(*topology, master_).new_master);
   const auto compared = co_await operations::dry_run(request, topology, settings);
   if (compared.extra_transactions == 0) {
-    co_return !compared.error.code || compared.error.code == Errc::unsupported;
+    co_return !compared.error.code || compared.error.code == Errc::unsafe || compared.error.code == Errc::unsupported;
   }
   if (!may_change() || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key) ||
       maintenance_of(*context_->store.annotations(), master_.key, now) != nullptr) {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "net/tasks.hpp"
 #include "policy/deposed_master.hpp"
 #include "supervisor/certificate_settlement.hpp"
 #include "topology/discovery.hpp"
@@ -21,6 +22,7 @@ namespace topology::supervisor {
 // What all watches share. The state outlives them; discovery and the functions are not used once they are stopped.
 struct FencingContext {
   boost::asio::any_io_executor executor;
+  net::Tasks tasks;
   OperationStore& store;
   Discovery& discovery;
   std::function<bool(const ClusterId&)> is_recovering;

@@ -2,8 +2,6 @@
 #include "supervisor/deposed_masters.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -27,7 +25,7 @@ std::chrono::milliseconds attempt_interval(std::size_t rank) {
 }  // namespace
 
 void DeposedMasters::start() {
-  asio::co_spawn(context_->executor, run(shared_from_this()), asio::detached);
+  context_->tasks.spawn_loop("check of the fence list", [self = shared_from_this()] { return run(self); });
 }
 
 asio::awaitable<void> DeposedMasters::run(std::shared_ptr<DeposedMasters> self) {

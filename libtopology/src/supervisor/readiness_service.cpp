@@ -3,8 +3,6 @@
 
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
@@ -67,7 +65,9 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
         timer_(executor_),
         turn_(executor_, steady_clock::time_point::max()) {}
 
-  void start() { asio::co_spawn(executor_, run(shared_from_this()), asio::detached); }
+  void start() {
+    parts_.tasks.spawn_loop("readiness check", [self = shared_from_this()] { return run(self); });
+  }
   void stop() {
     stopped_ = true;
     timer_.cancel();
@@ -182,7 +182,6 @@ std::optional<Settings> ReadinessService::Impl::look() {
 }
 
 asio::awaitable<void> ReadinessService::Impl::check(std::shared_ptr<Impl> self, Settings settings) {
-  const auto held = self->parts_.hold();
   auto picture = self->recovered_clusters();
   const auto servers = picture.servers();
   const auto found = co_await self->ask_and_judge(std::move(picture), settings);
@@ -254,7 +253,7 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(
     if (parts_.find_state_server) {
       state_server_ = co_await parts_.find_state_server();
     }
-    auto found = co_await read_settings(executor_, policy_, std::move(servers));
+    auto found = co_await read_settings(parts_.tasks, policy_, std::move(servers));
     for (auto& [server, answer] : found) {
       settings_.insert_or_assign(server, std::move(answer));
       read_at_[server] = steady_clock::now();
@@ -277,7 +276,7 @@ std::vector<ClusterReadiness> ReadinessService::Impl::judge(const Picture& pictu
 asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness(std::shared_ptr<Impl> self,
                                                                             std::optional<ClusterId> cluster,
                                                                             Settings settings) {
-  const auto held = self->parts_.hold();
+  const net::Tasks::Guest guest(self->parts_.tasks);
   Picture picture{self->parts_.discovery.topology()};
   const FleetView view{picture.topology, self->parts_.store.annotations(), std::chrono::system_clock::now()};
   for (const auto& each : picture.topology->clusters()) {
@@ -291,7 +290,7 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness(std:
 
 asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness_of_recovered_clusters(
     std::shared_ptr<Impl> self) {
-  const auto held = self->parts_.hold();
+  const net::Tasks::Guest guest(self->parts_.tasks);
   auto picture = self->recovered_clusters();
   const FleetView view{picture.topology, self->parts_.store.annotations(), std::chrono::system_clock::now()};
   std::erase_if(picture.clusters, [&](const Cluster* cluster) { return is_left_behind(*cluster, view); });

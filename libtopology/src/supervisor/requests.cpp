@@ -112,7 +112,7 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Imp
 
   std::vector<InstanceKey> servers;
   std::ranges::transform(plan.report.choice.verdicts, std::back_inserter(servers), &recovery::InstanceVerdict::key);
-  const auto settings = co_await read_settings(self->executor_, self->policy_, std::move(servers));
+  const auto settings = co_await read_settings(self->parts_.tasks, self->policy_, std::move(servers));
   auto past = co_await past_blockers(self->parts_.store, plan.finding.cluster.id, self->policy_.recovery_block);
   std::ranges::move(past, std::back_inserter(plan.obstacles));
   for (const auto& [server, found] : settings) {

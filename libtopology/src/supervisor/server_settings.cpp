@@ -2,7 +2,6 @@
 #include "supervisor/server_settings.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <chrono>
@@ -129,17 +128,17 @@ asio::awaitable<void> work(std::shared_ptr<Round> round) {
 
 }  // namespace
 
-asio::awaitable<SettingsByServer> read_settings(asio::any_io_executor executor, const SupervisorPolicy& policy,
+asio::awaitable<SettingsByServer> read_settings(net::Tasks tasks, const SupervisorPolicy& policy,
                                                 std::vector<InstanceKey> servers) {
-  const auto round = std::make_shared<Round>(executor, policy, std::move(servers));
+  const auto round = std::make_shared<Round>(tasks.executor(), policy, std::move(servers));
   round->workers = std::min(servers_at_once, round->servers.size());
-  const auto left = [round](const std::exception_ptr& /*thrown*/) {
+  const auto left = [round] {
     if (--round->workers == 0) {
       round->ended.cancel();
     }
   };
   for (auto number = round->workers; number > 0; --number) {
-    asio::co_spawn(executor, work(round), left);
+    tasks.spawn("check of server settings", work(round), net::on_release(left));
   }
   while (round->workers > 0) {
     co_await wait_on(round->ended);

@@ -115,7 +115,6 @@ void Supervisor::Impl::prepare() {
         std::array<std::shared_ptr<const void>, 2>{outer ? outer() : nullptr, weak.lock()});
   };
   parts_.tasks = net::Tasks(executor_, {parts_.log.failure_handler("supervisor"), keep_alive});
-  parts_.hold = [tasks = parts_.tasks] { return std::make_shared<const net::Tasks::Guest>(tasks); };
   catch_exceptions(parts_.events.on_analyzed, "on_analyzed", parts_.tasks);
   catch_exceptions(parts_.events.on_recovery_begun, "on_recovery_begun", parts_.tasks);
   catch_exceptions(parts_.events.on_recovery_ended, "on_recovery_ended", parts_.tasks);

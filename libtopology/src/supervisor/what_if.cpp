@@ -202,7 +202,7 @@ std::vector<std::pair<WhatIf, const Cluster*>> scenarios_of(const Assumptions& g
 
 asio::awaitable<std::vector<WhatIf>> Supervisor::Impl::what_if(std::shared_ptr<Impl> self, std::set<InstanceKey> dead) {
   constexpr std::size_t workers = 32;
-  const auto held = self->parts_.hold();
+  const net::Tasks::Guest guest(self->parts_.tasks);
   Assumptions given{self->parts_.view(), std::move(dead), self->policy_, self->monitor_.detector(), *self->readiness_};
   given.recoveries = co_await self->global_recoveries();
   const auto since = stored_now() - given.policy.recovery_block;

@@ -25,8 +25,9 @@ TEST_CASE("Default options and a null topology are refused as arguments") {
 
 TEST_CASE("A malformed request is refused as an argument") {
   Modeled cluster({});
-  const auto request = GENERATE(Request("relocat", db(2), db(1)), Request("delay-replication", db(2)),
-                                Request("relocate", db(2)), relocate(db(2), {}), stop_replica({}));
+  const auto request =
+      GENERATE(Request("relocat", db(2), db(1)), Request("delay-replication", db(2)), Request("relocate", db(2)),
+               relocate(db(2), {}), stop_replica({}), delay(db(2), std::chrono::seconds(-1)));
   CAPTURE(request.operation);
   const auto report = cluster.run(request);
   CHECK(report.refusal_kind == RefusalKind::argument);
@@ -42,6 +43,8 @@ TEST_CASE("An impossible move and a dead server are different refusals") {
   cluster.discover();
   const auto cycle = cluster.run(relocate(db(1), db(2)));
   CHECK(cycle.refusal_kind == RefusalKind::unsafe);
+  CHECK(cycle.error.code == Errc::unsafe);
+  CHECK(cycle.error.refusal == "cycle");
 
   cluster.model->servers.at(db(2)).is_dead = true;
   const auto dead = cluster.run(stop_replica(db(2)));

@@ -120,6 +120,11 @@ TEST_CASE("A shutdown finishes the running recovery, and the store may be destro
   servers[0].kill();
   REQUIRE(program.loop.wait_until([&] { return has_begun; }));
   REQUIRE_FALSE(program.recovered);
+  const auto refused =
+      program.loop.run(program.supervisor->run(operations::stop_replica(test::key_of(servers[1])))).report;
+  CHECK(refused.refusal_kind == operations::RefusalKind::busy);
+  CHECK(refused.error.code == Errc::busy);
+  REQUIRE_FALSE(program.recovered);
 
   REQUIRE(program.loop.run(program.shut_down()));
   CHECK(program.recovered->successor == test::key_of(servers[1]));
@@ -143,6 +148,19 @@ TEST_CASE("A takeover directly after discover() moves every replica") {
   for (const std::size_t index : {0U, 2U}) {
     CHECK(servers[index].query("SHOW SLAVE STATUS").text("Master_Port") == std::to_string(servers[1].port()));
   }
+  CHECK(report.warnings.empty());
+
+  // Without a supervisor nothing waits for discovery.
+  Discovery partial(program.loop.executor(), {.probing = Probing::on_request}, Program::account(), {});
+  for (const std::size_t index : {1U, 0U}) {
+    REQUIRE(program.loop.run(partial.discover(test::key_of(servers[index]))));
+  }
+  auto options = SupervisorPolicy(Program::account()).operations;
+  options.replication_account = test::credentials_of(sandbox::replication_account());
+  const auto back = operations::takeover(test::key_of(servers[1]), test::key_of(servers[0]));
+  const auto plan = program.loop.run(operations::dry_run(back, partial.topology(), options));
+  CHECK(plan.warnings ==
+        std::vector{servers[2].endpoint() + " stays below " + servers[1].endpoint() + ": it has not been discovered"});
 }
 
 }  // namespace topology::supervisor
