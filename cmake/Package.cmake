@@ -22,6 +22,10 @@ foreach(library IN ITEMS client node)
     install(EXPORT ${library}-targets NAMESPACE orchestrator:: DESTINATION "${package_dir}")
   endif()
 endforeach()
+set(has_zookeeper FALSE)
+if(TARGET kvstore::zookeeper)
+  set(has_zookeeper TRUE)
+endif()
 configure_package_config_file(cmake/orchestrator-config.cmake.in
   "${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config.cmake" INSTALL_DESTINATION "${package_dir}")
 write_basic_package_version_file("${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config-version.cmake"
