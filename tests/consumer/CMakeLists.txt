@@ -32,6 +32,17 @@ if(NOT ORCHESTRATOR_SANITIZE)
   endforeach()
 endif()
 
+# A node, a client and a short tool, built like another project and run against real servers.
+add_executable(examples_test examples_test.cpp)
+orchestrator_configure_test_target(examples_test)
+target_link_libraries(examples_test PRIVATE test_main e2e_harness)
+set_target_properties(examples_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests")
+set(run bash "${CMAKE_CURRENT_SOURCE_DIR}/examples.sh")
+add_test(NAME consumer_examples COMMAND ${run} find_package $<TARGET_FILE:examples_test> ${places} ${ORCHESTRATOR_SANITIZE})
+set_tests_properties(consumer_examples PROPERTIES LABELS "package;e2e" TIMEOUT 600 SKIP_RETURN_CODE 77
+  ENVIRONMENT "${orchestrator_test_environment}")
+orchestrator_add_long_test(consumer_examples_from_git ${run} git $<TARGET_FILE:examples_test> ${places} ${ORCHESTRATOR_SANITIZE})
+
 if(TARGET orchestrator AND TARGET orchestrator-client)
   add_test(NAME package_components
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/package.sh"
