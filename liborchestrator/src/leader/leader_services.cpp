@@ -59,6 +59,7 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
   const auto picture = [self] { return self->discovery_->topology(); };
   leader_services->recorder_ = std::make_unique<Recorder>(executor, ports.state, picture);
   topology::DiscoveryEvents events;
+  events.on_error = log_from_any_thread(LogLevel::error);
   events.on_observed = [self, &metrics = ports.metrics](const topology::Observation& now,
                                                         const topology::Observation* before) {
     metrics.probe_ended(now.check);
