@@ -64,7 +64,7 @@ expect_text kvstore "has kvstore::consul"
 expect_no_text kvstore "has consensus::node"
 
 # The client needs none of the node's packages.
-without_node=(-DCMAKE_DISABLE_FIND_PACKAGE_{SQLite3,SQLiteCpp,ZLIB,fmt,prometheus-cpp,spdlog,zstd}=ON)
+without_node=(-DCMAKE_DISABLE_FIND_PACKAGE_{SQLite3,SQLiteCpp,ZLIB,fmt,prometheus-cpp,spdlog,zstd}"=ON")
 configure group_client "REQUIRED COMPONENTS client" "${without_node[@]}" || fail "client needs too much"
 expect_text group_client "has orchestrator::client"
 expect_no_text group_client "has orchestrator::node"
