@@ -11,7 +11,7 @@ namespace {
 
 ProtectionEvent change_of_protection(const HealthVerdict& verdict) {
   ProtectionEvent event{verdict.readiness.cluster, verdict.protection, "protection-restored",
-                        "automatic failover is restored"};
+                        "automatic failover is restored", verdict.readiness.master};
   const auto cause = std::ranges::find(verdict.problems, HealthProblem::Aspect::protection, &HealthProblem::aspect);
   if (cause != verdict.problems.end()) {
     event.type = "protection-" + std::string(name_of(verdict.protection));
@@ -29,10 +29,11 @@ ProtectionEvent change_of_protection(const HealthVerdict& verdict) {
 void ProtectionEvents::add_vanished(const topology::ClusterId& id, const FleetHealth& health,
                                     const topology::Topology& topology, std::vector<ProtectionEvent>& events) const {
   const auto seen = last_seen_.find(id);
-  const auto master = seen == last_seen_.end() ? std::nullopt : topology.find(seen->second.master);
+  const auto recorded = health.masters.find(id);
+  const auto master = recorded == health.masters.end() ? std::nullopt : topology.find(recorded->second);
   ProtectionEvent ended;
   ended.cluster.id = ended.cluster.alias = id;
-  ended.cluster = seen == last_seen_.end() ? ended.cluster : seen->second.cluster;
+  ended.cluster = seen == last_seen_.end() ? ended.cluster : seen->second;
   if (health.records.at(id) != Protection::acknowledged) {
     ended.type = "protection-ended";
     ended.message = "automatic failover has ended: the cluster is no longer known";
@@ -40,12 +41,13 @@ void ProtectionEvents::add_vanished(const topology::ClusterId& id, const FleetHe
   if (master && !ended.type.empty()) {
     const auto& heir = topology.cluster_of(topology.node(*master));
     ended.message =
-        topology::log_text("its master " + seen->second.master.to_string() + " is now in cluster " + heir.alias);
+        topology::log_text("its master " + recorded->second.to_string() + " is now in cluster " + heir.alias);
     const auto record = health.records.find(heir.id);
     if (record == health.records.end() || record->second == Protection::acknowledged) {
       events.push_back({topology::cluster_info(topology, heir), Protection::lost, "protection-lost",
                         topology::log_text("automatic failover is lost: the protected cluster " + ended.cluster.alias +
-                                           " has become a part of this one, which is not protected")});
+                                           " has become a part of this one, which is not protected"),
+                        topology.node(heir.root).key()});
     }
   }
   events.push_back(std::move(ended));
@@ -65,11 +67,14 @@ std::vector<ProtectionEvent> ProtectionEvents::check(const FleetHealth& health, 
     if (verdict.protection == Protection::none) {
       continue;
     }
-    last_seen_[cluster.id] = {cluster, verdict.readiness.master};
+    last_seen_[cluster.id] = cluster;
+    const auto& master = verdict.readiness.master;
     if (record == health.records.end()) {
-      events.push_back({cluster, verdict.protection});
+      events.push_back({.cluster = cluster, .protection = verdict.protection, .master = master});
     } else if (record->second != verdict.protection && is_confirmed(cluster.id, verdict.protection)) {
       events.push_back(change_of_protection(verdict));
+    } else if (!health.masters.contains(cluster.id) || health.masters.at(cluster.id) != master) {
+      events.push_back({.cluster = cluster, .protection = record->second, .master = master});
     }
   }
   auto forgotten = health.records;
@@ -88,6 +93,7 @@ std::vector<state::Command> commands_for(const std::vector<ProtectionEvent>& eve
   std::vector<state::Command> commands;
   for (const auto& event : events) {
     commands.push_back(record_protection(event.cluster.id, event.protection));
+    commands.push_back(record_master(event.cluster.id, event.master));
     if (!event.type.empty()) {
       commands.emplace_back(state::RecordAudit{{.at = now,
                                                 .type = event.type,

@@ -14,6 +14,7 @@ struct ProtectionEvent {
   Protection protection = Protection::none;
   std::string type{};  // of the audit entry; "" when there is none, as for a first record
   std::string message{};
+  topology::InstanceKey master{};  // invalid when the cluster has ended
 };
 
 // A change counts when two checks in a row have seen it, so that the steps of a takeover raise nothing. No I/O.
@@ -26,12 +27,8 @@ class ProtectionEvents {
   void add_vanished(const topology::ClusterId& id, const FleetHealth& health, const topology::Topology& topology,
                     std::vector<ProtectionEvent>& events) const;
 
-  struct LastSeen {
-    topology::ClusterInfo cluster;
-    topology::InstanceKey master;
-  };
   ProtectionRecords pending_;
-  std::map<topology::ClusterId, LastSeen> last_seen_;
+  std::map<topology::ClusterId, topology::ClusterInfo> last_seen_;
 };
 
 [[nodiscard]] std::vector<state::Command> commands_for(const std::vector<ProtectionEvent>& events, state::Time now);

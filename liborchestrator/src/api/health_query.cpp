@@ -11,22 +11,28 @@ namespace orchestrator::api {
 namespace {
 
 constexpr std::string_view protection_prefix = "protection/";
+constexpr std::string_view master_prefix = "protection/master/";
 
-boost::asio::awaitable<topology::Result<ProtectionRecords>> read_protection(OperatorStore& operators) {
+boost::asio::awaitable<topology::Result<FleetHealth>> read_protection(OperatorStore& operators) {
   std::string prefix(protection_prefix);
   const auto rows = co_await operators.stored_values(std::move(prefix));
   if (!rows) {
     co_return topology::Error{rows.error().code, rows.error().context};
   }
-  ProtectionRecords records;
+  FleetHealth health;
   for (const auto& row : *rows) {
+    if (row.key.starts_with(master_prefix)) {
+      if (const auto master = topology::parse_instance_key(row.value)) {
+        health.masters.emplace(row.key.substr(master_prefix.size()), *master);
+      }
+    }
     for (const auto each : {Protection::active, Protection::suspended, Protection::lost, Protection::acknowledged}) {
       if (row.value == name_of(each)) {
-        records.emplace(row.key.substr(protection_prefix.size()), each);
+        health.records.emplace(row.key.substr(protection_prefix.size()), each);
       }
     }
   }
-  co_return records;
+  co_return health;
 }
 
 Protection recorded_protection(const ProtectionRecords& records, const topology::ClusterId& cluster) {
@@ -117,6 +123,14 @@ state::Command record_protection(const topology::ClusterId& cluster, Protection 
   return state::PutKeyValue{{key, std::string(name_of(protection))}};
 }
 
+state::Command record_master(const topology::ClusterId& cluster, const topology::InstanceKey& master) {
+  const auto key = std::string(master_prefix) + cluster;
+  if (!master.is_valid()) {
+    return state::DeleteKeyValue{key};
+  }
+  return state::PutKeyValue{{key, master.to_string()}};
+}
+
 boost::asio::awaitable<topology::Result<FleetHealth>> read_health(const ApiServices& services, HealthQuery query) {
   auto question = query.is_protected_only ? services.readiness.readiness_of_recovered_clusters()
                                           : services.readiness.readiness(query.cluster, query.settings);
@@ -124,12 +138,12 @@ boost::asio::awaitable<topology::Result<FleetHealth>> read_health(const ApiServi
   if (!clusters) {
     co_return clusters.error();
   }
-  auto records = co_await read_protection(services.operators);
-  if (!records) {
-    co_return records.error();
+  auto health = co_await read_protection(services.operators);
+  if (!health) {
+    co_return health.error();
   }
-  const auto unlisted =
-      query.cluster ? std::vector<topology::ClusterId>() : unlisted_clusters(Call(services), *clusters, *records);
+  const auto unlisted = query.cluster ? std::vector<topology::ClusterId>()
+                                      : unlisted_clusters(Call(services), *clusters, health->records);
   for (const auto& id : unlisted) {
     std::optional<topology::ClusterId> cluster = id;
     const auto more = co_await services.readiness.readiness(std::move(cluster), query.settings);
@@ -138,9 +152,7 @@ boost::asio::awaitable<topology::Result<FleetHealth>> read_health(const ApiServi
     }
     clusters->insert(clusters->end(), more->begin(), more->end());
   }
-  FleetHealth health;
-  health.verdicts = judge_clusters(Call(services), std::move(*clusters), *records);
-  health.records = std::move(*records);
+  health->verdicts = judge_clusters(Call(services), std::move(*clusters), health->records);
   co_return health;
 }
 

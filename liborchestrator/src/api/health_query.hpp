@@ -14,6 +14,8 @@ using ProtectionRecords = std::map<topology::ClusterId, Protection>;
 
 // Stores a record in the state's key_value table; Protection::none deletes it.
 [[nodiscard]] state::Command record_protection(const topology::ClusterId& cluster, Protection protection);
+// An invalid key removes the record.
+[[nodiscard]] state::Command record_master(const topology::ClusterId& cluster, const topology::InstanceKey& master);
 
 struct HealthQuery {
   // Without it, all clusters except single servers that a failover left behind.
@@ -25,6 +27,8 @@ struct HealthQuery {
 struct FleetHealth {
   std::vector<HealthVerdict> verdicts{};
   ProtectionRecords records{};  // of all clusters, also forgotten ones
+  // Their masters as last recorded, by which any leader finds the cluster that has absorbed one of them.
+  std::map<topology::ClusterId, topology::InstanceKey> masters{};
 };
 
 // Takes as long, and fails, as FailoverReadiness::readiness() does.

@@ -151,9 +151,9 @@ TEST_CASE("protection is lost by a fault, and only suspended by planned work") {
 
 TEST_CASE("a change of protection is an event once two checks have seen it") {
   JudgedCluster cluster;
-  const FleetHealth well{{cluster.verdict()}, {{"c1", Protection::active}}};
+  const FleetHealth well{{cluster.verdict()}, {{"c1", Protection::active}}, {{"c1", cluster.readiness.master}}};
   cluster.prevent(Kind::filter);
-  const FleetHealth lost{{cluster.verdict()}, well.records};
+  const FleetHealth lost{{cluster.verdict()}, well.records, well.masters};
   const auto known = cluster.fleet.build();
   ProtectionEvents events;
   for (const auto* health : {&lost, &well, &lost}) CHECK(events.check(*health, known).empty());
@@ -164,17 +164,20 @@ TEST_CASE("a change of protection is an event once two checks have seen it") {
   CHECK(events.check(forgotten, {}).at(0).type == "protection-ended");
 }
 
-TEST_CASE("an unprotected cluster that absorbs a protected one inherits the loss") {
+TEST_CASE("an unprotected cluster that absorbs a protected one inherits the loss, also under a new leader") {
   JudgedCluster cluster;
   cluster.readiness.master = key("db1");
   cluster.readiness.cluster.id = "absorbed";
   FleetHealth health{{cluster.verdict()}, {{"absorbed", Protection::active}}};
-  ProtectionEvents events;
   topology_test::Fleet merged;
   merged.add("db0").add("db1", "db0").add("db2", "db1");
   const auto known = merged.build();
-  REQUIRE(events.check(health, known).empty());
+  const auto recorded = ProtectionEvents().check(health, known);
+  REQUIRE(recorded.size() == 1);
+  health.masters.emplace("absorbed", recorded[0].master);
   health.verdicts.clear();
+  ProtectionEvents events;
+  REQUIRE(events.check(health, known).empty());
   const auto found = events.check(health, known);
   REQUIRE(found.size() == 2);
   CHECK(found[0].cluster.id == known.clusters().front().id);
