@@ -49,6 +49,7 @@ std::string why_impossible(const SourceChange& change, const ReplicationChannel*
 }
 
 Planned source_statements(ControlBackend& backend, SourceChange change, Deadline deadline) {
+  backend.read_ahead(heartbeat_statements(backend.server.version));
   const auto state = co_await backend.read_state(deadline);
   if (!state) {
     co_return state.error();

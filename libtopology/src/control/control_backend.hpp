@@ -39,6 +39,8 @@ class ControlBackend {
 
   [[nodiscard]] virtual bool is_alive() const noexcept = 0;
   virtual void set_liveness_interval(std::chrono::milliseconds interval) noexcept = 0;
+  // See ReadAhead. A model has no use for it.
+  virtual void read_ahead(ControlStatements /*questions*/) {}
   // The rows of statements that change nothing, in one round trip.
   virtual Answer<std::vector<ResultSet>> ask(ControlStatements statements, Deadline deadline) = 0;
   virtual Answer<ServerState> read_state(Deadline deadline) = 0;
@@ -50,6 +52,7 @@ class ControlBackend {
   virtual Answer<void> execute(const Change& change, ControlStatements statements, Deadline deadline) = 0;
 
   ConnectedServer server;
+  std::chrono::steady_clock::duration round_trip{};
   decltype(ConnectOptions::on_statement) on_statement;
   // Client sessions that were ended beside one that could not be. MySQL does not list one as killed while its commit
   // waits for a semi-sync replica (seen on 9.7).
@@ -58,6 +61,10 @@ class ControlBackend {
 
 [[nodiscard]] ControlBackend::Answer<ResultSet> ask_one(ControlBackend& backend, ControlStatement statement,
                                                         Deadline deadline);
+// The statements of read_state() and read_log_position().
+[[nodiscard]] ControlStatements state_statements(const ConnectedServer& server);
+[[nodiscard]] ControlStatement log_position_statement(const ConnectedServer& server);
+[[nodiscard]] ControlStatement client_sessions_statement(const ConnectedServer& server);
 // Rows of client_sessions_statement().
 [[nodiscard]] ControlBackend::Answer<ResultSet> read_client_sessions(ControlBackend& backend, Deadline deadline);
 // Rows of heartbeat_statements().

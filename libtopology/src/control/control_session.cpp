@@ -36,6 +36,16 @@ Error session_error(const Error& error, const ControlStatements& statements) {
 
 }  // namespace
 
+ControlStatements state_statements(const ConnectedServer& server) {
+  return {{.text = state_variables_statement(server.variables)},
+          {.text = std::string(dialect_for(server.version).channels), .need = Need::replication_status},
+          {.text = std::string(status_statement())}};
+}
+
+ControlStatement log_position_statement(const ConnectedServer& server) {
+  return {.text = std::string(dialect_for(server.version).binlog_position)};
+}
+
 asio::awaitable<Result<std::unique_ptr<ControlBackend>>> ControlSession::connect(asio::any_io_executor executor,
                                                                                  ConnectOptions options,
                                                                                  Deadline deadline) {
@@ -74,9 +84,50 @@ Error ControlSession::refused(const StatementError& failure, const ControlStatem
   return error;
 }
 
-asio::awaitable<Result<std::vector<ResultSet>>> ControlSession::ask(ControlStatements statements, Deadline deadline) {
-  auto text = joined(statements, 0);
+// A question that the server refuses is asked again by whoever wants its answer, and fails then.
+asio::awaitable<Result<StatementResults>> ControlSession::exchange(const ControlStatements& statements,
+                                                                   std::size_t first,
+                                                                   const ControlStatements& questions,
+                                                                   Deadline deadline) {
+  answers_.clear();
+  auto text = joined(statements, first) + (questions.empty() ? "" : "; " + joined(questions, 0));
+  const auto begun = std::chrono::steady_clock::now();
   auto answer = co_await session_->query(std::move(text), deadline);
+  if (!answer) {
+    co_return answer;
+  }
+  answered_at_ = std::chrono::steady_clock::now();
+  if (round_trip.count() == 0 || answered_at_ - begun < round_trip) {
+    round_trip = answered_at_ - begun;
+  }
+  if (const auto own = statements.size() - first; !questions.empty() && answer->results.size() >= own) {
+    for (auto at = own; at < answer->results.size(); ++at) {
+      answers_.emplace(questions.at(at - own).text, std::move(answer->results[at]));
+    }
+    answer->results.resize(own);
+    answer->failure.reset();
+  }
+  co_return answer;
+}
+
+std::vector<ResultSet> ControlSession::take_answers(const ControlStatements& statements) {
+  const auto lifetime = std::chrono::milliseconds(10) + 2 * round_trip;  // the caller may await another session first
+  std::vector<ResultSet> results;
+  if (session_->is_alive() && std::chrono::steady_clock::now() - answered_at_ < lifetime &&
+      std::ranges::all_of(statements, [this](const ControlStatement& each) { return answers_.contains(each.text); })) {
+    for (const auto& statement : statements) {
+      results.push_back(std::move(answers_.extract(statement.text).mapped()));
+    }
+  }
+  return results;
+}
+
+asio::awaitable<Result<std::vector<ResultSet>>> ControlSession::ask(ControlStatements statements, Deadline deadline) {
+  const auto questions = std::exchange(questions_, {});
+  if (auto known = take_answers(statements); !known.empty()) {
+    co_return known;
+  }
+  auto answer = co_await exchange(statements, 0, questions, deadline);
   if (!answer) {
     co_return session_error(answer.error(), statements);
   }
@@ -89,9 +140,9 @@ asio::awaitable<Result<std::vector<ResultSet>>> ControlSession::ask(ControlState
 asio::awaitable<Result<void>> ControlSession::run(ControlStatements statements, Deadline deadline) {
   std::optional<Error> first_error;
   std::size_t next = 0;
+  auto questions = std::exchange(questions_, {});
   while (next < statements.size()) {
-    auto text = joined(statements, next);
-    const auto answer = co_await session_->query(std::move(text), deadline);
+    const auto answer = co_await exchange(statements, next, questions, deadline);
     if (!answer) {
       co_return first_error ? *first_error : session_error(answer.error(), statements);
     }
@@ -107,6 +158,7 @@ asio::awaitable<Result<void>> ControlSession::run(ControlStatements statements, 
       first_error = refused(*answer->failure, statement);
       statements.erase(statements.begin(), statements.begin() + static_cast<std::ptrdiff_t>(next));
       std::erase_if(statements, [](const ControlStatement& each) { return each.purpose != Purpose::restore; });
+      questions.clear();
       next = 0;
     }
   }
@@ -142,10 +194,7 @@ asio::awaitable<Result<void>> ControlSession::learn_server(Deadline deadline) {
 }
 
 asio::awaitable<Result<ServerState>> ControlSession::read_state(Deadline deadline) {
-  ControlStatements statements;
-  statements.push_back({.text = state_variables_statement(server.variables)});
-  statements.push_back({.text = std::string(dialect_for(server.version).channels), .need = Need::replication_status});
-  statements.push_back({.text = std::string(status_statement())});
+  auto statements = state_statements(server);
   const auto answers = co_await ask(std::move(statements), deadline);
   if (!answers) {
     co_return answers.error();
@@ -155,7 +204,7 @@ asio::awaitable<Result<ServerState>> ControlSession::read_state(Deadline deadlin
 }
 
 asio::awaitable<Result<BinlogCoordinates>> ControlSession::read_log_position(Deadline deadline) {
-  ControlStatement question{.text = std::string(dialect_for(server.version).binlog_position)};
+  auto question = log_position_statement(server);
   const auto rows = co_await ask_one(*this, std::move(question), deadline);
   if (!rows) {
     co_return rows.error();

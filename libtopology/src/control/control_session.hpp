@@ -3,6 +3,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -23,6 +24,7 @@ class ControlSession final : public ControlBackend {
   void set_liveness_interval(std::chrono::milliseconds interval) noexcept override {
     session_->set_liveness_interval(interval);
   }
+  void read_ahead(ControlStatements questions) override { questions_ = std::move(questions); }
   Answer<std::vector<ResultSet>> ask(ControlStatements statements, Deadline deadline) override;
   Answer<ServerState> read_state(Deadline deadline) override;
   Answer<BinlogCoordinates> read_log_position(Deadline deadline) override;
@@ -37,10 +39,18 @@ class ControlSession final : public ControlBackend {
 
   // In one round trip, if the server refuses none. After a refusal, those that restore something are still executed.
   Answer<void> run(ControlStatements statements, Deadline deadline);
+  // Sends the statements from `first` on, and the questions behind them. The result is that of the statements alone.
+  Answer<StatementResults> exchange(const ControlStatements& statements, std::size_t first,
+                                    const ControlStatements& questions, Deadline deadline);
+  // Empty unless all of them have just been answered. Each answer is given once.
+  [[nodiscard]] std::vector<ResultSet> take_answers(const ControlStatements& statements);
   Answer<void> learn_server(Deadline deadline);
   [[nodiscard]] Error refused(const StatementError& failure, const ControlStatement& statement) const;
 
   std::unique_ptr<Session> session_;
+  ControlStatements questions_;               // for the next call
+  std::map<std::string, ResultSet> answers_;  // to the questions of the last exchange
+  std::chrono::steady_clock::time_point answered_at_;
 };
 
 }  // namespace topology::mysql

@@ -44,7 +44,19 @@ asio::awaitable<Result<std::size_t>> end_clients(ControlBackend& backend, Deadli
   co_return ended.error();
 }
 
-asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change change, Deadline deadline) {
+ControlStatements statements_of(const ReadAhead& questions, const ConnectedServer& server) {
+  auto statements = questions.state ? state_statements(server) : ControlStatements();
+  if (questions.log_position) {
+    statements.insert(statements.begin(), log_position_statement(server));
+  }
+  if (!questions.query.empty()) {
+    statements.push_back({.text = questions.query});
+  }
+  return statements;
+}
+
+asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change change, ControlStatements questions,
+                                           Deadline deadline) {
   if (std::holds_alternative<EndClientSessions>(change)) {
     const auto ended = co_await end_clients(backend, deadline);
     co_return ended ? Result<void>() : Result<void>(ended.error());
@@ -58,6 +70,7 @@ asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change chang
       announce(backend, shown(statement));
     }
   }
+  backend.read_ahead(std::move(questions));
   const auto done = co_await backend.execute(change, std::move(*statements), deadline);
   co_return done;
 }
@@ -95,9 +108,20 @@ bool ServerControl::is_alive() const noexcept {
 void ServerControl::set_liveness_interval(std::chrono::milliseconds interval) noexcept {
   backend_->set_liveness_interval(interval);
 }
+std::chrono::steady_clock::duration ServerControl::round_trip() const noexcept {
+  return backend_->round_trip;
+}
+void ServerControl::read_ahead(const ReadAhead& questions) {
+  backend_->read_ahead(statements_of(questions, backend_->server));
+}
 
 asio::awaitable<Result<void>> ServerControl::apply(Change change, Deadline deadline) {
-  return without_throwing(apply_change(*backend_, std::move(change), deadline));
+  return apply_and_read(std::move(change), {}, deadline);
+}
+asio::awaitable<Result<void>> ServerControl::apply_and_read(Change change, const ReadAhead& questions,
+                                                            Deadline deadline) {
+  return without_throwing(
+      apply_change(*backend_, std::move(change), statements_of(questions, backend_->server), deadline));
 }
 asio::awaitable<Result<std::size_t>> ServerControl::end_client_sessions(Deadline deadline) {
   return without_throwing(end_clients(*backend_, deadline));

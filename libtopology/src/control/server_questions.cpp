@@ -150,6 +150,9 @@ ControlStatement long_writes_statement() {
 
 // XA RECOVER needs XA_RECOVER_ADMIN on MySQL 8, and SHOW OPEN TABLES lists only tables that the account may read.
 Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
+  ControlStatement xa{.text = "XA RECOVER"};
+  ControlStatement open_tables{.text = "SHOW OPEN TABLES WHERE In_use > 0"};
+  backend.read_ahead({open_tables, client_sessions_statement(backend.server), xa});
   auto question = long_writes_statement();
   const auto writes = co_await ask_one(backend, std::move(question), deadline);
   if (!writes) {
@@ -159,14 +162,12 @@ Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
   for (std::size_t i = 0; i < writes->size(); ++i) {
     blockers.push_back("a long write in " + describe_session(writes->row(i)));
   }
-  question = {.text = "XA RECOVER"};
-  const auto prepared = co_await ask_one(backend, std::move(question), deadline);
+  const auto tables = co_await ask_one(backend, std::move(open_tables), deadline);
+  const auto busy = co_await busy_sessions(backend, deadline);
+  const auto prepared = co_await ask_one(backend, std::move(xa), deadline);
   if (prepared && !prepared->empty()) {
     blockers.push_back(format("{} prepared XA transactions (XA RECOVER lists them)", prepared->size()));
   }
-  question = {.text = "SHOW OPEN TABLES WHERE In_use > 0"};
-  const auto tables = co_await ask_one(backend, std::move(question), deadline);
-  const auto busy = co_await busy_sessions(backend, deadline);
   for (std::size_t i = 0; tables && busy && busy->empty() && i < tables->size(); ++i) {
     blockers.push_back(format("LOCK TABLES on {}.{}", tables->row(i).text("Database"), tables->row(i).text("Table")));
   }
@@ -264,11 +265,14 @@ Answer<ResultSet> ask_one(ControlBackend& backend, ControlStatement statement, D
 }
 
 // performance_schema.processlist is there but empty while performance_schema is off.
-Answer<ResultSet> read_client_sessions(ControlBackend& backend, Deadline deadline) {
-  const auto& server = backend.server;
+ControlStatement client_sessions_statement(const ConnectedServer& server) {
   const bool is_filled = server.version.has_performance_schema_processlist() && server.has_performance_schema;
-  const auto list = is_filled ? SessionList::performance_schema : SessionList::information_schema;
-  return ask_one(backend, client_sessions_statement(server.version, list), deadline);
+  return client_sessions_statement(server.version,
+                                   is_filled ? SessionList::performance_schema : SessionList::information_schema);
+}
+
+Answer<ResultSet> read_client_sessions(ControlBackend& backend, Deadline deadline) {
+  return ask_one(backend, client_sessions_statement(backend.server), deadline);
 }
 
 Answer<ResultSet> read_heartbeat_periods(ControlBackend& backend, Deadline deadline) {

@@ -10,13 +10,14 @@ namespace {
 
 struct WatchedChange {
   mysql::Change change;
+  mysql::ReadAhead questions;
   Clock::time_point deadline;
   boost::asio::steady_timer ended;
   std::optional<Result<void>> outcome{};
 };
 
 boost::asio::awaitable<void> send_watched(mysql::ServerControl& control, WatchedChange& watched) {
-  const auto done = co_await control.apply(watched.change, watched.deadline);
+  const auto done = co_await control.apply_and_read(watched.change, watched.questions, watched.deadline);
   watched.outcome = done;
   watched.ended.cancel();
 }
@@ -50,9 +51,9 @@ boost::asio::awaitable<void> end_lock_waits(Server& server, WatchedChange& watch
 }  // namespace
 
 Done apply_despite_lock_waits(Server& server, mysql::ServerControl& control, mysql::Change change,
-                              Clock::time_point deadline) {
+                              mysql::ReadAhead questions, Clock::time_point deadline) {
   const auto executor = co_await boost::asio::this_coro::executor;
-  WatchedChange watched{std::move(change), deadline, boost::asio::steady_timer(executor)};
+  WatchedChange watched{std::move(change), std::move(questions), deadline, boost::asio::steady_timer(executor)};
   std::vector<boost::asio::awaitable<void>> tasks;
   tasks.push_back(send_watched(control, watched));
   tasks.push_back(end_lock_waits(server, watched));

@@ -11,6 +11,6 @@ namespace topology::operations {
 
 // Sends the change on `control`. While it stalls, a second session kills the statements that wait for row locks.
 [[nodiscard]] Done apply_despite_lock_waits(Server& server, mysql::ServerControl& control, mysql::Change change,
-                                            Clock::time_point deadline);
+                                            mysql::ReadAhead questions, Clock::time_point deadline);
 
 }  // namespace topology::operations

@@ -161,12 +161,15 @@ Done Operation::send(Server& server, mysql::ServerControl& control, mysql::Chang
   has_changed_ = true;
   server.touched.add(change);
   if (std::holds_alternative<mysql::LockCommits>(change)) {
-    return apply_despite_lock_waits(server, *server.lock_session(), std::move(change), limit);
+    const mysql::ReadAhead final_position{.log_position = true, .state = true};
+    return apply_despite_lock_waits(server, *server.lock_session(), std::move(change), final_position, limit);
   }
+  const mysql::ReadAhead read_back{.log_position = std::exchange(server.reads_back_position, false),
+                                   .state = is_in_effect(change, server.state).has_value()};
   const bool stops_writes =
       std::holds_alternative<mysql::SetWriteAccess>(change) && !server.state.read_only && urgency_ == Urgency::planned;
-  return stops_writes ? apply_despite_lock_waits(server, control, std::move(change), limit)
-                      : control.apply(std::move(change), limit);
+  return stops_writes ? apply_despite_lock_waits(server, control, std::move(change), read_back, limit)
+                      : control.apply_and_read(std::move(change), read_back, limit);
 }
 
 // After a lost connection it is sent once more, unless a repetition could have another effect. So is a STOP

@@ -109,14 +109,13 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
 }
 
 Done Server::read() {
-  const auto begun = Clock::now();
   auto now = co_await ask(&mysql::ServerControl::read_state);
   if (!now) {
     is_read_ = false;
     has_failed_ = true;
     co_return now.error();
   }
-  round_trip_ = std::min(Clock::now() - begun, is_read_ ? round_trip_ : Clock::duration::max());
+  round_trip_ = is_connected() ? control_->round_trip() : round_trip_;
   set_state(std::move(*now));
   co_return Result<void>();
 }
@@ -166,11 +165,13 @@ boost::asio::awaitable<void> Server::read_lock() {
   const auto before = state.channels;
   const auto question = mysql::blocked_applier_statement().text;
   for (const auto deadline = Clock::now() + 1500ms;;) {
+    const bool may_wait = std::ranges::any_of(state.channels, is_behind) &&
+                          std::ranges::equal(before, state.channels, {}, &ReplicationChannel::exec_coordinates,
+                                             &ReplicationChannel::exec_coordinates);
+    read_ahead({.query = may_wait ? question : ""});
     const auto is_blocked = co_await ask(&mysql::ServerControl::is_commit_blocked);
     is_locked = is_blocked && *is_blocked;
-    if (is_blocked && !*is_blocked && std::ranges::any_of(state.channels, is_behind) &&
-        std::ranges::equal(before, state.channels, {}, &ReplicationChannel::exec_coordinates,
-                           &ReplicationChannel::exec_coordinates)) {
+    if (is_blocked && !*is_blocked && may_wait) {
       const auto waiting = co_await ask(&mysql::ServerControl::select, question, question);
       is_locked = waiting && !waiting->empty();
     }

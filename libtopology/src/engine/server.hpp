@@ -40,7 +40,7 @@ class Server {
   [[nodiscard]] bool has_failed() const noexcept { return has_failed_; }
   // When it was first read.
   [[nodiscard]] bool was_writable() const noexcept { return was_writable_; }
-  // The time of its quickest reading.
+  // See ServerControl::round_trip(); zero until it has been read.
   [[nodiscard]] Clock::duration round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
   [[nodiscard]] Done read();
@@ -67,14 +67,18 @@ class Server {
   using Turn = std::unique_ptr<mysql::ServerControl, EndTurn>;
   [[nodiscard]] boost::asio::awaitable<Result<Turn>> take_turn();
 
+  // Has the next ask() put these questions too.
+  void read_ahead(mysql::ReadAhead questions) { questions_ = std::move(questions); }
   // Calls a member of ServerControl that only reads.
   template <class Answer, class... Parameters, class... Arguments>
   [[nodiscard]] boost::asio::awaitable<Result<Answer>> ask(
       boost::asio::awaitable<Result<Answer>> (mysql::ServerControl::*question)(Parameters...), Arguments... arguments) {
+    const auto questions = std::exchange(questions_, {});
     const auto turn = co_await take_turn();
     if (!turn) {
       co_return turn.error();
     }
+    (*turn)->read_ahead(questions);
     const auto deadline = Clock::now() + options_.statement_timeout;
     auto answer = co_await (turn->get()->*question)(std::move(arguments)..., deadline);
     reading_session_ = is_connected() ? 0 : control_->connection_id();
@@ -97,6 +101,7 @@ class Server {
   recovery::JournaledReplica prior;  // in a recovery; its source is invalid until it has been read
   Touched touched;
   std::chrono::milliseconds login_timeout;
+  bool reads_back_position = false;  // its next change is followed by read_log_position()
 
   // What engine/guards.hpp has found out.
   Server* approved_source = nullptr;
@@ -114,6 +119,7 @@ class Server {
   std::unique_ptr<mysql::ServerControl> control_;
   std::unique_ptr<mysql::ServerControl> lock_;
   std::unique_ptr<mysql::ServerControl> spare_;
+  mysql::ReadAhead questions_;
   std::string oldest_log_;
   std::optional<TransactionSet> purged_;  // MariaDB
   Clock::duration round_trip_{};

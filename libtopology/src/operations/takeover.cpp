@@ -35,6 +35,28 @@ Done all_of(std::vector<Done> parts) {
   co_return outcome;
 }
 
+Done read_log_position(Server& server, BinlogCoordinates& position) {
+  const auto read = co_await server.ask(&ServerControl::read_log_position);
+  position = read ? *read : BinlogCoordinates();
+  co_return read ? Result<void>() : Result<void>(read.error());
+}
+
+Done read_servers(Operation& operation, std::vector<Server*> servers) {
+  co_await operation.read_all(servers);
+  co_return Result<void>();
+}
+
+Done check_session(ServerControl& session, Clock::time_point deadline) {
+  const auto answer = co_await session.read_log_position(deadline);
+  co_return answer ? Result<void>() : Result<void>(answer.error());
+}
+
+// Without it, nothing can end the lock waits that hold up read_only; that is no reason to refuse.
+Done open_spare_session(Server& server) {
+  co_await server.spare_session();
+  co_return Result<void>();
+}
+
 class Takeover {
  public:
   Takeover(Operation& operation, Server& master, TakeoverSetup setup)
@@ -61,8 +83,15 @@ class Takeover {
     return setup_.old_master_connects && !plan_.by_gtid && master_.state.version.is_mariadb() &&
            master_.state.channels.size() <= (master_.state.channel(plan_.channel) == nullptr ? 0U : 1U);
   }
+  Done stop_candidate();
   Done await_ackers();
   Done confirm_closed();
+  Done confirm_closed_during(Done last_step);
+  [[nodiscard]] Clock::duration round_trip() const { return std::max(master_.round_trip(), candidate_.round_trip()); }
+  // A receiver that connects in the window needs about 20 round trips.
+  [[nodiscard]] Clock::duration window_timeout() const {
+    return std::max<Clock::duration>(operation_.options.window_timeout, 40 * round_trip());
+  }
   [[nodiscard]] Target position() const {
     return plan_.by_gtid ? Target(*plan_.logged_transactions) : Target(plan_.channel, plan_.final_position);
   }
@@ -73,6 +102,7 @@ class Takeover {
   TakeoverSetup setup_;
   TakeoverPlan& plan_;
   Clock::time_point deadline_{};  // of the window
+  Clock::time_point confirmed_at_{};
   bool holds_lock_ = false;
 };
 
@@ -95,21 +125,24 @@ Done Takeover::prepare() {
     done = co_await master_.open_lock_session();
   }
   if (done) {
-    co_await master_.spare_session();
     done = co_await operation_.apply(std::move(phase));
   }
   if (done && plan_.keeps_ring) {
     done = co_await open_ring();
   }
-  if (done && setup_.trial) {
-    done = co_await move_by_gtid(operation_, *setup_.trial->server, setup_.trial->channel, candidate_);
+  if (!done) {
+    co_return done;
   }
-  std::vector<Done> moves;
-  for (const auto& acker : done ? setup_.early_ackers : std::vector<Sibling>()) {
-    moves.push_back(move_by_gtid(operation_, *acker.server, acker.channel, candidate_));
+  std::vector<Done> parts;
+  parts.push_back(open_spare_session(master_));
+  if (setup_.trial) {  // there is none with semi-sync
+    parts.push_back(move_by_gtid(operation_, *setup_.trial->server, setup_.trial->channel, candidate_));
   }
-  const auto moved = co_await all_of(std::move(moves));
-  co_return done ? moved : done;
+  for (const auto& acker : setup_.early_ackers) {
+    parts.push_back(move_by_gtid(operation_, *acker.server, acker.channel, candidate_));
+  }
+  done = co_await all_of(std::move(parts));
+  co_return done;
 }
 
 // The old master applies what its co-master has logged, and stops. From then on it is like any other master.
@@ -133,14 +166,29 @@ Done Takeover::open_ring() {
   co_return done;
 }
 
+// The session of the lock has read both along with taking it.
 Done Takeover::read_position() {
-  const auto position = co_await master_.ask(&ServerControl::read_log_position);
-  const auto read = co_await master_.read();
-  plan_.final_position = position ? *position : BinlogCoordinates();
+  bool is_read = false;
+  if (holds_lock_) {
+    const auto position = co_await master_.lock_session()->read_log_position(deadline_);
+    auto state = co_await master_.lock_session()->read_state(deadline_);
+    is_read = position && state;
+    if (is_read) {
+      plan_.final_position = *position;
+      master_.set_state(std::move(*state));
+    }
+  }
+  auto done = Result<void>();
+  if (!is_read) {
+    master_.read_ahead({.state = true});
+    done = co_await read_log_position(master_, plan_.final_position);
+    const auto read = co_await master_.read();
+    done = done ? read : done;
+  }
   plan_.final_transactions = transactions_of(master_);
   const auto& logged = master_.state.binlog_state;
   plan_.logged_transactions = logged.empty() ? plan_.final_transactions : TransactionSet(logged.united({}));
-  co_return position ? read : position.error();
+  co_return done;
 }
 
 // A round leaves what was written meanwhile, so rounds are repeated until one is short.
@@ -154,7 +202,7 @@ Done Takeover::catch_up() {
     if (done) {
       done = co_await wait_until_applied(operation_, candidate_, position(), deadline);
     }
-    if (done && Clock::now() - round <= short_round) {
+    if (done && Clock::now() - round <= short_round + 2 * round_trip()) {
       operation_.step(Step::catch_up, begun, candidate_.key(), "has caught up");
       co_return done;
     }
@@ -191,7 +239,8 @@ Done Takeover::make_read_only(Clock::time_point limit) {
 // Until the candidate has all of the old master's transactions.
 Done Takeover::close() {
   auto begun = Clock::now();
-  const auto limit = std::min(deadline_, begun + std::max(1200ms, operation_.options.window_timeout / 4));
+  const auto limit =
+      std::min(deadline_, begun + std::max(1200ms, operation_.options.window_timeout / 4) + 5 * round_trip());
   auto done = co_await make_read_only(limit);
   if (!done) {
     co_return Error{Errc::unsupported,
@@ -213,7 +262,7 @@ Done Takeover::close() {
 // The hooks find the old master without a source and the candidate replicating, as with the Go program. They may end
 // the session of the lock. If the old master still answers, it is closed again afterwards.
 Done Takeover::pause_for_hooks() {
-  deadline_ = Clock::now() + operation_.options.window_timeout;
+  deadline_ = Clock::now() + window_timeout();
   const bool connects = std::exchange(setup_.old_master_connects, false);
   auto done = co_await close();
   setup_.old_master_connects = connects;
@@ -267,11 +316,13 @@ Done Takeover::await_ackers() {
   Changes role{mysql::SemiSyncSource{
       true, plan_.wait_count, wanted.master_timeout > present.master_timeout ? wanted.master_timeout : 0ms,
       wanted.wait_point == "AFTER_SYNC" && present.wait_point != wanted.wait_point ? wanted.wait_point : ""}};
-  const auto done = co_await operation_.apply(candidate_, std::move(role), deadline_);
+  std::vector<Done> parts;
+  parts.push_back(operation_.apply(candidate_, std::move(role), deadline_));
+  parts.push_back(read_servers(operation_, ackers));
+  const auto done = co_await all_of(std::move(parts));
   if (!done) {
     co_return done;
   }
-  co_await operation_.read_all(ackers);
   const auto acknowledges = [&](const Server* each) { return each->is_read() && each->state.semi_sync.replica_status; };
   const bool waits = candidate_.state.semi_sync.master_status || count < plan_.wait_count;  // fewer only by force
   if (!*is_ready || !waits || !std::ranges::all_of(ackers, acknowledges)) {
@@ -282,14 +333,42 @@ Done Takeover::await_ackers() {
 }
 
 Done Takeover::confirm_closed() {
-  auto done = co_await master_.read();
-  if (auto* const lock = master_.lock_session(); done && lock != nullptr) {
-    const auto held = co_await lock->read_log_position(deadline_);
-    done = held ? done : held.error();
+  std::vector<Done> parts;
+  parts.push_back(master_.read());
+  if (auto* const lock = master_.lock_session()) {
+    parts.push_back(check_session(*lock, deadline_));
   }
+  const auto done = co_await all_of(std::move(parts));
+  confirmed_at_ = Clock::now();
   if (done &&
       (!recovery::refuses_writes(master_.state) || !plan_.final_transactions.contains(transactions_of(master_)))) {
     co_return refusal("{} has taken writes after it was made read-only", master_.key());
+  }
+  co_return done;
+}
+
+// The confirmation is repeated if the step has taken longer.
+Done Takeover::confirm_closed_during(Done last_step) {
+  std::vector<Done> parts;
+  parts.push_back(std::move(last_step));
+  if (!setup_.is_master_lost) {
+    parts.push_back(confirm_closed());
+  }
+  auto done = co_await all_of(std::move(parts));
+  if (done && !setup_.is_master_lost && Clock::now() - confirmed_at_ >= master_.round_trip() / 2) {
+    done = co_await confirm_closed();
+  }
+  co_return done;
+}
+
+Done Takeover::stop_candidate() {
+  const auto threads = candidate_.state.version.is_mariadb() ? ReplicationThreads::both : ReplicationThreads::receiver;
+  Changes changes{mysql::StopThreads{plan_.channel, threads}};
+  candidate_.reads_back_position = true;
+  auto done = co_await operation_.apply(candidate_, std::move(changes), deadline_);
+  candidate_.reads_back_position = false;
+  if (done) {
+    done = co_await read_log_position(candidate_, plan_.start_position);
   }
   co_return done;
 }
@@ -299,24 +378,22 @@ Done Takeover::window() {
   if (has_failover_hooks(operation_)) {
     done = co_await pause_for_hooks();
   }
-  deadline_ = Clock::now() + operation_.options.window_timeout;
+  deadline_ = Clock::now() + window_timeout();
   if (done && !setup_.is_master_lost) {
     done = co_await close();
   }
   if (!done) {
     co_return done;
   }
-  const auto threads = candidate_.state.version.is_mariadb() ? ReplicationThreads::both : ReplicationThreads::receiver;
-  Changes changes{mysql::StopThreads{plan_.channel, threads}};
-  done = co_await operation_.apply(candidate_, std::move(changes), deadline_);
+  if (plan_.wait_count == 0 && !setup_.old_master_connects) {
+    auto stopping = stop_candidate();
+    done = co_await confirm_closed_during(std::move(stopping));
+    co_return done;
+  }
+  done = co_await stop_candidate();
   if (!done) {
     co_return done;
   }
-  const auto start = co_await candidate_.ask(&ServerControl::read_log_position);
-  if (!start) {
-    co_return start.error();
-  }
-  plan_.start_position = *start;
   std::vector<Done> ackers;
   for (auto acker : setup_.late_ackers) {
     // Its coordinates in the old master's log are valid for an undo only until its applier runs.
@@ -328,9 +405,9 @@ Done Takeover::window() {
   }
   done = co_await all_of(std::move(ackers));
   if (done && plan_.wait_count > 0) {
-    done = co_await await_ackers();
-  }
-  if (done && !setup_.is_master_lost) {
+    auto waiting = await_ackers();
+    done = co_await confirm_closed_during(std::move(waiting));
+  } else if (done && !setup_.is_master_lost) {
     done = co_await confirm_closed();
   }
   co_return done;

@@ -38,6 +38,14 @@ struct WaitingCommit {
   bool lacks_space = false;  // MariaDB says that the disk is full; MySQL does not tell
 };
 
+// Questions that are sent behind another call, in the same round trip. If the next calls of read_log_position(),
+// read_state() or select() come at once, they take these answers; otherwise they ask again.
+struct ReadAhead {
+  bool log_position = false;
+  bool state = false;
+  std::string query{};  // changes nothing and holds no secret
+};
+
 // One session for changes, apart from the probe's: the limits of that one (max_statement_time, lock_wait_timeout) do
 // not apply here. Statements follow the server's version; nothing is decided from the text of a server's message.
 //
@@ -63,6 +71,10 @@ class ServerControl {
   [[nodiscard]] bool is_alive() const noexcept;
   // Ends calls before their deadline when the host has gone silent: see Session::set_liveness_interval().
   void set_liveness_interval(std::chrono::milliseconds interval) noexcept;
+  // The time of its quickest exchange with the server.
+  [[nodiscard]] std::chrono::steady_clock::duration round_trip() const noexcept;
+  // For the next call that only reads.
+  void read_ahead(const ReadAhead& questions);
 
   [[nodiscard]] boost::asio::awaitable<Result<ServerState>> read_state(Deadline deadline);
   // Where the server's next transaction will be in its binary log; empty without one.
@@ -76,6 +88,9 @@ class ServerControl {
   // The only way in which a server is changed; the named calls below are short for it. A change that waits for a lock
   // gives up on the server's side before the deadline.
   [[nodiscard]] boost::asio::awaitable<Result<void>> apply(Change change, Deadline deadline);
+  // The same, with questions that the server answers after the change.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> apply_and_read(Change change, const ReadAhead& questions,
+                                                                    Deadline deadline);
 
   // The thread that receives from the source, and the one that applies. Starting one that runs, and stopping one that
   // does not, succeeds. MariaDB deletes what is not applied yet when a thread starts while both are stopped: there a
