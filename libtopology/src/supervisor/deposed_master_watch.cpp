@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/pause.hpp"
+#include "policy/fleet_evidence.hpp"
 #include "supervisor/refusal_check.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "topology/operations/run.hpp"
@@ -251,10 +252,13 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   }
   const auto now = std::chrono::system_clock::now();
   if (!state.version.is_mariadb() && state.executed.empty()) {
-    auto message = master_.key.to_string() +
-                   " has no GTIDs to compare with its successor's. Check its data, then use end-downtime";
-    co_await report_divergence(std::move(message));
-    co_return may_watch() && downtime_of(*context_->store.annotations(), master_.key, now) == nullptr;
+    const bool is_accepted = co_await hold_downtime();
+    if (downtime_ends_at_ > now) {
+      auto message = master_.key.to_string() +
+                     " has no GTIDs to compare with its successor's. Check its data, then use end-downtime";
+      co_await report_divergence(std::move(message));
+    }
+    co_return is_accepted;
   }
   const auto topology = context_->discovery.topology();
   operations::Options settings;
@@ -264,18 +268,48 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   if (compared.extra_transactions == 0) {
     co_return !compared.error.code || compared.error.code == Errc::unsafe || compared.error.code == Errc::unsupported;
   }
-  if (!may_change() || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key) ||
-      maintenance_of(*context_->store.annotations(), master_.key, now) != nullptr) {
+  auto message = compared.warnings.empty() ? compared.error.context : compared.warnings.front();
+  if (!may_watch() || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key)) {
+    co_return false;
+  }
+  if (!may_change() || maintenance_of(*context_->store.annotations(), master_.key, now) != nullptr) {
+    message += context_->paused ? ". It will be detached when recoveries are enabled"
+                                : ". It will be detached when its maintenance ends";
+    co_await report_divergence(std::move(message));
     co_return false;
   }
   operations::Ports ports{.may_act = [this] { return context_->store.still_leads(); }};
   request = operations::Request("detach-replica-master-host", master_.key);
   const auto detached = co_await operations::run(request, topology, settings, ports);
-  auto message = (compared.warnings.empty() ? compared.error.context : compared.warnings.front()) +
-                 (detached.error.code ? ". It cannot be detached: " + detached.error.message() + "; retrying"
-                                      : ". It is detached; reattach-replica-master-host accepts the difference");
+  message += detached.error.code ? ". It cannot be detached: " + detached.error.message() + "; retrying"
+                                 : ". It is detached; reattach-replica-master-host accepts the difference";
   co_await report_divergence(std::move(message));
   has_left_ = !detached.error.code;
+  co_return false;
+}
+
+asio::awaitable<bool> DeposedMasterWatch::hold_downtime() {
+  constexpr std::chrono::hours a_year{24 * 365};
+  if (!may_watch()) {
+    co_return false;
+  }
+  const auto now = stored_now();
+  const auto annotations = context_->store.annotations();
+  if (const auto* const downtime = downtime_of(*annotations, master_.key, now)) {
+    downtime_ends_at_ = downtime->ends_at;
+    co_return false;
+  }
+  if (now < downtime_ends_at_) {
+    co_return true;
+  }
+  Downtime downtime{.key = master_.key,
+                    .owner = "orchestrator",
+                    .reason = lost_in_recovery,
+                    .begins_at = now,
+                    .ends_at = now + a_year};
+  std::vector<Command> commands;
+  commands.emplace_back(BeginDowntime{std::move(downtime)});
+  [[maybe_unused]] const auto applied = co_await context_->store.apply(std::move(commands));  // else at the next check
   co_return false;
 }
 

@@ -74,6 +74,8 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   boost::asio::awaitable<bool> close(mysql::ServerControl& control);
   // Whether a server that came back replicating has rejoined. Detaches it if it has diverged.
   boost::asio::awaitable<bool> admit(const ServerState& state);
+  // Keeps it downtimed. True once an operator has ended the downtime; its expiry decides nothing.
+  boost::asio::awaitable<bool> hold_downtime();
   boost::asio::awaitable<void> report_divergence(std::string message);
   // Until the session ends, or there is nothing more to do.
   boost::asio::awaitable<void> hold(mysql::ServerControl& control);
@@ -94,6 +96,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   std::string last_error_;         // that the log has
   std::string last_rejoin_error_;  // likewise
   std::chrono::steady_clock::time_point next_rejoin_{};
+  SystemTime downtime_ends_at_{};  // as hold_downtime() last saw it
   bool running_ = false;
   bool over_ = master_.is_settled;
   std::chrono::milliseconds login_time_{0};  // its cluster may be as far away as it is

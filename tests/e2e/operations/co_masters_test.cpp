@@ -2,6 +2,7 @@
 #include "catch.hpp"
 #include "operations/supervised_cluster.hpp"
 #include "sandbox/replication.hpp"
+#include "sandbox/topology.hpp"
 
 namespace {
 
@@ -50,10 +51,14 @@ TEST_CASE("a replaced co-master that returns with commits of its own is detached
   REQUIRE(shop.publishes(1));
   REQUIRE(support::wait_until([&] { return sandbox::replication_status(shop[1]).empty(); }, 30s));
 
+  REQUIRE_THAT(shop.order("begin-maintenance", {0}, "/dba/test"), Catch::StartsWith(R"({"Code":"OK")"));
   shop[0].thaw();
   const auto logs = [&](const std::string& text) {
     return support::wait_until([&] { return e2e::contains(shop.server().log(), text); }, 20s);
   };
+  CHECK(logs("It will be detached when its maintenance ends"));
+  CHECK(sandbox::replication_runs(shop[0]));
+  REQUIRE_THAT(shop.order("end-maintenance", {0}), Catch::StartsWith(R"({"Code":"OK")"));
   const bool is_reported = logs("It is detached");
   INFO(shop.server().log());
   CHECK(is_reported);
@@ -81,6 +86,41 @@ TEST_CASE("a diverged old master that an operator has attached stays attached") 
   server.start();
   CHECK(support::wait_until([&] { return e2e::contains(server.log(), "replicates from its cluster again"); }, 20s));
   CHECK(sandbox::replication_runs(shop[0]));
+}
+
+TEST_CASE("a replaced co-master without GTIDs rejoins by end-downtime, not by an expired downtime",
+          "[.takeover-mysql]") {
+  auto layout = sandbox::co_masters(2);
+  layout.flavour = Flavour::mysql;
+  layout.programs = sandbox::found_or_skip(sandbox::find_database(Flavour::mysql));
+  layout.positioning = sandbox::Positioning::file_position;
+  layout.settings = {"gtid-mode=OFF"};
+  sandbox::Topology servers(layout);
+  e2e::RunningServer server(e2e::Settings{{"MySQLTopologyUser", e2e::quoted(sandbox::recovery_account().name)},
+                                          {"MySQLTopologyPassword", e2e::quoted(sandbox::recovery_account().password)},
+                                          {"RecoverMasterClusterFilters", R"(["*"])"}});
+  server.start();
+  REQUIRE(server.discover(servers[0], 2));
+  const auto old_master = servers[0].endpoint();
+  const auto shows = [&](const std::string& path, const std::string& text) {
+    return support::wait_until([&] { return e2e::contains(path.empty() ? server.log() : server.get(path).body, text); },
+                               30s);
+  };
+  servers[0].freeze();
+  REQUIRE(shows("downtimed", "lost-in-recovery"));
+  servers[0].thaw();
+  REQUIRE(shows("", "has no GTIDs to compare"));
+
+  REQUIRE(server.client({"-c", "begin-downtime", "-i", old_master, "-r", "short", "-u", "2s"}).exit_status == 0);
+  CHECK(shows("downtimed", "lost-in-recovery"));
+  CHECK_THAT(server.log(), !Catch::Contains("replicates from its cluster again"));
+  // The watch must have seen the new downtime before it ends.
+  CHECK(support::wait_until(
+      [&] {
+        static_cast<void>(server.client({"-c", "end-downtime", "-i", old_master}));
+        return e2e::contains(server.log(), "replicates from its cluster again");
+      },
+      30s, 2s));
 }
 
 TEST_CASE("the writable co-master keeps semi-sync on MySQL too", "[.takeover-mysql]") {
