@@ -92,6 +92,16 @@ Done check_interruption(Operation& operation, Server& server, Interruption inter
   if (done && is_final && interruption.stops_receiver) {
     done = co_await check_departure(operation, server, channel.name);
   }
+  const auto also_receives = [&](const ReplicationChannel& each) {
+    return each.name != channel.name && is_started(each.io_thread);
+  };
+  if (done && is_final && interruption.stops_receiver && server.state.version.is_mariadb() &&
+      server.state.semi_sync.replica_status && std::ranges::any_of(server.state.channels, also_receives)) {
+    operation.report.warnings.push_back(  // MDEV-3793
+        format("the other channels of {} will stop with error 1595, because MariaDB shares semi-sync between them; "
+               "start them again",
+               server.key()));
+  }
   // MySQL stops a receiver whatever holds up the applier (tried under FLUSH TABLES WITH READ LOCK on 8.4.2).
   const bool may_wait = is_running && (interruption.stops_applier || server.state.version.is_mariadb());
   if (done && may_wait && kind != Kind::takeover && kind != Kind::stop) {  // a takeover asks before its window

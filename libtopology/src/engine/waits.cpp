@@ -112,6 +112,23 @@ Done await_connection(Operation& operation, Server& replica, std::string channel
   }
 }
 
+// MariaDB has one semi-sync state for all channels. While one receiver is stopped, another that gets an event stops
+// with error 1595 or 1593 (MDEV-3793; tried on 10.11.19). It loses nothing, and can be started again.
+Done restart_other_receivers(Operation& operation, Server& replica, std::string own) {
+  constexpr std::uint32_t fatal_error = 1593;
+  constexpr std::uint32_t relay_log_write_failure = 1595;
+  const auto channels = replica.state.channels;
+  auto done = Result<void>();
+  for (const auto& channel : channels) {
+    if (done && channel.name != own && !is_started(channel.io_thread) && is_started(channel.sql_thread) &&
+        (channel.last_io_errno == fatal_error || channel.last_io_errno == relay_log_write_failure)) {
+      mysql::Change start = mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver};
+      done = co_await operation.attempt(replica, std::move(start));
+    }
+  }
+  co_return done;
+}
+
 }  // namespace
 
 boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, Server& replica, std::string channel) {
@@ -288,6 +305,9 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
   if (const auto* now = replica.state.channel(channel); done && now != nullptr && !now->uses_gtid()) {
     co_await pause_for(20ms);
     done = co_await replica.read();
+  }
+  if (done && replica.state.version.is_mariadb() && replica.state.semi_sync.replica_status) {
+    done = co_await restart_other_receivers(operation, replica, channel);
   }
   const auto* now = replica.state.channel(channel);
   if (!done || now == nullptr) {
