@@ -1,6 +1,7 @@
 // Replaces a server's data with a copy of its master's. All that can be checked is checked before the data is
 // destroyed.
 #include "core/pause.hpp"
+#include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
@@ -162,6 +163,21 @@ Done check_rebuild(Operation& operation, Server& server, Server& donor) {
   co_return done;
 }
 
+// The server's own account is lost with its data. ReplicationUser may be meant for other clusters, so it is tried.
+Done use_configured_account(Operation& operation, const Server& server, const Server& donor,
+                            mysql::SourceChange& change) {
+  change.credentials = operation.options.replication_account;
+  Result<void> done = refusal("ReplicationUser is not set");
+  if (change.credentials) {
+    done = co_await try_account(operation, donor, *change.credentials);
+  }
+  co_return done ? done
+                 : refusal(
+                       "{} would lose its replication account ({}); set ReplicationUser and ReplicationPassword, "
+                       "or ReplicationCredentialsQuery",
+                       server.key(), text_of(done.error()));
+}
+
 // Nothing may be written or received between the list of losses and the copy. Without a source the server is in no
 // cluster, so that no failover promotes a half-made copy.
 Done isolate(Operation& operation, Server& server, Server& donor) {
@@ -214,10 +230,14 @@ Done rebuild(Operation& operation, Server& server) {
     co_return done;
   }
   auto attachment = co_await plan_attachment(operation, server, donor);
-  if (!attachment || !attachment->change.credentials) {
-    co_return !attachment
-        ? attachment.error()
-        : refusal("{} would lose its replication account; set ReplicationCredentialsQuery", server.key());
+  if (!attachment) {
+    co_return attachment.error();
+  }
+  if (!attachment->change.credentials) {
+    done = co_await use_configured_account(operation, server, donor, attachment->change);
+    if (!done) {
+      co_return done;
+    }
   }
   if (const auto* own = server.state.channel(attachment->change.channel)) {
     attachment->change.tls = attachment->change.tls.value_or(own->tls);
