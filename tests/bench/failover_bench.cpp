@@ -5,12 +5,14 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "failover_run.hpp"
+#include "sandbox/packet_delay.hpp"
 #include "sandbox/topology.hpp"
 
 namespace {
@@ -18,13 +20,14 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr const char* usage =
-    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync] [--writers N] [--log]\n"
+    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync] [--writers N] [--round-trip MS] [--log]\n"
     "         [--freeze | --drop | --large-transaction | --freeze-in-turn | --masters N] [--with-leader | --server "
     "PROGRAM]";
 
 struct Options {
   int runs = 30;
   std::vector<sandbox::Flavour> flavours{};
+  std::chrono::milliseconds round_trip{0};
   RunPlan plan{};
 };
 
@@ -53,6 +56,8 @@ Options parse(int argc, char* argv[]) {
       options.plan.semi_sync = sandbox::SemiSync::on;
     } else if (word == "--writers" && at + 1 < argc) {
       options.plan.writers = std::stoul(argv[++at]);
+    } else if (word == "--round-trip" && at + 1 < argc) {
+      options.round_trip = std::chrono::milliseconds(std::stoul(argv[++at]));
     } else if (word == "--masters" && at + 1 < argc) {
       options.plan.clusters = std::max<std::size_t>(1, std::stoul(argv[++at]));
     } else if (word == "--with-leader") {
@@ -65,7 +70,8 @@ Options parse(int argc, char* argv[]) {
   }
   const auto& plan = options.plan;
   const bool needs_one_node = !plan.server.empty() || plan.loss == Loss::killed_while_sending;
-  if ((needs_one_node && plan.nodes != Nodes::one) || (plan.clusters > 1 && plan.loss != Loss::killed)) {
+  if ((needs_one_node && plan.nodes != Nodes::one) || (plan.clusters > 1 && plan.loss != Loss::killed) ||
+      (options.round_trip.count() > 0 && plan.loss == Loss::dropped)) {
     throw std::invalid_argument(usage);
   }
   if (options.flavours.empty()) {
@@ -150,6 +156,8 @@ void print_figures(e2e::Network& network, const RunPlan& plan, int runs) {
 int main(int argc, char* argv[]) {
   try {
     const auto options = parse(argc, argv);
+    std::optional<sandbox::PacketDelay> delay;
+    if (options.round_trip.count() > 0) delay.emplace(options.round_trip);
     const bool cuts = options.plan.loss == Loss::dropped;
     e2e::Network network(hosts_of_run, cuts ? e2e::Network::Use::if_allowed : e2e::Network::Use::loopback);
     if (cuts && !network.can_cut()) throw std::runtime_error(network.obstacle());

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <optional>
 
 #include "matrix/conflicting_clients.hpp"
 #include "operations/supervised_cluster.hpp"
+#include "sandbox/packet_delay.hpp"
 
 namespace {
 
@@ -29,24 +31,29 @@ double bare_statements(e2e::SupervisedCluster& shop, std::size_t master, std::si
 void measure(sandbox::Flavour flavour, sandbox::SemiSync semi_sync, std::size_t runs) {
   e2e::SupervisedCluster shop({.flavour = flavour, .semi_sync = semi_sync});
   std::vector<double> gaps;
+  std::vector<double> commands;
   for (std::size_t run = 0; run < runs; ++run) {
     e2e::Client client(shop.consul, "shop",
                        {.lookup = e2e::ClientOptions::Lookup::after_errors,
                         .first_row = 1 + run * 1'000'000,
                         .pause_between_rows = 1ms});
-    const auto answer = client.makes_progress(100, 20s)
-                            ? shop.order("graceful-master-takeover-auto", {run % 3, (run + 1) % 3})
-                            : "no writes";
+    if (!client.makes_progress(100, 60s)) throw std::runtime_error("no writes");
+    const auto begun = std::chrono::steady_clock::now();
+    const auto answer = shop.order("graceful-master-takeover-auto", {run % 3, (run + 1) % 3});
+    commands.push_back(Milliseconds(std::chrono::steady_clock::now() - begun).count());
     if (!answer.starts_with(R"({"Code":"OK")") || !client.makes_progress(50, 20s)) throw std::runtime_error(answer);
     client.stop();
     if (!shop.has_rows_of(client, (run + 1) % 3)) throw std::runtime_error("an acknowledged row is lost");
     gaps.push_back(Milliseconds(client.longest_pause()).count());
   }
   std::ranges::sort(gaps);
-  std::printf("%s, %s, %zu takeovers: median %.0f ms, 90 %% %.0f ms, worst %.0f ms; the bare statements %.1f ms\n",
-              flavour == sandbox::Flavour::mysql ? "MySQL" : "MariaDB",
-              semi_sync == sandbox::SemiSync::on ? "wait count 1" : "asynchronous", runs, gaps[runs / 2],
-              gaps[(runs - 1) * 9 / 10], gaps.back(), bare_statements(shop, runs % 3, (runs + 1) % 3));
+  std::ranges::sort(commands);
+  std::printf(
+      "%s, %s, %zu takeovers: median %.0f ms, 90 %% %.0f ms, worst %.0f ms; the bare statements %.1f ms; the whole "
+      "command %.0f ms\n",
+      flavour == sandbox::Flavour::mysql ? "MySQL" : "MariaDB",
+      semi_sync == sandbox::SemiSync::on ? "wait count 1" : "asynchronous", runs, gaps[runs / 2],
+      gaps[(runs - 1) * 9 / 10], gaps.back(), bare_statements(shop, runs % 3, (runs + 1) % 3), commands[runs / 2]);
 }
 
 // A takeover that fails counts with its gap, too.
@@ -86,13 +93,24 @@ void measure_with_conflicts(sandbox::Flavour flavour, sandbox::SemiSync semi_syn
 
 int main(int argc, char* argv[]) {
   try {
-    if (argc != 1 && (argc != 3 || std::string_view(argv[1]) != "--runs"))
-      throw std::invalid_argument("usage: takeover_bench [--runs N]");
-    const auto runs = argc == 3 ? std::max(1UL, std::stoul(argv[2])) : 30;
+    std::setvbuf(stdout, nullptr, _IOLBF, 0);
+    std::size_t runs = 30;
+    std::optional<sandbox::PacketDelay> delay;
+    for (int at = 1; at < argc; ++at) {
+      const std::string_view word = argv[at];
+      if (word == "--runs" && at + 1 < argc) {
+        runs = std::max(1UL, std::stoul(argv[++at]));
+      } else if (word == "--round-trip" && at + 1 < argc && !delay) {
+        delay.emplace(std::chrono::milliseconds(std::stoul(argv[++at])));
+      } else {
+        throw std::invalid_argument("usage: takeover_bench [--runs N] [--round-trip MS]");
+      }
+    }
     for (const auto flavour : {sandbox::Flavour::mariadb, sandbox::Flavour::mysql}) {
       for (const auto semi_sync : {sandbox::SemiSync::off, sandbox::SemiSync::on}) {
         measure(flavour, semi_sync, runs);
-        measure_with_conflicts(flavour, semi_sync, runs);
+        // At a distance, semi-sync commits hold their locks so long that the gap would be that between transactions.
+        if (!delay) measure_with_conflicts(flavour, semi_sync, runs);
       }
     }
   } catch (const std::exception& error) {

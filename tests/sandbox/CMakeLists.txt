@@ -3,7 +3,7 @@
 #   orchestrator-sandbox  a program that starts a topology and keeps it until it is told to stop
 add_library(sandbox STATIC
   src/accounts.cpp src/consul.cpp src/data_template.cpp src/etcd.cpp src/hosts.cpp src/http.cpp src/layout.cpp src/name_server.cpp
-  src/old_terms.cpp src/port_lease.cpp src/private_network.cpp src/process.cpp src/programs.cpp src/replication.cpp src/server.cpp src/sql.cpp src/temporary_directory.cpp src/topology.cpp src/zookeeper.cpp)
+  src/old_terms.cpp src/packet_delay.cpp src/port_lease.cpp src/private_network.cpp src/process.cpp src/programs.cpp src/replication.cpp src/server.cpp src/sql.cpp src/temporary_directory.cpp src/topology.cpp src/zookeeper.cpp)
 orchestrator_configure_target(sandbox)
 target_include_directories(sandbox PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/../support")
 target_link_libraries(sandbox PUBLIC Threads::Threads PRIVATE ${ORCHESTRATOR_MYSQL_CLIENT}::client orchestrator::boost)

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sandbox/old_terms.hpp"
+#include "sandbox/packet_delay.hpp"
 
 namespace sandbox {
 namespace {
@@ -69,6 +70,8 @@ SqlConnection::SqlConnection(const SqlTarget& target) : handle_(std::make_unique
   mysql_options(&handle_->mysql, MYSQL_OPT_READ_TIMEOUT, &seconds);
   mysql_options(&handle_->mysql, MYSQL_OPT_WRITE_TIMEOUT, &seconds);
   mysql_options(&handle_->mysql, MYSQL_SET_CHARSET_NAME, "utf8mb4");
+  if (const auto* const address = PacketDelay::client_address())
+    mysql_options(&handle_->mysql, MYSQL_OPT_BIND, address);
 #ifndef MARIADB_BASE_VERSION
   const bool on = true;  // caching_sha2_password needs the key on a server without TLS
   mysql_options(&handle_->mysql, MYSQL_OPT_GET_SERVER_PUBLIC_KEY, &on);
