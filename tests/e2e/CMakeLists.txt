@@ -60,7 +60,7 @@ add_library(statement_gate MODULE operations/statement_gate.cpp)
 orchestrator_configure_target(statement_gate)
 target_include_directories(statement_gate PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
 target_sources(e2e_planned_operations_test PRIVATE operations/account_test.cpp operations/co_masters_test.cpp operations/hooks_test.cpp
-  operations/takeover_faults_test.cpp)
+  operations/side_effects_test.cpp operations/takeover_faults_test.cpp)
 orchestrator_add_long_test(e2e_long_hooks
   "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_planned_operations_test,orchestrator_program>>" "[long-hooks]")
 target_compile_definitions(e2e_planned_operations_test PRIVATE STATEMENT_GATE_LIBRARY="$<TARGET_FILE:statement_gate>")

@@ -29,6 +29,7 @@ sandbox::NameServer& name_server() {
                                            {"db2.example", replica_address},
                                            {"n1", "127.0.0.21"},
                                            {"n1.north.example", "127.0.0.21"},
+                                           {"registered.example", "127.0.0.21"},
                                            {"n2", "127.0.0.22"},
                                            {"n2.north.example", "127.0.0.22"},
                                            {"n3", "127.0.0.23"},
@@ -232,4 +233,23 @@ TEST_CASE("servers with short names keep their keys, and replicas, stores and pa
   second.kill();
   CHECK(publishes(at("n1.north.example", first)));
   CHECK(follows(third, "n1.north.example"));
+}
+
+TEST_CASE("a failover gives replicas the name that is registered for the successor") {
+  name_server();
+  auto layout = sandbox::star(3);
+  layout.nodes[1].address = "127.0.0.21";
+  sandbox::Topology servers(layout);
+  servers.master().execute("CREATE DATABASE named");
+  RunningServer server(Settings{{"MySQLTopologyUser", e2e::quoted(sandbox::recovery_account().name)},
+                                {"MySQLTopologyPassword", e2e::quoted(sandbox::recovery_account().password)},
+                                {"RecoverMasterClusterFilters", R"(["*"])"}});
+  server.start();
+  REQUIRE(server.discover(servers.master(), 3));
+  const auto successor = "127.0.0.21/" + std::to_string(servers[1].port());
+  REQUIRE(server.get("register-candidate/" + successor + "/prefer").status == 200);
+  REQUIRE(server.get("register-hostname-unresolve/" + successor + "/registered.example").status == 200);
+  servers.master().kill();
+  CHECK(support::wait_until(
+      [&] { return sandbox::replication_status(servers[2]).text("Master_Host") == "registered.example"; }, 20s));
 }

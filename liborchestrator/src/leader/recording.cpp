@@ -57,8 +57,10 @@ bool has_outdated_record(const topology::Topology& topology, const topology::Nod
                          const RecordedObservation& recorded) {
   const auto has_become_stale = [&](topology::NodeIndex index) {
     const auto& replica = *topology.node(index).observation;
-    return topology::supervisor::was_not_receiving(replica, master.observation->check.last_seen) &&
-           !topology::supervisor::was_not_receiving(replica, recorded.at);
+    const auto seen = master.observation->check.last_seen;
+    return (topology::supervisor::was_not_receiving(replica, seen) &&
+            !topology::supervisor::was_not_receiving(replica, recorded.at)) ||
+           (recorded.at < replica.writable_since && replica.writable_since < seen);
   };
   return position_of(*master.instance()) != position_of(*recorded.instance) ||
          std::ranges::any_of(master.replicas, has_become_stale);

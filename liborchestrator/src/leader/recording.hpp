@@ -36,8 +36,8 @@ inline constexpr std::chrono::seconds position_interval{2};
 inline constexpr std::size_t most_positions_per_round = 100;
 
 // The masters for one round, the oldest record first: those that have replicas and have written since they were
-// recorded, or have since been seen alive while a replica did not receive. `recorded` gives null for an instance
-// without a record. Pure.
+// recorded, or have since been seen alive while a replica did not receive or after one was made writable. `recorded`
+// gives null for an instance without a record. Pure.
 [[nodiscard]] std::vector<topology::InstanceKey> masters_to_record(
     const topology::Topology& topology,
     const std::function<const RecordedObservation*(const topology::InstanceKey&)>& recorded);

@@ -21,6 +21,9 @@ struct Observation {
   // When a replica was first found unreachable, or with a receiver that is not connected. Zero while it receives, and
   // for a server that is not a replica.
   SystemTime not_receiving_since{};
+  // When read_only was turned off, as far as probes tell: the last time that it was seen on, but at most five seconds
+  // before it was seen off. Zero while it is on, and after a restart, which turns it off without anyone's decision.
+  SystemTime writable_since{};
 };
 
 }  // namespace topology

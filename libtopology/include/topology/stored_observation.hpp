@@ -18,6 +18,7 @@ struct StoredObservation {
   std::shared_ptr<const Instance> instance;  // null when it was never measured
   std::vector<ProbeWarning> warnings;
   SystemTime not_receiving_since{};
+  SystemTime writable_since{};
 };
 
 // JSON of all measured fields, under names of its own: it is no part of the HTTP interface.

@@ -79,6 +79,20 @@ SystemTime not_receiving_since(const Observation& observation) {
   return since == SystemTime{} ? observation.check.last_checked : since;
 }
 
+SystemTime writable_since(const Observation& now, const Observation& before) {
+  if (!now.check.last_check_valid || !before.instance) {
+    return before.writable_since;
+  }
+  const auto uptime = now.instance->uptime;
+  const bool has_restarted = uptime < before.instance->uptime || now.check.last_seen - uptime > before.check.last_seen;
+  if (now.instance->read_only || has_restarted) {
+    return {};
+  }
+  constexpr std::chrono::seconds longest_doubt{5};
+  return before.instance->read_only ? std::max(before.check.last_seen, now.check.last_seen - longest_doubt)
+                                    : before.writable_since;
+}
+
 InstanceKey shown_name(InstanceKey name) {
   auto plain = plain_host(name.hostname);
   if (is_ip_address(plain)) {

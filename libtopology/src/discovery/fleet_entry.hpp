@@ -95,6 +95,8 @@ struct SeenServer {
 
 // Observation::not_receiving_since after the probe that the observation tells of.
 [[nodiscard]] SystemTime not_receiving_since(const Observation& observation);
+// Likewise Observation::writable_since.
+[[nodiscard]] SystemTime writable_since(const Observation& now, const Observation& before);
 
 // The name as the fleet shows it: letters as they came, no dot at the end, an IPv6 address in its shortest form.
 [[nodiscard]] InstanceKey shown_name(InstanceKey name);

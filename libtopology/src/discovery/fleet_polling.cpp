@@ -194,6 +194,7 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
     ++entry->failures;
   }
   now->not_receiving_since = not_receiving_since(*now);
+  now->writable_since = writable_since(*now, *before);
   entry->observation = now;
   schedule_.probed(is_routine(*now, *before) ? SnapshotSchedule::Probe::routine : SnapshotSchedule::Probe::change);
   if (instance) {

@@ -181,8 +181,11 @@ std::string to_stored(const Observation& observation) {
     record["instance"] = written(*observation.instance);
   }
   record["warnings"] = written(observation.warnings);
-  if (const auto since = observation.not_receiving_since; since != SystemTime{}) {
-    record["not_receiving_since"] = written(std::chrono::floor<std::chrono::microseconds>(since.time_since_epoch()));
+  for (const auto& [name, time] : {std::pair{"not_receiving_since", observation.not_receiving_since},
+                                   std::pair{"writable_since", observation.writable_since}}) {
+    if (time != SystemTime{}) {
+      record[name] = written(std::chrono::floor<std::chrono::microseconds>(time.time_since_epoch()));
+    }
   }
   return json::serialize(record);
 }
@@ -209,12 +212,15 @@ Result<StoredObservation> from_stored(std::string_view text) {
     return make_error(Errc::parse_error,
                       "the value of '" + std::string(reader.wrong()) + "' has the wrong type or range");
   }
-  const auto* stored_since = record->if_contains("not_receiving_since");
-  constexpr auto latest = std::chrono::floor<std::chrono::microseconds>(SystemTime::duration::max()) / 2;
-  std::chrono::microseconds since{0};
-  if (stored_since != nullptr && reader.read(*stored_since, since) && since.count() > 0 && since < latest) {
-    observation.not_receiving_since = SystemTime(since);
-  }
+  const auto time_of = [&](const char* name) {
+    constexpr auto latest = std::chrono::floor<std::chrono::microseconds>(SystemTime::duration::max()) / 2;
+    const auto* const stored = record->if_contains(name);
+    std::chrono::microseconds time{0};
+    const bool is_valid = stored != nullptr && reader.read(*stored, time) && time.count() > 0 && time < latest;
+    return is_valid ? SystemTime(time) : SystemTime();
+  };
+  observation.not_receiving_since = time_of("not_receiving_since");
+  observation.writable_since = time_of("writable_since");
   return observation;
 }
 

@@ -1,6 +1,7 @@
 // Vetoes are of people; all others are found out by the choice itself.
 #include "policy/contenders.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace topology::supervisor {
@@ -11,7 +12,8 @@ bool was_not_receiving(const Observation& replica, SystemTime master_seen) {
   return replica.not_receiving_since != SystemTime{} && replica.not_receiving_since + margin < master_seen;
 }
 
-recovery::Contender contender_of(const Node& node, const FleetView& view, const SupervisorPolicy& settings) {
+recovery::Contender contender_of(const Node& node, const FleetView& view, const SupervisorPolicy& settings,
+                                 SystemTime master_seen) {
   recovery::Contender contender;
   contender.instance = node.observation->instance;
   contender.rule = promotion_rule_of(*view.annotations, node.key(), node.instance(), view.now);
@@ -41,6 +43,11 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
   const bool is_comparable = master != nullptr && !master->address.empty() && node.observation->check.last_check_valid;
   if (master != nullptr && !is_comparable && was_not_receiving(*node.observation, master->check.last_seen)) {
     contender.staleness = "it was unreachable or not receiving before the failure";
+  }
+  if (master != nullptr) {
+    const auto& seen = *node.observation;
+    contender.was_read_only = (seen.instance->read_only ? seen.check.last_seen : seen.writable_since) >
+                              std::max(master_seen, master->check.last_seen);
   }
   return contender;
 }

@@ -7,8 +7,9 @@
 
 namespace topology::supervisor {
 
-// The node was measured. Its state is left to whoever asks the server. Pure.
+// The node was measured. Its state is left to whoever asks the server. `master_seen` is the last ping of
+// its master, which may be later than the last probe. Pure.
 [[nodiscard]] recovery::Contender contender_of(const Node& node, const FleetView& view,
-                                               const SupervisorPolicy& settings);
+                                               const SupervisorPolicy& settings, SystemTime master_seen = {});
 
 }  // namespace topology::supervisor

@@ -108,7 +108,8 @@ class Scope {
   }
 
   [[nodiscard]] Contender contender(const Node& node) const {
-    auto contender = contender_of(node, view_, details_.settings);
+    auto contender =
+        contender_of(node, view_, details_.settings, details_.last_seen ? details_.last_seen->at : SystemTime());
     contender.is_silent = std::ranges::count(details_.pings.silent_replicas, node.key()) > 0;
     return contender;
   }

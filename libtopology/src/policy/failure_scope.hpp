@@ -27,7 +27,6 @@ struct FailureDetails {
   // What the detector read last of the lost server; nothing when it never answered it.
   std::optional<MasterLastSeen> last_seen{};
   MasterPings pings{};  // of the same detector, for the certificate
-  decltype(recovery::MasterFailure::first_attempt) first_attempt{};
 };
 
 // Pure. Policy and uid are left to the caller, but for the co-master that must be promoted, if one must.

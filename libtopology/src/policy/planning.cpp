@@ -53,6 +53,7 @@ void assume_level_receivers(recovery::MasterFailure& failure) {
   }
   for (auto& replica : failure.replicas) {
     replica.staleness.clear();  // the detector will know the master's last seconds
+    replica.was_read_only = false;
     if (receiving_channel(replica) != nullptr) {
       replica.state.received = replica.state.received.united(retrieved);
       // The successor gets what this one has, or the choice is refused.
@@ -92,7 +93,6 @@ recovery::MasterFailure ordered_master_failure(const FleetView& view, const Fail
   failure.policy.accept_any_loss = order.accept_data_loss;
   failure.policy.force = order.force;
   failure.policy.allow = order.allow;
-  failure.first_attempt = details.first_attempt;
   return failure;
 }
 

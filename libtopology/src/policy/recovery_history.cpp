@@ -104,28 +104,6 @@ Result<std::vector<UnfinishedRecovery>> read_unfinished_recoveries(StoreView& vi
   return found;
 }
 
-asio::awaitable<Result<std::vector<JournalEntry>>> read_first_attempt(OperationStore& store, std::string cluster_id,
-                                                                      InstanceKey master, SystemTime last_seen) {
-  const auto question = [cluster_id, master, last_seen](StoreView& view) -> Result<std::vector<RecoveryStep>> {
-    const auto recoveries = view.recoveries(
-        {.cluster_id = cluster_id, .ended_since = std::chrono::floor<Time::duration>(last_seen), .page = {0, 1000}});
-    if (!recoveries) {
-      return recoveries.error();
-    }
-    const auto end =
-        std::ranges::find_if(*recoveries, [&](const Recovery& each) { return each.successful || each.key != master; });
-    if (end == recoveries->begin()) {
-      return std::vector<RecoveryStep>();
-    }
-    return view.steps(std::prev(end)->uid);
-  };
-  const auto steps = co_await store.ask(question);
-  if (!steps) {
-    co_return steps.error();
-  }
-  co_return journal_of(*steps);
-}
-
 asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::string cluster_id,
                                                     std::chrono::seconds recovery_block) {
   const auto question = [cluster_id](StoreView& view) { return view.recoveries({.cluster_id = cluster_id}); };

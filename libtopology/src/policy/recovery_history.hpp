@@ -33,10 +33,6 @@ struct UnfinishedRecovery {
 // How the journal of a recovery stands in the state, and back. Remarks are left out.
 [[nodiscard]] std::vector<recovery::JournalEntry> journal_of(const std::vector<RecoveryStep>& steps);
 
-// The journal of the first of the failed recoveries of a master since it was last seen; empty if there is none.
-[[nodiscard]] boost::asio::awaitable<Result<std::vector<recovery::JournalEntry>>> read_first_attempt(
-    OperationStore& store, std::string cluster_id, InstanceKey master, SystemTime last_seen);
-
 // What of the past keeps a recovery of the cluster from starting by itself now.
 [[nodiscard]] boost::asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::string cluster_id,
                                                                          std::chrono::seconds recovery_block);

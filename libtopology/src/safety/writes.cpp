@@ -107,6 +107,13 @@ Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
   if (facts.master == nullptr) {
     return found;
   }
+  for (const auto* other : facts.replicas) {
+    if (other->is_made_writable() && !server.is_made_writable()) {
+      found.push_back({Refusal::second_writer, format("{} has been made writable since the failure; promote that "
+                                                      "server, or use set-read-only there",
+                                                      other->state.key)});
+    }
+  }
   if (!server.veto.empty() || server.rule == PromotionRule::must_not) {
     found.push_back({Refusal::promotion_rule, server.veto.empty() ? "its promotion rule is must_not" : server.veto});
   }

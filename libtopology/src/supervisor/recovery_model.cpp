@@ -91,7 +91,8 @@ asio::awaitable<RecoveryPlan> run_on_model(const FleetView& view, const FailureD
 
 asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding finding, RecoveryOrder order) {
   const auto view = tools.parts.view();
-  const auto details = details_of(finding, tools);
+  const auto& detector = tools.parts.monitor.detector();
+  const FailureDetails details{finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key)};
   const auto model = std::make_shared<mysql::ServerModel>();
   // Without a requested replica the recovery passes over one whose applier stands still.
   model->awaits_backlogs = order.may_live && order.candidate;

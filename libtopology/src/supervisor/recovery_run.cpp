@@ -151,16 +151,17 @@ void log_report(const Log& log, const Finding& finding, const RecoveryReport& re
   }
 }
 
-}  // namespace
-
-FailureDetails details_of(const Finding& finding, const RecoveryTools& tools) {
-  const auto& detector = tools.parts.monitor.detector();
-  const auto master = tools.parts.discovery.observation(finding.key);
-  return {finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key),
-          [&finding, &store = tools.parts.store, last_seen = master ? master->check.last_seen : SystemTime()] {
-            return read_first_attempt(store, finding.cluster.id, finding.key, last_seen);
-          }};
+// Lets a later attempt tell that a hook has made a replica writable after the failure.
+void probe_replicas(Discovery& discovery, const InstanceKey& failed) {
+  const auto topology = discovery.topology();
+  if (const auto index = topology->find(failed)) {
+    for (const auto replica : topology->node(*index).replicas) {
+      discovery.discover_later(topology->node(replica).key());
+    }
+  }
 }
+
+}  // namespace
 
 void renew(recovery::Contender& contender, const RecoveryTools& tools) {
   const auto view = tools.parts.view();
@@ -194,6 +195,8 @@ asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDe
     failure.uid = uid;
     failure.may_live = may_live(run);
     resume(failure, entries, std::move(replicas));
+    options.credentials_query = details.settings.operations.credentials_query;
+    options.replication_account = details.settings.operations.replication_account;
     report = co_await recover_master(std::move(failure), options, ports);
   }
   co_return report;
@@ -201,7 +204,9 @@ asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDe
 
 asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding finding, RecoveryRun run) {
   const auto view = tools.parts.view();
-  const auto details = details_of(finding, tools);
+  const FailureDetails details{finding, tools.policy, tools.parts.monitor.detector().last_seen(finding.key),
+                               tools.parts.monitor.detector().pings(finding.key)};
+  probe_replicas(tools.parts.discovery, finding.key);
   StoredJournal journal(tools.parts.store, journal_terms(finding, run, tools));
   StorePublication publication(tools.parts, finding.cluster.alias);
   const auto uid = journal.recovery().uid;
@@ -266,6 +271,7 @@ asio::awaitable<void> announce_failure(RecoveryTools tools, Finding finding) {
   tools.parts.log.warning({.cluster = finding.cluster.alias, .instance = finding.key.to_string()},
                           "cluster {}: {} of {}: {}", finding.cluster.alias, to_string(finding.code),
                           finding.key.to_string(), join(finding.evidence, "; "));
+  probe_replicas(tools.parts.discovery, finding.key);
   LiveRecovery unlisted({}, {});
   RecoveryHooks hooks(unlisted,
                       {.port = tools.parts.hooks, .values = hook_values(finding, {}, "", tools.parts.hostname)});

@@ -41,9 +41,6 @@ struct RecoveryTools {
   LiveSteps& live_steps;
 };
 
-// The result refers to the finding.
-[[nodiscard]] FailureDetails details_of(const Finding& finding, const RecoveryTools& tools);
-
 // Fills in what operators say of the server now: hooks may have registered another candidate.
 void renew(recovery::Contender& contender, const RecoveryTools& tools);
 

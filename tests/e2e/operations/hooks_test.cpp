@@ -111,6 +111,37 @@ TEST_CASE("a later attempt promotes no replica beside one that a failed hook has
   CHECK(has_source(shop[1], shop[2]));
 }
 
+TEST_CASE("a replica that was made writable while the recovery was blocked is the only successor", "[hooks]") {
+  const HookGate gate;
+  SupervisedCluster shop({}, {{"RecoverMasterClusterFilters", "[]"}, {"OnFailureDetectionProcesses", gate.hook()}});
+  REQUIRE_THAT(shop.order("register-candidate", {1}, "/prefer"), succeeds());
+  shop[0].kill();
+  REQUIRE(gate.is_reached());
+  REQUIRE_THAT(shop.order("discover", {2}), succeeds());
+  shop[2].execute("SET GLOBAL read_only = 0");
+  gate.open();
+  REQUIRE_THAT(shop.order("discover", {2}), succeeds());
+  REQUIRE(shop.server().stop() == 0);
+  shop.server().start();
+
+  const auto explains = [&] { return shop.server().client({"-c", "explain", "-alias", "shop"}).output; };
+  CHECK(support::wait_until([&] { return e2e::contains(explains(), "has been made writable since"); }, 20s));
+  CHECK_THAT(shop.order("recover", {0, 1}, "?allow=promotion-rule"), Contains("--allow second-writer"));
+  CHECK_THAT(shop.order("recover", {0}), succeeds());
+  CHECK_FALSE(shop.is_writable(1));
+  CHECK(has_source(shop[1], shop[2]));
+}
+
+TEST_CASE("a replica that was writable before the failure keeps no other from being promoted", "[hooks]") {
+  SupervisedCluster shop({});
+  REQUIRE_THAT(shop.order("register-candidate", {2}, "/must_not"), succeeds());
+  REQUIRE_THAT(shop.order("discover", {2}), succeeds());
+  shop[2].execute("SET GLOBAL read_only = 0");
+  REQUIRE_THAT(shop.order("discover", {0}), succeeds());
+  shop[0].kill();
+  CHECK(shop.publishes(1));
+}
+
 TEST_CASE("a request whose client has gone does not start later", "[hooks]") {
   const HookGate gate;
   SupervisedCluster shop({}, {{"PreTakeoverWindowProcesses", gate.hook()}}, SupervisedCluster::Nodes::three);

@@ -164,12 +164,14 @@ TEST_CASE("an observation that was read back is the one that was stored") {
       observation.warnings.push_back({random.text(), random.text()});
     }
     observation.not_receiving_since = SystemTime(std::chrono::seconds(random.number(0, 2) * 900'000'000LL));
+    observation.writable_since = SystemTime(std::chrono::seconds(random.number(0, 2) * 800'000'000LL));
     const auto stored = from_stored(to_stored(observation));
     REQUIRE(stored);
     REQUIRE(stored->instance);
     REQUIRE((*stored->instance == instance));
     REQUIRE((stored->warnings == observation.warnings));
     REQUIRE((stored->not_receiving_since == observation.not_receiving_since));
+    REQUIRE((stored->writable_since == observation.writable_since));
   }
 }
 

@@ -65,6 +65,11 @@ struct Contender {
   // Its own replicas that acknowledge, or are connecting to do so. They stay below it, and count for semi-sync if it is
   // promoted.
   std::uint32_t semi_sync_replicas = 0;
+  // It has been read-only since the master was last seen, and has not restarted since then.
+  bool was_read_only = false;
+
+  // By an operator or a hook, after the failure. Any other successor would be a second writer.
+  [[nodiscard]] bool is_made_writable() const noexcept { return was_read_only && !state.read_only; }
 };
 
 struct ChoicePolicy {
@@ -126,8 +131,9 @@ struct Choice {
 
 // Pure; the order of the contenders does not matter. Vetoes come first, then data, then preferences:
 //  1. A replica is excluded if it cannot be read or has none of the master's transactions; unless forced, if it has a
-//     veto, must_not, no binary log or a forbidden place; unless the loss is accepted, if it has filters that the
-//     master did not have, cannot apply what it received, lags too far or may be stale.
+//     veto, must_not, no binary log or a forbidden place, or another replica was made writable; unless the loss is
+//     accepted, if it has filters that the master did not have, cannot apply what it received, lags too far or may be
+//     stale.
 //  2. The successor has, or gets before it is promoted, every transaction that any readable replica has received and
 //     that may have been acknowledged. If no candidate can, or two have diverged, nobody is chosen. Where GTIDs do not
 //     tell, the position in the master's binary log does.

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <concepts>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -48,6 +49,9 @@ struct RecoveryOptions {
   std::function<void(const RecoveryReport&)> on_promoted = {};
   // For MySQL without gtid_mode=ON. Without markers only replicas at exactly the successor's position follow it.
   PseudoGtid pseudo_gtid = {};
+  // As in RejoinOptions. With either, a replica that refuses this account while another accepts it is a second choice.
+  std::string credentials_query = {};
+  std::optional<mysql::Credentials> replication_account = {};
 };
 
 // What braces become in a call: see topology/views.hpp.
@@ -88,9 +92,6 @@ struct MasterFailure {
   // It is replaced whether it lives or not: then its clients lose their sessions and it gets read-only first, and one
   // of the replicas gets the time to receive what it still has for them.
   bool may_live = false;
-  // Reads the journal of the first attempt to recover from this failure; an empty one if this is the first. If a
-  // replica has been made writable since, no other is promoted. Called only when a replica is writable. May be empty.
-  std::function<boost::asio::awaitable<Result<std::vector<JournalEntry>>>()> first_attempt = {};
 };
 
 namespace detail {

@@ -64,11 +64,10 @@ class MasterRecovery {
   asio::awaitable<bool> ask_hooks();
   [[nodiscard]] bool is_dispensable(const ReplicaSession& moved) const;
   void renew_candidates();
-  asio::awaitable<bool> recall_attempts();
-  void veto_second_writers();
   asio::awaitable<bool> fence();
   asio::awaitable<bool> freeze();
   asio::awaitable<bool> find_successor();
+  Task freeze_and_promote(bool& found);
   Task hand_over();
   Task repoint(ReplicaSession& replica);
   Task repoint_all();
@@ -142,10 +141,6 @@ asio::awaitable<bool> MasterRecovery::prepare() {
   if (replicas_.refuse_interference() || replicas_.yield_to_other_master()) {
     co_return false;
   }
-  const bool recalled = co_await recall_attempts();
-  if (!recalled) {
-    co_return false;
-  }
   auto entry = evidence();
   const bool saved = co_await replicas_.save_evidence(std::move(entry));
   if (!saved || interrupted_.has_begun) {
@@ -166,7 +161,7 @@ bool MasterRecovery::is_dispensable(const ReplicaSession& moved) const {
            (!has_source || channel->source == other->key() || channel->source_server_id == its.server_id);
   };
   const bool is_comparable = has_source || !lacks_gtids(moved.contender());
-  return (state.read_only || has_source) && !moved.is_opened_by_hook() && is_comparable &&
+  return (state.read_only || has_source) && !moved.contender().is_made_writable() && is_comparable &&
          std::ranges::any_of(replicas_.all(), has_as_much);
 }
 
@@ -178,41 +173,6 @@ void MasterRecovery::renew_candidates() {
       contender.second_choice = "its replication is stopped after the hooks";
     }
   });
-  veto_second_writers();
-}
-
-// Beside a replica that has been made writable since the failure, any other successor would be a second writer.
-void MasterRecovery::veto_second_writers() {
-  replicas_.renew([this](Contender& contender) {
-    for (const auto& other : replicas_.all()) {
-      if (other->is_opened_by_hook() && other->key() != contender.instance->key) {
-        contender.veto = other->key().to_string() + " has been made writable since the failure (see set-read-only)";
-      }
-    }
-  });
-}
-
-asio::awaitable<bool> MasterRecovery::recall_attempts() {
-  const auto is_writable = [](const auto& each) { return each->is_usable() && !each->contender().state.read_only; };
-  if (!interrupted_.promoted.empty() || std::ranges::none_of(replicas_.all(), is_writable)) {
-    co_return true;
-  }
-  auto first = Result<std::vector<JournalEntry>>();
-  if (failure_.first_attempt) {
-    first = co_await failure_.first_attempt();
-  }
-  if (!first) {
-    context_.failed(Step::save_evidence, steady_clock::now(), {},
-                    "cannot read the earlier attempts: " + first.error().message());
-    report_.end = RecoveryEnd::no_successor;
-    co_return false;
-  }
-  for (const auto& replica : replicas_.all()) {
-    replica->compare_with(*first);
-    replica->compare_with(failure_.journal);
-  }
-  veto_second_writers();
-  co_return true;
 }
 
 // A hook may take an hour, after which the master may be back and the replicas may be others.
@@ -284,12 +244,19 @@ asio::awaitable<bool> MasterRecovery::find_successor() {
       co_return false;
     }
   }
-  const bool frozen = co_await freeze();
-  if (!frozen) {
-    co_return false;
-  }
-  const bool found = co_await succession_.run();
+  bool found = false;
+  std::vector<Task> tasks;
+  tasks.push_back(replicas_.check_account());
+  tasks.push_back(freeze_and_promote(found));
+  co_await run_all(std::move(tasks));
   co_return found;
+}
+
+asio::awaitable<void> MasterRecovery::freeze_and_promote(bool& found) {
+  found = co_await freeze();
+  if (found) {
+    found = co_await succession_.run();
+  }
 }
 
 // ---- After it ------------------------------------------------------------------------------------------------------
@@ -437,7 +404,7 @@ asio::awaitable<void> MasterRecovery::hand_over() {
   const bool is_writable = options_.promotion == Promotion::writable;
   steady_clock::duration limit = acker_limit;
   for (const auto& replica : replicas_.all()) {
-    limit = replica->is_usable() ? std::max(limit, round_trips_to_follow * replica->round_trip()) : limit;
+    limit = replica->is_usable() ? std::max(limit, round_trips_to_follow * replica->server().round_trip()) : limit;
   }
   repointed_.expires_after(limit);
   std::vector<Task> tasks;
@@ -450,6 +417,9 @@ asio::awaitable<void> MasterRecovery::hand_over() {
   if (is_writable) {
     co_await succession_.match_semi_sync_to_followers();
     co_await save_channel_options();
+  }
+  if (!succession_.successor().applier_lingers()) {  // its session may be busy for a minute
+    co_await succession_.report_connections();
   }
   std::ranges::sort(report_.followers);
   std::ranges::sort(report_.lost);

@@ -55,15 +55,22 @@ asio::awaitable<Succession::Attempt> Succession::open() {
 void Succession::report_risks(std::span<const Contender> replicas) {
   const auto successor =
       std::ranges::find(replicas, successor_->key(), [](const Contender& each) { return each.state.key; });
-  if (successor_->is_full()) {
-    context_.failed(Step::choose, steady_clock::now(), successor_->key(),
-                    "was promoted without a free connection; raise its max_connections");
-  }
   for (const auto& risk : risks_to_data(*successor, replicas)) {
     if (!policy_.overrides().allows(risk.refusal)) {
       context_.failed(Step::choose, steady_clock::now(), successor_->key(),
                       "was promoted as a last resort, and " + risk.reason + "; check the data of the cluster");
     }
+  }
+}
+
+// A sole replica is not checked before its promotion, since the answer would change nothing.
+asio::awaitable<void> Succession::report_connections() {
+  if (std::ranges::count(checked_, successor_->key()) == 0) {
+    co_await successor_->check_locks();
+  }
+  if (successor_->is_full()) {
+    context_.failed(Step::choose, steady_clock::now(), successor_->key(),
+                    "was promoted without a free connection; raise its max_connections");
   }
 }
 
@@ -74,16 +81,22 @@ void Succession::succeed(RecoveryContext::Clock::time_point begun, std::string m
 }
 
 asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
+  // MariaDB does not show the position while commits wait for a semi-sync replica, and the stop must not wait for that.
+  successor_->server().reads_back_position = !successor_->server().state.semi_sync.master_status;
   auto done = co_await successor_->stop_replication();
+  successor_->server().reads_back_position = false;
   if (!done) {
     co_return done;
+  }
+  start_ = {};
+  if (!successor_->server().state.semi_sync.master_status || options_.promotion == Promotion::chosen) {
+    start_ = co_await successor_->log_position();
   }
   const auto updated = co_await successor_->update_slave_position();
   if (!updated) {
     context_.failed(Step::promote, steady_clock::now(), successor_->key(), updated.error().message());
   }
   if (options_.promotion == Promotion::chosen) {
-    start_ = co_await successor_->log_position();
     attempt = Attempt::succeeded;
     co_return done;
   }
@@ -94,7 +107,9 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
   const auto count = static_cast<std::uint32_t>(ackers);
   ackers_.reset();
   co_await set_semi_sync(count);
-  start_ = co_await successor_->log_position();
+  if (start_.empty()) {
+    start_ = co_await successor_->log_position();
+  }
   report_.successor_coordinates = start_.empty() ? "" : start_.to_string();
   done = co_await make_writable();
   if (done) {

@@ -22,6 +22,8 @@ operations::Options engine_options(const RecoveryOptions& recovery) {
   options.connect_timeout = recovery.connect_timeout;
   options.statement_timeout = options.start_timeout = recovery.statement_timeout;
   options.pseudo_gtid = recovery.pseudo_gtid;
+  options.credentials_query = recovery.credentials_query;
+  options.replication_account = recovery.replication_account;
   return options;
 }
 

@@ -59,12 +59,13 @@ boost::asio::awaitable<BinlogCoordinates> ReplicaSession::log_position() {
 }
 
 boost::asio::awaitable<void> ReplicaSession::check_locks() {
+  const auto question = mysql::full_server_statement().text;
+  server_.read_ahead({.query = question});
   const auto is_blocked = co_await server_.ask(&mysql::ServerControl::is_commit_blocked);
   if (is_blocked && *is_blocked) {
     contender_.blocked_by = "a global lock, such as that of a backup, blocks its commits";
     co_return;
   }
-  const auto question = mysql::full_server_statement().text;
   const auto is_full = co_await server_.ask(&mysql::ServerControl::select, question, question);
   is_full_ = is_full && !is_full->empty();
   if (is_full_) {

@@ -90,7 +90,6 @@ ReplicaSession::Done ReplicaSession::change(mysql::Change change, std::optional<
 asio::awaitable<void> ReplicaSession::refresh() {
   const auto begun = steady_clock::now();
   const auto read = co_await server_.read();
-  round_trip_ = std::min(round_trip_, steady_clock::now() - begun);
   take_outcome(read, begun);
 }
 
@@ -108,6 +107,8 @@ void ReplicaSession::take_outcome(const Result<void>& outcome, steady_clock::tim
 
 void ReplicaSession::take_state() {
   contender_.state = server_.state;
+  const bool has_restarted = server_.has_restarted() || contender_.state.uptime < contender_.instance->uptime;
+  contender_.was_read_only = contender_.state.read_only || (contender_.was_read_only && !has_restarted);
   contender_.state.purged = contender_.state.purged.united(purged_);
   if (touched_.semi_sync) {
     const auto prior = operations::semi_sync_of(before_);
@@ -150,8 +151,12 @@ asio::awaitable<void> ReplicaSession::open() {
   server_.login_timeout = login_timeout_;
   if (is_mariadb) {
     // Without an answer a gap in its binary log shows only when a replica is moved.
-    const auto purged = co_await server_.ask(&mysql::ServerControl::read_purged);
-    purged_ = purged ? *purged : purged_;
+    const auto files = co_await server_.ask(&mysql::ServerControl::read_binary_logs);
+    if (files && !files->empty()) {
+      server_.read_ahead({.state = true});
+      const auto purged = co_await server_.ask(&mysql::ServerControl::read_logged_before, files->front());
+      purged_ = purged ? *purged : purged_;
+    }
   }
   co_await refresh();
   if (is_usable() && (is_resumed_ || is_changed())) {
@@ -165,13 +170,11 @@ asio::awaitable<void> ReplicaSession::open_after_hooks() {
   is_resumed_ = frozen_ = false;
   touched_ = {};
   const auto prior = before_;
-  const bool was_read_only = was_read_only_;
   co_await open();
   const auto* const now = channel();
   if (!is_usable() || now == nullptr || server_.has_restarted()) {
     co_return;
   }
-  is_opened_by_hook_ = (is_opened_by_hook_ || was_read_only) && !was_read_only_;
   // A stopped receiver keeps its last error, and would be taken for one that has given up.
   const bool is_stopped_by_hook =
       is_started(prior.sql_thread) && !is_started(now->sql_thread) && now->last_sql_errno == 0;
@@ -180,21 +183,6 @@ asio::awaitable<void> ReplicaSession::open_after_hooks() {
   }
   if (now->source.is_detached() && prior.source.is_valid() && !prior.source.is_detached()) {
     other_source_ = now->source;
-  }
-}
-
-void ReplicaSession::compare_with(std::span<const JournalEntry> journal) {
-  constexpr std::chrono::seconds tolerance{2};  // uptime is in whole seconds
-  const std::pair<std::string, std::string> read_only{key().to_string() + "/read_only", "1"};
-  if (!is_usable() || contender_.state.read_only) {
-    return;
-  }
-  for (const auto& entry : journal) {
-    const auto replicas = read_journal(std::vector{entry}).replicas;
-    const auto then = std::ranges::find(replicas, key(), &JournaledReplica::key);
-    is_opened_by_hook_ =
-        is_opened_by_hook_ || (std::ranges::count(entry.facts, read_only) > 0 && then != replicas.end() &&
-                               server_.journaled.started <= then->started + tolerance);
   }
 }
 

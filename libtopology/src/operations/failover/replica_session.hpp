@@ -50,8 +50,6 @@ class ReplicaSession {
   void renew(const std::function<void(Contender&)>& renew) { renew(contender_); }
   [[nodiscard]] std::chrono::sys_seconds server_start() const;
 
-  // The shortest time in which its state was read.
-  [[nodiscard]] RecoveryContext::Clock::duration round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] bool is_frozen() const noexcept { return frozen_; }
   [[nodiscard]] bool is_changed() const noexcept { return touched_.any(); }
   // Whom it replicates from, when that is neither the lost master nor who it was when the replica was measured.
@@ -76,10 +74,6 @@ class ReplicaSession {
   [[nodiscard]] bool is_being_promoted() const noexcept { return is_being_promoted_; }
   // An operator or another tool has made it a master since the recovery began.
   [[nodiscard]] bool is_promoted_by_others() const noexcept;
-  // It was made writable during the hooks, or since an earlier attempt began, and still has its source.
-  [[nodiscard]] bool is_opened_by_hook() const noexcept { return is_opened_by_hook_; }
-  // Sets that if the journal has it read-only, and it has not restarted since.
-  void compare_with(std::span<const JournalEntry> journal);
 
   // Connects, ends earlier sessions of this recovery, and reads the state; also again.
   boost::asio::awaitable<void> open();
@@ -182,7 +176,6 @@ class ReplicaSession {
   operations::Touched& touched_ = server_.touched;
   bool is_resumed_ = false;
   bool was_read_only_ = false;
-  bool is_opened_by_hook_ = false;
   bool is_full_ = false;
   bool is_being_promoted_ = false;
   bool may_stop_late_ = false;  // a STOP has timed out
@@ -190,7 +183,6 @@ class ReplicaSession {
   bool has_rolled_back_ = false;
   Unread unread_ = Unread::gone;
   std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
-  RecoveryContext::Clock::duration round_trip_ = options_.connect_timeout / 4;
   bool applier_lingers_ = false;
   TransactionSet purged_;  // MariaDB, whose state does not tell
   std::optional<mysql::Deadline> apply_deadline_;

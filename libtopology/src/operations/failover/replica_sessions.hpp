@@ -34,6 +34,10 @@ class ReplicaSessions {
   Task receive(TransactionSet wanted, RecoveryContext::Clock::time_point deadline);
   Task freeze(const ChoicePolicy& policy);
   Task freeze(ReplicaSession& replica, const ChoicePolicy& policy);
+  // Makes those a second choice that refuse the configured replication account while another replica accepts it.
+  Task check_account();
+  // Returns at once unless that is running.
+  Task await_account_check();
   // Undoes what was changed, unless another program goes on with it.
   Task thaw();
 
@@ -59,10 +63,12 @@ class ReplicaSessions {
 
  private:
   Task thaw(ReplicaSession& replica);
+  Task try_logins();
 
   const LostMaster& lost_;
   RecoveryContext& context_;
   std::vector<std::unique_ptr<ReplicaSession>> all_;
+  boost::asio::steady_timer account_checked_;
 };
 
 }  // namespace topology::recovery

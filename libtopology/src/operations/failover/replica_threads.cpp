@@ -91,6 +91,11 @@ boost::asio::awaitable<bool> ReplicaSession::has_partial_transaction() {
   if (partial_end_) {
     co_return is_usable() && is_applying();
   }
+  // With the receiver stopped, an applier that was at the end stays there.
+  if (const auto* now = channel();
+      now != nullptr && !is_started(now->io_thread) && now->read_coordinates == now->exec_coordinates) {
+    co_return false;
+  }
   const Condition is_at_end = [](const ReplicationChannel& now) {
     return now.read_coordinates == now.exec_coordinates;
   };

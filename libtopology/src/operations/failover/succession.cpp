@@ -139,6 +139,9 @@ asio::awaitable<void> Succession::apply(ReplicaSession& replica) {
     const auto applied = co_await replica.apply_received(give_way);
     if (applied) {
       context_.done(Step::apply, begun, replica.key(), "all that was received is applied");
+      if (const auto* now = replica.channel(); now != nullptr && now->exec_coordinates != now->read_coordinates) {
+        co_await replica.refresh();  // spares has_partial_transaction() a round trip after the master's last check
+      }
     } else if (is_dead_ && !replica.is_stalled()) {
       auto reason = applied.error().message();
       context_.failed(Step::apply, begun, replica.key(), reason);
@@ -330,7 +333,12 @@ asio::awaitable<bool> Succession::run() {
       break;
     }
     const auto begun = steady_clock::now();
+    const auto rank = successor_->contender().second_choice;
     const bool ready = co_await bring_up_to_date();
+    co_await replicas_.await_account_check();
+    if (successor_->contender().second_choice != rank) {
+      continue;
+    }
     if (ready && steady_clock::now() - begun > state_lifetime) {
       co_await replicas_.refresh();
     }

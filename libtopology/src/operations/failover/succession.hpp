@@ -52,6 +52,8 @@ class Succession {
   [[nodiscard]] boost::asio::awaitable<Result<BinlogCoordinates>> find_position(ReplicaSession& replica);
   // Makes it wait for no more replicas than have been seen to follow it, and for as many as it may.
   [[nodiscard]] boost::asio::awaitable<void> match_semi_sync_to_followers();
+  // Reports an error if it has reached max_connections.
+  [[nodiscard]] boost::asio::awaitable<void> report_connections();
 
  private:
   using Task = boost::asio::awaitable<void>;

@@ -1,0 +1,44 @@
+// What a failover or a move must not leave unnoticed.
+#include <vector>
+
+#include "catch.hpp"
+#include "operations/supervised_cluster.hpp"
+#include "sandbox/replication.hpp"
+#include "sandbox/topology.hpp"
+
+namespace {
+
+using namespace std::chrono_literals;
+using Catch::Matchers::Contains;
+
+TEST_CASE("a failover reports a sole replica that has no free connection") {
+  e2e::SupervisedCluster shop({.servers = 2});
+  std::vector<sandbox::SqlConnection> clients;
+  shop[1].execute("SET GLOBAL max_connections = 20");
+  const auto fill = [&] {
+    for (int i = 0; i < 20; ++i) clients.push_back(shop[1].connect(sandbox::application_account()));
+  };
+  REQUIRE_THROWS_WITH(fill(), Contains("Too many connections"));
+  shop[0].kill();
+  REQUIRE(shop.publishes(1));
+  CHECK(support::wait_until([&] { return e2e::contains(shop.server().log(), "without a free connection"); }, 20s));
+}
+
+TEST_CASE("the other channel of a MariaDB semi-sync replica runs again after its first one was stopped") {
+  e2e::SupervisedCluster shop({.semi_sync = sandbox::SemiSync::on});
+  auto layout = sandbox::star(1);
+  layout.settings = {"gtid-domain-id=5"};
+  sandbox::Topology outside(layout);
+  sandbox::start_replication(shop[2], outside.master(), {.channel = "outside"});
+  REQUIRE(support::wait_until([&] { return sandbox::replication_runs(shop[2]); }, 20s));
+
+  CHECK_THAT(shop.server().client({"-c", "stop-replica", "-i", shop[2].endpoint()}).errors,
+             Contains("will stop with error 1595"));
+  outside.master().execute("CREATE DATABASE from_outside");
+  REQUIRE(support::wait_until(
+      [&] { return shop[2].query("SHOW SLAVE 'outside' STATUS").text("Slave_IO_Running") == "No"; }, 20s));
+  CHECK_THAT(shop.order("start-replica", {2}), Catch::StartsWith(R"({"Code":"OK")"));
+  CHECK(support::wait_until([&] { return !shop[2].query("SHOW DATABASES LIKE 'from_outside'").empty(); }, 20s));
+}
+
+}  // namespace
