@@ -14,12 +14,20 @@ using Catch::Matchers::Contains;
 TEST_CASE("a failover reports a sole replica that has no free connection") {
   e2e::SupervisedCluster shop({.servers = 2});
   std::vector<sandbox::SqlConnection> clients;
-  shop[1].execute("SET GLOBAL max_connections = 20");
-  const auto fill = [&] {
-    for (int i = 0; i < 20; ++i) clients.push_back(shop[1].connect(sandbox::application_account()));
+  for (int i = 0; i < 12; ++i) clients.push_back(shop[1].connect(sandbox::root_account()));
+  // A row lock holds the recovery up until it has its session.
+  clients.front().execute("START TRANSACTION");
+  clients.front().execute("INSERT INTO app.written VALUES (1)");
+  shop[0].execute("INSERT INTO app.written VALUES (1)");
+  const auto end = shop[0].query("SELECT @@gtid_binlog_pos").scalar();
+  const auto shows = [&](const char* column, const std::string& value) {
+    return support::wait_until([&] { return sandbox::replication_status(shop[1]).text(column) == value; }, 20s);
   };
-  REQUIRE_THROWS_WITH(fill(), Contains("Too many connections"));
+  REQUIRE(shows("Gtid_IO_Pos", end));
   shop[0].kill();
+  REQUIRE(shows("Slave_IO_Running", "No"));
+  shop[1].execute("SET GLOBAL max_connections = 10");
+  clients.front().execute("ROLLBACK");
   REQUIRE(shop.publishes(1));
   CHECK(support::wait_until([&] { return e2e::contains(shop.server().log(), "without a free connection"); }, 20s));
 }
