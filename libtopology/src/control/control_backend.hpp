@@ -39,7 +39,7 @@ class ControlBackend {
 
   [[nodiscard]] virtual bool is_alive() const noexcept = 0;
   virtual void set_liveness_interval(std::chrono::milliseconds interval) noexcept = 0;
-  // See ReadAhead. A model has no use for it.
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): a real session keeps them; a model has no use for them
   virtual void read_ahead(ControlStatements /*questions*/) {}
   // The rows of statements that change nothing, in one round trip.
   virtual Answer<std::vector<ResultSet>> ask(ControlStatements statements, Deadline deadline) = 0;
