@@ -13,7 +13,7 @@ fi
 if [[ $way == git ]]; then
   commit=$(git -C "$source_dir" rev-parse HEAD) || { echo "SKIPPED: the sources are not a git checkout" && exit 77; }
   # The libraries need neither of the programs' packages.
-  arguments+=(-DORCHESTRATOR_URL="file://$source_dir" -DORCHESTRATOR_COMMIT="$commit" -DORCHESTRATOR_UNITY_BUILD=ON
+  arguments+=(-DORCHESTRATOR_URL="file://$source_dir" -DORCHESTRATOR_COMMIT="$commit"
     -DCMAKE_DISABLE_FIND_PACKAGE_spdlog=ON)
 else
   cmake --install "$build_dir" --prefix "$work/prefix" --component libraries >"$work/install.log"

@@ -22,7 +22,7 @@ std::string take(const char* name) {
 }
 
 // 0 if the text is not a number.
-long long number_in(std::string_view text) {
+long long number_in(const std::string& text) {
   long long number = 0;
   const auto* const end = text.data() + text.size();
   return std::from_chars(text.data(), end, number).ptr == end ? number : 0;
