@@ -108,7 +108,7 @@ Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
     return found;
   }
   for (const auto* other : facts.replicas) {
-    if (other->is_made_writable() && !server.is_made_writable()) {
+    if (other->is_made_writable() && other->state.key != server.state.key) {
       found.push_back({Refusal::second_writer, format("{} has been made writable since the failure; promote that "
                                                       "server, or use set-read-only there",
                                                       other->state.key)});
