@@ -38,6 +38,8 @@ if(TARGET e2e_harness)
   orchestrator_add_bench(takeover_bench SOURCES takeover_bench.cpp DEPENDS failover_harness)
   orchestrator_add_bench(group_bench SOURCES group_bench.cpp provisioning/large_state.cpp
     DEPENDS e2e_harness orchestrator_group orchestrator_state fmt::fmt)
+  orchestrator_add_bench(history_bench SOURCES history_bench.cpp provisioning/large_state.cpp
+    DEPENDS failover_harness orchestrator_group orchestrator_state fmt::fmt)
   orchestrator_add_bench(provisioning_bench
     SOURCES provisioning/byte_copy.cpp provisioning/large_state.cpp provisioning/provisioning_bench.cpp
     DEPENDS e2e_harness orchestrator_group orchestrator_state SQLiteCpp SQLite::SQLite3 fmt::fmt)

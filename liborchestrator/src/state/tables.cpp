@@ -3,6 +3,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
+
 namespace orchestrator::state {
 namespace {
 
@@ -84,12 +87,20 @@ std::vector<std::string> migration_steps(int version, Dialect dialect) {
   for (const auto* table : table_layouts()) {
     for (auto& step : migration_of(*table, version, dialect)) steps.push_back(std::move(step));
   }
-  // Tables are replaced by others as a whole when a snapshot is restored, and small: they have no indexes but their
-  // keys.
   if (dialect == Dialect::sqlite && version == 1) {
     steps.emplace_back("CREATE INDEX instance_cluster_id ON instance (cluster_id)");
   }
   if (dialect == Dialect::sqlite && version == 2) steps.emplace_back("DROP INDEX instance_cluster_id");
+  return steps;
+}
+
+std::vector<std::string> sqlite_index_steps() {
+  std::vector<std::string> steps;
+  for (const auto& [table, column] :
+       {std::pair("recovery", "uid"), std::pair("recovery", "cluster_id"), std::pair("recovery_step", "recovery_uid"),
+        std::pair("detection", "active"), std::pair("audit", "at")}) {
+    steps.push_back(fmt::format("CREATE INDEX IF NOT EXISTS `{0}_by_{1}` ON `{0}` (`{1}`)", table, column));
+  }
   return steps;
 }
 
@@ -134,6 +145,7 @@ std::vector<std::string> swap_steps(Dialect dialect) {
     }
   }
   if (!renames.empty()) steps.push_back("RENAME TABLE " + renames);
+  if (dialect == Dialect::sqlite) std::ranges::move(sqlite_index_steps(), std::back_inserter(steps));
   return steps;
 }
 

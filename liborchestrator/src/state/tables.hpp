@@ -44,6 +44,10 @@ enum class Dialect : std::uint8_t { sqlite, mysql };
 // The statements that bring a database from version - 1 to version.
 [[nodiscard]] std::vector<std::string> migration_steps(int version, Dialect dialect);
 
+// Creates the missing indexes, without which each step of a recovery would read the whole history. They are no part of
+// a version: every release works with and without them.
+[[nodiscard]] std::vector<std::string> sqlite_index_steps();
+
 // A table of the present version under another name.
 [[nodiscard]] std::string create_text(const LayoutText& table, std::string_view name, Dialect dialect);
 // Inserts a row or replaces the one with the same key.

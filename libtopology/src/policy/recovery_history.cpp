@@ -79,10 +79,12 @@ std::vector<JournalEntry> journal_of(const std::vector<RecoveryStep>& steps) {
 
 Result<std::vector<UnfinishedRecovery>> read_unfinished_recoveries(StoreView& view) {
   const auto since = std::chrono::time_point_cast<Time::duration>(std::chrono::system_clock::now() - remembered);
-  const auto recoveries = view.recoveries({});
-  if (!recoveries) {
-    return recoveries.error();
+  auto recoveries = view.recoveries({.stage = RecoveryStage::running});
+  const auto recent = view.recoveries({.ended_since = since});
+  if (!recoveries || !recent) {
+    return recoveries ? recent.error() : recoveries.error();
   }
+  recoveries->insert(recoveries->end(), recent->begin(), recent->end());
   const auto journals = view.journals();
   if (!journals) {
     return journals.error();

@@ -54,6 +54,45 @@ class Commands {
     return commands;
   }
   state::Command picture(int number) { return state::TakeTopologyPicture{now() - std::chrono::hours(number), {}}; }
+  // One ended recovery whose old master has rejoined, and the audit entries until the next.
+  std::vector<state::Command> recovery_at(state::Time at, std::uint64_t epoch) {
+    const int i = number();
+    const std::string text(800, 'x');
+    state::Recovery recovery{.uid = hexadecimal() + hexadecimal(),
+                             .epoch = epoch,
+                             .key = key(i),
+                             .cluster_id = cluster(i),
+                             .cluster_name = cluster(i),
+                             .analysis = "DeadMaster",
+                             .analysis_entry = text,
+                             .type = "MasterRecovery",
+                             .started_at = at};
+    std::vector<state::Command> commands;
+    commands.emplace_back(state::RegisterDetection{
+        {.key = key(i), .cluster_id = cluster(i), .analysis_entry = text, .actionable = true, .detected_at = at}});
+    commands.emplace_back(state::ClaimRecovery{.recovery = recovery, .forced = true});
+    for (int count = 0; count < 15; ++count) {
+      commands.emplace_back(state::RecordRecoveryStep{{.recovery_uid = recovery.uid,
+                                                       .at = at,
+                                                       .name = "repoint",
+                                                       .phase = "done",
+                                                       .message = host() + ": follows " + host()}});
+    }
+    commands.emplace_back(state::RecordRecoveryStep{
+        {.recovery_uid = recovery.uid, .at = at, .phase = "rejoined", .record = key(i).to_string()}});
+    recovery.ended_at = at;
+    recovery.successful = true;
+    recovery.successor = key(i ^ 1);
+    commands.emplace_back(state::UpdateRecovery{recovery});
+    commands.emplace_back(
+        state::AcknowledgeRecoveries{.scope = state::AckScope::cluster, .cluster_id = cluster(i), .at = at});
+    for (int count = 0; count < 100; ++count) {
+      auto entry = audit();
+      entry.at = at;
+      commands.emplace_back(state::RecordAudit{std::move(entry)});
+    }
+    return commands;
+  }
 
  private:
   int number() { return static_cast<int>(random_() % instances); }
@@ -110,6 +149,8 @@ class GroupOfOne {
       check(run(group_.propose(*bytes, group::Repetition::harmless, std::chrono::seconds(30))));
     }
   }
+  // The epoch of a recovery that is claimed by the next proposal.
+  std::uint64_t next_index() { return state_.applied().value() + 1; }
   void take_snapshot() { check(run(group_.take_snapshot())); }
 
  private:
@@ -161,6 +202,17 @@ void fill(group::GroupOptions options, std::unique_ptr<state::Database> backend,
     one.propose(std::span(&picture, 1));
   }
   one.propose(commands.no_instances());
+  one.take_snapshot();
+}
+
+void fill_with_history(group::GroupOptions options, std::unique_ptr<state::Database> backend) {
+  constexpr int recoveries = 10'000;
+  constexpr auto interval = std::chrono::minutes(std::chrono::days(365)) / recoveries;
+  GroupOfOne one(std::move(options), std::move(backend));
+  Commands commands;
+  for (int left = recoveries; left > 0; --left) {
+    one.propose(commands.recovery_at(now() - left * interval, one.next_index()));
+  }
   one.take_snapshot();
 }
 

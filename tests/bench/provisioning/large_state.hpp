@@ -17,4 +17,9 @@ namespace bench {
 void fill(orchestrator::group::GroupOptions options, std::unique_ptr<orchestrator::state::Database> backend,
           std::size_t megabytes);
 
+// The same with a year's history of a fleet: 10,000 recoveries with their detections and steps, and a million audit
+// entries.
+void fill_with_history(orchestrator::group::GroupOptions options,
+                       std::unique_ptr<orchestrator::state::Database> backend);
+
 }  // namespace bench

@@ -170,6 +170,7 @@ Result<void> SqliteDatabase::prepare() {
     run_schema_steps(steps);
   }
   if (version < state_version) migrate(version);
+  for (const auto& step : sqlite_index_steps()) connection_.tryExec(step);  // a full disk must not prevent the start
   return {};
 }
 
@@ -185,6 +186,7 @@ void SqliteDatabase::fill_new() {
   }
   std::vector<std::string> steps;
   for (const auto* table : table_layouts()) steps.push_back(create_text(*table, table->name, Dialect::sqlite));
+  for (auto& step : sqlite_index_steps()) steps.push_back(std::move(step));
   run_schema_steps(steps);
 }
 
