@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "core/format.hpp"
 #include "core/pause.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/obstacles.hpp"
@@ -43,6 +44,26 @@ void regard_as_master(Finding& finding) {
     finding.code = AnalysisCode::dead_master;
     finding.recovery = RecoveryKind::master;
   }
+}
+
+// Until its group has expelled it, a silent member may continue as a writer. Its commits would then wait for the
+// semi-sync replicas that the recovery had moved away.
+std::string reason_to_await_group(const Finding& finding, const RecoveryParts& parts) {
+  const auto& judgements = parts.monitor.judgements();
+  const auto judged = judgements.find(finding.key);
+  const auto seen = parts.discovery.observation(finding.key);
+  if (finding.recovery != RecoveryKind::group_member || judged == judgements.end() || judged->second.is_refused ||
+      !seen || !seen->instance || !seen->instance->semi_sync.master_status) {
+    return {};
+  }
+  const auto lists_it = [&](const Node& node) {
+    return node.key() != finding.key && node.observation->check.last_check_valid &&
+           std::ranges::count(node.instance()->group.members, finding.key) > 0;
+  };
+  const auto topology = parts.discovery.topology();
+  return std::ranges::any_of(topology->nodes(), lists_it)
+             ? format("{} needs its semi-sync replicas until its replication group has expelled it", finding.key)
+             : "";
 }
 
 // An observer must not prevent or interrupt a failover.
@@ -349,7 +370,8 @@ bool Supervisor::Impl::may_begin(const Finding& finding) {
   if (kind_of(finding) == RecoveredKind::read_only_master) {
     return true;
   }
-  const auto reason = active_->reason_to_wait(finding);
+  auto reason = reason_to_await_group(finding, parts_);
+  reason = reason.empty() ? active_->reason_to_wait(finding) : reason;
   if (!reason.empty() && waiting_.insert(finding.key).second) {
     parts_.log.warning({.cluster = finding.cluster.alias, .instance = finding.key.to_string()},
                        "recovery of cluster {} waits: {}", finding.cluster.alias, reason);

@@ -25,6 +25,15 @@ bool admits_loss(const Recovery& recovery, const Acknowledgement& row, bool was_
   return recovery.verdict == "UNKNOWN" || (recovery.verdict == "BOUNDED" && row.at >= recovery.survived_before);
 }
 
+// A frozen primary of Group Replication still shows itself as writable for a moment after it resumes.
+bool is_expelled(Cell& cell, Node& node) {
+  return node.is_mysql() && cell.members.contains(&node) && std::ranges::any_of(cell.living(), [&](Node* other) {
+           return cell.members.contains(other) && read(*other).is_writable &&
+                  !other->column("SELECT member_port FROM performance_schema.replication_group_members")
+                       .contains(std::to_string(node.port()));
+         });
+}
+
 }  // namespace
 
 Judge::Judge(Cell& cell) : cell_(cell) {
@@ -37,7 +46,7 @@ std::vector<Node*> Judge::writers() const {
   std::vector<Node*> found;
   bool has_member = false;
   for (auto* node : cell_.living()) {
-    if (!read(*node).is_writable) continue;
+    if (!read(*node).is_writable || is_expelled(cell_, *node)) continue;
     if (!cell_.members.contains(node) || !std::exchange(has_member, true)) found.push_back(node);
   }
   return found;
