@@ -114,6 +114,7 @@ orchestrator_add_component(topology discovery
     src/discovery/name_resolver.cpp
     src/discovery/outside_names.cpp
     src/discovery/places.cpp
+    src/discovery/turnstile.cpp
     src/discovery/poll_schedule.cpp
     src/discovery/snapshot_schedule.cpp
     src/discovery/stored_memory.cpp

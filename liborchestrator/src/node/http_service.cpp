@@ -190,8 +190,10 @@ asio::awaitable<void> HttpService::sample_load() {
   timespec used{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
   const bool was_overloaded = load_.is_overloaded();
-  load_.sample(Load::Clock::now(), std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec));
-  if (const auto leader_services = parts_.controller.leader_services()) {
+  const auto leader_services = parts_.controller.leader_services();
+  load_.sample(Load::Clock::now(), std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec),
+               leader_services ? leader_services->discovery().waiting_probes() : 0);
+  if (leader_services) {
     leader_services->discovery().stretch_polls(load_.stretch());
   }
   if (load_.is_overloaded() && !was_overloaded) {

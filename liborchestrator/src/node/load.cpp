@@ -6,12 +6,16 @@
 
 namespace orchestrator {
 
-void Load::sample(Clock::time_point now, Clock::duration cpu_time) {
+void Load::sample(Clock::time_point now, Clock::duration cpu_time, std::size_t waiting_probes) {
   constexpr std::chrono::milliseconds tolerated_delay{20};
+  constexpr std::size_t tolerated_probes = 100;
   constexpr double rise = 1.25;
   constexpr double fall = 1.006;
   const auto elapsed = now - sampled_at_;
-  const bool is_late = elapsed > sample_pause + tolerated_delay && 3 * (cpu_time - cpu_time_) > elapsed;
+  const auto busy = cpu_time - cpu_time_;
+  // Probes wait outside the loop's queue, so a timer is punctual although they are late.
+  const bool is_late = (elapsed > sample_pause + tolerated_delay && 3 * busy > elapsed) ||
+                       (waiting_probes > tolerated_probes && 3 * busy > 2 * elapsed);
   stretch_ = std::clamp(is_late && was_late_ ? stretch_ * rise : stretch_ / fall, 1.0, greatest_stretch);
   was_late_ = is_late;
   sampled_at_ = now;

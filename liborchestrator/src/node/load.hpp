@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <string_view>
 
 namespace orchestrator {
@@ -13,8 +14,8 @@ class Load {
   // Beyond five poll intervals an instance counts as not recently checked, and a replica as unhealthy.
   static constexpr double greatest_stretch = 4;
 
-  // Call it after each pause, with the CPU time that the loop's thread has used so far.
-  void sample(Clock::time_point now, Clock::duration cpu_time);
+  // Call it after each pause, with the CPU time that the loop's thread has used so far and the probes that are due.
+  void sample(Clock::time_point now, Clock::duration cpu_time, std::size_t waiting_probes = 0);
 
   // The factor of the poll interval; above 1 during an overload and for up to a minute after it.
   [[nodiscard]] double stretch() const noexcept { return stretch_; }

@@ -55,6 +55,8 @@ asio::awaitable<void> RecoveryWatch::read() {
   api::HealthQuery query{.is_protected_only = true};
   const auto health = co_await api::read_health(*api_, std::move(query));
   if (!health || task_.is_stopped() || services != leader_services_()) co_return;
+  // A check judges every cluster, so that of a large fleet is repeated less often.
+  task_.set_pause(std::max(shortest_pause, static_cast<int>(health->verdicts.size()) * std::chrono::milliseconds(3)));
   figures_.clusters = {};
   figures_.health.clear();
   for (const auto& verdict : health->verdicts) count_verdict(verdict, figures_);

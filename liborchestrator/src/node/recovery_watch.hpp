@@ -21,8 +21,7 @@ class RecoveryWatch {
                 api::OperatorStore& operators)
       : leader_services_(std::move(leader_services)),
         operators_(operators),
-        task_(logged_tasks(executor), "the check of failover protection", std::chrono::seconds(3),
-              [this] { return read(); }) {}
+        task_(logged_tasks(executor), "the check of failover protection", shortest_pause, [this] { return read(); }) {}
 
   void start(std::shared_ptr<const api::ApiServices> api) {
     api_ = std::move(api);
@@ -33,6 +32,8 @@ class RecoveryWatch {
   [[nodiscard]] state::AnnotationsPtr annotations() const { return operators_.annotations(); }
 
  private:
+  static constexpr std::chrono::milliseconds shortest_pause{3000};
+
   boost::asio::awaitable<void> read();
   boost::asio::awaitable<void> record(std::vector<api::ProtectionEvent> events);
 

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "discovery/places.hpp"
+#include "discovery/turnstile.hpp"
 #include "net/tasks.hpp"
 #include "topology/failure_detector.hpp"
 
@@ -18,6 +19,9 @@ struct DetectionContext {
   AskVoters ask_voters;
   // First connections, made without haste; those of a suspicion do not wait for a place.
   Places connecting;
+  // Nothing that a suspicion needs waits at these.
+  Turnstile pings{executor, 8};
+  Turnstile replica_checks{executor, 2};
   net::Tasks tasks{executor, {.on_failure = events.on_error}};
 };
 

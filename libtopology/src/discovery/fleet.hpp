@@ -19,6 +19,7 @@
 #include "discovery/name_resolver.hpp"
 #include "discovery/places.hpp"
 #include "discovery/snapshot_schedule.hpp"
+#include "discovery/turnstile.hpp"
 #include "net/tasks.hpp"
 #include "topology/discovery.hpp"
 
@@ -81,7 +82,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
 
   std::vector<ProbeSample> samples(std::chrono::seconds last) const;
   std::size_t active() const noexcept { return places_.taken() + dead_places_.taken(); }
-  std::size_t waiting() const noexcept { return places_.waiting() + dead_places_.waiting(); }
+  std::size_t waiting() const noexcept { return places_.waiting() + dead_places_.waiting() + routine_.waiting(); }
 
  private:
   // Two minutes of them are kept, so those of an instance share their texts while its result stays the same.
@@ -161,6 +162,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   NameResolver resolver_;
   Places places_;
   Places dead_places_;
+  Turnstile routine_{executor_, 4};
   boost::asio::steady_timer sweep_timer_;
   bool stopped_ = false;
   double poll_stretch_ = 1;

@@ -92,6 +92,9 @@ void Fleet::probe_soon(FleetEntry& entry) {
 asio::awaitable<void> Fleet::poll(std::shared_ptr<Fleet> self, FleetEntryPtr entry) {
   while (!entry->stopped) {
     co_await self->turn_of(entry);
+    if (!entry->stopped && !entry->wanted_again) {
+      co_await self->routine_.pass(entry->turn);
+    }
     if (!entry->stopped) {
       const bool was_wanted = std::exchange(entry->wanted_again, false);
       co_await self->probe(entry);

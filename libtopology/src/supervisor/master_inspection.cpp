@@ -117,12 +117,17 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
       on_stall_();
     }
     const bool is_suspicious = master.commits.is_suspicious();
-    const auto usual = std::max(1000ms, tools_.policy.detection.ping_interval);
+    // At most 250 masters a second.
+    const auto usual =
+        std::max({1000ms, tools_.policy.detection.ping_interval, static_cast<int>(masters_.size()) * 4ms});
     if (!is_suspicious && !master.lacks_privilege && steady_clock::now() >= master.next_events) {
       co_await master.read_events(control, 2 * usual);
     }
     const auto interval = is_suspicious ? 500ms : usual;
     co_await master.pause(interval);
+    if (!master.is_retired && !is_suspicious) {
+      co_await routine_.pass(master.timer);
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 // Reads of each writable master what pings and probes do not: waiting commits and scheduled events.
 #pragma once
 
+#include "discovery/turnstile.hpp"
 #include "policy/commit_watch.hpp"
 #include "supervisor/recovery_run.hpp"
 
@@ -32,6 +33,7 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
   boost::asio::any_io_executor executor_;
   RecoveryTools tools_;
   std::function<void()> on_stall_;
+  Turnstile routine_{executor_, 2};
   std::map<InstanceKey, std::shared_ptr<Master>> masters_;
 };
 

@@ -9,11 +9,11 @@ using namespace std::chrono_literals;
 using orchestrator::Load;
 
 struct SampledLoad : Load {
-  void run(int samples, Clock::duration delay, int cpu_percent) {
+  void run(int samples, Clock::duration delay, int cpu_percent, std::size_t waiting_probes = 0) {
     for (int sample_number = 0; sample_number < samples; ++sample_number) {
       now += sample_pause + delay;
       used += (sample_pause + delay) * cpu_percent / 100;
-      sample(now, used);
+      sample(now, used, waiting_probes);
     }
   }
 
@@ -45,4 +45,12 @@ TEST_CASE("An overload stretches the polls and rations the reads of the whole fl
   CHECK(load.admits("/prefix/api/what-if", load.now + 1s));
   load.run(240, 1ms, 50);
   CHECK_FALSE(load.is_overloaded());
+}
+
+TEST_CASE("Probes that wait are an overload when the loop is busy, and not when servers hang") {
+  SampledLoad load;
+  load.run(20, 1ms, 10, 5000);
+  CHECK_FALSE(load.is_overloaded());
+  load.run(20, 1ms, 95, 5000);
+  CHECK(load.is_overloaded());
 }
