@@ -20,7 +20,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr const char* usage =
-    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync] [--writers N] [--round-trip MS] [--log]\n"
+    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync] [--writers N] [--replicas N]\n"
+    "         [--round-trip MS] [--log]\n"
     "         [--freeze | --drop | --large-transaction | --freeze-in-turn | --masters N] [--with-leader | --server "
     "PROGRAM]";
 
@@ -56,6 +57,8 @@ Options parse(int argc, char* argv[]) {
       options.plan.semi_sync = sandbox::SemiSync::on;
     } else if (word == "--writers" && at + 1 < argc) {
       options.plan.writers = std::stoul(argv[++at]);
+    } else if (word == "--replicas" && at + 1 < argc) {
+      options.plan.replicas = std::max<std::size_t>(2, std::stoul(argv[++at]));
     } else if (word == "--round-trip" && at + 1 < argc) {
       options.round_trip = std::chrono::milliseconds(std::stoul(argv[++at]));
     } else if (word == "--masters" && at + 1 < argc) {
@@ -71,7 +74,7 @@ Options parse(int argc, char* argv[]) {
   const auto& plan = options.plan;
   const bool needs_one_node = !plan.server.empty() || plan.loss == Loss::killed_while_sending;
   if ((needs_one_node && plan.nodes != Nodes::one) || (plan.clusters > 1 && plan.loss != Loss::killed) ||
-      (options.round_trip.count() > 0 && plan.loss == Loss::dropped)) {
+      ((options.round_trip.count() > 0 || plan.replicas > 2) && plan.loss == Loss::dropped)) {
     throw std::invalid_argument(usage);
   }
   if (options.flavours.empty()) {

@@ -41,7 +41,7 @@ void write_until_stopped(const std::stop_token& stop, sandbox::SqlConnection cli
 }
 
 e2e::ClusterPlan cluster_plan(const RunPlan& plan, std::size_t number) {
-  const std::size_t replicas = plan.loss == Loss::frozen_in_turn ? 3 : 2;
+  const std::size_t replicas = std::max<std::size_t>(plan.replicas, plan.loss == Loss::frozen_in_turn ? 3 : 2);
   const std::size_t servers = plan.clusters > 1 ? 2 : replicas + 1;
   return {.alias = "shop" + std::to_string(number),
           .flavour = plan.flavour,

@@ -29,7 +29,8 @@ struct RunPlan {
   sandbox::SemiSync semi_sync = sandbox::SemiSync::off;
   std::size_t writers = 0;   // of each cluster, which write a row every 20 ms until the loss
   std::size_t clusters = 1;  // whose masters are killed at once; more than one are pairs of servers
-  bool prints_log = false;   // what the nodes say of each failover
+  std::size_t replicas = 2;
+  bool prints_log = false;  // what the nodes say of each failover
 };
 
 // In milliseconds, from the loss on; of several clusters, the slowest.

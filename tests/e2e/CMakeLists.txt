@@ -50,6 +50,8 @@ orchestrator_add_test(e2e_failover_chaos_test LABELS e2e TIMEOUT 300 OWN_PROGRAM
 set_property(TEST e2e_failover_chaos_test APPEND PROPERTY ENVIRONMENT CHAOS_SECONDS=45)
 orchestrator_add_long_test(e2e_long_failover_chaos
   "${PROJECT_SOURCE_DIR}/tests/long/failover_chaos.sh" $<TARGET_FILE:e2e_failover_chaos_test>)
+orchestrator_add_long_test(e2e_long_failover_chaos_at_distance env CHAOS_ROUND_TRIP=70 LONG_CHAOS_MINUTES=15
+  "${PROJECT_SOURCE_DIR}/tests/long/failover_chaos.sh" $<TARGET_FILE:e2e_failover_chaos_test>)
 orchestrator_add_test(e2e_leader_dies_test LABELS e2e SOURCES leader_dies_test.cpp DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_replaced_master_test LABELS e2e SOURCES replaced_master_test.cpp DEPENDS failover_harness
   TIMEOUT 180)
@@ -61,9 +63,14 @@ add_library(statement_gate MODULE operations/statement_gate.cpp)
 orchestrator_configure_target(statement_gate)
 target_include_directories(statement_gate PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
 target_sources(e2e_planned_operations_test PRIVATE operations/account_test.cpp operations/co_masters_test.cpp operations/hooks_test.cpp
-  operations/side_effects_test.cpp operations/takeover_faults_test.cpp)
+  operations/distance_test.cpp operations/side_effects_test.cpp operations/takeover_faults_test.cpp)
 orchestrator_add_long_test(e2e_long_hooks
   "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_planned_operations_test,orchestrator_program>>" "[long-hooks]")
+# A process can have only one delay.
+foreach(case IN ITEMS mariadb mysql replica group)
+  orchestrator_add_long_test(e2e_long_distance_${case}
+    "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_planned_operations_test,orchestrator_program>>" "[distant-${case}]")
+endforeach()
 target_compile_definitions(e2e_planned_operations_test PRIVATE STATEMENT_GATE_LIBRARY="$<TARGET_FILE:statement_gate>")
 add_dependencies(e2e_planned_operations_test statement_gate)
 foreach(server IN ITEMS mariadb mysql)

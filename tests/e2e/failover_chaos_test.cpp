@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "failover/installation.hpp"
 #include "failover/recorded_recoveries.hpp"
 #include "sandbox/accounts.hpp"
+#include "sandbox/packet_delay.hpp"
 
 namespace {
 
@@ -46,14 +48,19 @@ std::string what_the_nodes_say(e2e::GroupOfServers& group) {
 
 }  // namespace
 
-// Environment: CHAOS_SEED, CHAOS_SECONDS, CHAOS_DATABASE (mariadb or mysql).
+// Environment: CHAOS_SEED, CHAOS_SECONDS, CHAOS_DATABASE (mariadb or mysql). CHAOS_ROUND_TRIP, in milliseconds, delays
+// the packets of the database servers and drops one in a hundred; no network is cut then.
 TEST_CASE("whatever is disturbed, clients soon write again to one master, and every verdict is true") {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);                             // whoever waits for a long run sees where it is
   const auto seed = std::stoull(from_environment("CHAOS_SEED", "23"));  // begins with the hardest case
   const std::chrono::seconds length(std::stol(from_environment("CHAOS_SECONDS", "45")));
   const bool is_mysql = from_environment("CHAOS_DATABASE", "mariadb") == "mysql";
   const auto plans = two_clusters(is_mysql ? sandbox::Flavour::mysql : sandbox::Flavour::mariadb);
-  e2e::Network network(e2e::Installation::hosts_for(plans));
+  const std::chrono::milliseconds round_trip(std::stol(from_environment("CHAOS_ROUND_TRIP", "0")));
+  std::optional<sandbox::PacketDelay> delay;
+  if (round_trip.count() > 0) delay.emplace(round_trip, sandbox::PacketDelay::Options{.loss = 0.01});
+  e2e::Network network(e2e::Installation::hosts_for(plans),
+                       delay ? e2e::Network::Use::loopback : e2e::Network::Use::if_allowed);
   std::printf("seed %llu, %lld s, %s%s\n", seed, static_cast<long long>(length.count()), is_mysql ? "MySQL" : "MariaDB",
               network.can_cut() ? "" : ("; no network is cut: " + network.obstacle()).c_str());
   e2e::Installation installation(network, plans, always_ready());

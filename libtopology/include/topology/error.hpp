@@ -38,6 +38,8 @@ struct Error {
   unsigned number = 0;
   // Of a refusal: its name in topology/refusal.hpp, which has static storage. "" otherwise.
   std::string_view refusal{};
+  // Of Errc::connection_failed: the host has answered that nothing listens. False also when the cause is not known.
+  bool is_port_closed = false;
 
   // "context: meaning of the code", for people.
   [[nodiscard]] std::string message() const;

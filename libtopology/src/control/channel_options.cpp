@@ -53,6 +53,7 @@ ControlBackend::Answer<ChannelOptions> channel_options(ControlBackend& backend, 
     questions.push_back({.text = "SELECT Channel_name AS CHANNEL_NAME, Master_compression_algorithm, "
                                  "Master_zstd_compression_level FROM mysql.slave_master_info"});
   }
+  backend.read_ahead({questions.begin() + 1, questions.end()});
   ChannelOptions options;
   for (auto& question : questions) {
     const auto rows = co_await ask_one(backend, std::move(question), deadline);

@@ -51,14 +51,27 @@ asio::awaitable<Result<std::unique_ptr<ControlBackend>>> ControlSession::connect
                                                                                  Deadline deadline) {
   auto key = options.server;
   const auto expected = options.expected_identity;
-  auto session = co_await Session::connect(std::move(executor), std::move(options), deadline);
+  const auto timeout = deadline - std::chrono::steady_clock::now();
+  const auto queries = std::exchange(options.first_queries, {});
+  options.enables_autocommit = false;
+  auto session = co_await Session::connect(executor, options, deadline);
   if (!session) {
     co_return session.error();
   }
   std::unique_ptr<ControlSession> control(new ControlSession(std::move(*session)));
   control->server.key = std::move(key);
   control->server.connection_id = control->session_->connection_id();
-  const auto learned = co_await control->learn_server(deadline);
+  for (const auto& query : queries) {
+    control->questions_.push_back({.text = query});
+  }
+  const auto limit = std::max(deadline, std::chrono::steady_clock::now());  // the login may have had network time
+  const auto learned = co_await control->learn_server(limit);
+  // A query that waits for a lock must not make the server seem silent.
+  if (!learned && learned.error().code == Errc::timeout && !queries.empty()) {
+    const auto later = std::chrono::steady_clock::now() + timeout;
+    auto again = co_await connect(std::move(executor), std::move(options), later);
+    co_return again;
+  }
   if (!learned) {
     co_return learned.error();
   }
@@ -101,8 +114,8 @@ asio::awaitable<Result<StatementResults>> ControlSession::exchange(const Control
     round_trip = answered_at_ - begun;
   }
   if (const auto own = statements.size() - first; !questions.empty() && answer->results.size() >= own) {
-    for (auto at = own; at < answer->results.size(); ++at) {
-      answers_.emplace(questions.at(at - own).text, std::move(answer->results[at]));
+    for (auto at = own; at < std::min(answer->results.size(), own + questions.size()); ++at) {
+      answers_.emplace(questions[at - own].text, std::move(answer->results[at]));
     }
     answer->results.resize(own);
     answer->failure.reset();

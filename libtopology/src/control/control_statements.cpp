@@ -103,10 +103,10 @@ std::string mysql_channel(std::string_view channel) {
 
 std::string_view control_session_settings(const ServerVersion& version) noexcept {
   // wait_timeout: a hook between two changes may take hours. A global sql_select_limit also cuts SHOW VARIABLES short.
-  return version.is_mariadb() ? "SET NAMES utf8mb4, SESSION sql_mode = '', SESSION wait_timeout = 28800, "
+  return version.is_mariadb() ? "SET NAMES utf8mb4, SESSION autocommit = 1, sql_mode = '', wait_timeout = 28800, "
                                 "sql_select_limit = 18446744073709551615, sql_big_selects = 1, "
                                 "SESSION max_statement_time = 0"
-                              : "SET NAMES utf8mb4, SESSION sql_mode = '', SESSION wait_timeout = 28800, "
+                              : "SET NAMES utf8mb4, SESSION autocommit = 1, sql_mode = '', wait_timeout = 28800, "
                                 "sql_select_limit = 18446744073709551615, sql_big_selects = 1, "
                                 "SESSION max_execution_time = 0";
 }

@@ -43,7 +43,7 @@ asio::steady_timer close_at(const std::shared_ptr<tcp::socket>& socket, mysql::D
   return timer;
 }
 
-// The system's own error, which the client library hides behind one number.
+// The system's own error, which the client library may hide behind one number.
 asio::awaitable<boost::system::error_code> connect_socket(std::shared_ptr<tcp::socket> socket, InstanceKey server,
                                                           mysql::Deadline deadline) {
   const auto addresses = co_await mysql::resolve(server.hostname, deadline);
@@ -120,7 +120,7 @@ asio::awaitable<ContactOutcome> try_contact(asio::any_io_executor executor, mysq
     const bool was_connected = error.number == mysql::server_errno::client_server_lost ||
                                error.number == mysql::server_errno::shutdown_in_progress;
     outcome.attempt.contact = Contact::refused;
-    if (!was_connected) {
+    if (!was_connected && !error.is_port_closed) {
       const auto socket = std::make_shared<tcp::socket>(executor);
       const auto cause = co_await connect_socket(socket, server, deadline);
       outcome.attempt.contact = contact_of(cause);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/network_time.hpp"
 #include "core/pause.hpp"
 #include "detection/contact.hpp"
 #include "detection/master_watch.hpp"
@@ -14,7 +15,7 @@ using std::chrono::milliseconds;
 namespace {
 
 constexpr milliseconds shortest_contact_limit{500};
-constexpr milliseconds voters_limit{250};
+constexpr milliseconds longest_voters_timeout{1000};
 constexpr std::size_t kept_attempts = 8;
 // Each doubt ends a receiver of a living master for a moment.
 constexpr milliseconds longest_evidence_lifetime{60'000};
@@ -167,10 +168,14 @@ asio::awaitable<void> MasterWatch::ask_voters(std::shared_ptr<MasterWatch> self,
                                               Repeat repeat) {
   while (!suspicion->over) {
     const auto began = Clock::now();
-    const auto deadline = began + voters_limit;
+    const auto deadline = began + suspicion->voters_timeout;
     auto views = co_await self->context_->ask_voters(self->master_.key, deadline);
     if (suspicion->over) {
       break;
+    }
+    const auto is_unknown = [](const VoterView& view) { return view.word == VoterView::Word::unknown; };
+    if (Clock::now() >= deadline && std::ranges::all_of(views, is_unknown)) {
+      suspicion->voters_timeout = std::min(2 * suspicion->voters_timeout, longest_voters_timeout);
     }
     if (began >= suspicion->fresh_since) {
       suspicion->voters = std::move(views);
@@ -250,7 +255,7 @@ asio::awaitable<Judgement> MasterWatch::investigate(std::shared_ptr<MasterWatch>
     }
   }
   while (suspicion && !suspicion->over && suspicion->judgement.verdict == FailureVerdict::wait &&
-         Clock::now() < deadline) {
+         Clock::now() - network_time(Exchange::login, self->round_trip_) < deadline) {
     const auto interval = suspicion->judgement.look_again;
     co_await pause(self->context_->executor, interval);
   }

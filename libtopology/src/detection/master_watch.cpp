@@ -122,7 +122,12 @@ asio::awaitable<void> MasterWatch::run(std::shared_ptr<MasterWatch> self) {
     if (!self->session_ && !self->suspicion_) {
       co_await self->connect();
     } else if (can_ping && Clock::now() >= self->next_ping_) {
-      self->send_ping();
+      if (!self->suspicion_) {
+        co_await self->context_->pings.pass(self->turn_);
+      }
+      if (self->session_ && !self->retired_) {
+        self->send_ping();
+      }
     } else {
       self->turn_.expires_at(can_ping ? self->next_ping_ : Clock::time_point::max());
       co_await wait_on(self->turn_);
@@ -164,6 +169,7 @@ asio::awaitable<void> MasterWatch::connect() {
 
 void MasterWatch::adopt(std::unique_ptr<mysql::Session> session) {
   session_ = std::move(session);
+  round_trip_ = session_->round_trip();
   session_->set_lost_handler([this] {
     session_.reset();
     suspect(Clock::now(), Suspicion::Cause::host_responded);

@@ -89,6 +89,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   std::optional<ServerIdentity> identity_;  // of the server that was last pinged
   PingHistory history_;
   Clock::duration connect_time_{0};  // of the latest connection
+  Clock::duration round_trip_{0};    // likewise
 
   SuspicionPtr suspicion_;  // null: it is well
   boost::asio::steady_timer turn_;

@@ -118,6 +118,11 @@ void ReplicaWatch::leave_alone() noexcept {
   start_owed_.clear();
 }
 
+bool ReplicaWatch::is_reconnecting() const noexcept {
+  return reconnected_ && memory_.word() == ReplicaTestimony::Word::connected && channel_ &&
+         channel_->io_thread == ThreadState::other && Clock::now() - *reconnected_ < restart_limit + connect_limit();
+}
+
 std::optional<ReplicaWatch::Clock::duration> ReplicaWatch::reconnecting_for() const noexcept {
   return reconnected_ ? std::optional(Clock::now() - *reconnected_) : std::nullopt;
 }
@@ -134,6 +139,9 @@ asio::awaitable<void> ReplicaWatch::run(std::shared_ptr<ReplicaWatch> self) {
       const bool is_receiving = self->channel_ && self->channel_->io_thread == ThreadState::running;
       self->turn_.expires_after(is_receiving ? self->interval_ : std::min(self->interval_, idle_interval));
       co_await wait_on(self->turn_);
+    }
+    if (!self->retired_ && !self->wanted_again_ && !self->suspected_) {
+      co_await self->context_->replica_checks.pass(self->turn_);
     }
   }
   self->session_.reset();

@@ -51,6 +51,8 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   void reconnect_if_waiting();
   // A recovery has begun: its threads are no longer touched.
   void leave_alone() noexcept;
+  // It was told to, and its attempt may still succeed.
+  [[nodiscard]] bool is_reconnecting() const noexcept;
   // For how long it has been connecting anew; nothing when it was not told to.
   [[nodiscard]] std::optional<Clock::duration> reconnecting_for() const noexcept;
 

@@ -29,6 +29,7 @@ struct Suspicion {
   SystemTime began_at{};
   std::chrono::milliseconds evidence_lifetime{5000};  // after so long what proved that the master lives is too old
   bool connection_ended = false;
+  std::chrono::milliseconds voters_timeout{250};  // grows while no voter answers within it
   std::vector<ContactAttempt> attempts;
   std::vector<VoterView> voters;
   Clock::time_point fresh_since{};                                // evidence that was asked for earlier does not count

@@ -47,9 +47,10 @@ AcknowledgementRule MasterWatch::acknowledgement_rule() const noexcept {
           .unknown_replicas = clients - std::min(clients, master_.semi_sync_replicas.size())};
 }
 
-// Of a master that only this node has lost.
+// Of a master that only this node has lost. A distant replica's attempt to connect is not begun again before it ends.
 bool MasterWatch::is_evidence_stale() const {
-  return suspicion_->reported == FailureVerdict::only_for_us && !suspicion_->was_dead &&
+  return std::ranges::none_of(replicas_, &ReplicaWatch::is_reconnecting) &&
+         suspicion_->reported == FailureVerdict::only_for_us && !suspicion_->was_dead &&
          context_->policy.replica_reconnect == ReplicaReconnect::when_in_doubt &&
          suspicion_->age() >= suspicion_->evidence_lifetime;
 }

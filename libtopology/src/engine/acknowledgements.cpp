@@ -74,14 +74,19 @@ Done release_stalled_commits(Operation& operation, Server& master, std::size_t a
   const std::string question =
       "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'Rpl_semi_sync_%_wait_sessions' AND Value <> '0'";
   const auto begun = Clock::now();
+  master.read_ahead({.query = question});
   const auto before = co_await read_progress(master);
-  while (Clock::now() < begun + 200ms) {
+  while (Clock::now() < begun + 200ms + time_between(master, acker, Exchange::answer)) {
     const auto waiting = co_await master.ask(&mysql::ServerControl::select, question, question);
-    const auto now = co_await read_progress(master);
-    if (!waiting || waiting->empty() || !before || !now || *now != *before) {
+    if (!waiting || waiting->empty() || !before) {
       co_return Result<void>();
     }
     co_await pause_for(5ms);
+    master.read_ahead({.query = question});
+    const auto now = co_await read_progress(master);
+    if (!now || *now != *before) {
+      co_return Result<void>();
+    }
   }
   const auto* const channel = channel_from(operation, acker, master);
   const bool reconnects = role.wait_point == "AFTER_SYNC" && channel != nullptr &&
@@ -105,7 +110,8 @@ boost::asio::awaitable<void> release_source(Operation& operation, Server& replic
   // A restarted MariaDB receiver shows itself as connected before its source counts it (tried on 10.11).
   if (read) {
     const std::function<bool(const ServerState&)> is_counted = std::not_fn(lacks_one_acker);
-    [[maybe_unused]] const auto counted = co_await await_state(operation, source, is_counted, Clock::now() + 1s);
+    const auto deadline = Clock::now() + 1s + time_between(replica, source, Exchange::answer);
+    [[maybe_unused]] const auto counted = co_await await_state(operation, source, is_counted, deadline);
   }
   const auto ackers = source.is_read() ? source.state.semi_sync.master_clients : 0;
   const auto done = co_await release_stalled_commits(operation, source, ackers, replica);

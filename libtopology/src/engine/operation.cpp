@@ -37,6 +37,19 @@ std::string text_of(const Error& error) {
   return says_all ? error.context : error.message();
 }
 
+Done all_of(std::vector<Done> parts) {
+  const auto keep = [](Done part, Result<void>& outcome) -> Task { outcome = co_await std::move(part); };
+  std::vector<Result<void>> outcomes(parts.size());
+  std::vector<Task> tasks;
+  tasks.reserve(parts.size());
+  for (std::size_t at = 0; at < parts.size(); ++at) {
+    tasks.push_back(keep(std::move(parts[at]), outcomes[at]));
+  }
+  co_await recovery::run_all(std::move(tasks));
+  const auto failed = std::ranges::find_if(outcomes, [](const auto& each) { return !each; });
+  co_return failed == outcomes.end() ? Result<void>() : *failed;
+}
+
 Error named(Error error) {
   const bool is_unreachable = error.code != Errc::unsupported && error.code != Errc::invalid_argument &&
                               error.code != Errc::parse_error && error.code != Errc::query_failed;

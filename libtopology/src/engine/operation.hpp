@@ -36,6 +36,8 @@ template <class... Values>
 // Gives an error without a name that of its kind.
 [[nodiscard]] Error named(Error error);
 [[nodiscard]] std::string text_of(const Error& error);
+// Runs them side by side, and gives the error of the first in the list that has failed.
+[[nodiscard]] Done all_of(std::vector<Done> parts);
 
 // Confined to one executor. Its calls may run side by side for different servers.
 class Operation {

@@ -48,8 +48,10 @@ Done Server::connect() {
   if (begun < silent_until_) {
     co_return make_error(Errc::timeout, key().to_string());
   }
-  const auto deadline = begun + login_timeout;
-  auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
+  const auto deadline = begun + (silence_limit_ ? liveness_interval() : login_timeout);
+  auto connect = connect_;
+  connect.first_queries = std::exchange(first_queries_, {});
+  auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), std::move(connect), deadline);
   // A full server has one more connection for administrators, which a check may be about to give back.
   for (int retries = 0;
        retries < 3 && !connected && connected.error().number == mysql::server_errno::too_many_connections; ++retries) {
@@ -59,12 +61,12 @@ Done Server::connect() {
   }
   if (!connected) {
     if (connected.error().code == Errc::timeout && urgency_ == Urgency::planned) {
-      silent_until_ = Clock::now() + (Clock::now() - begun);
+      silent_until_ = Clock::now() + std::max<Clock::duration>(Clock::now() - begun, login_timeout);
     }
     co_return connected.error();
   }
-  const auto took = std::chrono::ceil<std::chrono::milliseconds>(Clock::now() - begun);
-  (*connected)->set_liveness_interval(std::max({options_.connect_timeout, login_timeout, 2 * took}));
+  login_time_ = std::chrono::ceil<std::chrono::milliseconds>(Clock::now() - begun);
+  (*connected)->set_liveness_interval(liveness_interval());
   const auto ended = co_await end_earlier_sessions(**connected);
   if (ended) {
     control_ = std::move(*connected);
@@ -72,6 +74,20 @@ Done Server::connect() {
     reading_session_ = 0;
   }
   co_return ended;
+}
+
+std::chrono::milliseconds Server::liveness_interval() const noexcept {
+  const auto usual = std::max(options_.connect_timeout, login_timeout);
+  return std::max(std::min(usual, silence_limit_.value_or(usual)), 2 * login_time_);
+}
+
+void Server::limit_silence(std::optional<std::chrono::milliseconds> limit) {
+  silence_limit_ = limit;
+  for (auto* const session : {control_.get(), lock_.get(), spare_.get()}) {
+    if (session != nullptr) {
+      session->set_liveness_interval(liveness_interval());
+    }
+  }
 }
 
 Done Server::end_earlier_sessions(mysql::ServerControl& control) {
@@ -199,6 +215,7 @@ Done Server::open_lock_session() {
     co_return connected.error();
   }
   lock_ = std::move(*connected);
+  lock_->set_liveness_interval(liveness_interval());
   journaled.sessions.push_back(lock_->connection_id());
   co_return Result<void>();
 }

@@ -4,6 +4,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <memory>
 
+#include "core/network_time.hpp"
 #include "engine/operation_journal.hpp"
 #include "engine/prior_state.hpp"
 #include "topology/instance.hpp"
@@ -42,6 +43,9 @@ class Server {
   [[nodiscard]] bool was_writable() const noexcept { return was_writable_; }
   // See ServerControl::round_trip(); zero until it has been read.
   [[nodiscard]] Clock::duration round_trip() const noexcept { return round_trip_; }
+  [[nodiscard]] std::chrono::milliseconds network_time(Exchange exchange) const noexcept {
+    return topology::network_time(exchange, round_trip_);
+  }
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
   [[nodiscard]] Done read();
   // The same, and once more if the session is lost.
@@ -56,6 +60,11 @@ class Server {
   [[nodiscard]] bool is_connected() const noexcept { return control_ != nullptr && control_->is_alive(); }
   // The next call opens a new session: a firewall may have dropped an idle one.
   void renew_session() noexcept { is_stale_ = true; }
+  // See ConnectOptions::first_queries; for the next session.
+  void ask_at_login(std::vector<std::string> queries) { first_queries_ = std::move(queries); }
+  // Gives it up sooner when it falls silent, for as long as that would stop writes. Without a limit the
+  // usual timeouts apply again.
+  void limit_silence(std::optional<std::chrono::milliseconds> limit);
   // Later sessions refuse any other server.
   void expect(ServerIdentity identity) { connect_.expected_identity = journaled.identity = std::move(identity); }
 
@@ -111,6 +120,7 @@ class Server {
 
  private:
   [[nodiscard]] Done connect();
+  [[nodiscard]] std::chrono::milliseconds liveness_interval() const noexcept;
   [[nodiscard]] Done end_earlier_sessions(mysql::ServerControl& control);
 
   mysql::ConnectOptions connect_;
@@ -120,6 +130,9 @@ class Server {
   std::unique_ptr<mysql::ServerControl> lock_;
   std::unique_ptr<mysql::ServerControl> spare_;
   mysql::ReadAhead questions_;
+  std::vector<std::string> first_queries_;
+  std::optional<std::chrono::milliseconds> silence_limit_;
+  std::chrono::milliseconds login_time_{0};
   std::string oldest_log_;
   std::optional<TransactionSet> purged_;  // MariaDB
   Clock::duration round_trip_{};
@@ -136,6 +149,11 @@ class Server {
   bool knows_log_start_ = false;
   bool has_restarted_ = false;
 };
+
+// For an exchange between two servers, whose distance is not measured: the greater of their distances from here.
+[[nodiscard]] inline std::chrono::milliseconds time_between(const Server& one, const Server& other, Exchange exchange) {
+  return std::max(one.network_time(exchange), other.network_time(exchange));
+}
 
 // What it has applied or written. ServerState::executed leaves out the writes of a MariaDB master that has a channel.
 [[nodiscard]] TransactionSet transactions_of(const Server& server);

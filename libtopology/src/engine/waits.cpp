@@ -64,7 +64,6 @@ boost::asio::awaitable<Result<bool>> wait_on_server(Operation& operation, Server
   auto statement =
       by_gtid ? mysql::wait_statement(version, wanted, interval)
               : mysql::position_wait_statement(version, target.channel.value_or(""), target.coordinates, interval);
-  // A login takes at least four round trips.
   const auto deadline = Clock::now() + interval + operation.options.connect_timeout / 2;
   auto asking = (*turn)->select(std::move(statement), "", deadline);
   const auto rows = co_await std::move(asking);
@@ -80,13 +79,9 @@ bool has_thread_error(const ReplicationChannel& channel) {
   return channel.last_io_errno != 0 || channel.last_sql_errno != 0;
 }
 
-// A source names its binary log only after it has accepted a GTID position. A receiver needs about 20 round trips to
-// connect, so a distant replica is read twice as often as that even if start_timeout has passed.
+// A source names its binary log only after it has accepted a GTID position.
 Done await_connection(Operation& operation, Server& replica, std::string channel) {
-  constexpr int least_reads = 40;
-  int reads = 0;
   const std::function<bool(const ServerState&)> is_decided = [&](const ServerState& state) {
-    ++reads;
     const auto* now = state.channel(channel);
     return now == nullptr || !is_started(now->io_thread) || has_thread_error(*now) ||
            (now->io_thread == ThreadState::running && !now->read_coordinates.empty());
@@ -101,8 +96,8 @@ Done await_connection(Operation& operation, Server& replica, std::string channel
     }
     // A receiver does not notice that its source is frozen, and that may be a master's only semi-sync replica.
     auto& source = operation.source_of(*now);
-    const bool waits =
-        !*decided && Clock::now() - begun < operation.options.start_timeout * (reads < least_reads ? 3 : 1);
+    const bool waits = !*decided && Clock::now() - begun < operation.options.start_timeout +
+                                                               time_between(replica, source, Exchange::receiver);
     if ((waits || has_thread_error(*now)) && source.is_read()) {
       [[maybe_unused]] const auto read = co_await source.read();
     }
@@ -304,13 +299,14 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
       const auto* now = state.channel(channel);
       return now == nullptr || !now->is_replicating() || now->exec_coordinates == now->read_coordinates;
     };
-    const auto limit = Clock::now() + 1s;
+    const auto limit = Clock::now() + 1s + replica.network_time(Exchange::answer);
     const auto passed = co_await await_state(operation, replica, has_passed, limit);
     done = passed ? done : passed.error();
   }
   // Coordinates are shown before the source has accepted them, so they are judged a moment later.
   if (const auto* now = replica.state.channel(channel); done && now != nullptr && !now->uses_gtid()) {
-    co_await pause_for(20ms);
+    const auto pause = 20ms + time_between(replica, operation.source_of(*now), Exchange::answer);
+    co_await pause_for(pause);
     done = co_await replica.read();
   }
   if (done && replica.state.version.is_mariadb() && replica.state.semi_sync.replica_status) {

@@ -60,6 +60,8 @@ class ClientConnection {
   [[nodiscard]] virtual bool has_more_results() const noexcept = 0;
   [[nodiscard]] virtual unsigned error_number() const noexcept = 0;
   [[nodiscard]] virtual std::string error_text() const = 0;
+  // The connect has failed with ECONNREFUSED. False also when the library hides the cause.
+  [[nodiscard]] virtual bool is_port_closed() const noexcept { return false; }
 
   // -1 when there is none.
   [[nodiscard]] virtual int socket() const noexcept = 0;

@@ -1,6 +1,8 @@
 // Drives one client connection by the readiness of its socket, under deadlines.
 #include "mysql/connection.hpp"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -11,6 +13,7 @@
 #include <utility>
 
 #include "core/error_numbers.hpp"
+#include "core/network_time.hpp"
 #include "mysql/blocking_calls.hpp"
 #include "mysql/server_error.hpp"
 #include "net/tasks.hpp"
@@ -56,6 +59,10 @@ class SocketGuard {
  private:
   int copy_;
 };
+
+Deadline later(Deadline deadline, Deadline::duration time) noexcept {
+  return deadline > Deadline::max() - time ? Deadline::max() : deadline + time;
+}
 
 bool may_demand_tls(unsigned number) noexcept {
   return number == server_errno::access_denied || number == server_errno::secure_transport_required;
@@ -118,6 +125,9 @@ asio::awaitable<Result<void>> Session::Connection::connect_anyhow(WithTls tls, D
       break;
     }
   }
+  if (!connected && host->addresses.size() > 1) {  // the last one does not speak for the others
+    connected = Error{connected.error().code, connected.error().context, connected.error().number};
+  }
   co_return connected;
 }
 
@@ -167,7 +177,9 @@ asio::awaitable<Result<WaitFor>> Session::Connection::call_blocking(BlockingCall
   auto wait = std::make_shared<WaitFor>();
   const SocketGuard guard(client_->socket());
   std::function<void()> task = [client = client_, wait, call = std::move(call)] { *wait = call(*client); };
-  const auto ran = co_await run_blocking(executor_, std::move(task), deadline);
+  // The whole login may take place in one call.
+  const auto limit = later(deadline, network_time(Exchange::login, round_trip_));
+  const auto ran = co_await run_blocking(executor_, std::move(task), limit);
   if (!ran) {
     guard.shut();
     client_.reset();
@@ -181,6 +193,7 @@ asio::awaitable<Result<StatementResults>> Session::Connection::query(std::string
     co_return make_error(Errc::connection_lost, options_.server.to_string());
   }
   stop_watching();
+  waits_ = 0;
   const auto wait = client_->start_query(statements);
   auto results = co_await finish_query(wait, deadline);
   co_return results;
@@ -276,6 +289,7 @@ asio::awaitable<Result<void>> Session::Connection::ping(Deadline deadline) {
     co_return make_error(Errc::connection_lost, options_.server.to_string());
   }
   stop_watching();
+  waits_ = 0;
   const auto wait = client_->start_ping();
   const auto ended = co_await drive(wait, deadline);
   end_operation();
@@ -319,6 +333,7 @@ asio::awaitable<Ended> Session::Connection::drive(WaitFor wait, Deadline deadlin
     if (expired_ || error == asio::error::operation_aborted || !client_) {
       co_return expired_ ? Ended::timed_out : Ended::canceled;
     }
+    measure_round_trip();
     const WaitFor ready{!wait.write, wait.write};
     if (!handshake_blocks_) {
       wait = client_->resume(ready);
@@ -334,6 +349,27 @@ asio::awaitable<Ended> Session::Connection::drive(WaitFor wait, Deadline deadlin
   co_return Ended::by_itself;
 }
 
+// The kernel's sample from the TCP handshake (tcp(7)), which a busy server or event loop does not distort.
+void Session::Connection::measure_round_trip() noexcept {
+  constexpr std::chrono::microseconds longest = std::chrono::seconds(1);
+  if (round_trip_.count() > 0) {
+    return;
+  }
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  if (::getsockopt(client_->socket(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0) {
+    round_trip_ = std::min(std::chrono::microseconds(info.tcpi_rtt), longest);
+  }
+}
+
+// Each wait that the server has ended adds a round trip, so a silent server gets less time than one that is logging in.
+Deadline Session::Connection::with_network_time(Deadline deadline) const noexcept {
+  const std::chrono::microseconds answered =
+      static_cast<std::int64_t>(std::max<std::size_t>(waits_, 1) - 1) * round_trip_;
+  return later(deadline, std::min<Deadline::duration>(network_time(Exchange::answer, round_trip_) + answered,
+                                                      network_time(Exchange::login, round_trip_)));
+}
+
 void Session::Connection::arm_timer(Deadline deadline) {
   if (timer_armed_) {
     return;
@@ -346,7 +382,7 @@ void Session::Connection::arm_timer(Deadline deadline) {
 void Session::Connection::wait_for_deadline(Deadline deadline) {
   const bool checks =
       liveness_interval_.count() > 0 && std::chrono::steady_clock::now() + liveness_interval_ < deadline;
-  timer_.expires_at(checks ? std::chrono::steady_clock::now() + liveness_interval_ : deadline);
+  timer_.expires_at(checks ? std::chrono::steady_clock::now() + liveness_interval_ : with_network_time(deadline));
   timer_.async_wait(
       [self = weak_from_this(), number = operation_number_, checks, deadline](boost::system::error_code error) {
         const auto connection = self.lock();
@@ -356,6 +392,8 @@ void Session::Connection::wait_for_deadline(Deadline deadline) {
         }
         if (checks) {
           net::Tasks(connection->executor_).spawn("liveness check", check_liveness(connection, number, deadline));
+        } else if (std::chrono::steady_clock::now() < connection->with_network_time(deadline)) {
+          connection->wait_for_deadline(deadline);
         } else {
           connection->expire();
         }
@@ -366,6 +404,7 @@ void Session::Connection::wait_for_deadline(Deadline deadline) {
 asio::awaitable<void> Session::Connection::check_liveness(std::shared_ptr<Connection> self, std::uint64_t operation,
                                                           Deadline deadline) {
   const auto second = std::make_shared<Connection>(self->executor_, self->options_);
+  second->round_trip_ = self->round_trip_;
   const auto limit = std::min(deadline, std::chrono::steady_clock::now() + self->liveness_interval_);
   const auto connected = co_await second->connect(limit);
   if (self->operation_number_ != operation) {
@@ -433,7 +472,10 @@ Error Session::Connection::connect_error() const {
     context += "; authentication plugins that cannot be loaded from " + client_plugin_directory() + ": " + missing +
                " (" + client_plugin_package() + ")";
   }
-  return {make_error_code(code), context, connect_errno_};
+  return {.code = make_error_code(code),
+          .context = context,
+          .number = connect_errno_,
+          .is_port_closed = client_->is_port_closed()};
 }
 
 // While idle, a server sends nothing: anything readable is its last word or its end.

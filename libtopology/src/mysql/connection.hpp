@@ -41,6 +41,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
 
   [[nodiscard]] bool is_alive() const noexcept { return client_ != nullptr; }
   [[nodiscard]] bool uses_old_address() const noexcept { return uses_old_address_; }
+  [[nodiscard]] std::chrono::microseconds round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] const ClientConnection* client() const noexcept { return client_.get(); }
   [[nodiscard]] const ConnectOptions& options() const noexcept { return options_; }
 
@@ -54,6 +55,8 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   [[nodiscard]] boost::asio::awaitable<Ended> drive(WaitFor wait, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> finish_query(WaitFor wait, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Ended> pause(AnswerPace::Duration time, Deadline deadline);
+  void measure_round_trip() noexcept;
+  [[nodiscard]] Deadline with_network_time(Deadline deadline) const noexcept;
   void arm_timer(Deadline deadline);
   void wait_for_deadline(Deadline deadline);
   static boost::asio::awaitable<void> check_liveness(std::shared_ptr<Connection> self, std::uint64_t operation,
@@ -77,6 +80,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   boost::asio::steady_timer timer_;
   std::function<void()> lost_handler_;
   std::chrono::milliseconds liveness_interval_{0};
+  std::chrono::microseconds round_trip_{0};
   unsigned connect_errno_ = 0;
   std::uint64_t operation_number_ = 0;  // tells an outdated timer's handler from the current one's
   std::size_t waits_ = 0;               // for the socket, in the operation under way

@@ -7,6 +7,7 @@
 #include <openssl/x509.h>
 #include <sys/socket.h>
 
+#include <cerrno>
 #include <cstdlib>
 #include <mutex>
 
@@ -79,6 +80,7 @@ class MariadbConnection final : public ClientConnection {
     attempt_ = attempt;
     forget_tls_errors(attempt_.tls);
     apply_options();
+    errno = 0;
     return finish_connect(
         begin(Operation::connect,
               mysql_real_connect_start(&connected_, &handle_, attempt_.host.c_str(), options_.credentials.user.c_str(),
@@ -143,6 +145,7 @@ class MariadbConnection final : public ClientConnection {
   bool has_more_results() const noexcept override { return mysql_more_results(handle()) != 0; }
   unsigned error_number() const noexcept override { return mysql_errno(handle()); }
   std::string error_text() const override { return as_utf8(mysql_error(handle())); }
+  bool is_port_closed() const noexcept override { return is_port_closed_; }
 
   int socket() const noexcept override {
     return handle_.net.pvio == nullptr && operation_ == Operation::none ? -1 : mysql_get_socket(handle());
@@ -177,6 +180,7 @@ class MariadbConnection final : public ClientConnection {
       case Operation::none:
         return {};
       case Operation::connect:
+        errno = 0;
         return finish_connect(begin(operation_, mysql_real_connect_cont(&connected_, &handle_, status)));
       case Operation::query:
         return begin(operation_, mysql_real_query_cont(&status_, &handle_, status));
@@ -194,6 +198,7 @@ class MariadbConnection final : public ClientConnection {
 
   // The library leaves the socket in blocking mode, which TLS would then read in.
   WaitFor finish_connect(WaitFor wait) noexcept {
+    is_port_closed_ = errno == ECONNREFUSED;
     if (const int open_socket = socket(); !wait && open_socket >= 0) {
       ::fcntl(open_socket, F_SETFL, ::fcntl(open_socket, F_GETFL) | O_NONBLOCK);
       mysql_options(&handle_, MYSQL_OPT_CONNECT_ATTR_RESET, nullptr);  // they have been sent, and take 8 KiB
@@ -222,7 +227,9 @@ class MariadbConnection final : public ClientConnection {
     mysql_options(&handle_, MYSQL_OPT_PROTOCOL, &protocol);
     mysql_options(&handle_, MYSQL_SET_CHARSET_NAME, "utf8mb4");
     // The greeting does not tell the server's default, and a held connection must not keep an old snapshot.
-    mysql_options(&handle_, MYSQL_INIT_COMMAND, "SET autocommit = 1");
+    if (options_.enables_autocommit) {
+      mysql_options(&handle_, MYSQL_INIT_COMMAND, "SET autocommit = 1");
+    }
     mysql_options4(&handle_, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name", options_.program_name.c_str());
     const my_bool verify = options_.tls.mode == TlsMode::verify_identity ? 1 : 0;
     const my_bool enforce = attempt_.tls == WithTls::yes ? 1 : 0;
@@ -247,6 +254,7 @@ class MariadbConnection final : public ClientConnection {
   MYSQL* connected_ = nullptr;
   MYSQL_RES* result_ = nullptr;
   int status_ = 0;
+  bool is_port_closed_ = false;
   std::uint64_t queries_ = 0;
   Operation operation_ = Operation::none;
   ConnectOptions options_;

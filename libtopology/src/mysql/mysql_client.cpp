@@ -136,7 +136,7 @@ class MysqlConnection final : public ClientConnection {
     // An error among the rows is reported as a complete call without a result.
     if (status == NET_ASYNC_ERROR || (ended != Operation::connect && mysql_errno(&handle_) != 0)) {
       keep_error();
-    } else if (ended == Operation::connect) {
+    } else if (ended == Operation::connect && options_.enables_autocommit) {
       return start_query(session_setup);
     }
     return {};

@@ -123,6 +123,10 @@ bool Session::uses_old_address() const noexcept {
   return connection_->uses_old_address();
 }
 
+std::chrono::microseconds Session::round_trip() const noexcept {
+  return connection_->round_trip();
+}
+
 std::uint64_t Session::connection_id() const noexcept {
   return is_alive() ? connection_->client()->connection_id() : 0;
 }

@@ -136,14 +136,15 @@ Done try_account(Operation& operation, const Server& server, mysql::Credentials 
       model && model->servers.contains(server.key()) && !model->servers.at(server.key()).is_real) {
     co_return Result<void>();
   }
+  const std::string question = "SHOW GRANTS";
   connect.credentials = std::move(account);
+  connect.first_queries.assign(1, question);
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto deadline = Clock::now() + server.login_timeout + operation.options.connect_timeout;
   const auto session = co_await ServerControl::connect(executor, connect, deadline);
   if (!session) {
     co_return session.error();
   }
-  const std::string question = "SHOW GRANTS";
   const auto grants = co_await (*session)->select(question, question, deadline);
   if (grants && !has_privilege(*grants, "REPLICATION SLAVE") && !has_privilege(*grants, "ALL PRIVILEGES")) {
     co_return make_error(Errc::access_denied,

@@ -174,7 +174,10 @@ Done perform(Operation& operation) {
   auto& server = operation.server(request.instance);
   const auto function = function_of(operation.row->kind);
   operation.check_undo = function.check_undo;
-  auto done = co_await server.read();
+  auto done = Result<void>();
+  if (operation.row->kind != Kind::takeover) {  // that one logs in to the whole cluster at once
+    done = co_await server.read();
+  }
   if (done || !function.needs_instance) {
     done = co_await function.call(operation, server);
   }

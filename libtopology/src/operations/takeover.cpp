@@ -1,7 +1,6 @@
 // A takeover up to the moment at which the candidate takes writes. Every failure before that restores the old master.
 #include "operations/takeover.hpp"
 
-#include "engine/run_all.hpp"
 #include "engine/waits.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
@@ -19,21 +18,6 @@ using mysql::ServerControl;
 using mysql::SetWriteAccess;
 using mysql::WriteAccess;
 using recovery::Step;
-
-// Gives the first error.
-Done all_of(std::vector<Done> parts) {
-  const auto keep_first = [](Done part, Result<void>& outcome) -> boost::asio::awaitable<void> {
-    const auto done = co_await std::move(part);
-    outcome = outcome ? done : outcome;
-  };
-  auto outcome = Result<void>();
-  std::vector<boost::asio::awaitable<void>> tasks;
-  for (auto& part : parts) {
-    tasks.push_back(keep_first(std::move(part), outcome));
-  }
-  co_await recovery::run_all(std::move(tasks));
-  co_return outcome;
-}
 
 Done read_log_position(Server& server, BinlogCoordinates& position) {
   const auto read = co_await server.ask(&ServerControl::read_log_position);
@@ -57,6 +41,18 @@ Done open_spare_session(Server& server) {
   co_return Result<void>();
 }
 
+// For the servers whose silence stops writes. A frozen server costs it three times: in a statement, in the liveness
+// check, and in the login that would tell whether the statement has taken effect.
+constexpr auto silence_limit = 750ms;
+
+void limit_silence(Server& master, const TakeoverSetup& setup, std::optional<std::chrono::milliseconds> limit) {
+  master.limit_silence(limit);
+  setup.candidate->limit_silence(limit);
+  for (const auto& sibling : setup.siblings) {
+    sibling.server->limit_silence(limit);
+  }
+}
+
 class Takeover {
  public:
   Takeover(Operation& operation, Server& master, TakeoverSetup setup)
@@ -75,6 +71,7 @@ class Takeover {
  private:
   Done open_ring();
   Done read_position();
+  void note_transactions();
   Done close();
   Done make_read_only(Clock::time_point limit);
   Done pause_for_hooks();
@@ -88,9 +85,12 @@ class Takeover {
   Done confirm_closed();
   Done confirm_closed_during(Done last_step);
   [[nodiscard]] Clock::duration round_trip() const { return std::max(master_.round_trip(), candidate_.round_trip()); }
-  // A receiver that connects in the window needs about 20 round trips.
   [[nodiscard]] Clock::duration window_timeout() const {
-    return std::max<Clock::duration>(operation_.options.window_timeout, 40 * round_trip());
+    auto network = time_between(master_, candidate_, Exchange::receiver);
+    for (const auto& acker : setup_.late_ackers) {
+      network = std::max(network, acker.server->network_time(Exchange::receiver));
+    }
+    return std::max(operation_.options.window_timeout, network);
   }
   [[nodiscard]] Target position() const {
     return plan_.by_gtid ? Target(*plan_.logged_transactions) : Target(plan_.channel, plan_.final_position);
@@ -121,7 +121,7 @@ Done Takeover::prepare() {
     phase.back().second.emplace_back(mysql::SemiSyncSource());
   }
   auto done = Result<void>();
-  if (setup_.needs_lock) {
+  if (const auto* const lock = master_.lock_session(); setup_.needs_lock && (lock == nullptr || !lock->is_alive())) {
     done = co_await master_.open_lock_session();
   }
   if (done) {
@@ -185,10 +185,13 @@ Done Takeover::read_position() {
     const auto read = co_await master_.read();
     done = done ? read : done;
   }
+  co_return done;
+}
+
+void Takeover::note_transactions() {
   plan_.final_transactions = transactions_of(master_);
   const auto& logged = master_.state.binlog_state;
   plan_.logged_transactions = logged.empty() ? plan_.final_transactions : TransactionSet(logged.united({}));
-  co_return done;
 }
 
 // A round leaves what was written meanwhile, so rounds are repeated until one is short.
@@ -198,6 +201,7 @@ Done Takeover::catch_up() {
   for (Clock::duration short_round = 10ms;;
        short_round = std::min<Clock::duration>(short_round * 2, operation_.options.window_timeout / 5)) {
     auto done = co_await read_position();
+    note_transactions();
     const auto round = Clock::now();
     if (done) {
       done = co_await wait_until_applied(operation_, candidate_, position(), deadline);
@@ -239,15 +243,20 @@ Done Takeover::make_read_only(Clock::time_point limit) {
 // Until the candidate has all of the old master's transactions.
 Done Takeover::close() {
   auto begun = Clock::now();
-  const auto limit =
-      std::min(deadline_, begun + std::max(1200ms, operation_.options.window_timeout / 4) + 5 * round_trip());
+  const auto limit = std::min(deadline_, begun + std::max(1200ms, operation_.options.window_timeout / 4) +
+                                             master_.network_time(Exchange::answer));
+  const bool is_one_change = !setup_.needs_lock && !setup_.old_master_connects && !master_.state.super_read_only;
+  master_.reads_back_position = is_one_change;
   auto done = co_await make_read_only(limit);
+  master_.reads_back_position = false;
   if (!done) {
     co_return Error{Errc::unsupported,
                     format("{} could not be made read-only, perhaps because of a lock or a running write: {}",
                            master_.key(), text_of(done.error()))};
   }
-  done = co_await read_position();
+  auto reading = is_one_change ? read_log_position(master_, plan_.final_position) : read_position();
+  done = co_await std::move(reading);
+  note_transactions();
   operation_.step(Step::fence, begun, master_.key(), "is read-only at " + plan_.final_position.to_string());
   begun = Clock::now();
   if (done) {
@@ -267,7 +276,9 @@ Done Takeover::pause_for_hooks() {
   auto done = co_await close();
   setup_.old_master_connects = connects;
   if (done) {
+    limit_silence(master_, setup_, std::nullopt);  // an old master that is only slow must not count as fenced
     done = co_await ask_failover_hooks(operation_, master_, setup_);
+    limit_silence(master_, setup_, silence_limit);
   }
   if (!done || setup_.is_master_lost || !setup_.needs_lock) {
     co_return done;
@@ -446,6 +457,8 @@ Done take_over(Operation& operation, Server& master) {
   Takeover takeover(operation, master, std::move(*setup));
   auto done = co_await check_blockers(operation, master, takeover.setup());
   if (done) {
+    master.limit_silence(silence_limit);
+    takeover.setup().candidate->limit_silence(silence_limit);
     done = co_await takeover.prepare();
   }
   if (done) {
@@ -455,6 +468,7 @@ Done take_over(Operation& operation, Server& master) {
     co_return done;
   }
   done = co_await ask_window_hooks(operation, master, takeover.setup());
+  limit_silence(master, takeover.setup(), silence_limit);
   if (done) {
     done = co_await takeover.window();
   }
@@ -467,6 +481,8 @@ Done take_over(Operation& operation, Server& master) {
     done = co_await operation.attempt(*takeover.setup().candidate, open);
     if (done) {
       operation.step(Step::promote, begun, operation.takeover->candidate, "takes writes");
+      limit_silence(master, takeover.setup(), std::nullopt);
+      takeover.setup().candidate->limit_silence(silence_limit);  // its failover would wait for the takeover's end
     }
     auto attachment = takeover.setup().has_account ? std::optional(takeover.setup().attachment) : std::nullopt;
     done = co_await conclude_takeover(operation, master, std::move(attachment), done);
@@ -477,6 +493,7 @@ Done take_over(Operation& operation, Server& master) {
       operation.report.error = is_ours.error();
     }
     co_await operation.settle_all();
+    limit_silence(master, takeover.setup(), std::nullopt);
     operation.report.errors.clear();  // the operation's end tries again, and reports what is left
     [[maybe_unused]] const auto released = co_await operation.run_hooks(HookMoment::post_takeover_window);
   }

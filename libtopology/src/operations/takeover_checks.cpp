@@ -99,6 +99,11 @@ bool is_quick_to_move(const Sibling& sibling) {
          channel.behind_source.value_or(std::chrono::seconds(0)).count() <= 1;
 }
 
+// Coarse, so that the noise of the measurement does not decide between neighbors.
+auto distance_class(const Sibling& sibling) {
+  return sibling.server->round_trip() / std::chrono::milliseconds(25);
+}
+
 // The master keeps as many acknowledging replicas as it waits for, the candidate included.
 Result<void> plan_semi_sync(const Operation& operation, const Server& master, TakeoverSetup& setup) {
   const auto& role = master.state.semi_sync;
@@ -117,7 +122,7 @@ Result<void> plan_semi_sync(const Operation& operation, const Server& master, Ta
            each.server->state.semi_sync.replica_status;
   });
   std::ranges::stable_sort(ackers, std::less(), [](const Sibling& each) {
-    return std::pair(each.channel.sql_delay, !is_quick_to_move(each));
+    return std::tuple(each.channel.sql_delay, !is_quick_to_move(each), distance_class(each));
   });
   auto present = ackers.size() + (candidate.semi_sync.replica_status ? 1 : 0);
   ackers.resize(std::min<std::size_t>(ackers.size(), setup.plan.wait_count));
@@ -170,7 +175,8 @@ Done plan_connections(Operation& operation, Server& master, TakeoverSetup& setup
   plan.starts_old_master = operation.row->variant == Variant::on || setup.old_master_acknowledges || plan.keeps_ring;
   const bool needs_trial = !plan.keeps_ring && !operation.request.allows(Refusal::replication_account);
   for (const auto& sibling : setup.siblings) {
-    if (needs_trial && !setup.trial && !master.state.semi_sync.master_enabled && is_quick_to_move(sibling) &&
+    const bool is_nearest = !setup.trial || distance_class(sibling) < distance_class(*setup.trial);
+    if (needs_trial && is_nearest && !master.state.semi_sync.master_enabled && is_quick_to_move(sibling) &&
         sibling.channel.uses_gtid() && candidate.state.log_replica_updates) {
       setup.trial = sibling;
     }
@@ -246,6 +252,40 @@ Done check_errant(Operation& operation, Server& master, const Server& candidate)
   co_return Result<void>();
 }
 
+Done plan_replicas(Operation& operation, Server& master, const std::vector<Server*>& replicas, TakeoverSetup& setup) {
+  auto done = co_await find_siblings(operation, master, replicas, setup);
+  if (done) {
+    done = co_await plan_connections(operation, master, setup);
+  }
+  co_return done;
+}
+
+Done plan_roles(Operation& operation, Server& master, TakeoverSetup& setup) {
+  for (auto* server : {&master, setup.candidate}) {
+    const auto granted = co_await check_grants(operation, *server);
+    if (!granted) {
+      co_return granted;
+    }
+    co_await server->read_log_start();  // so that the window need not
+  }
+  auto events = co_await find_events_to_move(operation, master, *setup.candidate);
+  const auto uses_xa = co_await master.ask(&ServerControl::uses_xa);
+  if (!events || !uses_xa) {
+    co_return !events ? events.error() : uses_xa.error();
+  }
+  setup.plan.events = std::move(*events);
+  setup.plan.moves_scheduler = master.state.event_scheduler && !setup.plan.events.empty();
+  // Privileged sessions pass MariaDB's read_only, and XA statements pass MySQL's super_read_only.
+  setup.needs_lock = master.state.version.is_mariadb() || *uses_xa;
+  co_return Result<void>();
+}
+
+// Saves time only: the takeover opens it before its first change if this fails.
+Done try_lock_session(Server& master) {
+  [[maybe_unused]] const auto opened = co_await master.open_lock_session();
+  co_return Result<void>();
+}
+
 boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation, Server& master, Server& candidate,
                                                             const std::vector<Server*>& replicas) {
   operation.report.warnings.clear();
@@ -265,31 +305,17 @@ boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation
   if (done) {
     done = co_await check_errant(operation, master, candidate);
   }
-  if (done) {
-    done = co_await find_siblings(operation, master, replicas, setup);
-  }
-  if (done) {
-    done = co_await plan_connections(operation, master, setup);
-  }
-  for (auto* server : {&master, &candidate}) {
-    if (done) {
-      co_await server->read_log_start();  // so that the window need not
-      done = co_await check_grants(operation, *server);
-    }
-  }
   if (!done) {
     co_return done.error();
   }
-  auto events = co_await find_events_to_move(operation, master, candidate);
-  const auto uses_xa = co_await master.ask(&ServerControl::uses_xa);
-  if (!events || !uses_xa) {
-    co_return !events ? events.error() : uses_xa.error();
+  std::vector<Done> parts;
+  parts.push_back(plan_replicas(operation, master, replicas, setup));
+  parts.push_back(plan_roles(operation, master, setup));
+  if (master.state.version.is_mariadb()) {
+    parts.push_back(try_lock_session(master));
   }
-  plan.events = std::move(*events);
-  plan.moves_scheduler = master.state.event_scheduler && !plan.events.empty();
-  // Privileged sessions pass MariaDB's read_only, and XA statements pass MySQL's super_read_only.
-  setup.needs_lock = master.state.version.is_mariadb() || *uses_xa;
-  co_return setup;
+  done = co_await all_of(std::move(parts));
+  co_return done ? Result<TakeoverSetup>(std::move(setup)) : Result<TakeoverSetup>(done.error());
 }
 
 // The only possible candidate may wait for a table or a row: it catches up before the master stops taking writes.
@@ -325,6 +351,8 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   for (auto* server : servers) {
     readings.push_back(read_with_lock(*server, servers.size() == 1 ? server : named));
   }
+  std::vector<Server*> unread(master.is_read() || std::ranges::count(servers, &master) > 0 ? 0 : 1, &master);
+  readings.push_back(operation.read_all(unread));
   co_await recovery::run_all(std::move(readings));
   auto done = co_await master.read();
   if (!done) {

@@ -73,12 +73,17 @@ Handover::Task Handover::release_old_master() {
   const bool has_privileged_writers =
       old_.lock_session() != nullptr && old_.state.version.is_mariadb() && !old_.connect_options().model;
   auto done = co_await operation_.attempt(old_, mysql::EndClientSessions());
-  for (int quiet_rounds = 0; has_privileged_writers && quiet_rounds < 4 && Clock::now() < begun + 2s;) {
+  const auto deadline = begun + 2s + old_.network_time(Exchange::login);
+  for (auto quiet_since = Clock::now();
+       has_privileged_writers && Clock::now() < std::min(quiet_since + 200ms, deadline);) {
     co_await pause_for(50ms);
     const auto busy = co_await old_.ask(&mysql::ServerControl::busy_client_sessions);
-    quiet_rounds = !busy ? 4 : busy->empty() ? quiet_rounds + 1 : 0;
-    if (quiet_rounds == 0) {
+    if (!busy) {
+      break;
+    }
+    if (!busy->empty()) {
       done = co_await operation_.attempt(old_, mysql::EndClientSessions());
+      quiet_since = Clock::now();
     }
   }
   old_.unlock();
@@ -152,6 +157,7 @@ Done Handover::attach_old_master() {
     old_.unlock();
     co_return refusal("{} does not answer and is not made a replica; use rejoin when it is back", old_.key());
   }
+  old_.read_ahead({.log_position = true});
   auto done = co_await old_.read();
   if (!done) {
     co_return done;

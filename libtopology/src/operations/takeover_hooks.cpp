@@ -126,8 +126,9 @@ Done decide_again(Operation& operation, Server& master, TakeoverSetup& setup, Re
 
 // These siblings can get the last transactions only from the old master. One that is late is reported when it is moved.
 Task let_siblings_receive(Operation& operation, const TakeoverSetup& setup) {
-  const auto deadline = Clock::now() + 1s;
+  const auto begun = Clock::now();
   for (const auto& sibling : setup.siblings) {
+    const auto deadline = begun + 1s + sibling.server->network_time(Exchange::answer);
     const std::function<bool(const ServerState&)> has_all = [&](const ServerState& state) {
       const auto* const now = state.channel(sibling.channel.name);
       return now == nullptr || !is_started(now->io_thread) || now->read_coordinates >= setup.plan.final_position;

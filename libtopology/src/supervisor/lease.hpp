@@ -1,6 +1,9 @@
 // Asks the store, before each change of a server, whether this program may still act.
 #pragma once
 
+#include <algorithm>
+#include <optional>
+
 #include "topology/supervisor/store.hpp"
 
 namespace topology::supervisor {
@@ -24,7 +27,13 @@ class Lease {
     co_return !is_lost_ && store_.leads() && store_.term() == term_;
   }
   // The store has accepted a command that was sent at that time.
-  void confirm(Clock::time_point sent) noexcept { confirmed_ = sent; }
+  // An answer is as recent as can be had if it took no longer than the quickest earlier one, which a freeze would show.
+  void confirm(Clock::time_point sent) noexcept {
+    constexpr Clock::duration longest_round_trip = std::chrono::milliseconds(300);  // well below an election timeout
+    const auto took = std::min(Clock::now() - sent, longest_round_trip);
+    confirmed_ = sent + (quickest_ ? std::min(took, *quickest_) : Clock::duration(0));
+    quickest_ = std::min(took, quickest_.value_or(took));
+  }
   void give_up() noexcept { is_lost_ = true; }
   [[nodiscard]] bool is_lost() const { return is_lost_ || store_.term() != term_; }
 
@@ -32,6 +41,7 @@ class Lease {
   OperationStore& store_;
   std::uint64_t term_;
   Clock::time_point confirmed_{};
+  std::optional<Clock::duration> quickest_;
   bool is_lost_ = false;
 };
 

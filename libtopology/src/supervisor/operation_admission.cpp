@@ -156,7 +156,10 @@ asio::awaitable<bool> PlannedOperations::cancel(std::list<JobPtr> jobs) {
   const auto deadline = steady_clock::now() + 2s;
   bool was_taken_over = false;
   for (const auto& job : jobs) {
-    while (!job->has_returned && !job->is_rebuild() && (job->handle->is_committed || steady_clock::now() < deadline)) {
+    // A takeover that is still checking has nothing to undo, and may be waiting for the lost master.
+    const auto has_changed = [&job] { return !job->is_takeover() || !job->stored.journal.empty() || job->hook; };
+    while (!job->has_returned && !job->is_rebuild() &&
+           (job->handle->is_committed || (has_changed() && steady_clock::now() < deadline))) {
       co_await pause_for(2ms);
     }
     job->lease.give_up();

@@ -69,10 +69,12 @@ asio::awaitable<Result<std::uint64_t>> StoredJournal::claim() {
     commands.emplace_back(RecordRecoveryStep{order_remark(terms_.recovery, terms_.order)});
   }
   commands.emplace_back(ClaimRecovery{terms_.recovery, terms_.blocks_since, terms_.forced});
+  const auto sent = std::chrono::steady_clock::now();
   const auto answers = co_await store_.apply(std::move(commands));
   if (!answers) {
     co_return answers.error();
   }
+  lease_.confirm(sent);
   is_news_ = !answers->front().existed;
 
   const auto& claimed = answers->back();

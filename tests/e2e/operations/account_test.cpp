@@ -43,6 +43,16 @@ std::string source_user(sandbox::Server& replica) {
 
 }  // namespace
 
+TEST_CASE("a ReplicationCredentialsQuery that hangs does not prevent a failover") {
+  e2e::SupervisedCluster shop({}, {{"ReplicationCredentialsQuery", e2e::quoted("SELECT 'repl', SLEEP(600)")}});
+  shop[0].kill();
+  const bool is_replaced =
+      support::wait_until([&] { return shop.is_writable(1) || shop.is_writable(2); }, std::chrono::seconds(40));
+  INFO(shop.server().log());
+  CHECK(is_replaced);
+  CHECK_THAT(shop.server().log(), !Catch::Contains("is not replaced"));
+}
+
 TEST_CASE("a failover passes over a replica that refuses the replication account") {
   const auto account = sandbox::replication_account().name;
   e2e::SupervisedCluster shop({}, with_replication_user(account));

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
+#include <string>
 #include <thread>
 
 namespace sandbox {
@@ -14,7 +16,16 @@ namespace sandbox {
 // Throws std::runtime_error with the reason.
 class PacketDelay {
  public:
-  explicit PacketDelay(std::chrono::milliseconds round_trip);
+  struct Options {
+    double loss = 0;             // the share of the delayed packets that is dropped
+    std::string only_address{};  // instead of the whole range
+  };
+
+  explicit PacketDelay(std::chrono::milliseconds round_trip) : PacketDelay(round_trip, Options()) {}
+  PacketDelay(std::chrono::milliseconds round_trip, const Options& options);
+
+  // Also delays the connections to a TCP port of any address, such as those between nodes.
+  static void add_port(std::uint16_t port);
 
   // The source address of exempt connections; null while nothing is delayed.
   [[nodiscard]] static const char* client_address();

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "topology/instance_key.hpp"
 #include "topology/server_identity.hpp"
@@ -15,7 +16,8 @@
 
 namespace topology::mysql {
 
-// An instant on the monotonic clock after which an operation is given up.
+// An instant on the monotonic clock after which an operation is given up. A call to a distant server may outlast it by
+// up to 16 round trips of its connection, so that one timeout serves servers at any distance.
 using Deadline = std::chrono::steady_clock::time_point;
 
 struct CredentialsView;
@@ -64,6 +66,10 @@ struct ConnectOptions {
   std::function<void(const InstanceKey&, const std::string& statement)> on_statement{};
   // The host name that its replicas are given, such as Instance::source_hostname; "" for that of `server`.
   std::string source_hostname{};
+  // False saves a round trip for a caller that sets autocommit and the character set itself, or sends no statement.
+  bool enables_autocommit = true;
+  // For ServerControl only. Queries that change nothing, sent with the session's settings; see ReadAhead.
+  std::vector<std::string> first_queries{};
 
   [[nodiscard]] InstanceKey source_name() const {
     return {source_hostname.empty() ? server.hostname : source_hostname, server.port};

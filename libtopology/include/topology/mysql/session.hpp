@@ -86,6 +86,8 @@ class Session {
   // True if the host name could not be resolved and an address from an earlier look-up was used. Another server may
   // have that address by now.
   [[nodiscard]] bool uses_old_address() const noexcept;
+  // Of the TCP handshake, at most a second. Behind a TCP proxy it is that to the proxy.
+  [[nodiscard]] std::chrono::microseconds round_trip() const noexcept;
   // The server's number for this connection.
   [[nodiscard]] std::uint64_t connection_id() const noexcept;
   // The TLS cipher in use; "" on a connection without TLS.

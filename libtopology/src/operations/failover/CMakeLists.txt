@@ -14,7 +14,9 @@ target_sources(topology_recovery PRIVATE
   replica_waits.cpp
   report.cpp
   rescue.cpp
-  succession.cpp unread_replicas.cpp)
+  succession.cpp
+  trial_login.cpp
+  unread_replicas.cpp)
 target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/intermediate_master_recovery.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/recovery/journal.hpp"

@@ -30,7 +30,6 @@ using Consent = RecoveryContext::Consent;
 
 // How long the clients of the new master wait for a semi-sync replica that is slow to follow.
 constexpr std::chrono::seconds acker_limit{2};
-constexpr int round_trips_to_follow = 40;  // a move takes about 25
 
 constexpr std::string_view allow_fact = "request.allow.";
 
@@ -67,7 +66,6 @@ class MasterRecovery {
   asio::awaitable<bool> fence();
   asio::awaitable<bool> freeze();
   asio::awaitable<bool> find_successor();
-  Task freeze_and_promote(bool& found);
   Task hand_over();
   Task repoint(ReplicaSession& replica);
   Task repoint_all();
@@ -106,6 +104,7 @@ MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFail
   report_.uid = failure_.uid;
   report_.failed = failure_.lost.key;
   replicas_.resume(failure_.journal);
+  replicas_.check_account_when_opened();
   certified_.judged_at = std::chrono::system_clock::now();
 }
 
@@ -244,19 +243,11 @@ asio::awaitable<bool> MasterRecovery::find_successor() {
       co_return false;
     }
   }
-  bool found = false;
-  std::vector<Task> tasks;
-  tasks.push_back(replicas_.check_account());
-  tasks.push_back(freeze_and_promote(found));
-  co_await run_all(std::move(tasks));
-  co_return found;
-}
-
-asio::awaitable<void> MasterRecovery::freeze_and_promote(bool& found) {
-  found = co_await freeze();
+  bool found = co_await freeze();
   if (found) {
     found = co_await succession_.run();
   }
+  co_return found;
 }
 
 // ---- After it ------------------------------------------------------------------------------------------------------
@@ -403,9 +394,9 @@ asio::awaitable<void> MasterRecovery::settle_successor() {
 
 asio::awaitable<void> MasterRecovery::hand_over() {
   const bool is_writable = options_.promotion == Promotion::writable;
-  steady_clock::duration limit = acker_limit;
+  std::chrono::milliseconds limit = acker_limit;
   for (const auto& replica : replicas_.all()) {
-    limit = replica->is_usable() ? std::max(limit, round_trips_to_follow * replica->server().round_trip()) : limit;
+    limit = replica->is_usable() ? std::max(limit, replica->server().network_time(Exchange::receiver)) : limit;
   }
   repointed_.expires_after(limit);
   std::vector<Task> tasks;

@@ -6,6 +6,8 @@
 #include <utility>
 #include <variant>
 
+#include "control/control_statements.hpp"
+#include "operations/accounts.hpp"
 #include "recovery/following.hpp"
 
 namespace topology::recovery {
@@ -133,11 +135,26 @@ std::chrono::sys_seconds ReplicaSession::server_start() const {
   return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - contender_.state.uptime;
 }
 
+// MariaDB does not list its binary logs while commits wait for a semi-sync replica.
+std::vector<std::string> ReplicaSession::first_queries() const {
+  const auto& measured = *contender_.instance;
+  std::vector<std::string> queries;
+  if (measured.version.is_mariadb() && (measured.read_only || !measured.semi_sync.master_status)) {
+    queries.push_back(mysql::binary_logs_statement().text);
+  }
+  if (checks_account && !options_.credentials_query.empty()) {
+    queries.push_back(options_.credentials_query);
+  }
+  return queries;
+}
+
 asio::awaitable<void> ReplicaSession::open() {
   constexpr std::chrono::milliseconds silent_limit{300};
   contender_.trouble.clear();
   server_.login_timeout = contender_.is_silent ? std::min(silent_limit, login_timeout_) : login_timeout_;
   server_.renew_session();
+  server_.ask_at_login(first_queries());
+  trial_login_.reset();
   bool is_mariadb = false;
   {
     const auto turn = co_await server_.take_turn();
@@ -149,6 +166,11 @@ asio::awaitable<void> ReplicaSession::open() {
   }
   contender_.is_silent = false;
   server_.login_timeout = login_timeout_;
+  if (checks_account) {
+    mysql::SourceChange known;
+    const auto found = co_await ask_for_account(context_.engine, server_, known);
+    trial_login_ = found ? TrialLogin::start(executor_, server_, *known.credentials) : nullptr;
+  }
   if (is_mariadb) {
     // Without an answer a gap in its binary log shows only when a replica is moved.
     const auto files = co_await server_.ask(&mysql::ServerControl::read_binary_logs);

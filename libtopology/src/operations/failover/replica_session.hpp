@@ -13,6 +13,7 @@
 
 #include "engine/waits.hpp"
 #include "operations/failover/recovery_context.hpp"
+#include "operations/failover/trial_login.hpp"
 #include "topology/instance.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/recovery/journal.hpp"
@@ -141,12 +142,17 @@ class ReplicaSession {
   // Adds what an operator may want to know later to an entry of Step::save_evidence.
   void add_evidence(JournalEntry& entry) const;
   [[nodiscard]] operations::Server& server() noexcept { return server_; }
+  // Of the latest open(); null without a configured replication account.
+  [[nodiscard]] std::shared_ptr<TrialLogin> trial_login() const noexcept { return trial_login_; }
+
+  bool checks_account = false;  // open() starts a trial login
 
  private:
   [[nodiscard]] InstanceKey name_for(const InstanceKey& source) const;
   using Condition = std::function<bool(const ReplicationChannel&)>;
 
   [[nodiscard]] mysql::Deadline statement_deadline() const;
+  [[nodiscard]] std::vector<std::string> first_queries() const;
   [[nodiscard]] std::chrono::milliseconds stop_timeout() const;
   [[nodiscard]] Done change(mysql::Change change, std::optional<std::chrono::milliseconds> timeout = std::nullopt);
 
@@ -174,6 +180,7 @@ class ReplicaSession {
   const RecoveryOptions& options_;
   RecoveryContext& context_;
   operations::Server& server_;
+  std::shared_ptr<TrialLogin> trial_login_;
   JournaledReplica& before_ = server_.prior;
   // While its semi-sync role is touched, the state goes on showing the one from before.
   operations::Touched& touched_ = server_.touched;

@@ -2,51 +2,20 @@
 #include "operations/failover/replica_sessions.hpp"
 
 #include <algorithm>
-#include <boost/asio/this_coro.hpp>
 #include <chrono>
 
 #include "core/format.hpp"
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
-#include "operations/accounts.hpp"
-#include "topology/mysql/server_model.hpp"
-#include "topology/mysql/session.hpp"
 
 namespace topology::recovery {
 
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
 
-namespace {
-
-struct Login {
-  ReplicaSession* replica = nullptr;
-  Result<void> outcome{};
-};
-
-// Only the login, which ends about when the successor is ready. A server that exists only in a model is not asked.
-asio::awaitable<void> log_in(mysql::Credentials account, Login& login) {
-  const auto& server = login.replica->server();
-  auto connect = server.connect_options();
-  if (const auto model = std::exchange(connect.model, nullptr); model && !model->servers.at(server.key()).is_real) {
-    co_return;
-  }
-  connect.credentials = std::move(account);
-  const auto executor = co_await asio::this_coro::executor;
-  const auto deadline = steady_clock::now() + server.login_timeout;
-  const auto session = co_await mysql::Session::connect(executor, std::move(connect), deadline);
-  if (session) {
-    co_await (*session)->close(deadline);
-  } else {
-    login.outcome = session.error();
-  }
-}
-
-}  // namespace
-
 ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vector<Contender> replicas,
                                  const LostMaster& lost, const RecoveryOptions& options, RecoveryContext& context)
-    : lost_(lost), context_(context), account_checked_(executor, steady_clock::time_point::min()) {
+    : lost_(lost), context_(context) {
   for (auto& replica : replicas) {
     all_.push_back(std::make_unique<ReplicaSession>(executor, std::move(replica), lost, options, context));
   }
@@ -216,47 +185,33 @@ asio::awaitable<void> ReplicaSessions::freeze(const ChoicePolicy& policy) {
                 std::to_string(frozen) + " of " + std::to_string(all_.size()) + " receivers are stopped");
 }
 
-asio::awaitable<void> ReplicaSessions::check_account() {
-  account_checked_.expires_at(steady_clock::time_point::max());
-  co_await try_logins();
-  account_checked_.expires_at(steady_clock::time_point::min());
-}
-
-asio::awaitable<void> ReplicaSessions::await_account_check() {
-  co_await wait_on(account_checked_);
+void ReplicaSessions::check_account_when_opened() {
+  for (const auto& replica : all_) {
+    replica->checks_account = all_.size() > 1;
+  }
 }
 
 // The account may be limited to other hosts than this one, so a refusal by all replicas proves nothing.
-asio::awaitable<void> ReplicaSessions::try_logins() {
-  std::vector<Login> logins;
-  for (const auto& replica : all_) {
-    if (replica->is_usable() && replica->channel() != nullptr) {
-      logins.push_back({replica.get()});
-    }
-  }
-  if (logins.size() < 2) {
-    co_return;
-  }
-  mysql::SourceChange known;
-  const auto found = co_await ask_for_account(context_.engine, logins.front().replica->server(), known);
-  const auto uses_account = [&](const Login& each) {
-    return each.replica->channel() != nullptr && each.replica->channel()->user == known.credentials->user;
+asio::awaitable<void> ReplicaSessions::await_account_check(ReplicaSession& candidate) {
+  const auto own = candidate.trial_login();
+  const auto uses_account = [&](const auto& each) {
+    return each->is_usable() && each->channel() != nullptr && each->channel()->user == own->user();
   };
-  if (!found || std::ranges::none_of(logins, uses_account)) {
+  if (own == nullptr || std::ranges::none_of(all_, uses_account)) {
     co_return;
   }
-  std::vector<Task> tasks;
-  tasks.reserve(logins.size());
-  for (auto& login : logins) {
-    tasks.push_back(log_in(*known.credentials, login));
-  }
-  co_await run_all(std::move(tasks));
-  const bool is_accepted = std::ranges::any_of(logins, [](const Login& each) { return each.outcome.has_value(); });
-  for (const auto& [replica, outcome] : logins) {
-    if (is_accepted && !outcome && outcome.error().code == Errc::access_denied) {
-      replica->renew([](Contender& contender) {
+  const auto outcome = co_await own->outcome();
+  for (std::size_t at = 0; !outcome && outcome.error().code == Errc::access_denied && at < all_.size(); ++at) {
+    const auto other = all_[at]->trial_login();
+    if (other == nullptr || !all_[at]->is_usable() || all_[at]->channel() == nullptr) {
+      continue;
+    }
+    const auto accepted = co_await other->outcome();
+    if (accepted) {
+      candidate.renew([](Contender& contender) {
         contender.second_choice = "it refuses the replication account, so the other replicas could not follow it";
       });
+      break;
     }
   }
 }

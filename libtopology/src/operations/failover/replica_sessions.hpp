@@ -34,10 +34,10 @@ class ReplicaSessions {
   Task receive(TransactionSet wanted, RecoveryContext::Clock::time_point deadline);
   Task freeze(const ChoicePolicy& policy);
   Task freeze(ReplicaSession& replica, const ChoicePolicy& policy);
-  // Makes those a second choice that refuse the configured replication account while another replica accepts it.
-  Task check_account();
-  // Returns at once unless that is running.
-  Task await_account_check();
+  // From now on each replica tries the configured replication account in the background when it is opened.
+  void check_account_when_opened();
+  // Makes the candidate a second choice if it refuses that account while another replica accepts it.
+  Task await_account_check(ReplicaSession& candidate);
   // Undoes what was changed, unless another program goes on with it.
   Task thaw();
 
@@ -63,12 +63,10 @@ class ReplicaSessions {
 
  private:
   Task thaw(ReplicaSession& replica);
-  Task try_logins();
 
   const LostMaster& lost_;
   RecoveryContext& context_;
   std::vector<std::unique_ptr<ReplicaSession>> all_;
-  boost::asio::steady_timer account_checked_;
 };
 
 }  // namespace topology::recovery

@@ -133,7 +133,8 @@ ReplicaSession::Done ReplicaSession::roll_back_partial_transaction(InstanceKey h
     auto detour = operations::change_of_source(before_, name_for(helper));
     detour.threads = mysql::ThreadsAfterChange::receiver;
     const auto changed = co_await change(std::move(detour));
-    const auto limit = changed ? options_.connect_timeout : std::chrono::milliseconds(0);
+    const auto limit =
+        changed ? options_.connect_timeout + server_.network_time(Exchange::receiver) : std::chrono::milliseconds(0);
     const bool has_ended = co_await await_channel(is_rolled_back, limit);
     if (changed && has_ended) {
       co_return changed;

@@ -64,6 +64,9 @@ ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transact
   apply_deadline_ = deadline;
   auto progressed_at = steady_clock::now();
   auto position = current().exec_coordinates;
+  const auto stall_timeout =
+      stall_limit + (touched_.source ? time_between(server_, context_.engine.source_of(current()), Exchange::receiver)
+                                     : std::chrono::milliseconds(0));
   auto done = Result<void>();
   for (auto interval = first_interval; done; interval = std::min(2 * interval, longest_interval)) {
     auto target = transactions ? operations::Target(before_.channel, *transactions)
@@ -87,7 +90,7 @@ ReplicaSession::Done ReplicaSession::wait(std::optional<TransactionSet> transact
     } else if (position != current().exec_coordinates) {
       position = current().exec_coordinates;
       progressed_at = steady_clock::now();
-    } else if (on_stall == OnStall::give_way && steady_clock::now() - progressed_at >= stall_limit) {
+    } else if (on_stall == OnStall::give_way && steady_clock::now() - progressed_at >= stall_timeout) {
       stalled_at_ = position;
       contender_.blocked_by = "its SQL thread makes no progress";
       co_return make_error(Errc::timeout, format("{}: {}", key(), contender_.blocked_by));
@@ -127,6 +130,10 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
     done = co_await stop_receiver(stop_timeout());
   }
   if (!done) {
+    end_stall();
+    co_return done;
+  }
+  if (by_gtids && applies && state.executed.contains(state.received)) {
     end_stall();
     co_return done;
   }

@@ -59,7 +59,9 @@ asio::awaitable<void> Succession::keep_looking() {
   asio::steady_timer applied(executor);
   applied_ = &applied;
   do {
-    co_await look_again();
+    if (!std::exchange(has_just_looked_, false)) {
+      co_await look_again();
+    }
     if (is_dead_ && applying_ > 0) {
       applied.expires_after(look_interval);
       co_await wait_on(applied);
@@ -283,6 +285,7 @@ asio::awaitable<bool> Succession::bring_up_to_date() {
 asio::awaitable<bool> Succession::choose() {
   const auto begun = steady_clock::now();
   const auto* const earlier = successor_;
+  has_just_looked_ = false;
   for (;;) {
     auto known = replicas_.contenders();
     for (auto& contender : known) {
@@ -298,7 +301,14 @@ asio::awaitable<bool> Succession::choose() {
       break;
     }
     checked_.push_back(successor_->key());
-    co_await successor_->check_locks();
+    std::vector<Task> tasks;
+    tasks.push_back(successor_->check_locks());
+    tasks.push_back(look_again());
+    co_await run_all(std::move(tasks));
+    if (!is_dead_) {
+      co_return false;
+    }
+    has_just_looked_ = true;
   }
   if (successor_ == nullptr || std::ranges::count(tried_, successor_->key()) > 0) {
     const auto reason = successor_ == nullptr ? report_.choice.refusal : "no other replica can take its place";
@@ -340,7 +350,7 @@ asio::awaitable<bool> Succession::run() {
     const auto begun = steady_clock::now();
     const auto rank = successor_->contender().second_choice;
     const bool ready = co_await bring_up_to_date();
-    co_await replicas_.await_account_check();
+    co_await replicas_.await_account_check(*successor_);
     if (successor_->contender().second_choice != rank) {
       continue;
     }

@@ -116,6 +116,7 @@ class Succession {
   std::optional<std::uint32_t> ackers_;  // that the successor was last set up for
   bool is_dead_ = true;                  // the lost master
   RecoveryContext::Clock::time_point looked_at_{};
+  bool has_just_looked_ = false;                  // during the choice
   std::size_t applying_ = 0;                      // replicas
   boost::asio::steady_timer* applied_ = nullptr;  // cancelled when none does any more
 };

@@ -1,0 +1,22 @@
+// The one policy by which the distance to a server extends a timeout. A timeout says how long a server may take; the
+// time that packets travel is added to it. Sessions do that for each call, so only a wait that spans several calls, or
+// waits for two servers to talk to each other, needs this header.
+#pragma once
+
+#include <chrono>
+
+namespace topology {
+
+// The values are round trips, counted in packet traces of MariaDB 10.11 and MySQL 8.4, with room for a lost packet.
+enum class Exchange {
+  answer = 4,     // one, and three until TCP repeats a lost packet of a new connection (RFC 6298, section 2.2)
+  login = 16,     // three without TLS; ten if a refusal leads to TLS and caching_sha2_password
+  receiver = 40,  // 16 to 20 until it receives from a new source, and about 25 for a whole move
+};
+
+[[nodiscard]] constexpr std::chrono::milliseconds network_time(
+    Exchange exchange, std::chrono::steady_clock::duration round_trip) noexcept {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(static_cast<int>(exchange) * round_trip);
+}
+
+}  // namespace topology
