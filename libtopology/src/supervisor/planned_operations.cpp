@@ -215,7 +215,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   ports.may_act = [this, &job] { return may_act(job); };
   std::optional<TakeoverRecord> takeover;
   if (job.is_takeover()) {
-    takeover.emplace(*active_, job.request, job.uid).connect(ports);
+    takeover.emplace(*active_, job.request, job.uid, job.stored.journal).connect(ports);
   } else {
     ports.run_hooks = [port = tools_.parts.hooks, topology, &job](HookMoment moment, const operations::Report&) {
       return run_operation_hooks(port, moment, operation_hook_values(job.request, *topology));

@@ -1,6 +1,7 @@
 // The record is made at the end: until then the journal of the operation says what is left to do.
 #include "supervisor/takeover_record.hpp"
 
+#include "engine/operation_journal.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/recovery/journal.hpp"
 
@@ -58,8 +59,10 @@ recovery::RecoveryReport as_recovery(const InstanceKey& master, const operations
 
 }  // namespace
 
-TakeoverRecord::TakeoverRecord(ActiveRecoveries& active, const operations::Request& request, const std::string& uid)
+TakeoverRecord::TakeoverRecord(ActiveRecoveries& active, const operations::Request& request, const std::string& uid,
+                               const std::string& operation_journal)
     : active_(active),
+      operation_journal_(operation_journal),
       tools_(active.tools()),
       before_(tools_.parts.discovery.topology()),
       finding_(takeover_finding(request.instance, *before_, tools_)),
@@ -163,10 +166,17 @@ recovery::JournalEntry TakeoverRecord::evidence(const operations::Report& report
   return entry;
 }
 
-// A successor that dies before its next probe would otherwise be replaced as a read-only co-master without semi-sync.
+// A successor that dies before its next probe would otherwise be replaced as a read-only co-master without semi-sync,
+// and the last transactions of the old master would count as errant on every other server.
 void TakeoverRecord::note_role(const operations::Report& report) const {
   auto& discovery = tools_.parts.discovery;
+  const auto saved = operations::decode_journal(operation_journal_);
+  const auto handed_over = saved && saved->takeover ? saved->takeover->final_transactions : TransactionSet();
   discovery.amend(*report.successor, [&](Instance& successor) {
+    const auto executed = TransactionSet::parse(Flavour::mysql, successor.executed_gtid_set);
+    if (executed && !handed_over.empty() && handed_over.mysql() != nullptr) {
+      successor.executed_gtid_set = executed->united(handed_over).to_string();
+    }
     successor.read_only = successor.super_read_only = false;
     std::erase_if(successor.channels, [&](const ReplicationChannel& channel) {
       return !report.is_co_master && discovery.resolved(channel.source) == finding_.key;

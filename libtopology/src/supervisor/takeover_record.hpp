@@ -11,7 +11,9 @@ namespace topology::supervisor {
 // it.
 class TakeoverRecord {
  public:
-  TakeoverRecord(ActiveRecoveries& active, const operations::Request& request, const std::string& uid);
+  // operation_journal is the text that the operation saved last. It outlives this object.
+  TakeoverRecord(ActiveRecoveries& active, const operations::Request& request, const std::string& uid,
+                 const std::string& operation_journal);
   TakeoverRecord(const TakeoverRecord&) = delete;
   TakeoverRecord& operator=(const TakeoverRecord&) = delete;
 
@@ -35,6 +37,7 @@ class TakeoverRecord {
   [[nodiscard]] recovery::JournalEntry evidence(const operations::Report& report) const;
 
   ActiveRecoveries& active_;
+  const std::string& operation_journal_;
   RecoveryTools tools_;
   std::shared_ptr<const Topology> before_;
   Finding finding_;

@@ -184,6 +184,10 @@ class Trial {
     return is_answered() ? text + answer_.get() + "\n" : text;
   }
 
+  [[nodiscard]] bool has_reported_errant_successor() const {
+    return e2e::contains(first_leader_.log(), "as a last resort, and has errant transactions");
+  }
+
  private:
   // Without the victim, the other server has no replica to acknowledge its commits.
   [[nodiscard]] bool is_left_alone() const {
@@ -241,6 +245,9 @@ bool try_step(const Fault& fault, int step) {
     }
     if (faults.empty() && trial.must_keep_semi_sync() && !trial.has_only_semi_sync_commits(state.master)) {
       faults.emplace_back("the master has committed asynchronously");
+    }
+    if (trial.has_reported_errant_successor()) {
+      faults.emplace_back("transactions of the old master were reported as errant");
     }
     if (!faults.empty()) {
       FAIL_CHECK("step " << step << ", " << when << ":\n" << e2e::joined(faults));
