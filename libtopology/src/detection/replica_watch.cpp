@@ -90,10 +90,11 @@ void ReplicaWatch::ask_anew() {
   look_now();
 }
 
-// Nothing is decided while its IO thread is being restarted: a recovery would stop the thread at the same time.
+// Nothing is decided while its IO thread is being restarted: a recovery would stop the thread at the same time. Nor
+// until the attempt that follows has ended, which would otherwise count as a connection to the master.
 ReplicaTestimony ReplicaWatch::testimony() const {
   return {.key = key_,
-          .word = restarting_ ? ReplicaTestimony::Word::not_asked : memory_.word(),
+          .word = restarting_ || is_reconnecting() ? ReplicaTestimony::Word::not_asked : memory_.word(),
           .tried_again = memory_.tried_again(),
           .cannot_reconnect = channel_ && !can_restart_receiver(version_, *channel_)};
 }
