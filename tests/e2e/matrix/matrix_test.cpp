@@ -138,6 +138,8 @@ void run_cells(const std::string& vendor, Names names) {
   const std::regex selection(variable("MATRIX_CELLS", ""));
   std::erase_if(names,
                 [&](const auto& name) { return !name.starts_with(vendor) || !std::regex_search(name, selection); });
+  const auto done = std::min<std::size_t>(names.size(), std::stoul(variable("MATRIX_SKIP", "0")));
+  names.erase(names.begin(), names.begin() + static_cast<std::ptrdiff_t>(done));
   if (names.empty()) return;
   const auto programs = sandbox::found_or_skip(sandbox::find_database(flavour_of(vendor)));
   const auto skipped = std::erase_if(names, [](const std::string& name) {
