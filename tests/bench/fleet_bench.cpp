@@ -1,5 +1,6 @@
 // Prints what a fleet costs when it is idle, and how fast the server still acts.
-// Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES[:POLL_SECONDS]]...
+// Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES[:POLL_SECONDS] | group:...]...
+// group is the same as replayed, with three nodes instead of one.
 #include <fmt/format.h>
 #include <sys/resource.h>
 
@@ -7,8 +8,10 @@
 #include <cstdio>
 #include <deque>
 #include <future>
+#include <optional>
 #include <span>
 
+#include "group_of_servers.hpp"
 #include "process_figures.hpp"
 #include "replayed_fleet.hpp"
 #include "running_server.hpp"
@@ -90,7 +93,9 @@ double failover_milliseconds(const e2e::RunningServer& server, sandbox::Topology
   while (readers.size() < 8) {
     readers.push_back(std::async(std::launch::async, [&] {
       while (is_reading) {
-        answers += server.get("all-instances").status == 200 ? 1 : 0;
+        const bool is_refused = server.get("all-instances").status == 503;
+        ++answers;
+        if (is_refused) let_pass(1s);  // as Retry-After says
       }
     }));
   }
@@ -106,7 +111,7 @@ double failover_milliseconds(const e2e::RunningServer& server, sandbox::Topology
   return is_replaced ? time : -1;
 }
 
-void measure_replayed(std::size_t instances, std::size_t slowdown) {
+void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group) {
   const sandbox::Account account{"replay", ""};
   const auto clusters = instances / cluster_size;
   const ReplayedFleet fleet(clusters, account.name);
@@ -121,8 +126,12 @@ void measure_replayed(std::size_t instances, std::size_t slowdown) {
     seeds += "\", \"" + fleet.master(cluster);
   }
   settings["DiscoverySeeds"] = seeds + "\"]";
-  e2e::RunningServer server(settings);
-  server.start();
+  std::optional<e2e::RunningServer> alone;
+  std::optional<e2e::GroupOfServers> group;
+  is_group ? group.emplace(3, settings).start() : alone.emplace(settings).start();
+  const auto& server = is_group ? (*group)[group->leader()] : *alone;
+  const auto elections = [&] { return count_of(server.log(), " leads in term "); };
+  const auto first_elections = elections();
   await_instances(server, (clusters + 1) * cluster_size);
   // Memory grows until the server holds two minutes of probe samples. Probes come in waves, one for each interval.
   let_pass(100s);
@@ -134,6 +143,10 @@ void measure_replayed(std::size_t instances, std::size_t slowdown) {
               count_of(answer, R"("Survives":true)"), milliseconds_since(start));
   std::printf("  failover of a real cluster while 8 clients read all-instances: %.0f ms\n",
               failover_milliseconds(server, real));
+  const auto log = server.log();
+  std::printf("  masters judged dead, of which one was: %zu; times overloaded: %zu\n",
+              count_of(log, " is dead, judged in"), count_of(log, "this node is overloaded"));
+  if (is_group) std::printf("  changes of the leader: %zu\n", elections() - first_elections);
 }
 
 }  // namespace
@@ -153,8 +166,8 @@ int main(int argc, char* argv[]) {
       arguments.erase(arguments.begin(), arguments.begin() + 2);
     }
     if (arguments.empty()) {
-      arguments = {"real:12",          "real:120",         "replayed:1000",    "replayed:2000",
-                   "replayed:1000:30", "replayed:3000:30", "replayed:10000:30"};
+      arguments = {"real:12",          "real:120",          "replayed:1000",    "replayed:2000",   "replayed:1000:30",
+                   "replayed:3000:30", "replayed:10000:30", "replayed:10000:5", "replayed:10000:1"};
     }
     for (const auto& argument : arguments) {
       const auto count = std::stoul(argument.substr(argument.find(':') + 1));
@@ -164,7 +177,8 @@ int main(int argc, char* argv[]) {
         std::printf("%zu instances: not measured; that needs ulimit -n %zu\n", count, 2 * count);
       } else {
         const auto colon = argument.rfind(':');
-        measure_replayed(count, colon == argument.find(':') ? 1 : std::stoul(argument.substr(colon + 1)));
+        measure_replayed(count, colon == argument.find(':') ? 1 : std::stoul(argument.substr(colon + 1)),
+                         argument.starts_with("group:"));
       }
     }
   } catch (const std::exception& error) {
