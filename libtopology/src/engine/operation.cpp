@@ -37,13 +37,20 @@ std::string text_of(const Error& error) {
   return says_all ? error.context : error.message();
 }
 
+namespace {
+
+Task keep_outcome(Done part, Result<void>& outcome) {
+  outcome = co_await std::move(part);
+}
+
+}  // namespace
+
 Done all_of(std::vector<Done> parts) {
-  const auto keep = [](Done part, Result<void>& outcome) -> Task { outcome = co_await std::move(part); };
   std::vector<Result<void>> outcomes(parts.size());
   std::vector<Task> tasks;
   tasks.reserve(parts.size());
   for (std::size_t at = 0; at < parts.size(); ++at) {
-    tasks.push_back(keep(std::move(parts[at]), outcomes[at]));
+    tasks.push_back(keep_outcome(std::move(parts[at]), outcomes[at]));
   }
   co_await recovery::run_all(std::move(tasks));
   const auto failed = std::ranges::find_if(outcomes, [](const auto& each) { return !each; });
