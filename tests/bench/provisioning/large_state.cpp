@@ -161,13 +161,8 @@ class GroupOfOne {
   template <class T>
   T run(asio::awaitable<T> work) {
     std::optional<T> result;
-    bool done = false;
-    const auto finished = [&](std::exception_ptr, auto... value) {
-      if constexpr (sizeof...(value) > 0) result.emplace(std::move(value)...);
-      done = true;
-    };
-    asio::co_spawn(context_, std::move(work), finished);
-    while (!done) {
+    asio::co_spawn(context_, std::move(work), [&](const std::exception_ptr&, T value) { result = std::move(value); });
+    while (!result.has_value()) {
       context_.restart();
       context_.run_one_for(std::chrono::seconds(1));
     }
