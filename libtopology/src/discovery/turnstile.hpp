@@ -18,7 +18,7 @@ class Turnstile {
  public:
   Turnstile(const boost::asio::any_io_executor& executor, std::size_t per_cycle);
 
-  // Waits on the caller's timer, so whoever cancels that lets the caller pass at once.
+  // Waits on the given timer and changes its expiry. Canceling the timer ends the wait immediately.
   [[nodiscard]] boost::asio::awaitable<void> pass(boost::asio::steady_timer& timer) const {
     return wait(state_, timer);
   }

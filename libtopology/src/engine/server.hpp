@@ -62,7 +62,7 @@ class Server {
   void renew_session() noexcept { is_stale_ = true; }
   // See ConnectOptions::first_queries; for the next session.
   void ask_at_login(std::vector<std::string> queries) { first_queries_ = std::move(queries); }
-  // Gives it up sooner when it falls silent, for as long as that would stop writes. Without a limit the
+  // Shortens the timeouts of logins and liveness checks, for a server whose silence stops writes. Without a limit the
   // usual timeouts apply again.
   void limit_silence(std::optional<std::chrono::milliseconds> limit);
   // Later sessions refuse any other server.

@@ -27,7 +27,7 @@ class Lease {
     co_return !is_lost_ && store_.leads() && store_.term() == term_;
   }
   // The store has accepted a command that was sent at that time.
-  // An answer is as recent as can be had if it took no longer than the quickest earlier one, which a freeze would show.
+  // The lease starts one round trip later: the shortest seen earlier, so that a pause of this process cannot extend it.
   void confirm(Clock::time_point sent) noexcept {
     constexpr Clock::duration longest_round_trip = std::chrono::milliseconds(300);  // well below an election timeout
     const auto took = std::min(Clock::now() - sent, longest_round_trip);
