@@ -125,6 +125,26 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
 }
 
 Done Server::read() {
+  const bool is_first = state.server_id == 0 && urgency_ == Urgency::planned && !connect_.model;
+  return is_first ? read_settled() : read_once();
+}
+
+// A receiver that has just been started, by an operator or by an undo, would count as broken. It gets the time of a
+// login to connect or to fail.
+Done Server::read_settled() {
+  const auto is_starting = [](const ReplicationChannel& each) {
+    return each.io_thread == ThreadState::other && each.last_io_errno == 0;
+  };
+  auto done = co_await read_once();
+  const auto deadline = Clock::now() + login_timeout + network_time(Exchange::receiver);
+  while (done && std::ranges::any_of(state.channels, is_starting) && Clock::now() < deadline) {
+    co_await pause_for(10ms);
+    done = co_await read_once();
+  }
+  co_return done;
+}
+
+Done Server::read_once() {
   auto now = co_await ask(&mysql::ServerControl::read_state);
   if (!now) {
     is_read_ = false;

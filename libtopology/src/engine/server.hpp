@@ -120,6 +120,8 @@ class Server {
 
  private:
   [[nodiscard]] Done connect();
+  [[nodiscard]] Done read_settled();
+  [[nodiscard]] Done read_once();
   [[nodiscard]] std::chrono::milliseconds liveness_interval() const noexcept;
   [[nodiscard]] Done end_earlier_sessions(mysql::ServerControl& control);
 

@@ -199,8 +199,12 @@ Done check_grants(const Operation& operation, Server& server) {
 Result<void> check_master(Operation& operation, const Server& master, const Server& candidate, TakeoverPlan& plan) {
   const auto* const own = master.state.channel(plan.channel);
   plan.keeps_ring = own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread));
-  if (plan.keeps_ring && (channel_from(operation, master, candidate) != own || !own->is_replicating())) {
+  if (plan.keeps_ring && channel_from(operation, master, candidate) != own) {
     return refusal("{} replicates from {}, so it is not the only master; stop that replication first", master.key(),
+                   own->source);
+  }
+  if (plan.keeps_ring && !own->is_replicating()) {
+    return refusal("{} does not replicate from its co-master {}; repair or stop that replication first", master.key(),
                    own->source);
   }
   if (plan.keeps_ring && !candidate.state.read_only) {

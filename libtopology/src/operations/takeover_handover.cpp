@@ -106,6 +106,9 @@ Handover::Task Handover::settle_successor(bool replicates) {
   if (done) {
     done = co_await operation_.commit(new_, std::move(changes));
   }
+  if (done && replicates) {
+    done = co_await verify_receiving(operation_, new_, plan_.channel);
+  }
   note(Step::forget_source, begun, new_, done, replicates ? "is a co-master again" : "no longer replicates");
 }
 

@@ -29,14 +29,16 @@ TEST_CASE("Co-masters change roles and stay co-masters") {
   }
   cluster.must("make-co-master", 2);
   cluster.start_writes();
+  const auto is_ring_closed = [&] { return replication_runs(cluster[0]) && replication_runs(cluster[2]); };
   const auto check_ring = [&](const std::string& shape) {
     CHECK(cluster.shape() == shape);
-    CHECK(support::wait_until([&] { return replication_runs(cluster[0]) && replication_runs(cluster[2]); }, 20s));
+    CHECK(is_ring_closed());
   };
   cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "is not the only master");
   cluster.expect(End::refused, cluster.request(takeover, 2, 0U), "is writable already");
   cluster.at_hook(HookMoment::pre_takeover_window, veto);
   cluster.expect(End::undone, cluster.request(takeover, 0));
+  CHECK(support::wait_until(is_ring_closed, 20s));
   check_ring("200");
 
   cluster.ports.run_hooks = {};
@@ -50,6 +52,33 @@ TEST_CASE("Co-masters change roles and stay co-masters") {
   cluster.must(takeover, 2);  // without a write in between
   cluster.check_data();
   check_ring("200");
+}
+
+TEST_CASE("A takeover reports a co-master that cannot connect again") {
+  auto& cluster = arranged("-0");
+  cluster.must("make-co-master", 1);
+  const auto alter_account = "ALTER USER " + sandbox::replication_account().name + " ACCOUNT ";
+  cluster.cleanups[&cluster[0]].push_back(alter_account + "UNLOCK");
+  OperatedCluster::unlogged(cluster[0], alter_account + "LOCK");  // the open connection stays
+  cluster.expect(End::partial, cluster.request(takeover, 0), "does not replicate");
+  cluster.expect(End::refused, cluster.request(takeover, 1, 0U), "does not replicate from its co-master");
+}
+
+TEST_CASE("A takeover waits for a receiver that has just been started") {
+  auto& cluster = arranged("-0");
+  const auto snapshot = cluster.snapshot();
+  cluster[1].execute("STOP REPLICA IO_THREAD");
+  cluster[0].freeze();
+  cluster[1].execute("START REPLICA IO_THREAD");
+  const auto thawed = std::async(std::launch::async, [&] {
+    static_cast<void>(support::wait_until([] { return false; }, 300ms));  // the time that the receiver needs
+    cluster[0].thaw();
+  });
+  const auto report = cluster.loop.run(
+      topology::operations::run(cluster.request(takeover, 0, 1U), snapshot, cluster.options, cluster.ports));
+  INFO(described(report));
+  REQUIRE(report.end == End::done);
+  cluster.check_data();
 }
 
 TEST_CASE("A takeover says in few words that the new master has frozen", "[.long]") {
