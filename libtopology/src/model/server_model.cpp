@@ -272,16 +272,27 @@ void ServerModel::add(Server server) {
       server.backlog = channel;
     }
   }
-  const auto& added = servers.insert_or_assign(key, std::move(server)).first->second.state;
-  for (const auto& channel : added.channels) {
-    const auto retrieved = retrieved_by(added, channel);
+  const auto& added = servers.insert_or_assign(key, std::move(server)).first->second;
+  // Servers are read side by side, so a source that was read first may be added last.
+  const auto pass_up = [&](const Server& replica, const ReplicationChannel& channel) {
+    const auto is_new_pair = [&](const Server* source) { return &replica == &added || source == &added; };
     auto* source = channel.io_thread == ThreadState::running ? source_of(channel) : nullptr;
-    if (source != nullptr && source->log_position < channel.read_coordinates) {
+    if (source != nullptr && is_new_pair(source) && source->log_position < channel.read_coordinates) {
       source->log_position = channel.read_coordinates;
     }
     for (auto hops = servers.size(); source != nullptr && hops > 0; --hops) {
-      add_executed(source->state, source->is_real ? logged_part(retrieved, source->state) : retrieved);
+      if (is_new_pair(source)) {
+        const auto retrieved = retrieved_by(replica.state, channel);
+        add_executed(source->state, source->is_real ? logged_part(retrieved, source->state) : retrieved);
+      }
       source = source->state.channels.empty() ? nullptr : source_of(source->state.channels.front());
+    }
+  };
+  for (const auto& [name, replica] : servers) {
+    for (const auto& channel : replica.state.channels) {
+      if (&replica == &added || (replica.is_real && added.is_real)) {
+        pass_up(replica, channel);
+      }
     }
   }
   replicate();

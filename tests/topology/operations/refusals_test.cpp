@@ -63,3 +63,22 @@ TEST_CASE("Each request function names an operation that accepts its arguments")
   CHECK(report.end == End::done);
   CHECK(find_operation(attach_replica(db(1), db(0)).operation)->kind == Kind::rejoin);
 }
+
+TEST_CASE("A master that was read before its replica has the replica's transactions, whichever is added first") {
+  const bool is_mariadb = GENERATE(false, true);
+  const bool is_master_first = GENERATE(false, true);
+  const Modeled seen({.is_mariadb = is_mariadb, .servers = 2});
+  auto master = seen.model->servers.at(db(0));
+  auto replica = seen.model->servers.at(db(1));
+  master.is_real = replica.is_real = true;
+  const std::string later = is_mariadb ? "0-1-10" : "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-10";
+  replica.state.executed = replica.state.received = TransactionSet::parse(replica.state.version.flavour, later).value();
+  replica.state.channels.front().retrieved_gtid_set = later;
+  replica.state.channels.front().read_coordinates.position += 100;
+
+  mysql::ServerModel model;
+  model.add(is_master_first ? master : replica);
+  model.add(is_master_first ? replica : master);
+  CHECK(model.servers.at(db(0)).state.executed.to_string() == later);
+  CHECK(model.servers.at(db(0)).log_position == replica.state.channels.front().read_coordinates);
+}
