@@ -198,7 +198,7 @@ class MariadbConnection final : public ClientConnection {
 
   // The library leaves the socket in blocking mode, which TLS would then read in.
   WaitFor finish_connect(WaitFor wait) noexcept {
-    is_port_closed_ = errno == ECONNREFUSED;
+    is_port_closed_ = errno == ECONNREFUSED;  // tried on Connector/C 3.3.20; otherwise the caller tries the port
     if (const int open_socket = socket(); !wait && open_socket >= 0) {
       ::fcntl(open_socket, F_SETFL, ::fcntl(open_socket, F_GETFL) | O_NONBLOCK);
       mysql_options(&handle_, MYSQL_OPT_CONNECT_ATTR_RESET, nullptr);  // they have been sent, and take 8 KiB
