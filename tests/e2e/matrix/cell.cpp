@@ -64,12 +64,14 @@ void Cell::start() {
   }
   (*this)[master].run_logged("DROP VIEW IF EXISTS app.matrix_marker_1");
   // The clients try the servers in turn, so they find any that takes writes.
-  clients.emplace(ConflictingClients::Options{.find_master =
-                                                  [servers = nodes] {
-                                                    thread_local std::size_t attempts = 0;
-                                                    return servers[attempts++ % servers.size()]->endpoint();
-                                                  },
-                                              .full_speed_for = 1500ms});
+  clients.emplace(
+      ConflictingClients::Options{.find_master =
+                                      [servers = nodes] {
+                                        thread_local std::size_t attempts = 0;
+                                        return servers[attempts++ % servers.size()]->endpoint();
+                                      },
+                                  .lock_time = nodes.front()->is_mysql() ? 30ms : 15ms,  // MySQL needs more CPU
+                                  .full_speed_for = 1500ms});
   orchestrator.start();
   await_writes();
   await("the cluster is discovered", [&] {

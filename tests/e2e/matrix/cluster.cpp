@@ -150,7 +150,8 @@ void Cluster::launch(std::size_t number) {
                    "innodb-flush-log-at-trx-commit=1"}};
   options.settings.emplace_back(
       programs_.flavour == sandbox::Flavour::mysql
-          ? "plugin-load-add=semisync_source.so;semisync_replica.so\nrpl-semi-sync-source-timeout=600000"
+          ? "plugin-load-add=semisync_source.so;semisync_replica.so\nrpl-semi-sync-source-timeout=600000\n"
+            "innodb-log-writer-threads=OFF"
           : "rpl-semi-sync-master-wait-point=AFTER_SYNC\nrpl-semi-sync-master-timeout=600000");
   std::filesystem::remove_all(directory_.path() / options.name);
   nodes_.try_emplace(number, programs_, directory_.path(), options).first->second.launch();
