@@ -111,6 +111,18 @@ double failover_milliseconds(const e2e::RunningServer& server, sandbox::Topology
   return is_replaced ? time : -1;
 }
 
+// The successor loads the whole fleet at once.
+void measure_successor(e2e::GroupOfServers& group) {
+  const auto old_leader = group.leader();
+  const auto start = Clock::now();
+  group[old_leader].kill();
+  const auto& successor = group[group.leader()];
+  const auto time = milliseconds_since(start);
+  let_pass(30s);
+  std::printf("  leader killed, until another one serves: %.0f ms; it lost leadership %zu times in 30 s\n", time,
+              count_of(successor.log(), "is no longer the leader"));
+}
+
 void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group) {
   const sandbox::Account account{"replay", ""};
   const auto clusters = instances / cluster_size;
@@ -146,7 +158,10 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   const auto log = server.log();
   std::printf("  masters judged dead, of which one was: %zu; times overloaded: %zu\n",
               count_of(log, " is dead, judged in"), count_of(log, "this node is overloaded"));
-  if (is_group) std::printf("  changes of the leader: %zu\n", elections() - first_elections);
+  if (is_group) {
+    std::printf("  changes of the leader: %zu\n", elections() - first_elections);
+    measure_successor(*group);
+  }
 }
 
 }  // namespace
@@ -166,8 +181,8 @@ int main(int argc, char* argv[]) {
       arguments.erase(arguments.begin(), arguments.begin() + 2);
     }
     if (arguments.empty()) {
-      arguments = {"real:12",          "real:120",          "replayed:1000",    "replayed:2000",   "replayed:1000:30",
-                   "replayed:3000:30", "replayed:10000:30", "replayed:10000:5", "replayed:10000:1"};
+      arguments = {"real:12",          "real:120",          "replayed:1000",    "replayed:2000",    "replayed:1000:30",
+                   "replayed:3000:30", "replayed:10000:30", "replayed:10000:5", "replayed:10000:1", "group:4500"};
     }
     for (const auto& argument : arguments) {
       const auto count = std::stoul(argument.substr(argument.find(':') + 1));

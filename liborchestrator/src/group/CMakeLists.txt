@@ -12,6 +12,7 @@ add_library(orchestrator_group STATIC
   node_name.cpp
   node_ports.cpp
   old_group_check.cpp
+  participant.cpp
   peer_watch.cpp
   state_client.cpp
   survivor_log.cpp)

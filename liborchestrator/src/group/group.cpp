@@ -1,456 +1,34 @@
-// A consensus node with its stores and its transport, and the coroutines that keep it in a group.
+// Runs the participant on a thread of its own, and carries calls, events and the status between the two threads.
 #include "group/group.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <pthread.h>
 
-#include <algorithm>
-#include <map>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <condition_variable>
+#include <mutex>
+#include <thread>
 #include <utility>
 
-#include "consensus/asio_runtime.hpp"
-#include "consensus/memory_transport.hpp"
-#include "group/backup_file.hpp"
-#include "group/damaged_log.hpp"
-#include "group/log_behind_state.hpp"
-#include "group/node_ports.hpp"
-#include "group/peer_watch.hpp"
-#include "logging/logged_tasks.hpp"
+#include "group/participant.hpp"
 
 namespace orchestrator::group {
 
 namespace asio = boost::asio;
-using namespace consensus;
+using consensus::Term;
 
 namespace {
 
-// How long one attempt to find the group lasts before the log says what is in the way.
-constexpr std::chrono::seconds search_patience{2};
-constexpr std::chrono::milliseconds retry_pause{100};
-// A node that has been without a leader for so long asks the others who they are before it acts, for at most
-// identity_timeout: the group may have been refounded meanwhile. An ordinary change of leader does not wait.
-constexpr std::chrono::seconds long_without_leader{2};
-constexpr std::chrono::milliseconds identity_timeout{500};
+// The owner's executor is asked once in each election timeout whether it runs, and may take this many to answer.
+constexpr int tolerated_election_timeouts = 10;
 
-std::unique_ptr<LogStore> make_log(const GroupOptions& options, StateMachine& state) {
-  auto log = make_log_store(options.folder);
-  if (options.state_term == 0) return log;
-  return std::make_unique<LogBehindState>(
-      std::move(log), state, StateOwnership{options.state_term, options.folder, options.name, options.address});
-}
-
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
-bool is_leader(const CoreStatus& status, const NodeId& id) {
-  return status.leader && *status.leader == id;
-}
-
-}  // namespace
-
-class Group::Impl : public std::enable_shared_from_this<Group::Impl> {
- public:
-  Impl(asio::any_io_executor executor, GroupOptions options, StateMachine& state, GroupEvents events);
-
-  asio::awaitable<Result<void>> start();
-  asio::awaitable<void> stop();
-  asio::awaitable<Result<std::string>> propose(std::string command, Repetition repetition, milliseconds patience,
-                                               Proposer proposer);
-  asio::awaitable<bool> still_leads(milliseconds patience);
-  asio::awaitable<Result<void>> catch_up(milliseconds patience);
-  asio::awaitable<Result<void>> yield(std::string to, milliseconds patience);
-  asio::awaitable<Result<void>> remove(std::string member, milliseconds patience);
-  asio::awaitable<Result<void>> take_snapshot();
-  asio::awaitable<Result<std::string>> backup(milliseconds patience);
-  [[nodiscard]] bool leads() const { return leads_ && options_.may_lead() && watch_.blocker().empty(); }
-  [[nodiscard]] GroupStatus status() const;
-
- private:
-  [[nodiscard]] GroupStatus status_while_waiting() const;
-  [[nodiscard]] std::vector<GroupMember> members(const CoreStatus& core) const;
-  [[nodiscard]] bool has_others() const { return !options_.listen.empty(); }
-  [[nodiscard]] NodeOptions node_options() const;
-  [[nodiscard]] std::unique_ptr<Transport> make_transport();
-  [[nodiscard]] TimePoint in(milliseconds patience) const { return runtime_.now() + patience; }
-  void seek_group();
-  static asio::awaitable<void> find_group(std::shared_ptr<Impl> self);
-  static asio::awaitable<void> take_office(std::shared_ptr<Impl> self, Term term);
-  static asio::awaitable<void> follow(std::shared_ptr<Impl> self, std::uint64_t sight);
-  void on_event(const NodeEvent& event);
-  void on_role(const event::RoleChanged& changed);
-  void set_leads(bool leads);
-  void tell_trouble(const std::string& with, const Error& trouble);
-  [[nodiscard]] std::string new_key();
-  [[nodiscard]] Error explained(Error error) const;
-
-  GroupOptions options_;
-  GroupEvents events_;
-  AsioRuntime runtime_;
-  net::Tasks tasks_ = logged_tasks(runtime_.executor());
-  LossyNetwork policy_;  // of the network that connects a node without others to nobody
-  MemoryNetwork nobody_;
-  std::unique_ptr<LogStore> log_;
-  std::unique_ptr<SnapshotStore> snapshots_;
-  GuardedTransport transport_;
-  Node node_;
-  PeerWatch watch_;
-  Term term_;
-  TimePoint leader_since_;
-  std::optional<TimePoint> leaderless_since_ = TimePoint::min();  // nothing while a leader is known
-  bool leads_ = false;
-  bool stopping_ = false;
-  bool joining_ = false;                     // is no voter yet
-  std::uint64_t sight_ = 0;                  // how often who leads has changed, as this node sees it
-  bool is_current_ = false;                  // has had all that was committed since this leader is known
-  std::string searching_;                    // what finding the group waits for
-  std::map<std::string, std::string> told_;  // the latest trouble with each node or caller
-};
-
-Group::Impl::Impl(asio::any_io_executor executor, GroupOptions options, StateMachine& state, GroupEvents events)
-    : options_(std::move(options)),
-      events_(std::move(events)),
-      runtime_(std::move(executor), "raft"),
-      policy_(runtime_),
-      nobody_(runtime_, policy_),
-      log_(make_log(options_, state)),
-      snapshots_(make_snapshot_store(options_.folder)),
-      transport_(runtime_, make_transport(),
-                 {.identity = [this] { return watch_.identity(); },
-                  .on_caller = [this](const NodeIdentity& caller) { watch_.on_caller(caller); }}),
-      node_(node_options(), {runtime_, *log_, *snapshots_, transport_, state},
-            [this](const NodeEvent& event) { on_event(event); }),
-      watch_({.runtime = runtime_,
-              .node = node_,
-              .transport = transport_,
-              .options = options_,
-              .events = events_,
-              .members = [this] { return members(node_.status().core); },
-              .on_blocker_changed =
-                  [this] {
-                    if (leads_) events_.on_leading(leads());
-                  }}) {}
-
-NodeOptions Group::Impl::node_options() const {
-  NodeOptions options;
-  options.name = options_.name;
-  options.address = options_.address;
-  options.core = options_.core;
-  options.low_space_bytes = options_.low_space_bytes;
-  options.other_addresses = options_.configured.nodes;
-  options.other_addresses.insert(options.other_addresses.end(), options_.configured.join.begin(),
-                                 options_.configured.join.end());
-  return options;
-}
-
-std::unique_ptr<Transport> Group::Impl::make_transport() {
-  if (!has_others()) {
-    return std::make_unique<MemoryTransport>(runtime_, nobody_,
-                                             MemoryTransportOptions{std::string(transport_group), options_.address});
-  }
-  TcpTransportOptions options = tcp_options(options_);
-  options.on_trouble = [this](const std::string& with, const Error& trouble) { tell_trouble(with, trouble); };
-  return std::make_unique<TcpTransport>(runtime_, std::move(options));
-}
-
-// ---- finding the group ----------------------------------------------------------------------------------------------
-
-asio::awaitable<Result<void>> Group::Impl::start() {
-  if (options_.led_by) co_return Result<void>();
-  Result<void> started = co_await node_.start();
-  if (!started) co_return started;
-  if (has_others()) watch_.start();
-  if (std::string address = rejoin_address(options_.folder); !address.empty()) {
-    options_.seeds.insert(options_.seeds.begin(), std::move(address));
-  }
-  const NodeStatus status = node_.status();
-  if (!status.blank) {
-    if (status.core.configuration.is_learner(status.core.id)) seek_group();
-    co_return started;
-  }
-  const bool alone = options_.seeds.empty() && options_.nodes.size() < 2;
-  if (alone) {
-    started = co_await node_.bootstrap();
-    co_return started;
-  }
-  seek_group();
-  co_return Result<void>();
-}
-
-void Group::Impl::seek_group() {
-  if (std::exchange(joining_, true)) return;
-  tasks_.spawn_loop("finding the group", [self = shared_from_this()] { return find_group(self); });
-}
-
-asio::awaitable<void> Group::Impl::find_group(std::shared_ptr<Impl> self) {
-  self->events_.on_news(
-      self->options_.seeds.empty()
-          ? fmt::format("{} looks for its group at {}", self->options_.name, fmt::join(self->options_.nodes, ", "))
-          : fmt::format("{} joins the group of {}", self->options_.name, fmt::join(self->options_.seeds, ", ")));
-  while (!self->stopping_) {
-    JoinOptions options;
-    options.deadline = self->in(search_patience);
-    std::vector<std::string> seeds = self->options_.seeds;
-    std::vector<std::string> nodes = self->options_.nodes;
-    Result<void> found;
-    if (seeds.empty()) {
-      found = co_await self->node_.form(std::move(nodes), options);
-    } else {
-      found = co_await self->node_.join(std::move(seeds), options);
-    }
-    if (found) {
-      self->joining_ = false;
-      self->searching_.clear();
-      forget_rejoin_address(self->options_.folder);
-      self->events_.on_news(self->options_.name + " belongs to its group");
-      co_return;
-    }
-    if (self->stopping_) co_return;
-    const std::string reason = found.error().message();
-    if (reason != self->searching_) self->events_.on_news("no group yet: " + reason);
-    self->searching_ = reason;
-    const TimePoint next = self->in(retry_pause);
-    co_await self->runtime_.sleep_until(next);
-  }
-}
-
-// ---- leading --------------------------------------------------------------------------------------------------------
-
-void Group::Impl::on_event(const NodeEvent& event) {
-  if (const auto* role = std::get_if<event::RoleChanged>(&event)) {
-    on_role(*role);
-  } else if (const auto* changed = std::get_if<event::ConfigurationChanged>(&event)) {
-    watch_.wake();
-    // A learner had been stopped on its way in, and learns now how far it had come.
-    if (changed->configuration.is_learner(node_.status().core.id)) seek_group();
-  } else if (const auto* failed = std::get_if<event::Failed>(&event)) {
-    set_leads(false);
-    events_.on_failed(failed->error);
-  } else if (const auto* damaged = std::get_if<event::LogDamaged>(&event)) {
-    events_.on_news("the log is damaged: " + damaged->damage.message());
-  } else if (const auto* restored = std::get_if<event::SnapshotRestored>(&event)) {
-    events_.on_news(fmt::format("the state was taken from a snapshot of {}", restored->meta.position.index.value()));
-  } else if (const auto* unreadable = std::get_if<event::SnapshotUnreadable>(&event)) {
-    events_.on_news(
-        fmt::format("the newest snapshot cannot be used, so another is taken: {}", unreadable->error.message()));
-  } else if (const auto* provisioned = std::get_if<event::PeerProvisioned>(&event)) {
-    events_.on_news(provisioned->delivered ? fmt::format("{} was given a snapshot", member_name(provisioned->peer))
-                                           : fmt::format("{} could not be given a snapshot: {}",
-                                                         member_name(provisioned->peer), provisioned->reason));
-  }
-}
-
-void Group::Impl::on_role(const event::RoleChanged& changed) {
-  term_ = changed.term;
-  is_current_ = false;
-  ++sight_;
-  if (changed.leader) watch_.wake();
-  if (changed.role == Role::leader) {
-    leader_since_ = runtime_.now();
-    tasks_.spawn_loop("becoming the leader",
-                      [self = shared_from_this(), term = changed.term] { return take_office(self, term); });
-    return;
-  }
-  leaderless_since_ = changed.leader ? std::nullopt : std::optional(leaderless_since_.value_or(runtime_.now()));
-  set_leads(false);
-  if (changed.leader) {
-    tasks_.spawn_loop("catching up with the leader",
-                      [self = shared_from_this(), sight = sight_] { return follow(self, sight); });
-  }
-  if (changed.leader && has_others()) {
-    events_.on_news(fmt::format("{} leads in term {}", member_name(*changed.leader), changed.term.value()));
-  }
-  events_.on_other_leader(changed.leader ? member_name(*changed.leader) : std::string_view());
-}
-
-// A leader acts on what was committed by those before it, so it applies that first.
-asio::awaitable<void> Group::Impl::take_office(std::shared_ptr<Impl> self, Term term) {
-  if (self->leaderless_since_ && *self->leaderless_since_ < self->runtime_.now() - long_without_leader) {
-    co_await self->watch_.ask_all(identity_timeout);
-  }
-  for (;;) {
-    const Result<Index> applied = co_await self->node_.read_barrier(ReadMode::quorum, TimePoint::max());
-    const bool still = self->term_ == term && self->node_.status().core.role == Role::leader;
-    if (!still || self->stopping_ || self->node_.status().failed) co_return;
-    if (applied) break;
-    // A read does not wait for as long as a full disk may.
-    const TimePoint next = self->in(retry_pause);
-    co_await self->runtime_.sleep_until(next);
-  }
-  if (self->has_others() && self->watch_.blocker().empty())
-    self->events_.on_news(fmt::format("this node leads in term {}", term.value()));
-  self->is_current_ = true;
-  self->leaderless_since_.reset();
-  self->set_leads(true);
-}
-
-// Who has been away, or without a leader, answers with what he had then, until he has once had all that the leader had
-// committed when it came into sight.
-asio::awaitable<void> Group::Impl::follow(std::shared_ptr<Impl> self, std::uint64_t sight) {
-  while (!self->stopping_ && self->sight_ == sight) {
-    const TimePoint deadline = self->in(search_patience);
-    const Result<Index> reached = co_await self->node_.read_barrier(ReadMode::quorum, deadline);
-    if (self->stopping_ || self->sight_ != sight || self->node_.status().failed) co_return;
-    if (reached) {
-      self->is_current_ = true;
-      co_return;
-    }
-    const TimePoint next = self->in(retry_pause);
-    co_await self->runtime_.sleep_until(next);
-  }
-}
-
-void Group::Impl::set_leads(bool leads) {
-  if (leads_ == leads) return;
-  leads_ = leads;
-  events_.on_leading(leads && watch_.blocker().empty());
-}
-
-// Each trouble once, until there is another one with the same node or caller.
-void Group::Impl::tell_trouble(const std::string& with, const Error& trouble) {
-  constexpr std::size_t most_told = 256;
-  if (told_.size() > most_told) told_.clear();
-  std::string text = trouble.message();
-  const std::string name(member_name(NodeId(with)));
-  std::string& told = told_[name];
-  if (stopping_ || told == text) return;
-  told = std::move(text);
-  events_.on_news(fmt::format("cannot communicate with {}: {}", name, told));
-}
-
-// ---- using the group ------------------------------------------------------------------------------------------------
-
-// Says which disk it is, when it is this node's.
-Error Group::Impl::explained(Error error) const {
-  if (error.code != Errc::no_space || options_.folder.empty() || node_.status().core.role != Role::leader) return error;
-  error.context = fmt::format("less than {} MiB are free for {}, or on a majority of the other nodes",
-                              options_.low_space_bytes >> 20U, options_.folder.string());
-  return error;
-}
-
-std::string Group::Impl::new_key() {
-  return fmt::format("{:016x}{:016x}", runtime_.random(), runtime_.random());
-}
-
-asio::awaitable<Result<std::string>> Group::Impl::propose(std::string command, Repetition repetition,
-                                                          milliseconds patience, Proposer proposer) {
-  if (!watch_.blocker().empty()) co_return make_error(Errc::not_leader, watch_.blocker());
-  const Term term = term_;
-  ProposeOptions options;
-  options.deadline = in(patience);
-  options.forward = proposer == Proposer::anybody;
-  if (repetition == Repetition::forbidden) options.idempotency_key = new_key();
-  for (;;) {
-    if (proposer == Proposer::leader && !(leads() && term_ == term)) {
-      co_return make_error(Errc::not_leader, options_.name + " does not lead, or not any more");
-    }
-    std::string bytes = command;
-    ProposeOptions how = options;
-    Result<Applied> applied = co_await node_.propose(std::move(bytes), std::move(how));
-    if (applied) co_return std::move(applied->answer);
-    // The key, or the command's own nature, makes another attempt safe.
-    const bool again = is_outcome_unknown(applied.error()) && !stopping_ && runtime_.now() < options.deadline;
-    if (!again) co_return explained(applied.error());
-    const TimePoint next = std::min(options.deadline, in(retry_pause));
-    co_await runtime_.sleep_until(next);
-  }
-}
-
-asio::awaitable<bool> Group::Impl::still_leads(milliseconds patience) {
-  const Term term = term_;
-  if (!leads()) co_return false;
-  const Result<Index> confirmed = co_await node_.read_barrier(ReadMode::quorum, in(patience));
-  const bool leads_still = leads();
-  co_return confirmed.has_value() && leads_still&& term_ == term;
-}
-
-asio::awaitable<Result<void>> Group::Impl::catch_up(milliseconds patience) {
-  const Result<Index> reached = co_await node_.read_barrier(ReadMode::quorum, in(patience));
-  if (!reached) co_return reached.error();
-  co_return Result<void>();
-}
-
-asio::awaitable<Result<void>> Group::Impl::yield(std::string to, milliseconds patience) {
-  std::optional<NodeId> target;
-  const NodeStatus status = node_.status();
-  for (const Member& member : status.core.configuration.voters) {
-    const bool meant =
-        !to.empty() && (contains(std::string(member_name(member.id)), to) || contains(member.address, to));
-    if (meant) target = member.id;
-    if (member_name(member.id) == to || member.address == to) break;  // "node1" is part of "node10", too
-  }
-  if (!to.empty() && !target) co_return make_error(Errc::not_member, to);
-  if (target && *target == status.core.id) co_return Result<void>();
-  Result<void> yielded = co_await node_.transfer(std::move(target), in(patience));
-  co_return yielded;
-}
-
-asio::awaitable<Result<void>> Group::Impl::remove(std::string member, milliseconds patience) {
-  const NodeStatus status = node_.status();
-  std::string name = member;
-  for (const Member& one : status.core.configuration.members()) {
-    if (one.address == member) name = member_name(one.id);
-  }
-  const TimePoint deadline = in(patience);
-  for (;;) {
-    std::string whom = name;
-    Result<void> removed = co_await node_.remove(std::move(whom), deadline);
-    const bool again = !removed && removed.error().code == Errc::change_in_progress && runtime_.now() < deadline;
-    if (!again) co_return removed;
-    const TimePoint next = std::min(deadline, in(retry_pause));
-    co_await runtime_.sleep_until(next);
-  }
-}
-
-asio::awaitable<Result<void>> Group::Impl::take_snapshot() {
-  const Result<SnapshotMeta> taken = co_await node_.take_snapshot();
-  if (!taken) co_return taken.error();
-  co_return Result<void>();
-}
-
-asio::awaitable<Result<std::string>> Group::Impl::backup(milliseconds patience) {
-  if (options_.led_by) co_return make_error(Errc::not_leader, options_.led_by().name + " has the state");
-  const TimePoint deadline = in(patience);
-  Result<void> done = co_await catch_up(patience);
-  // A snapshot that is being written may be older than this call.
-  for (bool again = done.has_value(); again;) {
-    done = co_await take_snapshot();
-    again = !done && done.error().code == Errc::change_in_progress && runtime_.now() < deadline;
-    const TimePoint next = in(retry_pause);
-    if (again) co_await runtime_.sleep_until(next);
-  }
-  if (!done) co_return done.error();
-  Result<std::string> bytes = make_error(Errc::stopped, options_.name);
-  const GroupRecord record = watch_.record();
-  std::function<void()> work = [&] { bytes = encode_backup(*snapshots_, record); };
-  co_await runtime_.run(Lane::snapshot, std::move(work));
-  co_return bytes;
-}
-
-std::vector<GroupMember> Group::Impl::members(const CoreStatus& core) const {
-  std::vector<GroupMember> all;
-  const auto add = [&](const Member& member, GroupMember::Kind kind) {
-    const bool is_self = member.id == core.id;
-    all.push_back({std::string(member_name(member.id)), member.address, kind, is_self || is_leader(core, member.id)});
-    const auto peer = std::ranges::find(core.peers, member.id, &PeerStatus::id);
-    if (peer == core.peers.end()) return;
-    all.back().heard = all.back().heard || peer->in_contact;
-    // The log of a refounded group begins at a very high index.
-    all.back().lag = distance(peer->match.is_zero() ? core.first.index : peer->match, core.commit);
-    const TimePoint now = runtime_.now();
-    const TimePoint last = std::max(leader_since_, transport_.last_heard(member.id).value_or(now));
-    all.back().silent_for = std::chrono::duration_cast<milliseconds>(now - last);
-  };
-  for (const Member& member : core.configuration.voters) add(member, GroupMember::Kind::voter);
-  for (const Member& member : core.configuration.learners) add(member, GroupMember::Kind::learner);
-  return all;
-}
-
-GroupStatus Group::Impl::status_while_waiting() const {
+GroupStatus status_while_waiting(const GroupOptions& options) {
   GroupStatus status;
-  status.name = options_.name;
-  status.address = options_.address;
-  status.led_by = options_.led_by();
+  status.name = options.name;
+  status.address = options.address;
+  status.led_by = options.led_by();
   status.leader_name = status.led_by->name;
   status.leader_address = status.led_by->uri;
   status.members = {
@@ -460,80 +38,225 @@ GroupStatus Group::Impl::status_while_waiting() const {
   return status;
 }
 
-GroupStatus Group::Impl::status() const {
-  if (options_.led_by) return status_while_waiting();
-  const NodeStatus node = node_.status();
-  GroupStatus status;
-  status.name = options_.name;
-  status.address = options_.address;
-  status.configured = options_.configured;
-  status.role = node.core.role;
-  status.term = node.core.term.value();
-  status.committed = node.core.commit.value();
-  status.applied = node.core.applied.value();
-  status.members = members(node.core);
-  status.group_id = watch_.record().id;
-  status.foreign_nodes = watch_.foreign_nodes();
-  for (const Member& member : node.core.configuration.voters) {
-    if (!is_leader(node.core, member.id) || !watch_.blocker().empty()) continue;
-    status.leader_name = member_name(member.id);
-    status.leader_address = member.address;
-  }
-  if (node.failed) {
-    status.trouble = node.failed->message();
-  } else if (!watch_.blocker().empty()) {
-    status.role = Role::candidate;
-    status.trouble = watch_.blocker();
-  } else if (node.blank) {
-    status.trouble = searching_.empty() ? "belongs to no group yet" : searching_;
-  } else if (status.leader_address.empty()) {
-    status.trouble = node.core.recovering ? "its log is damaged, and no leader brings it up" : "no leader is known";
-  } else if (joining_ || !is_current_ || node.core.applied < node.core.first.index) {
-    status.trouble = "has not all of the group's state yet";
-  } else if (leads_ && !options_.may_lead()) {
-    status.trouble = "the lease on the state's database has run out, and could not be renewed";
-  }
-  status.is_part_of_quorum = status.trouble.empty();
-  return status;
+template <class T>
+asio::awaitable<void> keep_result(asio::awaitable<T> work, std::optional<T>& result) {
+  auto value = co_await std::move(work);
+  result.emplace(std::move(value));
 }
 
-asio::awaitable<void> Group::Impl::stop() {
-  stopping_ = true;
-  co_await node_.stop();
-  co_await watch_.stop();
-  set_leads(false);
+}  // namespace
+
+class Group::Impl : public std::enable_shared_from_this<Impl> {
+ public:
+  Impl(asio::any_io_executor owner, GroupOptions options, consensus::StateMachine& state, GroupEvents events)
+      : owner_(std::move(owner)),
+        options_(std::move(options)),
+        events_(std::move(events)),
+        participant_(std::make_shared<Participant>(loop_.get_executor(), options_, state, forwarded_events())) {}
+  Impl(const Impl&) = delete;
+  Impl& operator=(const Impl&) = delete;
+  ~Impl();
+
+  // Once a shared_ptr owns this object.
+  void start_thread();
+
+  // Only for creating a coroutine, which call() then runs on the group's thread.
+  [[nodiscard]] Participant& participant() { return *participant_; }
+  asio::awaitable<void> call(asio::awaitable<void> work);
+  template <class T>
+  asio::awaitable<T> call(asio::awaitable<T> work) {
+    std::optional<T> result;
+    auto calling = call(keep_result(std::move(work), result));
+    co_await std::move(calling);
+    co_return std::move(*result);
+  }
+
+  // Zero from the moment at which leadership is lost until the owner has been told of the next term that it leads in.
+  [[nodiscard]] Term leading_term() const;
+  [[nodiscard]] GroupStatus status() const;
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  // These run on the group's thread.
+  void run();
+  void publish();
+  void wait_for_hung_owner();
+  template <class Function>
+  void tell(Function function);
+
+  template <class... Arguments>
+  std::function<void(Arguments...)> forwarded(const std::function<void(Arguments...)>& event);
+  GroupEvents forwarded_events();
+
+  const asio::any_io_executor owner_;
+  const GroupOptions options_;
+  const GroupEvents events_;
+  Term told_term_;  // of the last on_leading event; used on the owner's executor
+
+  mutable std::mutex mutex_;  // guards this block
+  std::condition_variable has_answered_;
+  GroupStatus status_;
+  Term leading_term_;
+  Clock::time_point asked_at_;
+  bool awaits_answer_ = false;
+
+  asio::io_context loop_{1};
+  std::shared_ptr<Participant> participant_;
+  std::thread thread_;
+};
+
+void Group::Impl::start_thread() {
+  publish();
+  thread_ = std::thread([this] { run(); });
+  ::pthread_setname_np(thread_.native_handle(), "raft");
+}
+
+Group::Impl::~Impl() {
+  {
+    const std::scoped_lock lock(mutex_);
+    loop_.stop();
+  }
+  has_answered_.notify_one();
+  if (thread_.joinable()) thread_.join();
+}
+
+void Group::Impl::run() {
+  const auto work = asio::make_work_guard(loop_);
+  try {
+    while (loop_.run_one() > 0) {
+      publish();
+      wait_for_hung_owner();
+    }
+  } catch (...) {
+    asio::post(owner_, [thrown = std::current_exception()] { std::rethrow_exception(thrown); });
+  }
+}
+
+void Group::Impl::publish() {
+  auto status = participant_->status();
+  const std::scoped_lock lock(mutex_);
+  status_ = std::move(status);
+  leading_term_ = participant_->leading_term();
+}
+
+// A leader whose owner hangs recovers nothing. Waiting here makes it a frozen node, which the others replace.
+void Group::Impl::wait_for_hung_owner() {
+  std::unique_lock lock(mutex_);
+  const auto now = Clock::now();
+  if (awaits_answer_ && now - asked_at_ > tolerated_election_timeouts * options_.core.election_timeout) {
+    has_answered_.wait(lock, [this] { return !awaits_answer_ || loop_.stopped(); });
+  } else if (!awaits_answer_ && now - asked_at_ > options_.core.election_timeout) {
+    awaits_answer_ = true;
+    asked_at_ = now;
+    asio::post(owner_, [weak = weak_from_this()] {
+      if (const auto self = weak.lock()) {
+        const std::scoped_lock answering(self->mutex_);
+        self->awaits_answer_ = false;
+        self->has_answered_.notify_one();
+      }
+    });
+  }
+}
+
+// Calls the function on the owner's executor. It first queues behind the handlers that are due on this thread, so that
+// the status includes their work, such as the applied index of a command that has just been answered.
+template <class Function>
+void Group::Impl::tell(Function function) {
+  asio::post(loop_, [this, function = std::move(function)]() mutable {
+    asio::post(owner_, [weak = weak_from_this(), function = std::move(function)]() mutable {
+      if (const auto self = weak.lock()) function();
+    });
+  });
+}
+
+template <class... Arguments>
+std::function<void(Arguments...)> Group::Impl::forwarded(const std::function<void(Arguments...)>& event) {
+  return [this, &event](Arguments... arguments) { tell([&event, arguments...] { event(arguments...); }); };
+}
+
+GroupEvents Group::Impl::forwarded_events() {
+  const auto on_leading = [this](bool leads) {
+    tell([this, leads, term = participant_->leading_term()] {
+      told_term_ = term;
+      events_.on_leading(leads);
+    });
+  };
+  return {.on_leading = on_leading,
+          .on_other_leader = forwarded(events_.on_other_leader),
+          .on_news = forwarded(events_.on_news),
+          .on_warning = forwarded(events_.on_warning),
+          .on_superseded = forwarded(events_.on_superseded),
+          .on_failed = forwarded(events_.on_failed)};
+}
+
+// The caller's handler is not given to co_spawn(), which would pass its cancellation on to the other thread.
+asio::awaitable<void> Group::Impl::call(asio::awaitable<void> work) {
+  const auto start = [this](auto resume, asio::awaitable<void> started) {
+    auto on_end = [this, resume = std::move(resume),
+                   busy = asio::make_work_guard(owner_)](const std::exception_ptr& thrown) mutable {
+      tell([resume = std::move(resume), busy = std::move(busy), thrown]() mutable { std::move(resume)(thrown); });
+    };
+    asio::co_spawn(loop_, std::move(started), std::move(on_end));
+  };
+  return asio::async_initiate<decltype(asio::use_awaitable), void(std::exception_ptr)>(start, asio::use_awaitable,
+                                                                                       std::move(work));
+}
+
+Term Group::Impl::leading_term() const {
+  if (!options_.may_lead()) return {};
+  const std::scoped_lock lock(mutex_);
+  return told_term_ == leading_term_ ? told_term_ : Term();
+}
+
+GroupStatus Group::Impl::status() const {
+  if (options_.led_by) return status_while_waiting(options_);
+  const bool has_lost_lease = told_term_ != Term() && !options_.may_lead();
+  const std::scoped_lock lock(mutex_);
+  auto status = status_;
+  if (status.is_part_of_quorum && has_lost_lease) {
+    status.trouble = "the lease on the state's database has run out, and could not be renewed";
+    status.is_part_of_quorum = false;
+  }
+  return status;
 }
 
 // ---- the public face ------------------------------------------------------------------------------------------------
 
-Group::Group(asio::any_io_executor executor, GroupOptions options, StateMachine& state, GroupEvents events)
-    : impl_(std::make_shared<Impl>(std::move(executor), std::move(options), state, std::move(events))) {}
+Group::Group(asio::any_io_executor executor, GroupOptions options, consensus::StateMachine& state, GroupEvents events)
+    : impl_(std::make_shared<Impl>(std::move(executor), std::move(options), state, std::move(events))) {
+  impl_->start_thread();
+}
 
 Group::~Group() = default;
 
 asio::awaitable<Result<void>> Group::start() {
-  return impl_->start();
+  return impl_->call(impl_->participant().start());
 }
 
 asio::awaitable<void> Group::stop() {
-  return impl_->stop();
+  return impl_->call(impl_->participant().stop());
 }
 
 asio::awaitable<Result<std::string>> Group::propose(std::string command, Repetition repetition, milliseconds patience,
                                                     Proposer proposer) {
-  return impl_->propose(std::move(command), repetition, patience, proposer);
+  const auto as_leader = proposer == Proposer::leader ? std::optional(impl_->leading_term()) : std::nullopt;
+  return impl_->call(impl_->participant().propose(std::move(command), repetition, patience, as_leader));
 }
 
 asio::awaitable<bool> Group::still_leads(milliseconds patience) {
-  return impl_->still_leads(patience);
+  const Term term = impl_->leading_term();
+  if (term == Term()) co_return false;
+  const auto confirmed = co_await catch_up(patience);
+  co_return confirmed.has_value() && impl_->leading_term() == term;
 }
 
 asio::awaitable<Result<void>> Group::catch_up(milliseconds patience) {
-  return impl_->catch_up(patience);
+  return impl_->call(impl_->participant().catch_up(patience));
 }
 
 bool Group::leads() const {
-  return impl_->leads();
+  return impl_->leading_term() != Term();
 }
 
 GroupStatus Group::status() const {
@@ -541,19 +264,19 @@ GroupStatus Group::status() const {
 }
 
 asio::awaitable<Result<void>> Group::yield(std::string to, milliseconds patience) {
-  return impl_->yield(std::move(to), patience);
+  return impl_->call(impl_->participant().yield(std::move(to), patience));
 }
 
 asio::awaitable<Result<void>> Group::remove(std::string member, milliseconds patience) {
-  return impl_->remove(std::move(member), patience);
+  return impl_->call(impl_->participant().remove(std::move(member), patience));
 }
 
 asio::awaitable<Result<void>> Group::take_snapshot() {
-  return impl_->take_snapshot();
+  return impl_->call(impl_->participant().take_snapshot());
 }
 
 asio::awaitable<Result<std::string>> Group::backup(milliseconds patience) {
-  return impl_->backup(patience);
+  return impl_->call(impl_->participant().backup(patience));
 }
 
 }  // namespace orchestrator::group

@@ -108,7 +108,7 @@ struct GroupEvents {
   // This node leads and has applied all that was committed before, or does so no longer. Must not block.
   std::function<void(bool leads)> on_leading = [](bool) {};
   // Another node leads now, or ("") no leader is known any more. Must not block.
-  std::function<void(std::string_view name)> on_other_leader = [](std::string_view) {};
+  std::function<void(const std::string& name)> on_other_leader = [](const std::string&) {};
   // A line for the log.
   std::function<void(const std::string&)> on_news = [](const std::string&) {};
   // A line for the log about something that an operator must fix.
@@ -134,6 +134,9 @@ enum class Proposer {
 };
 
 // Confined to the executor it is made with, which must outlive it. The state machine outlives it, too.
+//
+// Raft runs on a thread of its own, so a busy executor causes no election. Events are called on the executor, in order.
+// If the executor runs nothing for ten election timeouts, the node stops taking part until it does.
 class Group {
  public:
   Group(boost::asio::any_io_executor executor, GroupOptions options, consensus::StateMachine& state,
@@ -158,7 +161,7 @@ class Group {
   // Comes back when the state here has everything that was committed before the call.
   [[nodiscard]] boost::asio::awaitable<Result<void>> catch_up(milliseconds patience);
 
-  // See GroupEvents::on_leading.
+  // See GroupEvents::on_leading. After leadership has been lost, it is false until the event for a new term is called.
   [[nodiscard]] bool leads() const;
   // Whether this node leads in the eyes of a majority, too, at a moment after the call. One that was frozen or cut off
   // may go on believing that it leads; false also when no majority says so within the patience.

@@ -44,6 +44,14 @@ void LeadershipController::start() {
   logged_tasks(executor_).spawn_loop("following the leadership", [this] { return follow_leadership(); });
 }
 
+// The next event may already say that this node leads again. The services of the old term must not see that.
+void LeadershipController::on_leading() {
+  if (leader_services_ && !stopping_ && !group_.leads()) {
+    stop_leading();
+  }
+  notice();
+}
+
 void LeadershipController::on_other_leader(std::string_view name) {
   is_led_by_other_ = !name.empty();
   is_standby_old_ = is_standby_old_ || is_led_by_other_;
@@ -52,7 +60,7 @@ void LeadershipController::on_other_leader(std::string_view name) {
 
 void LeadershipController::on_failed() {
   has_failed_ = true;
-  notice();
+  on_leading();
 }
 
 asio::awaitable<void> LeadershipController::wait_for_change() {
@@ -68,11 +76,8 @@ asio::awaitable<void> LeadershipController::wait_until_leading() {
 
 asio::awaitable<void> LeadershipController::follow_leadership() {
   while (!stopping_) {
-    const bool leads = group_.leads();
-    if (leads && !leader_services_) {
+    if (group_.leads() && !leader_services_) {
       co_await start_leading();
-    } else if (!leads && leader_services_) {
-      stop_leading();
     } else if (is_standby_old_ && !is_led_by_other_) {
       is_standby_old_ = false;
       co_await look_at_state();
@@ -85,6 +90,7 @@ asio::awaitable<void> LeadershipController::follow_leadership() {
 asio::awaitable<void> LeadershipController::start_leading() {
   constexpr std::chrono::seconds retry_pause{1};
   constexpr auto token = asio::as_tuple(asio::use_awaitable);
+  const auto term = state_.term();
   std::string trouble;
   const auto imported = co_await migration_.import_as_leader();
   auto made = LeaderServices::make(executor_, configuration_, {state_, operators_, monitor_, metrics_}, probing_);
@@ -92,7 +98,7 @@ asio::awaitable<void> LeadershipController::start_leading() {
     const auto leader_services = std::move(*made);
     const auto seen = co_await operators_.refresh();  // recoveries must know of downtimes
     const auto known = co_await leader_services->start(configuration_);
-    if (known && seen && group_.leads() && !stopping_) {
+    if (known && seen && group_.leads() && state_.term() == term && !stopping_) {
       leader_services_ = leader_services;
       leader_services_->discovery().set_alias_overrides(operators_.annotations()->cluster_aliases);
       log_info("this node leads; {} instances known", *known);

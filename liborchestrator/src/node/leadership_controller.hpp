@@ -45,7 +45,7 @@ class LeadershipController {
   void reconfigure();
 
   // What the group says; see GroupEvents.
-  void on_leading() { notice(); }
+  void on_leading();
   void on_other_leader(std::string_view name);
   void on_failed();
 

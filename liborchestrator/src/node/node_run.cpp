@@ -52,8 +52,7 @@ bool has_other_voters(const group::GroupStatus& status) {
   });
 }
 
-// Everything lives on one event loop, except what blocks: the state's database and the group's log have threads of
-// their own.
+// Everything lives on one event loop, except Raft and what blocks, such as the state's database.
 class Run final : public NodeRun {
  public:
   Run(SettingsData& settings, const NodeOptions& options, StateAccess::Attempt attempt)

@@ -137,7 +137,8 @@ class Servers {
     group::GroupEvents events;
     events.on_leading = [self](bool leads) { self->leading.push_back(leads); };
     events.on_failed = [self](const group::Error& error) { self->failed = error; };
-    server->group = std::make_unique<group::Group>(context_.get_executor(), options, server->texts, std::move(events));
+    server->group = std::make_unique<group::Group>(own_contexts_[options.name].get_executor(), options, server->texts,
+                                                   std::move(events));
     return run(server->group->start());
   }
   // What a server leaves behind that is stopped between being let in and becoming a voter.
@@ -167,6 +168,7 @@ class Servers {
     run(node.stop());
   }
   void stop(const std::string& name) {
+    busy.clear();
     servers_.at(name)->texts.gate.open();
     run(servers_.at(name)->group->stop());
     servers_.erase(name);
@@ -204,8 +206,13 @@ class Servers {
     const auto end = std::chrono::steady_clock::now() + 30s;
     while (!condition()) {
       if (std::chrono::steady_clock::now() > end) return false;
+      for (auto& [name, context] : own_contexts_) {
+        context.restart();
+        if (name != busy) context.poll();
+      }
+      const auto work = asio::make_work_guard(context_);
       context_.restart();
-      context_.run_one_for(100ms);
+      context_.run_one_for(2ms);
     }
     return true;
   }
@@ -228,8 +235,16 @@ class Servers {
     REQUIRE(wait([&] { return ended; }));
   }
 
+  template <class T>
+  void spawn(asio::awaitable<T> work) {
+    asio::co_spawn(context_, std::move(work), [](const std::exception_ptr&, const T&) {});
+  }
+
+  std::string busy;  // the server whose executor runs nothing
+
  private:
   asio::io_context context_;
+  std::map<std::string, asio::io_context> own_contexts_;
   sandbox::TemporaryDirectory directory_;
   std::map<std::string, sandbox::PortLease> ports_;
   std::map<std::string, std::unique_ptr<Server>> servers_;
@@ -284,8 +299,9 @@ TEST_CASE("servers with the same list become one group, and everyone can propose
   SECTION("leadership goes to whom a part of the name means") {
     const std::string other = leader == "b" ? "c" : "b";
     REQUIRE(servers.run(servers[leader].yield(other, 5000ms)));
-    REQUIRE(servers.wait([&] { return servers[other].leads() && !servers[leader].leads(); }));
+    REQUIRE(servers.wait([&] { return servers[other].leads() && servers.at(leader).leading.size() > 1; }));
     CHECK(servers.at(leader).leading == std::vector<bool>{true, false});
+    CHECK_FALSE(servers[leader].leads());
     CHECK_FALSE(servers.run(servers[other].yield("nobody", 5000ms)));
   }
   SECTION("without its leader the group goes on, and the one that comes back gets what it missed") {
@@ -361,6 +377,39 @@ TEST_CASE("servers with the same list become one group, and everyone can propose
     CHECK(said.error().code == consensus::Errc::not_leader);
     CHECK(servers.at(leader).texts.kept.back() == "of " + leader);
     CHECK(servers.at(leader).texts.kept.size() == 4);
+  }
+  SECTION("a busy leader stays, and one that hangs is replaced") {
+    const std::string other = leader == "b" ? "c" : "b";
+    const auto term = servers[leader].status().term;
+    const auto busy_until = std::chrono::steady_clock::now() + 5 * servers.options(leader).core.election_timeout;
+    servers.busy = leader;
+    CHECK(servers.run(servers[other].propose("d", once, 5000ms)));
+    REQUIRE(servers.wait([&] { return std::chrono::steady_clock::now() > busy_until; }));
+    CHECK(servers[other].status().term == term);
+
+    REQUIRE(servers.wait([&] { return servers[other].status().term > term; }));
+    CHECK(servers.run(servers[other].propose("e", once, 5000ms)));
+    servers.busy.clear();
+    CHECK_FALSE(servers.run(servers[leader].still_leads(5000ms)));
+    REQUIRE(servers.run(servers[leader].catch_up(10000ms)));
+    CHECK(servers.at(leader).texts.kept.size() == 5);
+  }
+  SECTION("a busy node that has lost and regained leadership does not act before it has been told both") {
+    const std::string other = leader == "b" ? "c" : "b";
+    servers.busy = leader;
+    servers.spawn(servers[leader].yield(other, 5000ms));
+    REQUIRE(servers.wait([&] { return servers[other].leads(); }));
+    REQUIRE(servers.run(servers[other].yield(leader, 5000ms)));
+    REQUIRE(servers.wait([&] {
+      const auto status = servers[leader].status();
+      return status.leader_name == leader && status.is_part_of_quorum;
+    }));
+    CHECK_FALSE(servers[leader].leads());
+    auto stale = servers[leader].propose("stale", once, 5000ms, group::Proposer::leader);
+    servers.busy.clear();
+    CHECK_FALSE(servers.run(std::move(stale)));
+    REQUIRE(servers.wait([&] { return servers[leader].leads(); }));
+    CHECK(servers.at(leader).leading == std::vector<bool>{true, false, true});
   }
   SECTION("a member is removed by its address") {
     const std::string other = leader == "a" ? "b" : "a";
