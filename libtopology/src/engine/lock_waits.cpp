@@ -8,6 +8,10 @@ namespace topology::operations {
 
 namespace {
 
+using Sessions = boost::asio::awaitable<Result<std::vector<std::uint64_t>>>;
+
+constexpr std::chrono::milliseconds list_renewal{105};  // see ServerControl::read_row_lock_waits()
+
 struct WatchedChange {
   mysql::Change change;
   mysql::ReadAhead questions;
@@ -22,6 +26,14 @@ boost::asio::awaitable<void> send_watched(mysql::ServerControl& control, Watched
   watched.ended.cancel();
 }
 
+boost::asio::awaitable<void> kill_queries(mysql::ServerControl& control, Sessions asking, WatchedChange& watched) {
+  const auto sessions = co_await std::move(asking);
+  for (std::size_t at = 0; sessions && at < sessions->size() && !watched.outcome; ++at) {
+    const mysql::KillQuery kill{(*sessions)[at]};
+    [[maybe_unused]] const auto killed = co_await control.apply(kill, watched.deadline);
+  }
+}
+
 // On MySQL the lock also waits for reads. If it gave up, their tables would stay blocked until they end (seen
 // on 8.4.2).
 boost::asio::awaitable<void> end_lock_waits(Server& server, WatchedChange& watched) {
@@ -29,7 +41,7 @@ boost::asio::awaitable<void> end_lock_waits(Server& server, WatchedChange& watch
   const bool waits_for_reads =
       !server.state.version.is_mariadb() && std::holds_alternative<mysql::LockCommits>(watched.change);
   for (int round = 0; !watched.outcome; ++round) {
-    watched.ended.expires_after(round == 0 ? 5ms + 2 * server.round_trip() : Clock::duration(105ms));
+    watched.ended.expires_after(round == 0 ? 5ms + 2 * server.round_trip() : Clock::duration(list_renewal));
     co_await wait_on(watched.ended);
     if (watched.outcome) {
       break;
@@ -40,11 +52,7 @@ boost::asio::awaitable<void> end_lock_waits(Server& server, WatchedChange& watch
     }
     auto question = waits_for_reads && round > 1 ? spare->read_running_selects(watched.deadline)
                                                  : spare->read_row_lock_waits(watched.deadline);
-    const auto sessions = co_await std::move(question);
-    for (std::size_t at = 0; sessions && at < sessions->size() && !watched.outcome; ++at) {
-      const mysql::KillQuery kill{(*sessions)[at]};
-      [[maybe_unused]] const auto killed = co_await spare->apply(kill, watched.deadline);
-    }
+    co_await kill_queries(*spare, std::move(question), watched);
   }
 }
 
@@ -54,6 +62,12 @@ Done apply_despite_lock_waits(Server& server, mysql::ServerControl& control, mys
                               mysql::ReadAhead questions, Clock::time_point deadline) {
   const auto executor = co_await boost::asio::this_coro::executor;
   WatchedChange watched{std::move(change), std::move(questions), deadline, boost::asio::steady_timer(executor)};
+  // A full server has no second session to watch with. Few new waits begin between this and the statement.
+  if (server.lacks_spare_session() && std::holds_alternative<mysql::SetWriteAccess>(watched.change)) {
+    co_await pause_for(list_renewal);
+    auto question = control.read_row_lock_waits(deadline);
+    co_await kill_queries(control, std::move(question), watched);
+  }
   std::vector<boost::asio::awaitable<void>> tasks;
   tasks.push_back(send_watched(control, watched));
   tasks.push_back(end_lock_waits(server, watched));

@@ -224,6 +224,7 @@ boost::asio::awaitable<mysql::ServerControl*> Server::spare_session() {
     const auto deadline = Clock::now() + login_timeout;
     auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
     spare_ = connected ? std::move(*connected) : nullptr;
+    lacks_spare_session_ = spare_ == nullptr;
   }
   co_return spare_.get();
 }

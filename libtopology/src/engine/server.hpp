@@ -99,6 +99,8 @@ class Server {
   [[nodiscard]] mysql::ServerControl* lock_session() const noexcept { return lock_.get(); }
   // For KILL QUERY while a change waits; opened at the first call. Null when the server has no connection to spare.
   [[nodiscard]] boost::asio::awaitable<mysql::ServerControl*> spare_session();
+  // Whether the last attempt to open it has failed.
+  [[nodiscard]] bool lacks_spare_session() const noexcept { return lacks_spare_session_; }
   void unlock() noexcept {
     lock_.reset();
     spare_.reset();
@@ -145,6 +147,7 @@ class Server {
   std::uint64_t reading_session_ = 0;
   bool is_taken_ = false;
   bool is_stale_ = false;
+  bool lacks_spare_session_ = false;
   bool is_read_ = false;
   bool has_failed_ = false;
   bool was_writable_ = false;

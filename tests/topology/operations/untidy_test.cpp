@@ -39,7 +39,13 @@ void await_received(OperatedCluster& cluster, std::size_t replica) {
 }  // namespace
 
 TEST_CASE("A takeover ends a statement that waits for a row lock") {
+  const bool is_full = is_mysql && GENERATE(false, true);  // MariaDB needs more sessions for its lock
   auto& cluster = arranged("-0");
+  if (is_full) {
+    const std::string limit = "ALTER USER recovery WITH MAX_USER_CONNECTIONS ";
+    cluster.cleanups[&cluster[0]].push_back(limit + "0");
+    OperatedCluster::unlogged(cluster[0], limit + "1");
+  }
   std::future<bool> waiter;
   auto holder = cluster[0].connect(sandbox::application_account());
   cluster.at_hook(topology::HookMoment::pre_takeover_window, [&] {
