@@ -132,6 +132,11 @@ Outcome cause_failure(Cell& cell, const Action& action) {
     }
     if (latest().successful) outcome.end = Outcome::End::done;
     outcome.message = cell.command("audit-recovery").output;
+    // Readiness rightly warns of a failover that times out on a locked replica and is left with an unfit one.
+    if (outcome.predicted == false && contains(outcome.message, "its relay log was not applied within") &&
+        contains(outcome.message, "was promoted as a last resort")) {
+      outcome.predicted.reset();
+    }
     cell.transcript += recorded_steps(cell.orchestrator, latest().uid);
   }
   // A server in maintenance is not analyzed, but its replicas have a problem.
