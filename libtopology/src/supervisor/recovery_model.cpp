@@ -94,8 +94,11 @@ asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding find
   const auto& detector = tools.parts.monitor.detector();
   const FailureDetails details{finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key)};
   const auto model = std::make_shared<mysql::ServerModel>();
-  // Without a requested replica the recovery passes over one whose applier stands still.
-  model->awaits_backlogs = order.may_live && order.candidate;
+  // The recovery passes over a replica whose applier stands still, unless that one is requested or the only one.
+  const auto is_possible = [](const auto& each) { return each.verdict != recovery::Verdict::excluded; };
+  model->awaits_backlogs =
+      order.may_live &&
+      (order.candidate || std::ranges::count_if(planned_choice(view, details, order).verdicts, is_possible) == 1);
   const auto failed = tools.parts.discovery.observation(finding.key);
   if (!failed || !failed->check.last_check_valid) {
     model->servers[finding.key].is_dead = true;
@@ -107,7 +110,7 @@ asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding find
     const auto deadline = std::chrono::steady_clock::now() + tools.policy.recovery.connect_timeout;
     [[maybe_unused]] const auto read = co_await mysql::ServerControl::connect(executor, std::move(connect), deadline);
   }
-  if (model->awaits_backlogs) {
+  if (order.may_live && order.candidate) {
     co_await predict_candidate_login(view, tools.policy.operations, *order.candidate, model);
   }
   auto plan = co_await run_on_model(view, details, std::move(order), model);

@@ -103,10 +103,13 @@ asio::awaitable<bool> Succession::check_before_fence() {
           requested->key().to_string() + " has no free connection for clients or replicas; raise its max_connections");
     }
   }
+  // If no other replica could step in, the master stays open until the successor has shown that it applies.
+  const bool is_sole = std::ranges::count_if(choice.verdicts, is_possible) == 1 && !policy.accept_any_loss;
+  auto* const candidate = requested == nullptr && is_sole ? replicas_.find(choice.successor) : requested;
   // A candidate that does not receive depends on another replica's applier.
-  const bool receives = requested == nullptr || requested->channel() == nullptr ||
-                        requested->channel()->io_thread == ThreadState::running;
-  const std::array needed{requested, receives ? nullptr : replicas_.find(choice.catch_up_from)};
+  const bool receives = candidate == nullptr || candidate->channel() == nullptr ||
+                        candidate->channel()->io_thread == ThreadState::running;
+  const std::array needed{candidate, receives ? nullptr : replicas_.find(choice.catch_up_from)};
   for (auto* replica : needed) {
     // The applier of a semi-sync source may stand still until the recovery suspends that role.
     if (done && replica != nullptr && replica->is_applying() && !replica->contender().state.semi_sync.master_status) {

@@ -432,6 +432,18 @@ TEST_CASE("A living master is not replaced while it cannot be fenced, or alone h
     CHECK(forced.successful());
     CHECK(says(forced, "cannot be fenced"));
   }
+  SECTION("its only replica does not apply") {
+    auto backup = session_that_ran(servers[1], "FLUSH TABLES WITH READ LOCK");
+    insert_rows(servers.master(), 1);
+    REQUIRE(support::wait_until(
+        [&] { return Controlled(servers[1]).state().received.contains(Controlled(servers.master()).state().executed); },
+        20s));
+    cluster.options.apply_timeout = 1s;
+    const auto refused = cluster.recover(failure);
+    INFO(timeline(refused));
+    CHECK(refused.end == RecoveryEnd::no_successor);
+    CHECK_FALSE(says(refused, "takes no more writes"));
+  }
   SECTION("it alone has a transaction") {
     change_thread(servers[1], "STOP", "IO_THREAD");
     insert_rows(servers.master(), 1);
