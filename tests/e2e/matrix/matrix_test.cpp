@@ -205,6 +205,7 @@ const Names sample{
     "mariadb/semi-sync/stale-domain@master/takeover-any,takeover-any,make-co-master",
     "mariadb/async/errant-domain@candidate,cut-off@sibling/kill-master",
     "mariadb/semi-sync/delayed-and-purged@sibling/rejoin",
+    "mariadb/semi-sync/filtered@sibling/rebuild,kill-intermediate",
 
     "mysql/async/errant@candidate/make-co-master",
     "mysql/async/stopped-and-purged@sibling/takeover",

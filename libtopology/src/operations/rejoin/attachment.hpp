@@ -7,7 +7,7 @@ namespace topology::operations {
 
 struct Attachment {
   mysql::SourceChange change;
-  const Server* sibling = nullptr;  // whose semi-sync role the server gets
+  bool acknowledges = false;  // as a sibling does, which before a rebuild may be the server itself
 };
 
 // Reads the master. Refuses a server that cannot follow it, or that has transactions of its own and does not follow it
@@ -19,6 +19,6 @@ struct Attachment {
 [[nodiscard]] boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation, Server& server,
                                                                          Server& master);
 // Makes the server a replica, and waits until it receives.
-[[nodiscard]] Done attach(Operation& operation, Server& server, const Server& master, Attachment attachment);
+[[nodiscard]] Done attach(Operation& operation, Server& server, Attachment attachment);
 
 }  // namespace topology::operations

@@ -219,7 +219,7 @@ Done attach_copy(Operation& operation, Server& server, Server& donor, Attachment
     done = co_await compare_masters(operation, server, donor);
   }
   if (done) {
-    done = co_await attach(operation, server, donor, std::move(attachment));
+    done = co_await attach(operation, server, std::move(attachment));
   }
   co_return done;
 }

@@ -51,11 +51,9 @@ boost::asio::awaitable<Server*> find_sibling(Operation& operation, const Server&
 
 // A replica that is still a semi-sync source would wait for an acknowledgement of all that it applies (tried on MariaDB
 // 10.11).
-Changes replica_role(const ServerState& old_master, const ServerState& new_master, const Server* sibling) {
+Changes replica_role(const ServerState& old_master, bool acknowledges) {
   Changes changes;
   if (old_master.semi_sync.available) {
-    const bool acknowledges =
-        sibling != nullptr ? sibling->state.semi_sync.replica_enabled : new_master.semi_sync.master_enabled;
     changes.emplace_back(mysql::SemiSyncReplica{acknowledges && !old_master.lacks_semi_sync_replica});
     changes.emplace_back(mysql::SemiSyncSource());
   }
@@ -143,12 +141,14 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
       co_return accepted.error();
     }
   }
-  co_return Attachment{std::move(change), sibling};
+  const bool acknowledges =
+      sibling != nullptr ? sibling->state.semi_sync.replica_enabled : master.state.semi_sync.master_enabled;
+  co_return Attachment{std::move(change), acknowledges};
 }
 
-Done attach(Operation& operation, Server& server, const Server& master, Attachment attachment) {
+Done attach(Operation& operation, Server& server, Attachment attachment) {
   const auto channel = attachment.change.channel;
-  auto changes = replica_role(server.state, master.state, attachment.sibling);
+  auto changes = replica_role(server.state, attachment.acknowledges);
   changes.emplace_back(std::move(attachment.change));
   changes.emplace_back(mysql::StartThreads{channel});
   auto done = co_await stop_events(operation, server);
@@ -191,7 +191,7 @@ Done rejoin(Operation& operation, Server& old_master) {
   if (!done) {
     co_return done;
   }
-  done = co_await attach(operation, old_master, new_master, std::move(*attachment));
+  done = co_await attach(operation, old_master, std::move(*attachment));
   if (done) {
     co_await release_source(operation, old_master, new_master);
   }
