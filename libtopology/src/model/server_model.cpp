@@ -58,6 +58,23 @@ TransactionSet logged_part(const TransactionSet& set, const ServerState& source)
   return TransactionSet(part);
 }
 
+// A MySQL replica's retrieved set also has what an earlier source sent, which the present one may never have had.
+TransactionSet part_from(const TransactionSet& retrieved, const ServerState& source) {
+  if (retrieved.mysql() == nullptr) {
+    return logged_part(retrieved, source);
+  }
+  MysqlGtidSet part;
+  for (const auto& [writer, intervals] : retrieved.mysql()->sources()) {
+    const bool is_known = writer.uuid == source.server_uuid ||
+                          std::ranges::count(source.channels, writer.uuid, &ReplicationChannel::source_uuid) > 0 ||
+                          (source.executed.mysql() != nullptr && source.executed.mysql()->sources().contains(writer));
+    for (const auto& interval : is_known ? intervals : MysqlGtidSet::Intervals()) {
+      part.add(writer, interval);
+    }
+  }
+  return TransactionSet(std::move(part));
+}
+
 // ServerState::executed leaves out the writes of a MariaDB master that has a channel.
 TransactionSet sent_by(const ServerModel::Server& source) {
   const auto& state = source.state;
@@ -283,7 +300,7 @@ void ServerModel::add(Server server) {
     for (auto hops = servers.size(); source != nullptr && hops > 0; --hops) {
       if (is_new_pair(source)) {
         const auto retrieved = retrieved_by(replica.state, channel);
-        add_executed(source->state, source->is_real ? logged_part(retrieved, source->state) : retrieved);
+        add_executed(source->state, source->is_real ? part_from(retrieved, source->state) : retrieved);
       }
       source = source->state.channels.empty() ? nullptr : source_of(source->state.channels.front());
     }

@@ -73,7 +73,8 @@ TEST_CASE("A master that was read before its replica has the replica's transacti
   master.is_real = replica.is_real = true;
   const std::string later = is_mariadb ? "0-1-10" : "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-10";
   replica.state.executed = replica.state.received = TransactionSet::parse(replica.state.version.flavour, later).value();
-  replica.state.channels.front().retrieved_gtid_set = later;
+  replica.state.channels.front().retrieved_gtid_set =
+      later + (is_mariadb ? "" : ",ffffffff-71ca-11e1-9e33-c80aa9429562:1");  // from an earlier source
   replica.state.channels.front().read_coordinates.position += 100;
 
   mysql::ServerModel model;
