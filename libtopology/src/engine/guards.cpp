@@ -95,12 +95,12 @@ Done check_interruption(Operation& operation, Server& server, Interruption inter
   const auto also_receives = [&](const ReplicationChannel& each) {
     return each.name != channel.name && is_started(each.io_thread);
   };
-  if (done && is_final && interruption.stops_receiver && server.state.version.is_mariadb() &&
-      server.state.semi_sync.replica_status && std::ranges::any_of(server.state.channels, also_receives)) {
+  if (done && is_final && interruption.stops_receiver && server.state.semi_sync.replica_status &&
+      std::ranges::any_of(server.state.channels, also_receives)) {
     operation.report.warnings.push_back(  // MDEV-3793
-        format("the other channels of {} will stop with error 1595, because MariaDB shares semi-sync between them; "
+        format("the other channels of {} will stop with error {}, because they share one semi-sync state; "
                "start them again",
-               server.key()));
+               server.key(), server.state.version.is_mariadb() ? "1595" : "13122 or 1595"));
   }
   // MySQL stops a receiver whatever holds up the applier (tried under FLUSH TABLES WITH READ LOCK on 8.4.2).
   const bool may_wait = is_running && (interruption.stops_applier || server.state.version.is_mariadb());

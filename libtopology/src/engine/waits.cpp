@@ -2,6 +2,7 @@
 #include "engine/waits.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "control/control_statements.hpp"
@@ -107,15 +108,15 @@ Done await_connection(Operation& operation, Server& replica, std::string channel
   }
 }
 
-// MariaDB has one semi-sync state for all channels. While one receiver is stopped, another that gets an event stops
-// with error 1595 or 1593 (MDEV-3793; tried on 10.11.19). It loses nothing, and can be started again.
+// A server has one semi-sync state for all channels. While one receiver is stopped, another that gets an event stops
+// with one of these errors (MDEV-3793; tried on MariaDB 10.11.19 and MySQL 8.4.2). It loses nothing, and can be started
+// again.
 Done restart_other_receivers(Operation& operation, Server& replica, std::string own) {
-  constexpr std::uint32_t fatal_error = 1593;
-  constexpr std::uint32_t relay_log_write_failure = 1595;
+  constexpr std::array<std::uint32_t, 3> errors{1593, 1595, 13122};  // a fatal one, and two relay log write failures
   const auto channels = replica.state.channels;
   for (const auto& channel : channels) {
     if (channel.name == own || is_started(channel.io_thread) || !is_started(channel.sql_thread) ||
-        (channel.last_io_errno != fatal_error && channel.last_io_errno != relay_log_write_failure)) {
+        std::ranges::count(errors, channel.last_io_errno) == 0) {
       continue;
     }
     mysql::Change start = mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver};
@@ -309,7 +310,7 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
     co_await pause_for(pause);
     done = co_await replica.read();
   }
-  if (done && replica.state.version.is_mariadb() && replica.state.semi_sync.replica_status) {
+  if (done && replica.state.semi_sync.replica_status) {
     done = co_await restart_other_receivers(operation, replica, channel);
   }
   const auto* now = replica.state.channel(channel);

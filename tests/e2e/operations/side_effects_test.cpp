@@ -32,19 +32,25 @@ TEST_CASE("a failover reports a sole replica that has no free connection") {
   CHECK(support::wait_until([&] { return e2e::contains(shop.server().log(), "without a free connection"); }, 20s));
 }
 
-TEST_CASE("the other channel of a MariaDB semi-sync replica runs again after its first one was stopped") {
-  e2e::SupervisedCluster shop({.semi_sync = sandbox::SemiSync::on});
+TEST_CASE("the other channel of a semi-sync replica runs again after its first one was stopped") {
+  const auto flavour = GENERATE(sandbox::Flavour::mariadb, sandbox::Flavour::mysql);
+  const bool is_mysql = flavour == sandbox::Flavour::mysql;
+  e2e::SupervisedCluster shop({.flavour = flavour, .semi_sync = sandbox::SemiSync::on});
   auto layout = sandbox::star(1);
-  layout.settings = {"gtid-domain-id=5"};
+  layout.flavour = flavour;
+  layout.settings = {is_mysql ? "server-id=5\nplugin-load-add=semisync_source.so" : "gtid-domain-id=5"};
   sandbox::Topology outside(layout);
   sandbox::start_replication(shop[2], outside.master(), {.channel = "outside"});
   REQUIRE(support::wait_until([&] { return sandbox::replication_runs(shop[2]); }, 20s));
 
   CHECK_THAT(shop.server().client({"-c", "stop-replica", "-i", shop[2].endpoint()}).errors,
-             Contains("will stop with error 1595"));
+             Contains("share one semi-sync state"));
   outside.master().execute("CREATE DATABASE from_outside");
-  REQUIRE(support::wait_until(
-      [&] { return shop[2].query("SHOW SLAVE 'outside' STATUS").text("Slave_IO_Running") == "No"; }, 20s));
+  const auto has_stopped = [&] {
+    return is_mysql ? shop[2].query("SHOW REPLICA STATUS FOR CHANNEL 'outside'").text("Replica_IO_Running") == "No"
+                    : shop[2].query("SHOW SLAVE 'outside' STATUS").text("Slave_IO_Running") == "No";
+  };
+  REQUIRE(support::wait_until(has_stopped, 20s));
   CHECK_THAT(shop.order("start-replica", {2}), Catch::StartsWith(R"({"Code":"OK")"));
   CHECK(support::wait_until([&] { return !shop[2].query("SHOW DATABASES LIKE 'from_outside'").empty(); }, 20s));
 }
