@@ -95,6 +95,8 @@ std::string_view to_string(Kind kind) noexcept {
       return "state-on-master";
     case Kind::store_settings:
       return "store-settings";
+    case Kind::stopped_applier:
+      return "stopped-applier";
     case Kind::store:
       return "store";
     case Kind::hook:

@@ -12,7 +12,9 @@
 #include "policy/readiness_inputs.hpp"
 #include "policy/readiness_rules.hpp"
 #include "policy/readiness_takeover.hpp"
+#include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
+#include "safety/rules.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -209,16 +211,34 @@ class Assessment {
   }
 
   // A successor that receives has all that another replica could give it.
-  void add_locks(std::span<const recovery::Contender> replicas, const Choice& choice) {
+  static bool is_needed(const InstanceKey& key, std::span<const recovery::Contender> replicas, const Choice& choice) {
     const bool receives = std::ranges::any_of(replicas, [&](const auto& each) {
       return each.state.key == choice.successor &&
              std::ranges::any_of(each.state.channels, &ReplicationChannel::is_replicating);
     });
+    return key == choice.successor || (!receives && key == choice.catch_up_from);
+  }
+
+  void add_locks(std::span<const recovery::Contender> replicas, const Choice& choice) {
     for (const auto& replica : replicas) {
       const auto& key = replica.state.key;
-      if (!replica.blocked_by.empty() && (key == choice.successor || (!receives && key == choice.catch_up_from))) {
+      if (!replica.blocked_by.empty() && is_needed(key, replicas, choice)) {
         add(Severity::prevents, Kind::locked, key, "a failover needs it, and " + replica.blocked_by,
             "end the backup or transaction that holds the lock, or make another replica fit for promotion");
+      }
+    }
+  }
+
+  // A change of the source clears the error that has stopped an applier (seen on MySQL 8.4.2).
+  void add_stopped_applier(const recovery::LostMaster& lost, std::span<const recovery::Contender> replicas,
+                           const Choice& choice) {
+    for (const auto& replica : replicas) {
+      const auto& key = replica.state.key;
+      const auto* const channel = source_channel(replica.state, lost);
+      if (key == choice.successor && channel != nullptr && !is_started(channel->sql_thread)) {
+        add(Severity::weakens, Kind::stopped_applier, key,
+            "a failover needs it, and its SQL thread is stopped; the failover fails if that cannot apply its relay log",
+            "orchestrator-client -c start-replica -i " + shell_word(key.to_string()));
       }
     }
   }
@@ -237,6 +257,16 @@ class Assessment {
     auto choice = choose_successor(failure.lost, failure.replicas, failure.policy);
     add_errant(failure.lost, failure.replicas, choice);
     add_locks(failure.replicas, choice);
+    add_stopped_applier(failure.lost, failure.replicas, choice);
+    const auto readable = recovery::readable_among(failure.replicas);
+    if (choice.successor && !readable.empty()) {
+      const auto doubt =
+          safety::doubt_about_filters(*readable.front(), {.master = &failure.lost, .replicas = readable});
+      if (!doubt.empty()) {
+        add(Severity::unknown, Kind::unknown_input, *choice.successor, "it " + doubt,
+            "compare the option files; if they differ, attach a replica without filters");
+      }
+    }
     return choice;
   }
 
@@ -244,14 +274,16 @@ class Assessment {
   void add_errant(const recovery::LostMaster& lost, std::span<const recovery::Contender> replicas,
                   const Choice& choice) {
     for (const auto& replica : replicas) {
-      if (replica.state.key != choice.successor) {
+      const bool is_successor = replica.state.key == choice.successor;
+      if (!is_needed(replica.state.key, replicas, choice)) {
         continue;
       }
       const std::array servers{&replica};
       const auto errant = recovery::MasterHistory::make(lost, servers)->errant(replica).transactions;
       if (!errant.empty()) {
         add(Severity::weakens, Kind::errant, replica.state.key,
-            "it would be promoted with errant transactions, which other replicas may then apply: " + errant.to_string(),
+            format("{} errant transactions, which other replicas may then apply: {}",
+                   is_successor ? "it would be promoted with" : "the successor would fetch its", errant),
             "rebuild it, or make another replica fit for promotion");
       }
     }

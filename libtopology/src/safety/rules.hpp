@@ -51,6 +51,8 @@ struct WriteFacts {
   std::optional<InstanceKey> replaced_by{};
 };
 [[nodiscard]] Objections may_take_writes(const Contender& server, const WriteFacts& facts);
+// A sentence if the server's filters count as the master's on no evidence but that it is the only replica; else "".
+[[nodiscard]] std::string doubt_about_filters(const Contender& server, const WriteFacts& facts);
 // The part of that answer which is the same for all replicas of a master.
 [[nodiscard]] Objections may_any_take_writes(const WriteFacts& facts);
 

@@ -102,6 +102,15 @@ Objections may_any_take_writes(const WriteFacts& facts) {
   return found;
 }
 
+std::string doubt_about_filters(const Contender& server, const WriteFacts& facts) {
+  const auto filters = filters_of(server.state, *facts.master);
+  const bool is_assumed = !filters.empty() && facts.replicas.size() == 1 && has_filters_of_master(filters, facts) &&
+                          !has_filters_of_master(filters, {.master = facts.master});
+  return is_assumed
+             ? format("has replication filters ({}), and lacks data unless {} has them too", filters, facts.master->key)
+             : "";
+}
+
 Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
   auto found = may_any_take_writes(facts);
   if (facts.master == nullptr) {

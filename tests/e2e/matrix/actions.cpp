@@ -104,9 +104,12 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   const auto donor_link = cell.orchestrator.directory() / "donor";
   std::filesystem::remove(donor_link);
   if (action.rescues) std::filesystem::create_symlink(donor.emplace(victim).script(), donor_link);
+  bool names_doubt = false;
   // A group replaces its own members; readiness is about the promotion of a replica.
   if (read(victim).is_writable && !cell.members.contains(&victim)) {
-    outcome.predicted = cell.command("failover-readiness -i " + victim.endpoint()).exit_status == 0;
+    const auto readiness = cell.command("failover-readiness -i " + victim.endpoint());
+    outcome.predicted = readiness.exit_status == 0;
+    names_doubt = contains(readiness.output, "the failover fails if that cannot apply its relay log");
   }
   const auto of_victim = [&] {
     auto recoveries = recorded_recoveries(cell.orchestrator);
@@ -132,9 +135,11 @@ Outcome cause_failure(Cell& cell, const Action& action) {
     }
     if (latest().successful) outcome.end = Outcome::End::done;
     outcome.message = cell.command("audit-recovery").output;
-    // Readiness rightly warns of a failover that times out on a locked replica and is left with an unfit one.
-    if (outcome.predicted == false && contains(outcome.message, "its relay log was not applied within") &&
-        contains(outcome.message, "was promoted as a last resort")) {
+    // Readiness has named the very obstacle at which the first choice failed: a lock, or a stopped applier.
+    const bool is_last_resort = contains(outcome.message, "its relay log was not applied within") &&
+                                contains(outcome.message, "was promoted as a last resort");
+    if ((outcome.predicted == false && is_last_resort) ||
+        (names_doubt && contains(outcome.message, "its SQL thread is stopped"))) {
       outcome.predicted.reset();
     }
     cell.transcript += recorded_steps(cell.orchestrator, latest().uid);

@@ -132,7 +132,7 @@ void Judge::accept_report(const Action& action, const Outcome& outcome) {
     if (has_cause && contains(outcome.report, node->endpoint())) reported_.insert(node);
     // A failover may have no clean replica to promote. One state alone always leaves one.
     if (!is_safe(cell_, action) && contains(outcome.message, writer_->endpoint() + ": was promoted as a last resort")) {
-      errant_rows_[node].merge(std::set(errant_rows_[writer_]));
+      errant_rows_[node].merge(writer_->column("SELECT id FROM app.errant"));  // also what it has fetched
     }
   }
 }
@@ -170,7 +170,9 @@ Outcome::End Judge::watch(const Action& action) {
   if (action.is_failure() && contains(outcome.message, "was promoted without a free connection")) cell_.lift_states();
   check_one_writer();
   if (writer_ != &old_writer) {
-    expect(!cell_.barred.contains(writer_), "barred: " + writer_->endpoint() + " was promoted");
+    // MySQL does not show whether a master has the filters of its only replica.
+    const bool is_doubted = contains(outcome.message, writer_->endpoint() + ": has replication filters");
+    expect(!cell_.barred.contains(writer_) || is_doubted, "barred: " + writer_->endpoint() + " was promoted");
     expect(cell_.members.empty() || cell_.members.contains(writer_), "one-writer: the writes have left the group");
     if (!action.is_planned()) cell_.retired.insert(&old_writer);
     if (cell_.without_events.contains(&old_writer)) cell_.without_events.insert(writer_);

@@ -210,7 +210,8 @@ const std::vector<State> state_table{
        cell.in_maintenance.insert(&node);
        cell.barred.insert(&node);
      }},
-    {.name = "full", .places = anywhere, .impairs = lead | serve | step_down, .plant = fill_connections},
+    {.name = "full", .places = anywhere, .impairs = lead | serve | step_down, .plant = fill_connections,
+     .excludes = {"cut-off"}},
     {.name = "old-password", .places = anywhere, .impairs = everything,
      .plant = [](Cell& cell, Node& node) {
        if (&node != &cell[master]) rely_on_other_replica(cell, node);  // an unreadable replica may not acknowledge

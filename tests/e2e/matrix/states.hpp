@@ -15,7 +15,7 @@ struct State {
   Step prepare = nullptr;            // before the clients and the orchestrator start
   Step plant = nullptr;              // while they run
   bool combines = true;              // whether it can be planted together with another state
-  std::set<std::string> excludes{};  // states with which it breaks replication by itself
+  std::set<std::string> excludes{};  // states with which it breaks replication, or whose error it hides
 };
 
 [[nodiscard]] const std::vector<State>& states();

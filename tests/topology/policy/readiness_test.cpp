@@ -354,6 +354,26 @@ TEST_CASE("A cluster stays ready while only the master has been probed after its
   CHECK(summary(world.readiness()) == "ready db2");
 }
 
+TEST_CASE("A stopped applier weakens a failover only if its server would be promoted") {
+  World world;
+  const auto stop_applier = [&](const std::string& name) {
+    world.fleet[name].channels.front().sql_thread = topology::ThreadState::stopped;
+  };
+  stop_applier("db2");
+  CHECK_THAT(summary(world.readiness()), !Catch::Contains("stopped-applier"));
+  stop_applier("db3");
+  CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens stopped-applier db2"));
+}
+
+TEST_CASE("The filters of an only replica are doubted, and those that all replicas share are not") {
+  World world;
+  world.fleet["db2"].channels.front().filters = "replicate_ignore_db=side";
+  world.fleet["db3"].channels.front().filters = "replicate_ignore_db=side";
+  CHECK_THAT(summary(world.readiness()), !Catch::Contains("unknown-input"));
+  world.fleet["db3"].channels.front().source = key("db2");
+  CHECK_THAT(summary(world.readiness()), Catch::Contains("unknown unknown-input db2"));
+}
+
 TEST_CASE("A locked applier prevents a failover only while no other replica can be promoted") {
   World world;
   for (const auto* name : {"db2", "db3"}) {

@@ -101,6 +101,7 @@ struct ReadinessPoint {
     unstable_filter,      // a cluster filter matches only while this server is the master
     locked,               // the applier of a replica that a failover needs waits for a lock
     store_settings,       // see StoreHealth::advice
+    stopped_applier,      // the successor must first apply what its stopped applier has left
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
