@@ -4,6 +4,7 @@
 #include <pthread.h>
 
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -59,6 +60,7 @@ class Group::Impl : public std::enable_shared_from_this<Impl> {
 
   // Once a shared_ptr owns this object.
   void start_thread();
+  asio::awaitable<void> stop();
 
   // Only for creating a coroutine, which call() then runs on the group's thread.
   [[nodiscard]] Participant& participant() { return *participant_; }
@@ -90,6 +92,8 @@ class Group::Impl : public std::enable_shared_from_this<Impl> {
   GroupEvents forwarded_events();
 
   const asio::any_io_executor owner_;
+  // Until stop(), so that the owner's run() waits for events.
+  asio::executor_work_guard<asio::any_io_executor> owner_work_{owner_};
   const GroupOptions options_;
   const GroupEvents events_;
   Term told_term_;  // of the last on_leading event; used on the owner's executor
@@ -110,6 +114,12 @@ void Group::Impl::start_thread() {
   publish();
   thread_ = std::thread([this] { run(); });
   ::pthread_setname_np(thread_.native_handle(), "raft");
+}
+
+asio::awaitable<void> Group::Impl::stop() {
+  auto stopping = call(participant_->stop());
+  co_await std::move(stopping);
+  owner_work_.reset();
 }
 
 Group::Impl::~Impl() {
@@ -193,9 +203,8 @@ GroupEvents Group::Impl::forwarded_events() {
 // The caller's handler is not given to co_spawn(), which would pass its cancellation on to the other thread.
 asio::awaitable<void> Group::Impl::call(asio::awaitable<void> work) {
   const auto start = [this](auto resume, asio::awaitable<void> started) {
-    auto on_end = [this, resume = std::move(resume),
-                   busy = asio::make_work_guard(owner_)](const std::exception_ptr& thrown) mutable {
-      tell([resume = std::move(resume), busy = std::move(busy), thrown]() mutable { std::move(resume)(thrown); });
+    auto on_end = [this, resume = std::move(resume)](const std::exception_ptr& thrown) mutable {
+      tell([resume = std::move(resume), thrown]() mutable { std::move(resume)(thrown); });
     };
     asio::co_spawn(loop_, std::move(started), std::move(on_end));
   };
@@ -235,7 +244,7 @@ asio::awaitable<Result<void>> Group::start() {
 }
 
 asio::awaitable<void> Group::stop() {
-  return impl_->call(impl_->participant().stop());
+  return impl_->stop();
 }
 
 asio::awaitable<Result<std::string>> Group::propose(std::string command, Repetition repetition, milliseconds patience,
