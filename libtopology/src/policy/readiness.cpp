@@ -237,7 +237,7 @@ class Assessment {
       const auto* const channel = source_channel(replica.state, lost);
       if (key == choice.successor && channel != nullptr && !is_started(channel->sql_thread)) {
         add(Severity::weakens, Kind::stopped_applier, key,
-            "a failover needs it, and its SQL thread is stopped; the failover fails if that cannot apply its relay log",
+            "it is the first choice, but its SQL thread is stopped, so nothing shows that it can apply its relay log",
             "orchestrator-client -c start-replica -i " + shell_word(key.to_string()));
       }
     }

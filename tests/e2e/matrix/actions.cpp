@@ -109,7 +109,7 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   if (read(victim).is_writable && !cell.members.contains(&victim)) {
     const auto readiness = cell.command("failover-readiness -i " + victim.endpoint());
     outcome.predicted = readiness.exit_status == 0;
-    names_doubt = contains(readiness.output, "the failover fails if that cannot apply its relay log");
+    names_doubt = contains(readiness.output, "nothing shows that it can apply its relay log");
   }
   const auto of_victim = [&] {
     auto recoveries = recorded_recoveries(cell.orchestrator);

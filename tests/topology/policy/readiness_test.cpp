@@ -359,16 +359,19 @@ TEST_CASE("A stopped applier weakens a failover only if its server would be prom
   const auto stop_applier = [&](const std::string& name) {
     world.fleet[name].channels.front().sql_thread = topology::ThreadState::stopped;
   };
-  stop_applier("db2");
-  CHECK_THAT(summary(world.readiness()), !Catch::Contains("stopped-applier"));
   stop_applier("db3");
+  CHECK_THAT(summary(world.readiness()), !Catch::Contains("stopped-applier"));
+  stop_applier("db2");
   CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens stopped-applier db2"));
 }
 
 TEST_CASE("The filters of an only replica are doubted, and those that all replicas share are not") {
   World world;
-  world.fleet["db2"].channels.front().filters = "replicate_ignore_db=side";
-  world.fleet["db3"].channels.front().filters = "replicate_ignore_db=side";
+  for (const auto* name : {"db2", "db3"}) {
+    auto& channel = world.fleet[name].channels.front();
+    channel.has_filters = true;
+    channel.filters = "replicate_ignore_db=side";
+  }
   CHECK_THAT(summary(world.readiness()), !Catch::Contains("unknown-input"));
   world.fleet["db3"].channels.front().source = key("db2");
   CHECK_THAT(summary(world.readiness()), Catch::Contains("unknown unknown-input db2"));
