@@ -407,7 +407,8 @@ TEST_CASE("servers with the same list become one group, and everyone can propose
     CHECK_FALSE(servers[leader].leads());
     auto stale = servers[leader].propose("stale", once, 5000ms, group::Proposer::leader);
     servers.busy.clear();
-    CHECK_FALSE(servers.run(std::move(stale)));
+    const auto said = servers.run(std::move(stale));
+    CHECK_FALSE(said);
     REQUIRE(servers.wait([&] { return servers[leader].leads(); }));
     CHECK(servers.at(leader).leading == std::vector<bool>{true, false, true});
   }

@@ -76,6 +76,7 @@ TEST_CASE("A takeover waits for a receiver that has just been started") {
   });
   const auto report = cluster.loop.run(
       topology::operations::run(cluster.request(takeover, 0, 1U), snapshot, cluster.options, cluster.ports));
+  thawed.wait();
   INFO(described(report));
   REQUIRE(report.end == End::done);
   cluster.check_data();
