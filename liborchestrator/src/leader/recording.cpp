@@ -16,7 +16,8 @@ using topology::ReplicationChannel;
 auto kind_of(const ReplicationChannel& channel) {
   return std::tie(channel.name, channel.source, channel.source_uuid, channel.user, channel.io_thread,
                   channel.sql_thread, channel.last_io_errno, channel.last_sql_errno, channel.sql_delay,
-                  channel.auto_position, channel.mariadb_using_gtid, channel.has_filters, channel.filters, channel.tls);
+                  channel.auto_position, channel.mariadb_using_gtid, channel.has_filters, channel.filters, channel.tls,
+                  channel.ignored_server_ids);
 }
 
 auto role_of(const Instance& instance) {

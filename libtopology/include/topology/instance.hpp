@@ -83,8 +83,8 @@ struct Instance {
   InstanceAttributes attributes;
 
   std::string data_directory{};  // @@datadir
-  // The replicate_* filters, in the form of ReplicationChannel::filters, even without a channel. Nothing on MySQL,
-  // which shows them only with a channel.
+  // The replicate_* filters, in the form of ReplicationChannel::filters, even without a channel. Nothing when
+  // they cannot be read: MySQL needs 8.0 and SELECT on performance_schema.replication_applier_global_filters.
   std::optional<std::string> replication_filters{};
   std::string binlog_filters{};  // "binlog_do_db=a,b; binlog_ignore_db=c"; "" without any
   bool is_galera_node = false;

@@ -64,7 +64,8 @@ struct ReplicationChannel {
   ReplicationTls tls;
   // "replicate_do_db=a,b; replicate_ignore_table=c.d", sorted, so that equal filters are equal texts; "" without any.
   std::string filters{};
-  bool has_until_condition = false;  // the applier runs, and was started with UNTIL
+  bool has_until_condition = false;                 // the applier runs, and was started with UNTIL
+  std::vector<std::uint32_t> ignored_server_ids{};  // IGNORE_SERVER_IDS
 
   [[nodiscard]] bool uses_mariadb_gtid() const noexcept {
     return !mariadb_using_gtid.empty() && mariadb_using_gtid != "No";

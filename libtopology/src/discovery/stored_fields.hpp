@@ -63,7 +63,8 @@ void each_field(Is<ReplicationTls> auto& value, auto&& visit) {
 void each_field(Is<ReplicationChannel> auto& value, auto&& visit) {
   auto& [name, source, source_uuid, source_server_id, user, io_thread, sql_thread, read_coordinates, exec_coordinates,
          relay_coordinates, last_io_errno, last_io_error, last_sql_errno, last_sql_error, behind_source, sql_delay,
-         auto_position, mariadb_using_gtid, retrieved_gtid_set, has_filters, tls, filters, has_until_condition] = value;
+         auto_position, mariadb_using_gtid, retrieved_gtid_set, has_filters, tls, filters, has_until_condition,
+         ignored_server_ids] = value;
   visit("name", name);
   visit("source", source);
   visit("source_uuid", source_uuid);
@@ -87,6 +88,7 @@ void each_field(Is<ReplicationChannel> auto& value, auto&& visit) {
   visit("tls", tls);
   visit("filters", filters);
   visit("has_until_condition", has_until_condition);
+  visit("ignored_server_ids", ignored_server_ids);
 }
 
 void each_field(Is<SemiSync> auto& value, auto&& visit) {

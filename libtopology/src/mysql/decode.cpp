@@ -49,6 +49,9 @@ class Decoder {
     instance().version = context_.version;
     instance().key = context_.key;
     instance().channels = decode_channels(results_.get(Part::channels));
+    if (results_.has(Part::global_filters)) {
+      instance().replication_filters = decode_filters(results_.get(Part::global_filters));
+    }
     instance().semi_sync = decode_semi_sync(variables, results_.get(Part::status));
     if (!variables.empty()) {
       read_received_position(variables.row(0));

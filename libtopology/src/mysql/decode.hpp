@@ -43,6 +43,8 @@ struct Decoded {
 [[nodiscard]] bool has_torn_source(const ResultSet& rows) noexcept;
 // The filters in a row of replica status, of binary log status or of system variables: see ReplicationChannel::filters.
 [[nodiscard]] std::string decode_filters(const Row& row);
+// The same from rows of option and value.
+[[nodiscard]] std::string decode_filters(const ResultSet& options);
 // variables: the row of system variables; status: rows of Variable_name and Value.
 [[nodiscard]] SemiSync decode_semi_sync(const ResultSet& variables, const ResultSet& status);
 [[nodiscard]] GroupReplication decode_group(const Row& variables, const ResultSet& members, std::string_view own_uuid);

@@ -1,6 +1,7 @@
 // Decodes SHOW REPLICA STATUS, SHOW SLAVE STATUS and SHOW ALL SLAVES STATUS.
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <string_view>
 
 #include "mysql/decode.hpp"
@@ -74,6 +75,16 @@ std::string sorted_list(std::string_view list) {
   return text;
 }
 
+// "2, 7"
+std::vector<std::uint32_t> server_ids(std::string_view list) {
+  std::vector<std::uint32_t> ids;
+  for (auto at = list.find_first_not_of(", "); at != std::string_view::npos;
+       at = list.find_first_not_of(", ", list.find(',', at))) {
+    std::from_chars(list.data() + at, list.data() + list.size(), ids.emplace_back());
+  }
+  return ids;
+}
+
 // What MySQL and MariaDB call differently in every version.
 std::string_view either(const Row& row, std::string_view mysql_word, std::string_view mariadb_word) noexcept {
   const auto value = row.get(mysql_word);
@@ -129,12 +140,13 @@ ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
       .tls = decode_tls(row),
       .filters = std::move(filters),
       .has_until_condition = is_started(applier) && raw.get("Until_Condition").value_or("None") != "None",
+      .ignored_server_ids = server_ids(raw.text("Replicate_Ignore_Server_Ids")),
   };
 }
 
-}  // namespace
-
-std::string decode_filters(const Row& row) {
+// `lookup` gives the value for a column's name and an option's name.
+template <class Lookup>
+std::string filters_text(Lookup lookup) {
   // A column of a status, and the option that it shows.
   constexpr std::array<std::pair<std::string_view, std::string_view>, 11> filters{{
       {"Binlog_Do_DB", "binlog_do_db"},
@@ -151,12 +163,21 @@ std::string decode_filters(const Row& row) {
   }};
   std::string text;
   for (const auto& [column, option] : filters) {
-    const auto shown = row.get(column);
-    if (const auto value = shown ? *shown : row.text(option); !value.empty()) {
+    if (const auto value = lookup(column, option); !value.empty()) {
       text.append(text.empty() ? "" : "; ").append(option).append("=").append(sorted_list(value));
     }
   }
   return text;
+}
+
+}  // namespace
+
+std::string decode_filters(const Row& row) {
+  return filters_text([&](std::string_view column, std::string_view option) { return either(row, column, option); });
+}
+
+std::string decode_filters(const ResultSet& options) {
+  return filters_text([&](std::string_view /*column*/, std::string_view option) { return value_of(options, option); });
 }
 
 bool has_torn_source(const ResultSet& rows) noexcept {

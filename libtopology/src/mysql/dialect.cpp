@@ -25,6 +25,8 @@ constexpr std::string_view ndb_sql_nodes_text =
     "SELECT node_id, service_URI FROM ndbinfo.processes WHERE process_name = 'mysqld'";
 constexpr std::string_view stored_credentials_text =
     "SELECT COUNT(*) FROM mysql.slave_master_info WHERE User_name <> ''";
+constexpr std::string_view global_filters_text =
+    "SELECT LOWER(FILTER_NAME), FILTER_RULE FROM performance_schema.replication_applier_global_filters";
 
 constexpr std::string_view mysql_client_grant = "REPLICATION CLIENT ON *.*";
 constexpr std::string_view mysql_replica_grant = "REPLICATION SLAVE ON *.*";
@@ -87,6 +89,7 @@ constexpr Dialect mysql_8_0_early{
     .group_members = group_members_text,
     .ndb_sql_nodes = ndb_sql_nodes_text,
     .stored_credentials = stored_credentials_text,
+    .global_filters = global_filters_text,
     .channels_grant = mysql_client_grant,
     .binlog_position_grant = mysql_client_grant,
     .replicas_grant = mysql_replica_grant,
@@ -102,6 +105,7 @@ constexpr Dialect mysql_8_0{
     .group_members = group_members_text,
     .ndb_sql_nodes = ndb_sql_nodes_text,
     .stored_credentials = stored_credentials_text,
+    .global_filters = global_filters_text,
     .channels_grant = mysql_client_grant,
     .binlog_position_grant = mysql_client_grant,
     .replicas_grant = mysql_replica_grant,
@@ -117,6 +121,7 @@ constexpr Dialect mysql_8_4{
     .group_members = group_members_text,
     .ndb_sql_nodes = ndb_sql_nodes_text,
     .stored_credentials = stored_credentials_text,
+    .global_filters = global_filters_text,
     .channels_grant = mysql_client_grant,
     .binlog_position_grant = mysql_client_grant,
     .replicas_grant = mysql_replica_grant,
@@ -198,6 +203,7 @@ constexpr std::string_view grant_of(Part part, const Dialect& dialect) noexcept 
       return "SELECT ON ndbinfo.processes";
     case Part::stored_credentials:
       return "SELECT (User_name) ON mysql.slave_master_info";
+    case Part::global_filters:
     case Part::maxscale_version:
     case Part::session_settings:
     case Part::version:
@@ -293,6 +299,8 @@ std::string_view statement_of(Part part, const Dialect& dialect) noexcept {
       return dialect.ndb_sql_nodes;
     case Part::stored_credentials:
       return dialect.stored_credentials;
+    case Part::global_filters:
+      return dialect.global_filters;
     case Part::maxscale_version:
       return maxscale_version_statement();
     case Part::variable_names:

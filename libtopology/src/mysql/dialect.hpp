@@ -25,6 +25,7 @@ struct Dialect {
   std::string_view group_members;       // "" where there is no group replication
   std::string_view ndb_sql_nodes;       // for servers of an NDB cluster only; "" where there is none
   std::string_view stored_credentials;  // "" where the server does not keep them in a table
+  std::string_view global_filters{};    // "" where no table shows them
   std::string_view channels_grant;      // "PRIVILEGE ON OBJECT"
   std::string_view binlog_position_grant;
   std::string_view replicas_grant;

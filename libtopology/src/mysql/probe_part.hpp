@@ -26,6 +26,7 @@ enum class Part : std::uint8_t {
   group_members,
   ndb_sql_nodes,
   stored_credentials,
+  global_filters,
   lag,
   data_center,
   region,
@@ -56,6 +57,7 @@ inline constexpr std::size_t part_count = static_cast<std::size_t>(Part::pseudo_
       "group replication members",
       "SQL nodes of the NDB cluster",
       "stored replication credentials",
+      "global replication filters",
       "ReplicationLagQuery",
       "DetectDataCenterQuery",
       "DetectRegionQuery",
@@ -74,6 +76,9 @@ inline constexpr std::size_t part_count = static_cast<std::size_t>(Part::pseudo_
 [[nodiscard]] constexpr bool is_essential(Part part) noexcept {
   return part == Part::version || part == Part::variable_names || part == Part::variables || part == Part::channels;
 }
+
+// These change seldom, so their last answer stands in for ProbeSettings::slow_part_interval.
+inline constexpr std::array slow_parts{Part::stored_credentials, Part::global_filters};
 
 // What one probe got, by part; nothing for parts that failed or were not asked.
 class PartResults {

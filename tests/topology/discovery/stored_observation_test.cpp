@@ -90,6 +90,7 @@ ReplicationChannel random_channel(Random& random) {
   channel.auto_position = random.coin();
   channel.has_filters = random.coin();
   channel.filters = random.text();
+  channel.ignored_server_ids.assign(random.number(0U, 2U), random.number<std::uint32_t>());
   channel.tls = random_tls(random);
   return channel;
 }

@@ -147,6 +147,12 @@ TEST_CASE("a database that gets another name on the way is a filter") {
   CHECK(decode_channels(one_row({{"Source_Host", "m"}, {"Replicate_Rewrite_DB", "(a,b)"}})).front().has_filters);
 }
 
+TEST_CASE("ignored server ids are listed, and are no filter") {
+  const auto channel = decode_channels(one_row({{"Master_Host", "m"}, {"Replicate_Ignore_Server_Ids", "2, 17"}})).at(0);
+  CHECK(channel.ignored_server_ids == std::vector<std::uint32_t>{2, 17});
+  CHECK_FALSE(channel.has_filters);
+}
+
 TEST_CASE("a negative delay behind the source counts as none") {
   const auto channels = decode_channels(one_row({{"Master_Host", "m"}, {"Seconds_Behind_Master", "-3"}}));
   CHECK(channels.at(0).behind_source == 0s);

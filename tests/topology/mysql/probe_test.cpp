@@ -89,6 +89,31 @@ TEST_CASE("a master and its replicas are measured completely") {
   CHECK(uuids.size() == 3);
 }
 
+TEST_CASE("the filters of a master are read in the form of its replica's, and quietly left out without the grant") {
+  sandbox::Topology topology(of_flavour(star(2)));
+  if (is_mysql_before(topology.master().programs(), 8, 0)) return;
+  CHECK(Probing(topology.master()).instance()->replication_filters == "");
+  stop_replication(topology[1]);
+  for (auto* server : {&topology.master(), &topology[1]}) {
+    server->execute(is_mysql ? "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('b.%', 'a.%'), "
+                               "REPLICATE_REWRITE_DB = ((c, d))"
+                             : "SET GLOBAL replicate_wild_ignore_table = 'b.%,a.%'");
+  }
+  const auto filters = Probing(topology[1]).instance()->channels.at(0).filters;
+  CHECK(filters.starts_with("replicate_wild_ignore_table=a.%,b.%"));
+  Probing probing(topology.master());
+  CHECK(probing.instance()->replication_filters == filters);
+  CHECK(probing.instance()->replication_filters == filters);
+  if (is_mysql) {
+    topology.master().execute("REVOKE SELECT ON performance_schema.* FROM " + sandbox::topology_account().name);
+    const auto outcome = Probing(topology.master()).probe();
+    REQUIRE(outcome.instance);
+    CHECK_FALSE((*outcome.instance)->replication_filters.has_value());
+    CHECK(outcome.warnings.empty());
+    CHECK(outcome.round_trips == 2);
+  }
+}
+
 TEST_CASE("a held connection needs one round trip for a probe") {
   sandbox::Topology topology(of_flavour(star(2)));
   Probing probing(topology.master());
