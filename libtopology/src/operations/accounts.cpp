@@ -26,6 +26,16 @@ boost::asio::awaitable<Result<mysql::ResultSet>> rows_of(Server& server, std::st
   co_return rows;
 }
 
+// The login from here keeps its own TLS settings, so that the password never travels with less protection.
+constexpr std::array tls_questions{"SHOW CREATE USER CURRENT_USER()",
+                                   "SELECT IF(@@GLOBAL.require_secure_transport, ' REQUIRE SSL', '')"};
+
+bool requires_tls(std::string_view answer) {
+  constexpr std::array clauses{" REQUIRE SSL", " REQUIRE X509", " REQUIRE ISSUER", " REQUIRE SUBJECT",
+                               " REQUIRE CIPHER"};
+  return std::ranges::any_of(clauses, [&](const char* each) { return answer.find(each) != std::string_view::npos; });
+}
+
 Done read_stored_account(Server& replica, mysql::SourceChange& change) {
   const auto rows =
       co_await rows_of(replica, "SELECT Channel_name, User_name, User_password FROM mysql.slave_master_info",
@@ -130,15 +140,18 @@ Done find_present_account(Operation& operation, Server& replica, mysql::SourceCh
   return is_stored ? read_stored_account(replica, change) : ask_for_account(operation, replica, change);
 }
 
-Done try_account(Operation& operation, const Server& server, mysql::Credentials account) {
+Done try_account(Operation& operation, const Server& server, Login login) {
   auto connect = server.connect_options();
   if (const auto model = std::exchange(connect.model, nullptr);
       model && model->servers.contains(server.key()) && !model->servers.at(server.key()).is_real) {
     co_return Result<void>();
   }
   const std::string question = "SHOW GRANTS";
-  connect.credentials = std::move(account);
+  connect.credentials = std::move(login.account);
   connect.first_queries.assign(1, question);
+  if (!login.uses_tls) {
+    connect.first_queries.insert(connect.first_queries.end(), tls_questions.begin(), tls_questions.end());
+  }
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto deadline = Clock::now() + server.login_timeout + operation.options.connect_timeout;
   const auto session = co_await ServerControl::connect(executor, connect, deadline);
@@ -150,12 +163,20 @@ Done try_account(Operation& operation, const Server& server, mysql::Credentials 
     co_return make_error(Errc::access_denied,
                          format("{}: {} lacks REPLICATION SLAVE", server.key(), connect.credentials.user));
   }
+  for (std::size_t at = 0; !login.uses_tls && at < tls_questions.size(); ++at) {
+    const std::string text = tls_questions.at(at);
+    const auto answer = co_await (*session)->select(text, text, deadline);
+    if (answer && !answer->empty() && requires_tls(answer->row(0).text(std::size_t{0}))) {
+      co_return make_error(Errc::access_denied, format("{} requires TLS of {}, and the channel does not use it",
+                                                       server.key(), connect.credentials.user));
+    }
+  }
   co_return Result<void>();
 }
 
 boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const Server& present, const Server& next,
-                                                   mysql::Credentials account) {
-  const auto accepted = co_await try_account(operation, next, account);
+                                                   Login login) {
+  const auto accepted = co_await try_account(operation, next, login);
   if (!accepted && accepted.error().number == mysql::server_errno::too_many_connections &&
       !operation.request.allows(Refusal::replication_account)) {
     co_return refusal(Refusal::replication_account,
@@ -167,12 +188,12 @@ boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const S
   }
   // A present source that turns everyone away says nothing about the account, but its replica may.
   const auto* witness = &present;
-  auto compared = co_await try_account(operation, *witness, account);
+  auto compared = co_await try_account(operation, *witness, login);
   const auto others = operation.replicas_of(present.key());
   for (const auto* other : others) {
     if (!compared && compared.error().code != Errc::access_denied && other != &next && other->is_read()) {
       witness = other;
-      compared = co_await try_account(operation, *witness, account);
+      compared = co_await try_account(operation, *witness, login);
     }
   }
   if (!compared || operation.request.allows(Refusal::replication_account)) {
@@ -194,8 +215,9 @@ boost::asio::awaitable<void> predict_login(Operation& operation, Server& replica
   if (!found || known.credentials->user != channel.user) {
     co_return;
   }
-  const auto present = co_await try_account(operation, operation.source_of(channel), *known.credentials);
-  const auto next = co_await try_account(operation, source, *known.credentials);
+  const Login login{*known.credentials, channel.tls.allowed};
+  const auto present = co_await try_account(operation, operation.source_of(channel), login);
+  const auto next = co_await try_account(operation, source, login);
   auto& disconnected = model->servers.at(replica.key()).disconnected;
   if (!present && next && disconnected.contains(channel.name)) {
     constexpr std::uint32_t host_not_allowed = 1130;  // an error that the model attributes to the source
@@ -209,7 +231,8 @@ Done check_login(Operation& operation, ReplicationChannel channel, Server& sourc
   if (!found || known.credentials->user != channel.user || channel.io_thread != ThreadState::running) {
     co_return Result<void>();
   }
-  const auto accepted = co_await check_account(operation, operation.source_of(channel), source, *known.credentials);
+  const Login login{*known.credentials, channel.tls.allowed};
+  const auto accepted = co_await check_account(operation, operation.source_of(channel), source, login);
   co_return accepted ? Result<void>() : Result<void>(accepted.error());
 }
 

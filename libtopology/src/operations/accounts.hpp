@@ -17,11 +17,20 @@ namespace topology::operations {
 [[nodiscard]] Done find_account(Operation& operation, Server& server, Server& source, Server* example,
                                 mysql::SourceChange& change);
 
+// An account, and how a channel connects with it.
+struct Login {
+  mysql::Credentials account;
+  bool uses_tls = true;
+};
+// Without a TLS setting in the change the channel keeps its own, which is taken to fit.
+[[nodiscard]] inline Login login_of(const mysql::SourceChange& change) {
+  return {change.credentials.value_or(mysql::Credentials()), !change.tls || change.tls->allowed};
+}
 // Logs in at the server from here. An account may be limited to other hosts, so a refusal alone proves nothing.
-[[nodiscard]] Done try_account(Operation& operation, const Server& server, mysql::Credentials account);
+[[nodiscard]] Done try_account(Operation& operation, const Server& server, Login login);
 // Refuses a new source that turns the account away although the present source accepts it. False when neither does.
 [[nodiscard]] boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const Server& present,
-                                                                 const Server& next, mysql::Credentials account);
+                                                                 const Server& next, Login login);
 
 // The same for a connected channel that is about to connect to `source`, if it uses the configured account.
 [[nodiscard]] Done check_login(Operation& operation, ReplicationChannel channel, Server& source);

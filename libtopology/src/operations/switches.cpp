@@ -71,7 +71,8 @@ Done read_new_account(Operation& operation, Server& replica, const ReplicationCh
   auto& source = operation.source_of(channel);
   const auto read = co_await source.read();
   if (read) {
-    done = co_await try_account(operation, source, *change.credentials);
+    const auto login = login_of(change);
+    done = co_await try_account(operation, source, login);
   }
   co_return done
       ? done

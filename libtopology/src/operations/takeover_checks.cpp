@@ -159,7 +159,8 @@ Done plan_connections(Operation& operation, Server& master, TakeoverSetup& setup
   done = done ? done : operation.refuse(Refusal::replication_account, "{}", text_of(done.error()));
   auto is_tried = Result<bool>(false);
   if (done && setup.attachment.credentials) {
-    is_tried = co_await check_account(operation, master, candidate, *setup.attachment.credentials);
+    const auto login = login_of(setup.attachment);
+    is_tried = co_await check_account(operation, master, candidate, login);
   }
   done = !is_tried ? is_tried.error() : done ? plan_semi_sync(operation, master, setup) : done;
   if (!done) {

@@ -174,7 +174,8 @@ Done use_configured_account(Operation& operation, const Server& server, const Se
   change.credentials = operation.options.replication_account;
   Result<void> done = refusal("ReplicationUser is not set");
   if (change.credentials) {
-    done = co_await try_account(operation, donor, *change.credentials);
+    const auto login = login_of(change);
+    done = co_await try_account(operation, donor, login);
   }
   co_return done ? done
                  : refusal(

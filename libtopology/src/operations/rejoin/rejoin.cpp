@@ -136,7 +136,8 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
     co_return found.error();
   }
   if (change.credentials) {
-    const auto accepted = co_await check_account(operation, server, master, *change.credentials);
+    const auto login = login_of(change);
+    const auto accepted = co_await check_account(operation, server, master, login);
     if (!accepted) {
       co_return accepted.error();
     }
