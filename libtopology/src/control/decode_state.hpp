@@ -16,4 +16,9 @@ struct StateRows {
 [[nodiscard]] Result<ServerState> decode_state(const InstanceKey& key, const ServerVersion& version,
                                                const StateRows& rows);
 
+// The receiver has been started, and has neither connected nor failed yet.
+[[nodiscard]] inline bool is_starting(const ReplicationChannel& channel) noexcept {
+  return channel.io_thread == ThreadState::other && channel.last_io_errno == 0;
+}
+
 }  // namespace topology::mysql

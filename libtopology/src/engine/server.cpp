@@ -2,6 +2,7 @@
 #include "engine/server.hpp"
 
 #include "control/control_statements.hpp"
+#include "control/decode_state.hpp"
 #include "core/format.hpp"
 #include "core/pause.hpp"
 #include "mysql/server_error.hpp"
@@ -132,12 +133,9 @@ Done Server::read() {
 // A receiver that has just been started, by an operator or by an undo, would count as broken. It gets the time of a
 // login to connect or to fail.
 Done Server::read_settled() {
-  const auto is_starting = [](const ReplicationChannel& each) {
-    return each.io_thread == ThreadState::other && each.last_io_errno == 0;
-  };
   auto done = co_await read_once();
   const auto deadline = Clock::now() + login_timeout + network_time(Exchange::receiver);
-  while (done && std::ranges::any_of(state.channels, is_starting) && Clock::now() < deadline) {
+  while (done && std::ranges::any_of(state.channels, mysql::is_starting) && Clock::now() < deadline) {
     co_await pause_for(10ms);
     done = co_await read_once();
   }

@@ -5,6 +5,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "control/control_session.hpp"
+#include "control/decode_state.hpp"
 #include "core/pause.hpp"
 
 namespace topology::mysql {
@@ -30,6 +31,12 @@ VariableNames semi_sync_variables(const ServerState& state) {
 
 ControlBackend::Answer<void> read_into(ServerModel& model, ControlBackend& real, Deadline deadline) {
   auto state = co_await real.read_state(deadline);
+  // As in a real run, a receiver that has just been started gets time to connect.
+  const auto settled_by = deadline - (deadline - std::chrono::steady_clock::now()) / 2;
+  while (state && std::ranges::any_of(state->channels, is_starting) && std::chrono::steady_clock::now() < settled_by) {
+    co_await pause_for(std::chrono::milliseconds(10));
+    state = co_await real.read_state(deadline);
+  }
   if (!state) {
     co_return state.error();
   }
