@@ -48,7 +48,7 @@ class Mover {
     std::optional<Sample> sample{};
   };
 
-  [[nodiscard]] bool is_below(const Server& replica);
+  [[nodiscard]] Result<void> check_cycle(const Server& replica);
   Done plan(Move& move, Server* master);
   Done check_logins();
   boost::asio::awaitable<Result<Method>> choose_method(const Move& move);
@@ -70,18 +70,28 @@ class Mover {
 };
 
 // By what has been read of the servers above the target, else by the topology.
-bool Mover::is_below(const Server& replica) {
+// A stopped channel counts too, because anybody may start it.
+Result<void> Mover::check_cycle(const Server& replica) {
   std::vector<const Server*> above{&target_};
+  std::string remedy;
   for (std::size_t at = 0; at < above.size(); ++at) {
     const auto& server = *above[at];
     for (const auto& channel :
          server.is_read() || server.instance == nullptr ? server.state.channels : server.instance->channels) {
-      if (const auto* source = &operation_.source_of(channel); std::ranges::count(above, source) == 0) {
+      const auto* const source = &operation_.source_of(channel);
+      if (std::ranges::count(above, source) == 0) {
         above.push_back(source);
+      }
+      if (source == &replica && !is_started(channel.io_thread) && server.instance != nullptr &&
+          !server.instance->read_only) {
+        remedy = format("; if the stopped channel of {} is not needed, use reset-replica there", server.key());
       }
     }
   }
-  return std::ranges::count(above, &replica) > 0;
+  return std::ranges::count(above, &replica) == 0
+             ? Result<void>()
+             : refusal(Refusal::cycle, "{} is a descendant of {}: the move would form a cycle{}", target_.key(),
+                       replica.key(), remedy);
 }
 
 boost::asio::awaitable<Result<Method>> Mover::choose_method(const Move& move) {
@@ -109,7 +119,7 @@ boost::asio::awaitable<Result<Method>> Mover::choose_method(const Move& move) {
   const bool feeds_master = master.is_read() && channel_from(operation_, master, target_) != nullptr;
   const bool is_sibling =
       channel_from(operation_, target_, master) != nullptr && (by_gtid || !feeds_master || target_.state.read_only);
-  const bool is_above = feeds_master && (by_gtid || master.state.read_only || !is_below(master));
+  const bool is_above = feeds_master && (by_gtid || master.state.read_only || check_cycle(master).has_value());
   const bool may_match = has_markers && wanted != Variant::position;
   // Without their master, siblings cannot be brought to the same position.
   if (is_above || (is_sibling && (master.is_read() || !may_match))) {
@@ -332,9 +342,8 @@ Done Mover::run(std::vector<Server*> replicas, Server* master) {
   }
 
   for (auto* replica : replicas) {
-    if (is_below(*replica)) {
-      co_return refusal(Refusal::cycle, "{} is a descendant of {}: the move would form a cycle", target_.key(),
-                        replica->key());
+    if (const auto allowed = check_cycle(*replica); !allowed) {
+      co_return allowed;
     }
     auto& move = moves_.emplace_back(Move{replica});
     move.outcome = co_await plan(move, master);

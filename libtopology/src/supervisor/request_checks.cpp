@@ -47,6 +47,15 @@ void add_absent_servers(const std::vector<DeposedMaster>& masters, const Topolog
   }
 }
 
+// A master may have a stopped channel from its time as a replica, which makes its former source look like a co-master.
+bool is_plain_replica(const Topology& topology, const Node& node) {
+  if (!node.master || !node.is_co_master) {
+    return node.master.has_value();
+  }
+  const auto& master = *topology.node(*node.master).instance();
+  return node.instance()->read_only && !master.read_only && !is_started(master.primary_channel()->io_thread);
+}
+
 // An old master is copied from its successor, and a replica from its source.
 Result<void> choose_donor(operations::Request& request, const Topology& topology, const DeposedMaster* deposed) {
   const auto index = topology.find(request.instance);
@@ -55,7 +64,7 @@ Result<void> choose_donor(operations::Request& request, const Topology& topology
     request.destination = request.destination.value_or(rejoin.new_master);
     request.tls = std::move(rejoin.tls);
     request.channel_options = std::move(rejoin.channel_options);
-  } else if (!index || !topology.node(*index).master || topology.node(*index).is_co_master) {
+  } else if (!index || !is_plain_replica(topology, topology.node(*index))) {
     if (!request.allows(Refusal::not_a_replica) || !request.destination) {
       return refusal(Refusal::not_a_replica, "{} is neither a replica nor an old master; name the donor with -d",
                      request.instance);
