@@ -49,7 +49,8 @@ struct ServerState {
   // MySQL has a plugin for each semi-sync role, and SemiSync::available means either of them.
   bool lacks_semi_sync_source = false;
   bool lacks_semi_sync_replica = false;
-  bool offline_mode = false;  // MySQL: only administrators can connect
+  bool offline_mode = false;           // MySQL: only administrators can connect
+  bool transaction_read_only = false;  // the default of new sessions, which then cannot write
 
   // Null when there is none of that name.
   [[nodiscard]] const ReplicationChannel* channel(std::string_view name) const noexcept {

@@ -99,6 +99,7 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   state.lacks_semi_sync_source = lacks("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled");
   state.lacks_semi_sync_replica = lacks("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled");
   state.offline_mode = variables.flag("offline_mode");
+  state.transaction_read_only = variables.flag("transaction_read_only") || variables.flag("tx_read_only");
   state.semi_sync_waits_without_replicas =
       variables.flag("rpl_semi_sync_master_wait_no_slave") || variables.flag("rpl_semi_sync_source_wait_no_replica");
   return state;

@@ -89,6 +89,10 @@ Done check_interruption(Operation& operation, Server& server, Interruption inter
     done = operation.refuse(Refusal::until_condition,
                             "the applier of {} runs with an UNTIL condition, which a restart would drop", server.key());
   }
+  if (done && !is_final && server.state.transaction_read_only) {
+    done = operation.refuse(Refusal::locked, "the replication of {} would not start again: {}", server.key(),
+                            safety::read_only_transactions);
+  }
   if (done && is_final && interruption.stops_receiver) {
     done = co_await check_departure(operation, server, channel.name);
   }

@@ -3,6 +3,7 @@
 
 #include "engine/guards.hpp"
 #include "recovery/following.hpp"
+#include "safety/server_ids.hpp"
 
 namespace topology::operations {
 
@@ -45,6 +46,7 @@ recovery::Contender described(const Operation& operation, const Server& server) 
   contender.state = server.state;
   contender.instance = server.instance;
   if (server.instance != nullptr) {
+    contender.id_conflicts = safety::id_conflicts_of(*operation.topology, server.key());
     operation.options.describe(contender);
   }
   return contender;

@@ -21,7 +21,9 @@ safety::Objections objections_to_candidate(Operation& operation, const Server& r
   facts.policy = is_promoted ? &operation.options.choice : nullptr;
   facts.errant = std::move(errant);
   auto found = may_take_writes(described(operation, replica), facts);
-  std::erase_if(found, [&](const auto& each) { return !is_promoted && each.refusal == Refusal::group_member; });
+  std::erase_if(found, [&](const auto& each) {
+    return !is_promoted && (each.refusal == Refusal::group_member || each.refusal == Refusal::replica_left_behind);
+  });
   if (replica.is_locked == true) {
     found.push_back({Refusal::locked, "a lock, such as that of a backup, holds up its commits"});
   }

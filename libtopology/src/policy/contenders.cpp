@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "safety/server_ids.hpp"
+
 namespace topology::supervisor {
 
 bool was_not_receiving(const Observation& replica, SystemTime master_seen) {
@@ -18,6 +20,7 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
   contender.instance = node.observation->instance;
   contender.rule = promotion_rule_of(*view.annotations, node.key(), node.instance(), view.now);
   contender.lag = node.instance()->lag;
+  contender.id_conflicts = safety::id_conflicts_of(*view.topology, node.key());
   if (node.matches(settings.never_promotes)) {
     contender.veto = "PromotionIgnoreHostnameFilters matches its name";
   } else if (maintenance_of(*view.annotations, node.key(), view.now) != nullptr) {

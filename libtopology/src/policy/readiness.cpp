@@ -15,6 +15,7 @@
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "safety/rules.hpp"
+#include "safety/server_ids.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -243,6 +244,30 @@ class Assessment {
     }
   }
 
+  void add_successor_doubts(const recovery::LostMaster& lost, std::span<const recovery::Contender> replicas,
+                            const Choice& choice) {
+    const auto readable = recovery::readable_among(replicas);
+    const auto found =
+        std::ranges::find(readable, choice.successor, [](const auto* each) { return std::optional(each->state.key); });
+    if (found == readable.end()) {
+      return;
+    }
+    const auto* const successor = *found;
+    if (const auto doubt = safety::doubt_about_filters(*successor, {.master = &lost, .replicas = readable});
+        !doubt.empty()) {
+      add(Severity::unknown, Kind::unknown_input, *choice.successor, "it " + doubt + ", and may lack data",
+          "grant SELECT on performance_schema.replication_applier_global_filters (MySQL 8.0), or attach a replica "
+          "without filters");
+    }
+    safety::Objections risks;
+    safety::add_ignoring_replicas(*successor, risks);
+    if (!risks.empty()) {
+      add(Severity::weakens, Kind::cannot_follow, *choice.successor,
+          "it is the first choice, but " + risks.front().reason,
+          "give each server its own server_id, and clear IGNORE_SERVER_IDS");
+    }
+  }
+
   [[nodiscard]] Choice choose() {
     const auto finding = death();
     const FailureDetails details{finding, facts_.policy, std::nullopt};
@@ -258,15 +283,7 @@ class Assessment {
     add_errant(failure.lost, failure.replicas, choice);
     add_locks(failure.replicas, choice);
     add_stopped_applier(failure.lost, failure.replicas, choice);
-    const auto readable = recovery::readable_among(failure.replicas);
-    if (choice.successor && !readable.empty()) {
-      const auto doubt =
-          safety::doubt_about_filters(*readable.front(), {.master = &failure.lost, .replicas = readable});
-      if (!doubt.empty()) {
-        add(Severity::unknown, Kind::unknown_input, *choice.successor, "it " + doubt,
-            "compare the option files; if they differ, attach a replica without filters");
-      }
-    }
+    add_successor_doubts(failure.lost, failure.replicas, choice);
     return choice;
   }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/ascii.hpp"
+#include "safety/rules.hpp"
 #include "semi_sync_proof.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
@@ -171,7 +172,11 @@ class Examination {
       return master + " could not continue its binary log from the position of " + certificate_.successor.to_string() +
              " (error 1236), so their GTIDs may not mean the same transactions";
     }
-    return "";
+    // A transaction that a filter has emptied keeps its GTID.
+    const auto replicas = readable_among(evidence_.before);
+    const safety::WriteFacts facts{.master = &evidence_.lost, .replicas = replicas};
+    const auto doubt = successor == nullptr ? "" : safety::doubt_about_filters(*successor, facts);
+    return doubt.empty() ? "" : certificate_.successor.to_string() + " " + doubt;
   }
 
   // What is committed stays in every later set, so the newest one that survived answers for all before it.

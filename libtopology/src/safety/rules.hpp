@@ -8,6 +8,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "topology/recovery/choice.hpp"
@@ -28,6 +29,11 @@ struct Objection {
 // Empty means yes.
 using Objections = std::vector<Objection>;
 
+// Clients cannot write there. Nor can replication threads that start: MariaDB 10.11's applier fails at its first row,
+// and MySQL 8.4's receiver when it saves its position (tried on both).
+inline constexpr std::string_view read_only_transactions =
+    "its transactions are read-only by default; run SET GLOBAL TRANSACTION READ WRITE there";
+
 // "--allow delay or --force"; "" when no option overrides it.
 [[nodiscard]] std::string options_against(Refusal refusal);
 // An error with the refusal's name, whose text ends with the options that override it.
@@ -42,7 +48,7 @@ using Objections = std::vector<Objection>;
 struct WriteFacts {
   // The master that it replaces, dead or alive; null when it is only made writable.
   const recovery::LostMaster* master = nullptr;
-  // All replicas of that master. Only a recovery gives them, to infer the filters that a MySQL master does not show.
+  // All replicas of that master. Only a recovery gives them, to infer the filters that a MySQL master may not show.
   std::span<const Contender* const> replicas{};
   const recovery::ChoicePolicy* policy = nullptr;  // for the permitted places; may be null
   std::string errant{};                            // describes its transactions that the master lacks
@@ -51,7 +57,7 @@ struct WriteFacts {
   std::optional<InstanceKey> replaced_by{};
 };
 [[nodiscard]] Objections may_take_writes(const Contender& server, const WriteFacts& facts);
-// A sentence if the server's filters count as the master's on no evidence but that it is the only replica; else "".
+// A reason if the server has filters that neither the master shows nor all of several replicas share; else "".
 [[nodiscard]] std::string doubt_about_filters(const Contender& server, const WriteFacts& facts);
 // The part of that answer which is the same for all replicas of a master.
 [[nodiscard]] Objections may_any_take_writes(const WriteFacts& facts);

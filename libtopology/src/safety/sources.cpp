@@ -6,6 +6,7 @@
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
+#include "safety/server_ids.hpp"
 #include "topology/instance.hpp"
 
 namespace topology::safety {
@@ -132,9 +133,8 @@ void add_incompatibilities(const Contender& replica, const Contender& source, co
   using recovery::name_of;
   const auto& own = replica.state;
   const auto& other = source.state;
-  if ((own.server_id != 0 && own.server_id == other.server_id) ||
-      (!own.server_uuid.empty() && own.server_uuid == other.server_uuid)) {
-    found.push_back({Refusal::same_server_id, format("has the same server_id or server_uuid as {}", other.key)});
+  if (own.transaction_read_only) {
+    found.push_back({Refusal::locked, std::string(read_only_transactions)});
   }
   // What it could read of its former source it can read of a server that is no newer.
   const bool is_no_newer =
@@ -206,6 +206,7 @@ void add_changed_stream(const Contender& replica, const Contender& source, const
 
 Objections may_replicate(const Contender& replica, const Contender& source, const SourceFacts& facts) {
   Objections found;
+  add_id_conflicts(replica, source, facts.role, found);
   add_incompatibilities(replica, source, facts, found);
   add_changed_stream(replica, source, facts, found);
   if (source.state.offline_mode) {
@@ -213,6 +214,10 @@ Objections may_replicate(const Contender& replica, const Contender& source, cons
   }
   if (!facts.position) {
     return found;
+  }
+  if (recovery::lacks_gtids(source) && !recovery::lacks_gtids(replica)) {
+    found.push_back({Refusal::precondition, format("cannot follow by GTID, because gtid_mode is {} on {}",
+                                                   source.instance->gtid_mode, source.state.key)});
   }
   if (facts.above_replica) {
     add_foreign_history(replica, source, facts, found);

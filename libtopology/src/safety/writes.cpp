@@ -5,14 +5,15 @@
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
+#include "safety/server_ids.hpp"
 #include "topology/instance.hpp"
 
 namespace topology::safety {
 
 namespace {
 
-// MySQL does not show the filters of a server without a source. They are taken to be those that all its replicas share,
-// unless a single replica keeps only some schemas or tables.
+// The filters of a MySQL master may be unreadable. They are then taken to be those that all its replicas share, unless
+// a single replica keeps only some schemas or tables.
 bool has_filters_of_master(const std::string& filters, const WriteFacts& facts) {
   const auto* master = facts.master->instance.get();
   if (master != nullptr && master->is_replica() && master->primary_channel()->filters == filters) {
@@ -63,14 +64,24 @@ void add_risks(const Contender& server, const WriteFacts& facts, Objections& fou
     add(Refusal::binlog_filters, "would not log all writes: it has " + filters);
   }
   const auto sources = std::ranges::count_if(state.channels, [&](const ReplicationChannel& channel) {
-    // A recovery may have stopped the receiver itself.
-    return channel.source.is_valid() && (&channel == own || !facts.replicas.empty() || is_started(channel.io_thread));
+    // A recovery may have stopped the receiver itself, and with semi-sync that makes the other receivers fail.
+    const bool is_in_use =
+        is_started(channel.io_thread) || (channel.last_io_errno != 0 && is_started(channel.sql_thread));
+    return channel.source.is_valid() && (&channel == own || !facts.replicas.empty() || is_in_use);
   });
   if (sources > 1) {
     add(Refusal::outside_channel, format("replicates from {} sources", sources));
   }
   if (state.offline_mode) {
     add(Refusal::locked, "offline_mode is on, so clients and replicas could not connect");
+  }
+  if (state.transaction_read_only) {
+    add(Refusal::locked, std::string(read_only_transactions));
+  }
+  add_ignoring_replicas(server, found);
+  if (own != nullptr && own->auto_position && recovery::lacks_gtids(server)) {
+    add(Refusal::replica_left_behind,
+        format("its gtid_mode is {}, so no replica could follow it by GTID", server.instance->gtid_mode));
   }
   if (own != nullptr && own->has_until_condition) {
     add(Refusal::until_condition, "its applier runs with an UNTIL condition");
@@ -104,11 +115,10 @@ Objections may_any_take_writes(const WriteFacts& facts) {
 
 std::string doubt_about_filters(const Contender& server, const WriteFacts& facts) {
   const auto filters = filters_of(server.state, *facts.master);
-  const bool is_assumed = !filters.empty() && facts.replicas.size() == 1 && has_filters_of_master(filters, facts) &&
-                          !has_filters_of_master(filters, {.master = facts.master});
-  return is_assumed
-             ? format("has replication filters ({}), and lacks data unless {} has them too", filters, facts.master->key)
-             : "";
+  const WriteFacts without_replicas{.master = facts.master};
+  return filters.empty() || has_filters_of_master(filters, facts.replicas.size() > 1 ? facts : without_replicas)
+             ? ""
+             : format("has replication filters ({}) that {} is not known to have", filters, facts.master->key);
 }
 
 Objections may_take_writes(const Contender& server, const WriteFacts& facts) {

@@ -94,11 +94,7 @@ asio::awaitable<RecoveryPlan> recover_on_model(RecoveryTools tools, Finding find
   const auto& detector = tools.parts.monitor.detector();
   const FailureDetails details{finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key)};
   const auto model = std::make_shared<mysql::ServerModel>();
-  // The recovery passes over a replica whose applier stands still, unless that one is requested or the only one.
-  const auto is_possible = [](const auto& each) { return each.verdict != recovery::Verdict::excluded; };
-  model->awaits_backlogs =
-      order.may_live &&
-      (order.candidate || std::ranges::count_if(planned_choice(view, details, order).verdicts, is_possible) == 1);
+  model->awaits_backlogs = order.may_live;
   const auto failed = tools.parts.discovery.observation(finding.key);
   if (!failed || !failed->check.last_check_valid) {
     model->servers[finding.key].is_dead = true;

@@ -377,6 +377,20 @@ TEST_CASE("The filters of an only replica are doubted, and those that all replic
   CHECK_THAT(summary(world.readiness()), Catch::Contains("unknown unknown-input db2"));
 }
 
+TEST_CASE("A replica whose writes another server would skip is promoted last") {
+  World world;
+  auto& leaf = world.fleet["db3"];
+  SECTION("a replica ignores its server_id") {
+    leaf.channels.front().ignored_server_ids = {world.fleet["db2"].server_id};
+    CHECK(world.readiness().successor == key("db3"));
+  }
+  SECTION("its own replica ignores it, and no other can be promoted") {
+    leaf.channels.front().source = key("db2");
+    leaf.channels.front().ignored_server_ids = {world.fleet["db2"].server_id};
+    CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens cannot-follow db2"));
+  }
+}
+
 TEST_CASE("A locked applier prevents a failover only while no other replica can be promoted") {
   World world;
   for (const auto* name : {"db2", "db3"}) {

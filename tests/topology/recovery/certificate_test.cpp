@@ -322,3 +322,27 @@ TEST_CASE("Nothing is certified of a master that may have reused GTIDs") {
   }
   CHECK(certify(changed).verdict == CertificateVerdict::unknown);
 }
+
+TEST_CASE("GTIDs prove nothing for a successor whose filters the master may not have had") {
+  auto filtered = evidence();
+  const std::string filters = "replicate_ignore_db=scratch";
+  const auto filter = [&](Contender& db) {
+    db.state.channels.front().has_filters = true;
+    db.state.channels.front().filters = filters;
+  };
+  filter(filtered.before.front());
+  CHECK(certify(filtered).verdict == CertificateVerdict::unknown);
+  CHECK_THAT(certify(filtered).reason, Catch::Contains(filters));
+  SECTION("unless several replicas share them") {
+    std::ranges::for_each(filtered.before, filter);
+    CHECK(certify(filtered).verdict == CertificateVerdict::lossless);
+    filtered.before.resize(1);
+    CHECK(certify(filtered).verdict == CertificateVerdict::unknown);
+  }
+  SECTION("unless the master has shown them") {
+    auto master = *filtered.lost.instance;
+    master.replication_filters = filters;
+    filtered.lost.instance = std::make_shared<const topology::Instance>(master);
+    CHECK(certify(filtered).verdict == CertificateVerdict::lossless);
+  }
+}

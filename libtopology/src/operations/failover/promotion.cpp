@@ -53,22 +53,18 @@ asio::awaitable<Succession::Attempt> Succession::open() {
 
 // An outage is harm too, so such a replica is promoted as a last resort. Somebody must then check the data.
 void Succession::report_risks(std::span<const Contender> replicas) {
-  auto successor =
+  const auto& successor =
       *std::ranges::find(replicas, successor_->key(), [](const Contender& each) { return each.state.key; });
-  // With semi-sync, stopping one receiver may have stopped the others.
-  for (auto& channel : successor.state.channels) {
-    const bool has_failed = channel.last_io_errno != 0 && is_started(channel.sql_thread);
-    channel.io_thread = has_failed ? ThreadState::other : channel.io_thread;
-  }
   const auto readable = readable_among(replicas);
   if (const auto doubt = safety::doubt_about_filters(successor, {.master = &lost_, .replicas = readable});
       !doubt.empty() && !policy_.overrides().allows(Refusal::replication_filters)) {
     context_.failed(Step::choose, steady_clock::now(), successor_->key(), doubt + "; check the data of the cluster");
   }
-  for (const auto& risk : risks_to_data(successor, replicas)) {
+  for (const auto& risk : lasting_risks(successor, replicas)) {
     if (!policy_.overrides().allows(risk.refusal)) {
+      const auto* const advice = risk.refusal == Refusal::locked ? "" : "; check the data of the cluster";
       context_.failed(Step::choose, steady_clock::now(), successor_->key(),
-                      "was promoted as a last resort, and " + risk.reason + "; check the data of the cluster");
+                      "was promoted as a last resort, and " + risk.reason + advice);
     }
   }
 }

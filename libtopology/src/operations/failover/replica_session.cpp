@@ -155,6 +155,7 @@ asio::awaitable<void> ReplicaSession::open() {
   server_.renew_session();
   server_.ask_at_login(first_queries());
   trial_login_.reset();
+  const auto begun = steady_clock::now();
   bool is_mariadb = false;
   {
     const auto turn = co_await server_.take_turn();
@@ -166,7 +167,8 @@ asio::awaitable<void> ReplicaSession::open() {
   }
   contender_.is_silent = false;
   server_.login_timeout = login_timeout_;
-  if (checks_account) {
+  // A login that is late has given up on the credentials query, which would hang again.
+  if (checks_account && (options_.credentials_query.empty() || steady_clock::now() - begun < login_timeout_)) {
     mysql::SourceChange known;
     const auto found = co_await ask_for_account(context_.engine, server_, known);
     trial_login_ = found ? TrialLogin::start(executor_, server_, *known.credentials) : nullptr;

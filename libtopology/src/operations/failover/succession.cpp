@@ -36,14 +36,15 @@ const TransactionSet& applied_by(const ReplicaSession& replica, const LostMaster
 
 }  // namespace
 
-safety::Objections Succession::risks_to_data(const Contender& candidate, std::span<const Contender> replicas) const {
+safety::Objections Succession::lasting_risks(const Contender& candidate, std::span<const Contender> replicas) const {
   const auto servers = readable_among(replicas);
   const auto errant = MasterHistory::make(lost_, servers)->errant(candidate).transactions;
   auto objections = safety::may_take_writes(
       candidate, {.master = &lost_, .errant = errant.empty() ? "" : "has errant transactions: " + brief(errant)});
   std::erase_if(objections, [](const safety::Objection& each) {
-    return each.refusal != Refusal::errant_transactions && each.refusal != Refusal::outside_channel &&
-           each.refusal != Refusal::binlog_filters;
+    constexpr std::array lasting{Refusal::errant_transactions, Refusal::outside_channel, Refusal::binlog_filters,
+                                 Refusal::locked, Refusal::replica_left_behind};
+    return std::ranges::count(lasting, each.refusal) == 0;
   });
   return objections;
 }
@@ -75,48 +76,79 @@ asio::awaitable<void> Succession::keep_looking() {
   }
 }
 
-asio::awaitable<bool> Succession::check_before_fence() {
-  const auto begun = steady_clock::now();
+Choice Succession::choose_before_fence() const {
   auto known = replicas_.contenders();
   for (auto& contender : known) {
     contender.staleness.clear();
   }
   auto policy = policy_;
   policy.fail_if_applier_behind = false;
-  auto choice = choose_successor(lost_, known, policy);
+  return choose_successor(lost_, known, policy);
+}
+
+// A replica that stalls gives way once, as it would after the fence. If it is chosen again, it gets the whole timeout.
+asio::awaitable<Result<void>> Succession::await_first_choice() {
+  std::vector<const ReplicaSession*> failed;
+  auto done = Result<void>();
+  do {
+    const auto choice = choose_before_fence();
+    auto* const candidate = replicas_.find(policy_.requested ? policy_.requested : choice.successor);
+    if (candidate == nullptr) {
+      break;
+    }
+    // A candidate that does not receive depends on another replica's applier.
+    const bool receives = candidate->channel() == nullptr || candidate->channel()->io_thread == ThreadState::running;
+    const std::array needed{candidate, receives ? nullptr : replicas_.find(choice.catch_up_from)};
+    const auto earlier = std::exchange(done, {});
+    for (auto* replica : needed) {
+      const bool is_retry = std::ranges::count(failed, replica) > 0;
+      if (is_retry && !replica->is_stalled() && !replica->is_applying()) {
+        co_return earlier;
+      }
+      // The applier of a semi-sync source may stand still until the recovery suspends that role.
+      if (!done || replica == nullptr || !replica->is_applying() ||
+          replica->contender().state.semi_sync.master_status) {
+        continue;
+      }
+      const auto running = context_.show_running(Step::apply, replica->key(), "applying its relay log");
+      auto received = replica->contender().state.received;
+      const auto on_stall = is_retry ? ReplicaSession::OnStall::keep_waiting : give_way;
+      done = co_await replica->wait_until_applied(std::move(received), on_stall);
+      if (!done && is_retry) {
+        co_return done;
+      }
+      if (!done) {
+        failed.push_back(replica);
+      }
+    }
+  } while (!done);
+  co_return done;
+}
+
+asio::awaitable<bool> Succession::check_before_fence() {
+  const auto begun = steady_clock::now();
+  const auto choice = choose_before_fence();
   const auto is_possible = [&](const InstanceVerdict& each) {
-    return each.verdict != Verdict::excluded && each.key == policy.requested.value_or(each.key);
+    return each.verdict != Verdict::excluded && each.key == policy_.requested.value_or(each.key);
   };
   auto done = std::ranges::any_of(choice.verdicts, is_possible) ? Result<void>()
                                                                 : make_error(Errc::unsupported, choice.refusal);
-  auto* const requested = replicas_.find(policy.requested);
-  // Risks only lower a rank in an outage. There is none yet, so those that change the cluster's data are refused.
+  auto* const requested = replicas_.find(policy_.requested);
+  // Risks only lower a rank in an outage. There is none yet, so those that outlast the promotion are refused.
   if (done && requested != nullptr) {
-    done = enforce(risks_to_data(requested->contender(), {&requested->contender(), 1}), policy.overrides());
+    done = enforce(lasting_risks(requested->contender(), {&requested->contender(), 1}), policy_.overrides());
   }
   if (done && requested != nullptr) {
     co_await requested->check_locks();
     checked_.push_back(requested->key());
-    if (requested->is_full() && !policy.overrides().allows(Refusal::replication_account)) {
+    if (requested->is_full() && !policy_.overrides().allows(Refusal::replication_account)) {
       done = safety::refused(
           Refusal::replication_account,
           requested->key().to_string() + " has no free connection for clients or replicas; raise its max_connections");
     }
   }
-  // If no other replica could step in, the master stays open until the successor has shown that it applies.
-  const bool is_sole = std::ranges::count_if(choice.verdicts, is_possible) == 1 && !policy.accept_any_loss;
-  auto* const candidate = requested == nullptr && is_sole ? replicas_.find(choice.successor) : requested;
-  // A candidate that does not receive depends on another replica's applier.
-  const bool receives = candidate == nullptr || candidate->channel() == nullptr ||
-                        candidate->channel()->io_thread == ThreadState::running;
-  const std::array needed{candidate, receives ? nullptr : replicas_.find(choice.catch_up_from)};
-  for (auto* replica : needed) {
-    // The applier of a semi-sync source may stand still until the recovery suspends that role.
-    if (done && replica != nullptr && replica->is_applying() && !replica->contender().state.semi_sync.master_status) {
-      const auto running = context_.show_running(Step::apply, replica->key(), "applying its relay log");
-      auto received = replica->contender().state.received;
-      done = co_await replica->wait_until_applied(std::move(received), ReplicaSession::OnStall::keep_waiting);
-    }
+  if (done && (requested != nullptr || !policy_.accept_any_loss)) {
+    done = co_await await_first_choice();
   }
   if (!done) {
     report_.choice = {};

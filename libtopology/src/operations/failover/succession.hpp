@@ -28,8 +28,7 @@ class Succession {
         context_(context),
         report_(context.report) {}
 
-  // Refuses what can be foreseen while the master still takes writes, and lets a requested replica work off its
-  // backlog.
+  // Refuses what can be foreseen while the master still takes writes, and lets the first choice work off its backlog.
   [[nodiscard]] Done check_before_fence();
   // The master is fenced and has these transactions. It lives, so none of them may be lost.
   void keep_all(TransactionSet transactions);
@@ -92,8 +91,10 @@ class Succession {
   [[nodiscard]] Done replace_lost_successor();
   [[nodiscard]] const ReplicaSession* follower_of(const InstanceKey& source) const;
   void succeed(RecoveryContext::Clock::time_point begun, std::string message);
-  // What the candidate's promotion would add to, or withhold from, the data of the others.
-  [[nodiscard]] safety::Objections risks_to_data(const Contender& candidate, std::span<const Contender> replicas) const;
+  [[nodiscard]] Choice choose_before_fence() const;
+  [[nodiscard]] boost::asio::awaitable<Result<void>> await_first_choice();
+  // The risks that a promotion of the candidate does not end.
+  [[nodiscard]] safety::Objections lasting_risks(const Contender& candidate, std::span<const Contender> replicas) const;
   void report_risks(std::span<const Contender> replicas);
 
   LostMaster lost_;

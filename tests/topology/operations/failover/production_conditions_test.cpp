@@ -338,6 +338,42 @@ TEST_CASE("A forced failover fences a master whose logins are slow") {
   CHECK(Controlled(master).state().read_only);
 }
 
+TEST_CASE("A living master is fenced only when one of its locked replicas applies again") {
+  Cluster cluster(sandbox::star(3));
+  auto& servers = cluster.servers;
+  auto failure = cluster.recovery.failure(servers);
+  failure.may_live = true;
+  std::vector<sandbox::SqlConnection> backups;
+  for (const std::size_t at : {1U, 2U}) {
+    backups.push_back(session_that_ran(servers[at], "FLUSH TABLES WITH READ LOCK"));
+    insert_rows(servers.master(), 1);
+  }
+  const auto written = Controlled(servers.master()).state().executed;
+  for (const std::size_t at : {1U, 2U}) {
+    REQUIRE(support::wait_until([&] { return Controlled(servers[at]).state().received.contains(written); }, 20s));
+  }
+  cluster.options.apply_timeout = 1s;
+  const auto refused = cluster.recover(failure);
+  INFO(timeline(refused));
+  CHECK(refused.end == RecoveryEnd::no_successor);
+  CHECK_FALSE(says(refused, "takes no more writes"));
+
+  backups.pop_back();
+  cluster.options.apply_timeout = 20s;
+  CHECK(cluster.recover(failure).successor == key_of(servers[2]));
+}
+
+TEST_CASE("A credentials query that hangs does not hold up a failover") {
+  Cluster cluster(sandbox::star(3));
+  const auto holder = session_that_ran(cluster.servers[1], "DO GET_LOCK('account', 0)");
+  cluster.options.credentials_query = "SELECT 'repl', GET_LOCK('account', 3600)";
+  cluster.options.statement_timeout = 1h;
+  const auto report = cluster.lose_master();
+  INFO(timeline(report));
+  CHECK(report.successful());
+  CHECK(report.followers.size() == 1);
+}
+
 TEST_CASE("A replica that the new master turns away is reported as lost, and is not waited for") {
   auto layout = sandbox::star(3);
   layout.semi_sync = sandbox::SemiSync::on;
