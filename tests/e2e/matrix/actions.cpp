@@ -129,8 +129,9 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   const bool is_expected = outcome.predicted.value_or(is_safe(cell, action));
   if (eventually([&] { return of_victim().size() > earlier; }, is_expected ? 30s : 8s)) {
     await("the recovery ends", [&] { return !latest().is_running; }, 120s);
-    // A delayed replica may happen to hold the only copy of a commit. A retry succeeds once that is applied.
-    if (is_expected && !latest().successful && contains(cell.command("audit-recovery").output, "it is delayed by")) {
+    // A replica that cannot apply may happen to hold the only copy of a commit. A retry must succeed once it can.
+    if (is_expected && !latest().successful && contains(cell.command("audit-recovery").output, "and cannot get it")) {
+      cell.lift_states();
       static_cast<void>(eventually([&] { return latest().successful && !latest().is_running; }, 40s));
     }
     if (latest().successful) outcome.end = Outcome::End::done;

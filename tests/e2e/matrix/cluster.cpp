@@ -35,7 +35,8 @@ void await(const std::string& what, const std::function<bool()>& condition, std:
 
 sandbox::ResultSet Node::run(const std::string& statements) {
   auto result =
-      query("SET autocommit = 1, sql_log_bin = 0, sql_mode = 'STRICT_ALL_TABLES', sql_select_limit = 1000000000");
+      query("SET autocommit = 1, sql_log_bin = 0, sql_mode = 'STRICT_ALL_TABLES', sql_select_limit = 1000000000, " +
+            pick("tx", "transaction") + "_read_only = 0");
   for (const auto& statement : split(statements, ';')) result = query(statement);
   return result;
 }
@@ -118,7 +119,7 @@ void Node::erase() {
   end_sessions("user = 'repl'");
   // Whatever a state or the orchestrator has set.
   for (const auto& row : run("SHOW GLOBAL VARIABLES WHERE Variable_name NOT RLIKE "
-                             "'^gtid_(.*_pos|binlog_state|executed|purged|owned)$|read_only'")
+                             "'^gtid_(.*_pos|binlog_state|executed|purged|owned)$|^(super_)?read_only'")
                              .rows) {
     const auto& [name, first] = *first_variables_.emplace(*row[0], row[1].value_or("")).first;
     if (first == row[1].value_or("")) continue;

@@ -39,6 +39,7 @@ bool is_expelled(Cell& cell, Node& node) {
 Judge::Judge(Cell& cell) : cell_(cell) {
   check_one_writer();
   events_ = read(*writer_).running_events;
+  uses_semi_sync_ = read(*writer_).waits_for_replicas;
   for (auto* node : cell_.living()) errant_rows_[node] = node->column("SELECT id FROM app.errant");
 }
 
@@ -137,7 +138,20 @@ void Judge::accept_report(const Action& action, const Outcome& outcome) {
   }
 }
 
+// A repair turns semi-sync on again when a replica can acknowledge. That must not pass for an effect of the next
+// action.
+void Judge::await_repair() {
+  const auto receives = [&](Node* node) {
+    const auto now = read(*node);
+    return now.source == writer_->endpoint() && now.is_started && now.errors.empty();
+  };
+  if (uses_semi_sync_ && !read(*writer_).waits_for_replicas && std::ranges::any_of(cell_.living(), receives)) {
+    static_cast<void>(eventually([&] { return read(*writer_).waits_for_replicas; }, 5s));
+  }
+}
+
 Outcome::End Judge::watch(const Action& action) {
+  await_repair();
   for (auto* node : cell_.living()) before_[node] = read(*node);
   auto& old_writer = *writer_;
   const auto outcome = perform(cell_, action);
@@ -170,9 +184,7 @@ Outcome::End Judge::watch(const Action& action) {
   if (action.is_failure() && contains(outcome.message, "was promoted without a free connection")) cell_.lift_states();
   check_one_writer();
   if (writer_ != &old_writer) {
-    // MySQL does not show whether a master has the filters of its only replica.
-    const bool is_doubted = contains(outcome.message, writer_->endpoint() + ": has replication filters");
-    expect(!cell_.barred.contains(writer_) || is_doubted, "barred: " + writer_->endpoint() + " was promoted");
+    expect(!cell_.barred.contains(writer_), "barred: " + writer_->endpoint() + " was promoted");
     expect(cell_.members.empty() || cell_.members.contains(writer_), "one-writer: the writes have left the group");
     if (!action.is_planned()) cell_.retired.insert(&old_writer);
     if (cell_.without_events.contains(&old_writer)) cell_.without_events.insert(writer_);

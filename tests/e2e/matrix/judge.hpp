@@ -31,6 +31,7 @@ class Judge {
   [[nodiscard]] std::vector<Node*> writers() const;
   [[nodiscard]] std::string commit();
   void check_one_writer();
+  void await_repair();
   void check_unchanged();
   void check_effect(const Action& action, Node& old_writer);
   void check_acknowledged();
@@ -46,6 +47,7 @@ class Judge {
   std::set<std::string> events_;
   Nodes reported_;
   bool is_all_planned_ = true;
+  bool uses_semi_sync_ = false;
   int last_row_ = 1000;
 };
 

@@ -17,7 +17,7 @@ Reading read_channels(Node& node) {
     reading.settings += "source=" + endpoint + (receives ? " receiver" : "") + (applies ? " applier" : "") +
                         " delay=" + field("SQL_Delay") + " gtid=" + field(node.pick("Using_Gtid", "Auto_Position")) +
                         " ";
-    if (!field(node.pick("Connection_name", "Channel_Name")).empty()) continue;
+    if (field(node.pick("Connection_name", "Channel_Name")) == "outside") continue;
     reading.source = endpoint;
     reading.delay = field("SQL_Delay");
     reading.connect_retry = field("Connect_Retry");

@@ -66,10 +66,14 @@ void let_events_be_read(Cell& cell, Node& /*node*/) {
   while (std::chrono::steady_clock::now() < end) cell.await_writes();
 }
 
+void alter_user(Cell& cell, Node& node, const std::string& change, const std::string& inverse) {
+  node.override_read_only("ALTER USER " + change);
+  cell.lifts.emplace_back([=, &node] { node.override_read_only("ALTER USER " + inverse); });
+}
+
 void change_password(Cell& cell, Node& node, const sandbox::Account& account) {
-  const auto statement = "ALTER USER " + account.name + " IDENTIFIED BY ";
-  node.override_read_only(statement + "'changed'");
-  cell.lifts.emplace_back([=, &node] { node.override_read_only(statement + "'" + account.password + "'"); });
+  const auto identified = account.name + " IDENTIFIED BY ";
+  alter_user(cell, node, identified + "'changed'", identified + "'" + account.password + "'");
 }
 
 void stop_thread(Cell& cell, Node& node, const std::string& thread) {
@@ -306,6 +310,48 @@ const std::vector<State> state_table{
     // openark/orchestrator#866, mariadb-operator#1852
     {.name = "no-replica-updates", .places = {candidate}, .impairs = lead | serve,
      .prepare = [](Cell&, Node& node) { node.restart_with("log-slave-updates=OFF"); }},
+
+    // Settings in which one server has come to differ from the others.
+    {.name = "ignored-server-id", .places = {sibling}, .impairs = follow, .vendor = Flavour::mariadb,
+     .prepare = [](Cell& cell, Node& node) {
+       const auto id = std::to_string(cell[candidate].server_id());
+       set_while_stopped(node, "CHANGE MASTER TO IGNORE_SERVER_IDS = (" + id + ")");
+       cell.impaired[&cell[candidate]] |= lead;
+     }, .combines = false},
+    {.name = "twin-server-id", .places = {leaf}, .impairs = lead | serve | follow, .prepare = [](Cell& cell, Node& node) {
+       set_while_stopped(node, "SET GLOBAL server_id = " + std::to_string(cell[candidate].server_id()));
+       cell.impaired[&cell[candidate]] |= lead | serve | follow;
+     }, .combines = false},
+    {.name = "twin-uuid", .places = {leaf}, .impairs = lead | serve | follow, .vendor = Flavour::mysql,
+     .prepare = [](Cell& cell, Node& node) {
+       std::filesystem::copy_file(cell[candidate].directory() / "data/auto.cnf", node.directory() / "data/auto.cnf",
+                                  std::filesystem::copy_options::overwrite_existing);
+       node.restart_with("");
+       cell.impaired[&cell[candidate]] |= lead | serve | follow;
+     }, .combines = false},
+    {.name = "read-only-transactions", .places = {candidate}, .impairs = lead | serve | follow,
+     .plant = [](Cell&, Node& node) { node.run("SET GLOBAL TRANSACTION READ ONLY"); }, .combines = false},
+    {.name = "requires-tls", .places = {candidate}, .impairs = lead | serve, .vendor = Flavour::mysql,
+     .plant = [](Cell& cell, Node& node) { alter_user(cell, node, "repl REQUIRE SSL", "repl REQUIRE NONE"); }},
+    {.name = "permissive-gtids", .places = {candidate}, .impairs = lead | serve, .vendor = Flavour::mysql,
+     .prepare = [](Cell&, Node& node) { node.run("SET GLOBAL gtid_mode = ON_PERMISSIVE"); }},
+    {.name = "current-pos", .places = {candidate}, .vendor = Flavour::mariadb,
+     .prepare = [](Cell&, Node& node) { node.change_channel("USE_GTID = current_pos"); }},
+    {.name = "named-channel", .places = {candidate}, .prepare = [](Cell& cell, Node& node) {
+       sandbox::reset_replication(node, "");
+       node.replicate_from(cell[master], "main");
+     }, .combines = false},
+    // Left by a switchover by hand. With the candidate below another replica, starting it would close a ring.
+    {.name = "old-channel", .places = {master}, .prepare = [](Cell& cell, Node& node) {
+       node.replicate_from(cell[candidate]);
+       node.run("STOP REPLICA");
+       cell.impaired[&cell[candidate]] |= leave;
+     }},
+    // As a physical backup holds it.
+    {.name = "backup-lock", .places = {sibling}, .impairs = lagging, .plant = [](Cell& cell, Node& node) {
+       cell.hold(node, sandbox::root_account(),
+                 node.pick("BACKUP STAGE START; BACKUP STAGE BLOCK_DDL", "LOCK INSTANCE FOR BACKUP"));
+     }},
 };
 // clang-format on
 
