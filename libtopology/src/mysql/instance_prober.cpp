@@ -173,7 +173,6 @@ class InstanceProber::State {
     connected_at_ = Clock::now();
     demands_tls_ = settings_->tls.mode == TlsMode::when_demanded && !session_->tls_cipher().empty();
     schedule_ = {};
-    slow_results_[Part::global_filters].reset();
     session_->set_lost_handler([this] {
       if (lost_handler_) {
         lost_handler_();
@@ -332,18 +331,25 @@ class InstanceProber::State {
         error.context = std::string(name_of(failure.part)) + " of " + error.context;
         co_return error;
       }
-      // Few clusters need its privilege, and readiness tells those.
-      if (failure.part == Part::global_filters) {
-        slow_results_[failure.part].reset();
+      if (failure.part == Part::global_filters) {  // no warning: few clusters need it, and readiness tells those
+        schedule_.succeeded(failure.part, now, settings_->slow_part_interval);
       } else {
         schedule_.failed(failure.part, error, now + settings_->failed_part_retry);
       }
     }
+    keep_slow_parts(batch->results);
     co_return std::move(batch->results);
   }
 
   [[nodiscard]] std::chrono::seconds interval_of(Part part) const noexcept {
-    return std::ranges::count(slow_parts, part) > 0 ? settings_->slow_part_interval : std::chrono::seconds(0);
+    return part == Part::stored_credentials ? settings_->slow_part_interval : std::chrono::seconds(0);
+  }
+
+  // Slow parts are not asked each time: their last answer stands in.
+  void keep_slow_parts(PartResults& results) {
+    if (results.has(Part::stored_credentials)) {
+      stored_credentials_ = results.get(Part::stored_credentials);
+    }
   }
 
   [[nodiscard]] Error explain(const FailedPart& failure) const {
@@ -377,12 +383,8 @@ class InstanceProber::State {
   }
 
   ProbeOutcome decode_outcome(PartResults& results) {
-    for (const auto part : slow_parts) {
-      if (results.has(part)) {
-        slow_results_[part] = results[part];
-      } else {
-        results[part] = slow_results_[part];
-      }
+    if (!results.has(Part::stored_credentials)) {
+      results[Part::stored_credentials] = stored_credentials_;
     }
     const DecodeContext context{key_, version_, settings_.get()};
     auto decoded = decode(results, context);
@@ -423,7 +425,7 @@ class InstanceProber::State {
   bool has_performance_schema_ = true;
   bool has_semi_sync_variables_ = false;
   bool variables_outdated_ = false;  // one of them has gone since they were listed
-  PartResults slow_results_;
+  std::optional<ResultSet> stored_credentials_;
   PartSchedule schedule_;
 
   bool reached_ = false;  // of the probe under way

@@ -77,9 +77,6 @@ inline constexpr std::size_t part_count = static_cast<std::size_t>(Part::pseudo_
   return part == Part::version || part == Part::variable_names || part == Part::variables || part == Part::channels;
 }
 
-// These change seldom, so their last answer stands in for ProbeSettings::slow_part_interval.
-inline constexpr std::array slow_parts{Part::stored_credentials, Part::global_filters};
-
 // What one probe got, by part; nothing for parts that failed or were not asked.
 class PartResults {
  public:

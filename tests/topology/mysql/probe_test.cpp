@@ -92,7 +92,8 @@ TEST_CASE("a master and its replicas are measured completely") {
 TEST_CASE("the filters of a master are read in the form of its replica's, and quietly left out without the grant") {
   sandbox::Topology topology(of_flavour(star(2)));
   if (is_mysql_before(topology.master().programs(), 8, 0)) return;
-  CHECK(Probing(topology.master()).instance()->replication_filters == "");
+  Probing probing(topology.master());
+  CHECK(probing.instance()->replication_filters == "");
   stop_replication(topology[1]);
   for (auto* server : {&topology.master(), &topology[1]}) {
     server->execute(is_mysql ? "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('b.%', 'a.%'), "
@@ -101,8 +102,6 @@ TEST_CASE("the filters of a master are read in the form of its replica's, and qu
   }
   const auto filters = Probing(topology[1]).instance()->channels.at(0).filters;
   CHECK(filters.starts_with("replicate_wild_ignore_table=a.%,b.%"));
-  Probing probing(topology.master());
-  CHECK(probing.instance()->replication_filters == filters);
   CHECK(probing.instance()->replication_filters == filters);
   if (is_mysql) {
     topology.master().execute("REVOKE SELECT ON performance_schema.* FROM " + sandbox::topology_account().name);

@@ -379,16 +379,19 @@ TEST_CASE("The filters of an only replica are doubted, and those that all replic
 
 TEST_CASE("A replica whose writes another server would skip is promoted last") {
   World world;
-  auto& leaf = world.fleet["db3"];
-  SECTION("a replica ignores its server_id") {
-    leaf.channels.front().ignored_server_ids = {world.fleet["db2"].server_id};
-    CHECK(world.readiness().successor == key("db3"));
+  world.fleet.add("db4", "db3", use_gtid);
+  for (const std::uint32_t id : {1U, 2U, 3U, 4U}) {
+    world.fleet["db" + std::to_string(id)].server_id = id;
   }
-  SECTION("its own replica ignores it, and no other can be promoted") {
-    leaf.channels.front().source = key("db2");
-    leaf.channels.front().ignored_server_ids = {world.fleet["db2"].server_id};
-    CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens cannot-follow db2"));
+  REQUIRE(world.readiness().successor == key("db2"));
+  if (GENERATE(false, true)) {
+    world.fleet["db4"].server_id = 2;
+  } else {
+    world.fleet["db4"].channels.front().ignored_server_ids = {2};
   }
+  CHECK(world.readiness().successor == key("db3"));
+  world.fleet["db3"].channels.front().source = key("db2");
+  CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens cannot-follow db2"));
 }
 
 TEST_CASE("A locked applier prevents a failover only while no other replica can be promoted") {
