@@ -70,6 +70,28 @@ boost::asio::awaitable<Result<std::vector<std::string>>> logs_up_to(ServerContro
   co_return files;
 }
 
+// MySQL's parallel applier may log transactions in another order than its source did (MySQL Reference Manual,
+// "Replication and Transaction Inconsistencies"). Digests do not tell apart transactions on the same tables, so a
+// replica would skip some and apply others twice.
+boost::asio::awaitable<Result<void>> check_commit_order(ServerControl& target, std::uint32_t writer,
+                                                        const PseudoGtid& settings) {
+  if (target.version().is_mariadb()) {
+    co_return Result<void>();
+  }
+  const auto* const word = target.version().has_replica_words() ? "replica" : "slave";
+  const auto question = format(
+      "SELECT @@GLOBAL.server_id <> {} AND @@GLOBAL.{}_parallel_workers > 1 AND NOT @@GLOBAL.{}_preserve_commit_order",
+      writer, word, word);
+  const auto deadline = std::chrono::steady_clock::now() + settings.read_timeout;
+  const auto rows = co_await target.select(question, question, deadline);
+  if (!rows || rows->empty() || rows->row(0).text(std::size_t{0}) != "1") {
+    co_return rows ? Result<void>() : Result<void>(rows.error());
+  }
+  co_return make_error(Errc::unsupported,
+                       format("{} may have logged transactions out of order, because {}_preserve_commit_order is off",
+                              target.key(), word));
+}
+
 }  // namespace
 
 boost::asio::awaitable<Result<Marker>> find_last_marker(ServerControl& server, LogEnd end, const PseudoGtid& settings) {
@@ -119,11 +141,13 @@ boost::asio::awaitable<Result<BinlogCoordinates>> match_marker(ServerControl& ta
   EventDigests digests(settings);
   BinlogCoordinates reached;  // empty until the marker is found
   std::size_t matched = 0;
+  std::uint32_t writer = 0;  // of the marker
   bool differs = false;
   auto at = std::ssize(*files) - 1;
   const std::function<bool(const LogEvent&)> visit = [&](const LogEvent& event) {
     const auto digest = digests.next(event);
     if (reached.empty() ? event.info.starts_with(text) : digest && event.server_id != marker.own_server_id) {
+      writer = reached.empty() ? event.server_id : writer;
       differs = !reached.empty() && *digest != marker.following[matched++];
       reached = {(*files)[static_cast<std::size_t>(at)], differs ? event.position : event.end};
     }
@@ -135,6 +159,12 @@ boost::asio::awaitable<Result<BinlogCoordinates>> match_marker(ServerControl& ta
     const auto read = co_await scan_log(target, range, settings, visit);
     if (!read) {
       co_return read.error();
+    }
+    if (!reached.empty()) {
+      const auto is_ordered = co_await check_commit_order(target, writer, settings);
+      if (!is_ordered) {
+        co_return is_ordered.error();
+      }
     }
     if (differs) {
       co_return make_error(Errc::unsupported,

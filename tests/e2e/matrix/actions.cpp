@@ -35,7 +35,7 @@ const std::vector<Action> action_table{
      {0, serve, obey | keep_up, moves}, leaf, candidate},
     {"move-up", change, "move-up -i leaf", {serve, 0, obey | keep_up, moves}, leaf, master},
     {"move-below", change, "move-below -i candidate -d sibling", {0, moves, serve}, candidate, sibling},
-    {"match", change, "match -i sibling -d candidate", {0, serve, moves | serve}, sibling, candidate},
+    {"match", change, "match -i sibling -d candidate", {0, serve | keep_order, moves | serve}, sibling, candidate},
     {"repoint", change, "repoint -i sibling", {serve, 0, obey | follow}, sibling, master},
     {"take-siblings", change, "take-siblings -i candidate", {obey, obey | serve, moves}, sibling, candidate},
     {"take-master", change, "take-master -i leaf", {serve, 0, moves | serve, moves | serve}, sibling, leaf},

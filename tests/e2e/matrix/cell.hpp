@@ -14,14 +14,15 @@ namespace e2e::matrix {
 // What an action needs of a server, and a state may take away. An action is safe, and must succeed, if no state has
 // taken away anything that it needs. Otherwise it may also be refused.
 enum Ability : unsigned {
-  lead = 1U << 0U,       // become the master
-  serve = 1U << 1U,      // become the source of another server
-  follow = 1U << 2U,     // get another source, or restart replication
-  step_down = 1U << 3U,  // stop being the master while it runs
-  fail_over = 1U << 4U,  // take part in a failover, as the failed server or as its replica
-  keep_up = 1U << 5U,    // do without the source's older binary logs
-  leave = 1U << 6U,      // stop being a direct replica of the master
-  obey = 1U << 7U,       // be the subject of any command
+  lead = 1U << 0U,        // become the master
+  serve = 1U << 1U,       // become the source of another server
+  follow = 1U << 2U,      // get another source, or restart replication
+  step_down = 1U << 3U,   // stop being the master while it runs
+  fail_over = 1U << 4U,   // take part in a failover, as the failed server or as its replica
+  keep_up = 1U << 5U,     // do without the source's older binary logs
+  leave = 1U << 6U,       // stop being a direct replica of the master
+  obey = 1U << 7U,        // be the subject of any command
+  keep_order = 1U << 8U,  // log transactions in the order of its source
   everything = ~0U,
 };
 

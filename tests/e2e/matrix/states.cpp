@@ -280,7 +280,8 @@ const std::vector<State> state_table{
        cell.hold(node, sandbox::root_account(), "START TRANSACTION; SELECT * FROM app.accounts WHERE id = 0 LOCK IN SHARE MODE");
      }},
     // "Replication and Transaction Inconsistencies"
-    {.name = "parallel-applier", .places = replicas, .prepare = [](Cell&, Node& node) {
+    {.name = "parallel-applier", .places = replicas, .prepare = [](Cell& cell, Node& node) {
+       if (node.is_mysql()) cell.impaired[&node] |= keep_order;
        set_while_stopped(node, node.pick("SET GLOBAL slave_parallel_threads = 4",
                  "SET GLOBAL replica_preserve_commit_order = 0"));
      }},

@@ -25,6 +25,23 @@ TEST_CASE("A takeover and a move need no gtid_mode") {
   cluster.check_data();
 }
 
+TEST_CASE("Pseudo-GTID does not match below a replica that may commit out of order") {
+  auto& cluster = without_gtids("-00");
+  cluster.options.pseudo_gtid.is_marker = topology::recovery::is_own_marker;
+  const auto preserve_order = [&](const std::string& value) {
+    cluster[1].execute("STOP REPLICA");
+    cluster[1].execute("SET GLOBAL replica_parallel_workers = 4, GLOBAL replica_preserve_commit_order = " + value);
+    cluster[1].execute("START REPLICA");
+  };
+  preserve_order("OFF");
+  cluster[0].execute("drop view if exists `_pseudo_gtid_`.`" + topology::recovery::marker_name({}, 1, 2) + "`");
+  cluster.check_data();
+  cluster.expect(End::undone, cluster.request("match", 2, 1U), "replica_preserve_commit_order is off");
+  preserve_order("ON");
+  cluster.must("match", 2, 1U);
+  CHECK(cluster.shape() == "-01");
+}
+
 TEST_CASE("In a failover without GTIDs a replica that is behind follows only by Pseudo-GTID") {
   const bool has_markers = GENERATE(true, false);
   auto& cluster = without_gtids("-000");
