@@ -265,7 +265,19 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   static_cast<recovery::RejoinOptions&>(settings) = options();
   operations::Request request("rejoin", master_.key, rejoin_request(*topology, master_).new_master);
   const auto compared = co_await operations::dry_run(request, topology, settings);
+  operations::Ports ports{.may_act = [this] { return context_->store.still_leads(); }};
   if (compared.extra_transactions == 0) {
+    // Its replicas have left, so its applier would wait for acknowledgements. No waiting commit is on it alone.
+    if (!compared.error.code && state.semi_sync.master_enabled && may_change() &&
+        !context_->is_recovering(master_.cluster_id)) {
+      request = operations::Request("disable-semi-sync-master", master_.key);
+      const auto disabled = co_await operations::run(request, topology, settings, ports);
+      if (disabled.error.code) {
+        context_->log.error({.instance = master_.key.to_string()},
+                            "cannot disable semi-sync on old master {}: {}; its applier may wait for acknowledgements",
+                            master_.key.to_string(), disabled.error.message());
+      }
+    }
     co_return !compared.error.code || compared.error.code == Errc::unsafe || compared.error.code == Errc::unsupported;
   }
   auto message = compared.warnings.empty() ? compared.error.context : compared.warnings.front();
@@ -278,7 +290,6 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
     co_await report_divergence(std::move(message));
     co_return false;
   }
-  operations::Ports ports{.may_act = [this] { return context_->store.still_leads(); }};
   request = operations::Request("detach-replica-master-host", master_.key);
   const auto detached = co_await operations::run(request, topology, settings, ports);
   message += detached.error.code ? ". It cannot be detached: " + detached.error.message() + "; retrying"

@@ -208,6 +208,7 @@ const Names sample{
     "mariadb/semi-sync/filtered@sibling/rebuild,kill-intermediate",
     "mariadb/async/ignored-server-id@sibling/takeover",
     "mariadb/semi-sync/twin-server-id@leaf/kill-master",
+    "mariadb/semi-sync/tidy@master/make-co-master,rejoin",
 
     "mysql/async/errant@candidate/make-co-master",
     "mysql/async/stopped-and-purged@sibling/takeover",
