@@ -142,6 +142,12 @@ std::unordered_map<InstanceKey, CommitStall> MasterInspection::commit_stalls() c
   return stalls;
 }
 
+void MasterInspection::forget_events(const InstanceKey& master) {
+  if (const auto found = masters_.find(master); found != masters_.end()) {
+    found->second->events.reset();
+  }
+}
+
 const std::vector<mysql::ScheduledEvent>* MasterInspection::events_of(const InstanceKey& master) const {
   const auto found = masters_.find(master);
   return found == masters_.end() || !found->second->events ? nullptr : &*found->second->events;

@@ -22,6 +22,8 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
   [[nodiscard]] std::unordered_map<InstanceKey, CommitStall> commit_stalls() const;
   // The events that run on the master. Null until they have been read, and without the privilege.
   [[nodiscard]] const std::vector<mysql::ScheduledEvent>* events_of(const InstanceKey& master) const;
+  // After they were changed: events_of() is null until they have been read again.
+  void forget_events(const InstanceKey& master);
 
  private:
   struct Master;

@@ -22,7 +22,7 @@ bool is_about_events(const Repair& repair) {
 }  // namespace
 
 Repairs::Repairs(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
-                 std::shared_ptr<const MasterInspection> inspection)
+                 std::shared_ptr<MasterInspection> inspection)
     : active_(std::move(active)),
       operations_(std::move(operations)),
       inspection_(std::move(inspection)),
@@ -308,6 +308,7 @@ void Repairs::note_done(const operations::Request& request, const ClusterId& clu
   const bool disables = row.variant == operations::Variant::plain;
   if (request.instance == record.master && has_moved_events) {
     std::ranges::move(std::exchange(record.missing_events, {}), std::back_inserter(record.events));
+    inspection_->forget_events(record.master);
   } else if (request.instance == record.master && row.kind == Kind::semi_sync_source) {
     record.wait_count = record.timeout_ms = record.waits_after_sync = {};
   } else if (const auto replica = std::ranges::find(record.replicas, request.instance, &KeptReplica::key);

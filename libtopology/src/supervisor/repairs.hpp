@@ -12,7 +12,7 @@ namespace topology::supervisor {
 class Repairs : public std::enable_shared_from_this<Repairs> {
  public:
   Repairs(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
-          std::shared_ptr<const MasterInspection> inspection);
+          std::shared_ptr<MasterInspection> inspection);
 
   // In the background, unless a check is running. Call it about once a second.
   void check_soon();
@@ -51,7 +51,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
 
   std::shared_ptr<ActiveRecoveries> active_;
   std::shared_ptr<PlannedOperations> operations_;
-  std::shared_ptr<const MasterInspection> inspection_;
+  std::shared_ptr<MasterInspection> inspection_;
   RecoveryTools tools_;
   std::map<ClusterId, ClusterRecord> records_;
   std::map<ClusterId, ClusterRecord> stored_;  // as the store has them
