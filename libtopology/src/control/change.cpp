@@ -52,7 +52,10 @@ Changes previous_source(const ReplicationChannel* before, const std::string& nam
     back.positioning = Positioning::coordinates;
     back.coordinates = before->exec_coordinates;
   }
-  auto changes = start_as_before(*before);
+  // A detached channel keeps the last error of its former source.
+  auto changes = before->source.is_detached()
+                     ? switch_threads<StartThreads>(name, is_started(before->io_thread), is_started(before->sql_thread))
+                     : start_as_before(*before);
   changes.insert(changes.begin(), std::move(back));
   return changes;
 }
