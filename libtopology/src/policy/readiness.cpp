@@ -253,8 +253,7 @@ class Assessment {
       return;
     }
     const auto* const successor = *found;
-    if (const auto doubt = safety::doubt_about_filters(*successor, {.master = &lost, .replicas = readable});
-        !doubt.empty()) {
+    if (const auto doubt = recovery::doubt_about_filters(*successor, lost, readable); !doubt.empty()) {
       add(Severity::unknown, Kind::unknown_input, *choice.successor, "it " + doubt + ", and may lack data",
           "grant SELECT on performance_schema.replication_applier_global_filters (MySQL 8.0), or attach a replica "
           "without filters");

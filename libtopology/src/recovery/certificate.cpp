@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/ascii.hpp"
-#include "safety/rules.hpp"
+#include "following.hpp"
 #include "semi_sync_proof.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
@@ -174,8 +174,7 @@ class Examination {
     }
     // A transaction that a filter has emptied keeps its GTID.
     const auto replicas = readable_among(evidence_.before);
-    const safety::WriteFacts facts{.master = &evidence_.lost, .replicas = replicas};
-    const auto doubt = successor == nullptr ? "" : safety::doubt_about_filters(*successor, facts);
+    const auto doubt = successor == nullptr ? "" : doubt_about_filters(*successor, evidence_.lost, replicas);
     return doubt.empty() ? "" : certificate_.successor.to_string() + " " + doubt;
   }
 

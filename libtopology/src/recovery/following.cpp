@@ -229,4 +229,28 @@ std::vector<const Contender*> readable_among(std::span<const Contender> servers)
   return readable;
 }
 
+bool are_filters_of_master(const std::string& filters, const LostMaster& lost,
+                           std::span<const Contender* const> replicas) {
+  const auto* master = lost.instance.get();
+  if (master != nullptr && master->is_replica() && master->primary_channel()->filters == filters) {
+    return true;
+  }
+  if (master != nullptr && master->replication_filters) {
+    return filters == *master->replication_filters;
+  }
+  const bool is_shared =
+      std::ranges::all_of(replicas, [&](const Contender* other) { return filters_of(other->state, lost) == filters; });
+  const bool only_ignores = filters.find("ignore_") != std::string::npos && filters.find("do_") == std::string::npos &&
+                            filters.find("rewrite_") == std::string::npos;
+  return is_shared && replicas.size() > (only_ignores ? 0U : 1U);
+}
+
+std::string doubt_about_filters(const Contender& server, const LostMaster& lost,
+                                std::span<const Contender* const> replicas) {
+  const auto filters = filters_of(server.state, lost);
+  return filters.empty() || are_filters_of_master(filters, lost, replicas.size() > 1 ? replicas : replicas.first(0))
+             ? ""
+             : "has replication filters (" + filters + ") that " + lost.key.to_string() + " is not known to have";
+}
+
 }  // namespace topology::recovery

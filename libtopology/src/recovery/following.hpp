@@ -55,4 +55,12 @@ namespace topology::recovery {
 // Those whose state could be read.
 [[nodiscard]] std::vector<const Contender*> readable_among(std::span<const Contender> servers);
 
+// The filters of a MySQL master may be unreadable. They are then taken to be those that all its replicas share, unless
+// a single replica keeps only some schemas or tables.
+[[nodiscard]] bool are_filters_of_master(const std::string& filters, const LostMaster& lost,
+                                         std::span<const Contender* const> replicas);
+// A reason if the server has filters that neither the master shows nor all of several replicas share; else "".
+[[nodiscard]] std::string doubt_about_filters(const Contender& server, const LostMaster& lost,
+                                              std::span<const Contender* const> replicas);
+
 }  // namespace topology::recovery

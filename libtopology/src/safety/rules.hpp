@@ -57,8 +57,6 @@ struct WriteFacts {
   std::optional<InstanceKey> replaced_by{};
 };
 [[nodiscard]] Objections may_take_writes(const Contender& server, const WriteFacts& facts);
-// A reason if the server has filters that neither the master shows nor all of several replicas share; else "".
-[[nodiscard]] std::string doubt_about_filters(const Contender& server, const WriteFacts& facts);
 // The part of that answer which is the same for all replicas of a master.
 [[nodiscard]] Objections may_any_take_writes(const WriteFacts& facts);
 

@@ -12,23 +12,6 @@ namespace topology::safety {
 
 namespace {
 
-// The filters of a MySQL master may be unreadable. They are then taken to be those that all its replicas share, unless
-// a single replica keeps only some schemas or tables.
-bool has_filters_of_master(const std::string& filters, const WriteFacts& facts) {
-  const auto* master = facts.master->instance.get();
-  if (master != nullptr && master->is_replica() && master->primary_channel()->filters == filters) {
-    return true;
-  }
-  if (master != nullptr && master->replication_filters) {
-    return filters == *master->replication_filters;
-  }
-  const bool is_shared = std::ranges::all_of(
-      facts.replicas, [&](const Contender* other) { return filters_of(other->state, *facts.master) == filters; });
-  const bool only_ignores = filters.find("ignore_") != std::string::npos && filters.find("do_") == std::string::npos &&
-                            filters.find("rewrite_") == std::string::npos;
-  return is_shared && facts.replicas.size() > (only_ignores ? 0U : 1U);
-}
-
 // The master's place may be unknown, since it died in the middle of a probe; that forbids nothing.
 void add_forbidden_places(const Contender& server, const WriteFacts& facts, Objections& found) {
   if (facts.policy == nullptr || facts.master->instance == nullptr || server.instance == nullptr) {
@@ -113,14 +96,6 @@ Objections may_any_take_writes(const WriteFacts& facts) {
   return found;
 }
 
-std::string doubt_about_filters(const Contender& server, const WriteFacts& facts) {
-  const auto filters = filters_of(server.state, *facts.master);
-  const WriteFacts without_replicas{.master = facts.master};
-  return filters.empty() || has_filters_of_master(filters, facts.replicas.size() > 1 ? facts : without_replicas)
-             ? ""
-             : format("has replication filters ({}) that {} is not known to have", filters, facts.master->key);
-}
-
 Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
   auto found = may_any_take_writes(facts);
   if (facts.master == nullptr) {
@@ -140,7 +115,7 @@ Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
     found.push_back({Refusal::no_binary_log, "log_bin is off"});
   }
   if (const auto filters = filters_of(server.state, *facts.master);
-      !filters.empty() && !has_filters_of_master(filters, facts)) {
+      !filters.empty() && !recovery::are_filters_of_master(filters, *facts.master, facts.replicas)) {
     found.push_back({Refusal::replication_filters,
                      format("has replication filters ({}), so it lacks data of {}", filters, facts.master->key)});
   }

@@ -56,7 +56,7 @@ void Succession::report_risks(std::span<const Contender> replicas) {
   const auto& successor =
       *std::ranges::find(replicas, successor_->key(), [](const Contender& each) { return each.state.key; });
   const auto readable = readable_among(replicas);
-  if (const auto doubt = safety::doubt_about_filters(successor, {.master = &lost_, .replicas = readable});
+  if (const auto doubt = doubt_about_filters(successor, lost_, readable);
       !doubt.empty() && !policy_.overrides().allows(Refusal::replication_filters)) {
     context_.failed(Step::choose, steady_clock::now(), successor_->key(), doubt + "; check the data of the cluster");
   }
