@@ -1,9 +1,8 @@
 // Finds the servers of a cluster whose server_id or server_uuid keeps them from replicating.
 //
-// A replica silently skips the events that carry its own server_id, or one in IGNORE_SERVER_IDS, from whichever source
-// they come. Two replicas of one source disconnect each other if they share a server_id on MariaDB, or a server_uuid on
-// MySQL. Source: MySQL Reference Manual, "Replication and Binary Logging Options and Variables"; tried on MariaDB 10.11
-// and MySQL 8.4.
+// A replica silently skips the events that carry its own server_id, from whichever source they come (tried on MariaDB
+// 10.11 and MySQL 8.4), or one in IGNORE_SERVER_IDS (tried on MariaDB). Two replicas of one source disconnect each
+// other if they share a server_id on MariaDB, or a server_uuid on MySQL.
 #pragma once
 
 #include <memory>
