@@ -267,9 +267,13 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   const auto compared = co_await operations::dry_run(request, topology, settings);
   operations::Ports ports{.may_act = [this] { return context_->store.still_leads(); }};
   if (compared.extra_transactions == 0) {
-    // Its replicas have left, so its applier would wait for acknowledgements. No waiting commit is on it alone.
-    if (!compared.error.code && state.semi_sync.master_enabled && may_change() &&
-        !context_->is_recovering(master_.cluster_id)) {
+    // Its replicas have left, so its applier would wait for acknowledgements. Ending that wait acknowledges no lost
+    // commit, because it is fenced and its successor has all its transactions.
+    if (!compared.error.code && state.read_only && state.semi_sync.master_enabled && may_change() &&
+        maintenance_of(*context_->store.annotations(), master_.key, now) == nullptr) {
+      if (context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key)) {
+        co_return false;
+      }
       request = operations::Request("disable-semi-sync-master", master_.key);
       const auto disabled = co_await operations::run(request, topology, settings, ports);
       if (disabled.error.code) {
