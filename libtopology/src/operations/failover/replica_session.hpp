@@ -51,7 +51,9 @@ class ReplicaSession {
   void renew(const std::function<void(Contender&)>& renew) { renew(contender_); }
   [[nodiscard]] std::chrono::sys_seconds server_start() const;
 
-  [[nodiscard]] bool is_frozen() const noexcept { return frozen_; }
+  // Its receiver ran, and was read back as stopped: what it has received is final, and it acknowledges nothing more.
+  [[nodiscard]] bool is_frozen() const noexcept { return frozen_ && !is_receiving(); }
+  [[nodiscard]] bool has_failed_to_freeze() const noexcept { return frozen_ && is_receiving(); }
   [[nodiscard]] bool is_changed() const noexcept { return touched_.any(); }
   // Whom it replicates from, when that is neither the lost master nor who it was when the replica was measured.
   // Somebody else has moved it since; the key is empty when it replicates from nowhere.
@@ -148,6 +150,7 @@ class ReplicaSession {
   bool checks_account = false;  // open() starts a trial login
 
  private:
+  [[nodiscard]] bool is_receiving() const noexcept { return channel() != nullptr && is_started(channel()->io_thread); }
   [[nodiscard]] InstanceKey name_for(const InstanceKey& source) const;
   using Condition = std::function<bool(const ReplicationChannel&)>;
 
@@ -201,7 +204,7 @@ class ReplicaSession {
   std::optional<BinlogCoordinates> partial_end_;
   bool is_waiting_ = true;
   std::optional<InstanceKey> other_source_;
-  bool frozen_ = false;  // the receiver, which ran, is stopped
+  bool frozen_ = false;  // the receiver, which ran, was told to stop
   std::string semi_sync_trouble_;
 };
 

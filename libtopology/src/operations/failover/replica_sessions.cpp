@@ -161,7 +161,7 @@ asio::awaitable<void> ReplicaSessions::freeze(ReplicaSession& replica, const Cho
     std::vector<Contender> known;
     for (const auto& each : all_) {
       auto& contender = known.emplace_back(each->contender());
-      if (each->is_frozen() && each->channel() != nullptr && is_started(each->channel()->io_thread)) {
+      if (each->has_failed_to_freeze()) {
         contender.failure = "its receiver is not stopped";
       }
     }
@@ -178,9 +178,7 @@ asio::awaitable<void> ReplicaSessions::freeze(const ChoicePolicy& policy) {
     tasks.push_back(freeze(*replica, policy));
   }
   co_await run_all(std::move(tasks));
-  const auto frozen = std::ranges::count_if(all_, [](const auto& each) {
-    return each->is_frozen() && each->channel() != nullptr && !is_started(each->channel()->io_thread);
-  });
+  const auto frozen = std::ranges::count_if(all_, &ReplicaSession::is_frozen);
   context_.done(Step::freeze, begun, {},
                 std::to_string(frozen) + " of " + std::to_string(all_.size()) + " receivers are stopped");
 }
