@@ -89,8 +89,11 @@ struct Instance {
   std::string binlog_filters{};  // "binlog_do_db=a,b; binlog_ignore_db=c"; "" without any
   bool is_galera_node = false;
   // The key may have a short name that resolves only on this host. Discovery then fills in these two; else they are "".
-  std::string full_hostname{};    // with its domain; for key-value stores and patterns
-  std::string source_hostname{};  // for its replicas: the full name or, where they use addresses, its address
+  std::string full_hostname{};         // with its domain; for key-value stores and patterns
+  std::string source_hostname{};       // for its replicas: the full name or, where they use addresses, its address
+  bool offline_mode = false;           // MySQL: only administrators can connect
+  bool transaction_read_only = false;  // the default of new sessions, which then cannot write
+  std::uint32_t gtid_domain_id = 0;    // MariaDB: the domain of its clients' writes, unless a session sets another
 
   // The channel that decides the instance's place in the tree: the default one, else the first that has a valid or
   // detached source. Null when the instance replicates from nowhere.

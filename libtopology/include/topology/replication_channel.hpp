@@ -66,6 +66,8 @@ struct ReplicationChannel {
   std::string filters{};
   bool has_until_condition = false;                 // the applier runs, and was started with UNTIL
   std::vector<std::uint32_t> ignored_server_ids{};  // IGNORE_SERVER_IDS
+  std::vector<std::uint32_t> do_domain_ids{};       // MariaDB: DO_DOMAIN_IDS
+  std::vector<std::uint32_t> ignored_domain_ids{};  // MariaDB: IGNORE_DOMAIN_IDS
 
   [[nodiscard]] bool uses_mariadb_gtid() const noexcept {
     return !mariadb_using_gtid.empty() && mariadb_using_gtid != "No";

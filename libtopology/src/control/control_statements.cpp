@@ -320,15 +320,14 @@ std::string position_wait_statement(const ServerVersion& version, std::string_vi
 std::string state_variable_names_statement() {
   return std::string(variable_names_statement()) +
          " OR Variable_name IN ('gtid_slave_pos', 'gtid_binlog_pos', 'gtid_owned', 'event_scheduler', "
-         "'offline_mode', 'transaction_read_only', 'tx_read_only', 'rpl_semi_sync_master_wait_no_slave', "
+         "'rpl_semi_sync_master_wait_no_slave', "
          "'rpl_semi_sync_source_wait_no_replica')";
 }
 
 std::string state_variables_statement(const VariableNames& existing) {
   auto statement = variables_statement(existing);
-  for (const std::string_view name :
-       {"gtid_slave_pos", "gtid_binlog_pos", "gtid_owned", "event_scheduler", "offline_mode", "transaction_read_only",
-        "tx_read_only", "rpl_semi_sync_master_wait_no_slave", "rpl_semi_sync_source_wait_no_replica"}) {
+  for (const std::string_view name : {"gtid_slave_pos", "gtid_binlog_pos", "gtid_owned", "event_scheduler",
+                                      "rpl_semi_sync_master_wait_no_slave", "rpl_semi_sync_source_wait_no_replica"}) {
     if (existing.contains(name)) {
       statement.append(", @@GLOBAL.").append(name).append(" AS ").append(name);
     }

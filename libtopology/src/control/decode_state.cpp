@@ -87,6 +87,7 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   state.log_bin = server.log_bin;
   state.log_replica_updates = server.log_replica_updates;
   state.channels = decode_channels(rows.channels);
+  add_skip_filter(variables, state.channels);
   state.gtid_owners = owners_in(variables.text("gtid_owned"));
   if (!state.gtid_owners.empty()) {
     state.committing = own_gtids_in(variables.text("gtid_owned"), state.server_uuid);
@@ -98,8 +99,8 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   };
   state.lacks_semi_sync_source = lacks("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled");
   state.lacks_semi_sync_replica = lacks("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled");
-  state.offline_mode = variables.flag("offline_mode");
-  state.transaction_read_only = variables.flag("transaction_read_only") || variables.flag("tx_read_only");
+  state.offline_mode = server.offline_mode;
+  state.transaction_read_only = server.transaction_read_only;
   state.semi_sync_waits_without_replicas =
       variables.flag("rpl_semi_sync_master_wait_no_slave") || variables.flag("rpl_semi_sync_source_wait_no_replica");
   return state;

@@ -64,7 +64,7 @@ void each_field(Is<ReplicationChannel> auto& value, auto&& visit) {
   auto& [name, source, source_uuid, source_server_id, user, io_thread, sql_thread, read_coordinates, exec_coordinates,
          relay_coordinates, last_io_errno, last_io_error, last_sql_errno, last_sql_error, behind_source, sql_delay,
          auto_position, mariadb_using_gtid, retrieved_gtid_set, has_filters, tls, filters, has_until_condition,
-         ignored_server_ids] = value;
+         ignored_server_ids, do_domain_ids, ignored_domain_ids] = value;
   visit("name", name);
   visit("source", source);
   visit("source_uuid", source_uuid);
@@ -89,6 +89,8 @@ void each_field(Is<ReplicationChannel> auto& value, auto&& visit) {
   visit("filters", filters);
   visit("has_until_condition", has_until_condition);
   visit("ignored_server_ids", ignored_server_ids);
+  visit("do_domain_ids", do_domain_ids);
+  visit("ignored_domain_ids", ignored_domain_ids);
 }
 
 void each_field(Is<SemiSync> auto& value, auto&& visit) {
@@ -138,7 +140,7 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
          log_bin, log_replica_updates, binlog_format, binlog_row_image, self_coordinates, gtid_mode, executed_gtid_set,
          purged_gtid_set, gtid_binlog_state, channels, replicas, lag, replication_credentials_available,
          has_replication_credentials, semi_sync, group, attributes, data_directory, replication_filters, binlog_filters,
-         is_galera_node, full_hostname, source_hostname] = value;
+         is_galera_node, full_hostname, source_hostname, offline_mode, transaction_read_only, gtid_domain_id] = value;
   visit("key", key);
   visit("version", version);
   visit("server_uuid", server_uuid);
@@ -172,6 +174,9 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
   visit("is_galera_node", is_galera_node);
   visit("full_hostname", full_hostname);
   visit("source_hostname", source_hostname);
+  visit("offline_mode", offline_mode);
+  visit("transaction_read_only", transaction_read_only);
+  visit("gtid_domain_id", gtid_domain_id);
 }
 
 void each_field(Is<ProbeWarning> auto& value, auto&& visit) {

@@ -55,6 +55,7 @@ class Decoder {
     instance().semi_sync = decode_semi_sync(variables, results_.get(Part::status));
     if (!variables.empty()) {
       read_received_position(variables.row(0));
+      add_skip_filter(variables.row(0), instance().channels);
     }
     read_status();
     read_replicas();

@@ -38,6 +38,8 @@ struct Decoded {
 [[nodiscard]] Instance decode_server(const Row& variables);
 // One channel per row of SHOW REPLICA STATUS or its ancestors; group replication's own channels are left out.
 [[nodiscard]] std::vector<ReplicationChannel> decode_channels(const ResultSet& rows);
+// Adds MariaDB's replicate_events_marked_for_skip, which the replica status does not show, to the channels' filters.
+void add_skip_filter(const Row& variables, std::vector<ReplicationChannel>& channels);
 // Whether a source's host name in these rows has a NUL byte. Seen on MariaDB 10.11 during a promotion, as if the name
 // had been read while it was being cleared.
 [[nodiscard]] bool has_torn_source(const ResultSet& rows) noexcept;

@@ -76,7 +76,7 @@ std::string sorted_list(std::string_view list) {
 }
 
 // "2, 7"
-std::vector<std::uint32_t> server_ids(std::string_view list) {
+std::vector<std::uint32_t> id_list(std::string_view list) {
   std::vector<std::uint32_t> ids;
   for (auto at = list.find_first_not_of(", "); at != std::string_view::npos;
        at = list.find_first_not_of(", ", list.find(',', at))) {
@@ -140,7 +140,9 @@ ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
       .tls = decode_tls(row),
       .filters = std::move(filters),
       .has_until_condition = is_started(applier) && raw.get("Until_Condition").value_or("None") != "None",
-      .ignored_server_ids = server_ids(raw.text("Replicate_Ignore_Server_Ids")),
+      .ignored_server_ids = id_list(raw.text("Replicate_Ignore_Server_Ids")),
+      .do_domain_ids = id_list(raw.text("Replicate_Do_Domain_Ids")),
+      .ignored_domain_ids = id_list(raw.text("Replicate_Ignore_Domain_Ids")),
   };
 }
 
@@ -170,10 +172,27 @@ std::string filters_text(Lookup lookup) {
   return text;
 }
 
+// FILTER_ON_MASTER and FILTER_ON_SLAVE leave out the same events (MariaDB Knowledge Base, "Selectively Skipping
+// Replication of Binlog Events").
+std::string with_skip_filter(std::string filters, const Row& variables) {
+  if (variables.text("replicate_events_marked_for_skip").starts_with("FILTER")) {
+    filters.append(filters.empty() ? "" : "; ").append("replicate_events_marked_for_skip=FILTER");
+  }
+  return filters;
+}
+
 }  // namespace
 
 std::string decode_filters(const Row& row) {
-  return filters_text([&](std::string_view column, std::string_view option) { return either(row, column, option); });
+  return with_skip_filter(
+      filters_text([&](std::string_view column, std::string_view option) { return either(row, column, option); }), row);
+}
+
+void add_skip_filter(const Row& variables, std::vector<ReplicationChannel>& channels) {
+  for (auto& channel : channels) {
+    channel.filters = with_skip_filter(std::move(channel.filters), variables);
+    channel.has_filters = !channel.filters.empty();
+  }
 }
 
 std::string decode_filters(const ResultSet& options) {

@@ -57,6 +57,9 @@ Instance decode_server(const Row& variables) {
   instance.purged_gtid_set = without_newlines(variables.text("gtid_purged"));
   instance.gtid_binlog_state = variables.text("gtid_binlog_state");
   instance.data_directory = variables.text("datadir");
+  instance.offline_mode = variables.flag("offline_mode");
+  instance.transaction_read_only = variables.flag("transaction_read_only") || variables.flag("tx_read_only");
+  instance.gtid_domain_id = variables.number<std::uint32_t>("gtid_domain_id").value_or(0);
   // MariaDB Knowledge Base, "Galera Cluster System Variables". Not every vendor has a global wsrep_on.
   const auto provider = variables.text("wsrep_provider");
   instance.is_galera_node =

@@ -149,9 +149,10 @@ constexpr std::array variable_names{
     "hostname", "report_host", "report_port", "port", "server_id", "server_uuid", "server_uid", "datadir",
     // Role and binary log
     "read_only", "super_read_only", "log_bin", "log_slave_updates", "log_replica_updates", "binlog_format",
-    "binlog_row_image", "master_info_repository",
+    "binlog_row_image", "master_info_repository", "offline_mode", "transaction_read_only", "tx_read_only",
     // GTID
     "gtid_mode", "gtid_executed", "gtid_purged", "gtid_current_pos", "gtid_slave_pos", "gtid_binlog_state",
+    "gtid_domain_id",
     // Semi-synchronous replication, in old and new words
     "rpl_semi_sync_master_enabled", "rpl_semi_sync_master_timeout", "rpl_semi_sync_master_wait_point",
     "rpl_semi_sync_master_wait_for_slave_count", "rpl_semi_sync_slave_enabled", "rpl_semi_sync_source_enabled",
@@ -159,7 +160,7 @@ constexpr std::array variable_names{
     "rpl_semi_sync_replica_enabled",
     // MariaDB's filters, which it shows even without a source
     "replicate_do_db", "replicate_ignore_db", "replicate_do_table", "replicate_ignore_table", "replicate_wild_do_table",
-    "replicate_wild_ignore_table", "replicate_rewrite_db",
+    "replicate_wild_ignore_table", "replicate_rewrite_db", "replicate_events_marked_for_skip",
     // Whether there is a list of threads in it
     "performance_schema",
     // Group replication and Galera

@@ -89,6 +89,8 @@ ServerState observed_state(const Instance& instance) {
   state.log_replica_updates = instance.log_replica_updates;
   state.channels = instance.channels;
   state.semi_sync = instance.semi_sync;
+  state.offline_mode = instance.offline_mode;
+  state.transaction_read_only = instance.transaction_read_only;
   const auto parse = [&](const std::string& text) {
     auto set = TransactionSet::parse(instance.version.flavour, text);
     return set ? std::move(*set) : TransactionSet();

@@ -206,7 +206,7 @@ void add_changed_stream(const Contender& replica, const Contender& source, const
 
 Objections may_replicate(const Contender& replica, const Contender& source, const SourceFacts& facts) {
   Objections found;
-  add_id_conflicts(replica, source, facts.role, found);
+  add_id_conflicts(replica, source, facts, found);
   add_incompatibilities(replica, source, facts, found);
   add_changed_stream(replica, source, facts, found);
   if (source.state.offline_mode) {

@@ -61,7 +61,7 @@ void add_risks(const Contender& server, const WriteFacts& facts, Objections& fou
   if (state.transaction_read_only) {
     add(Refusal::locked, std::string(read_only_transactions));
   }
-  add_ignoring_replicas(server, found);
+  add_ignoring_replicas(server, facts.master->instance.get(), found);
   if (own != nullptr && own->auto_position && recovery::lacks_gtids(server)) {
     add(Refusal::replica_left_behind,
         format("its gtid_mode is {}, so no replica could follow it by GTID", server.instance->gtid_mode));

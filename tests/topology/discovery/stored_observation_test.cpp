@@ -91,6 +91,8 @@ ReplicationChannel random_channel(Random& random) {
   channel.has_filters = random.coin();
   channel.filters = random.text();
   channel.ignored_server_ids.assign(random.number(0U, 2U), random.number<std::uint32_t>());
+  channel.do_domain_ids.assign(random.number(0U, 2U), random.number<std::uint32_t>());
+  channel.ignored_domain_ids.assign(random.number(0U, 2U), random.number<std::uint32_t>());
   channel.tls = random_tls(random);
   return channel;
 }
@@ -129,8 +131,10 @@ Instance random_instance(Random& random) {
                      &instance.purged_gtid_set, &instance.gtid_binlog_state, &instance.data_directory}) {
     *text = random.text();
   }
+  instance.gtid_domain_id = random.number<std::uint32_t>();
   for (auto* flag : {&instance.read_only, &instance.super_read_only, &instance.log_bin, &instance.log_replica_updates,
-                     &instance.replication_credentials_available, &instance.has_replication_credentials}) {
+                     &instance.replication_credentials_available, &instance.has_replication_credentials,
+                     &instance.offline_mode, &instance.transaction_read_only}) {
     *flag = random.coin();
   }
   instance.replication_filters = random.maybe([&] { return random.text(); });

@@ -153,6 +153,17 @@ TEST_CASE("ignored server ids are listed, and are no filter") {
   CHECK_FALSE(channel.has_filters);
 }
 
+TEST_CASE("domain filters are listed, and skipping marked events is a filter") {
+  auto channels = decode_channels(one_row({{"Master_Host", "m"}, {"Replicate_Do_Domain_Ids", "0, 4"}}));
+  CHECK(channels.at(0).do_domain_ids == std::vector<std::uint32_t>{0, 4});
+  channels = decode_channels(one_row({{"Master_Host", "m"}}));
+  const std::string value = GENERATE("REPLICATE", "FILTER_ON_MASTER", "FILTER_ON_SLAVE");
+  const auto variables = one_row({{"replicate_events_marked_for_skip", value}});
+  add_skip_filter(variables.row(0), channels);
+  CHECK(channels.at(0).has_filters == (value != "REPLICATE"));
+  CHECK(channels.at(0).filters == decode_filters(variables.row(0)));
+}
+
 TEST_CASE("a negative delay behind the source counts as none") {
   const auto channels = decode_channels(one_row({{"Master_Host", "m"}, {"Seconds_Behind_Master", "-3"}}));
   CHECK(channels.at(0).behind_source == 0s);

@@ -384,14 +384,33 @@ TEST_CASE("A replica whose writes another server would skip is promoted last") {
     world.fleet["db" + std::to_string(id)].server_id = id;
   }
   REQUIRE(world.readiness().successor == key("db2"));
-  if (GENERATE(false, true)) {
+  auto& channel = world.fleet["db4"].channels.front();
+  world.fleet["db2"].gtid_domain_id = 4;
+  SECTION("the same server_id") {
     world.fleet["db4"].server_id = 2;
-  } else {
-    world.fleet["db4"].channels.front().ignored_server_ids = {2};
+  }
+  SECTION("IGNORE_SERVER_IDS") {
+    channel.ignored_server_ids = {2};
+  }
+  SECTION("DO_DOMAIN_IDS") {
+    channel.do_domain_ids = {1};  // which skips the master's domain too
+    REQUIRE(world.readiness().successor == key("db2"));
+    world.fleet["db4"].channels.front().do_domain_ids = {0};
+  }
+  SECTION("IGNORE_DOMAIN_IDS") {
+    channel.ignored_domain_ids = {4};
   }
   CHECK(world.readiness().successor == key("db3"));
   world.fleet["db3"].channels.front().source = key("db2");
   CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens cannot-follow db2"));
+}
+
+TEST_CASE("Readiness passes over a replica in offline_mode, as a failover does") {
+  World world;
+  world.fleet["db2"].offline_mode = true;
+  CHECK(summary(world.readiness()) == "ready db3");
+  world.fleet["db3"].offline_mode = true;
+  CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens locked db2"));
 }
 
 TEST_CASE("A locked applier prevents a failover only while no other replica can be promoted") {

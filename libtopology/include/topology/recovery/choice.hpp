@@ -67,7 +67,8 @@ struct Contender {
   std::uint32_t semi_sync_replicas = 0;
   // It has been read-only since the master was last seen, and has not restarted since then.
   bool was_read_only = false;
-  // The other receiving servers of its cluster that have its server_id or server_uuid, or that ignore its server_id.
+  // The other receiving servers of its cluster that have its server_id or server_uuid, or that ignore its server_id or
+  // gtid_domain_id.
   std::vector<std::shared_ptr<const Instance>> id_conflicts = {};
 
   // By an operator or a hook, after the failure. Any other successor would be a second writer.
