@@ -120,19 +120,17 @@ bool has_privilege(const ResultSet& grants, std::string_view privilege) {
   return false;
 }
 
+bool lacks_privilege(const ResultSet& grants, Need need, const ServerVersion& version) {
+  const bool is_certain = need == Need::purge_logs || std::ranges::count(needs, need) > 0;
+  return is_certain && !has_privilege(grants, all_privileges) && !has_privilege(grants, privilege_for(need, version)) &&
+         !(has_privilege(grants, super) && super_includes(need, version));
+}
+
 std::vector<std::string_view> missing_privileges(const ResultSet& grants, const ServerVersion& version) {
-  Names present;
-  for (std::size_t i = 0; i < grants.size(); ++i) {
-    present.merge(global_privileges(grants.row(i).text(std::size_t{0})));
-  }
   std::vector<std::string_view> missing;
-  if (present.contains(all_privileges)) {
-    return missing;
-  }
   for (const Need need : needs) {
     const auto privilege = privilege_for(need, version);
-    const bool granted = present.contains(privilege) || (present.contains(super) && super_includes(need, version));
-    if (!granted && std::ranges::find(missing, privilege) == missing.end()) {
+    if (lacks_privilege(grants, need, version) && std::ranges::count(missing, privilege) == 0) {
       missing.push_back(privilege);
     }
   }

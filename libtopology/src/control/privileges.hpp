@@ -41,6 +41,9 @@ enum class Need {
 // Whether the rows of SHOW GRANTS name the global privilege itself.
 [[nodiscard]] bool has_privilege(const ResultSet& grants, std::string_view privilege);
 
+// False for a need that several privileges may meet, depending on the statement.
+[[nodiscard]] bool lacks_privilege(const ResultSet& grants, Need need, const ServerVersion& version);
+
 // The needed privileges that the rows of SHOW GRANTS lack, each once.
 [[nodiscard]] std::vector<std::string_view> missing_privileges(const ResultSet& grants, const ServerVersion& version);
 

@@ -6,6 +6,7 @@
 
 #include "control/control_session.hpp"
 #include "control/decode_state.hpp"
+#include "core/format.hpp"
 #include "core/pause.hpp"
 
 namespace topology::mysql {
@@ -162,8 +163,29 @@ ModelSession::Answer<bool> ModelSession::wait(Applied wanted, Deadline deadline)
   co_return false;
 }
 
+// What the real server would say to a statement for which the account lacks the privilege.
+ModelSession::Answer<void> ModelSession::check_privileges(const ControlStatements& statements, Deadline deadline) {
+  if (real_ && !grants_) {
+    ControlStatement question{.text = "SHOW GRANTS"};
+    auto rows = co_await ask_one(*real_, std::move(question), deadline);
+    grants_ = rows ? std::move(*rows) : ResultSet();
+  }
+  for (const auto& statement : statements) {
+    if (grants_ && !grants_->empty() && lacks_privilege(*grants_, statement.need, server.version)) {
+      co_return make_error(Errc::access_denied,
+                           format("{}: {} would be denied; needed: {}", server.key, shown(statement),
+                                  grant_text(privilege_for(statement.need, server.version), server.account)));
+    }
+  }
+  co_return Result<void>();
+}
+
 ModelSession::Answer<void> ModelSession::execute(const Change& change, ControlStatements statements,
-                                                 Deadline /*deadline*/) {
+                                                 Deadline deadline) {
+  const auto granted = co_await check_privileges(statements, deadline);
+  if (!granted) {
+    co_return granted;
+  }
   using Fault = ServerModel::Fault;
   const auto fault = is_alive() && model_->before_change ? model_->before_change(server.key, change) : Fault::none;
   if (fault == Fault::refused) {

@@ -3,6 +3,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <memory>
+#include <optional>
 
 #include "control/control_backend.hpp"
 #include "topology/mysql/server_model.hpp"
@@ -32,10 +33,12 @@ class ModelSession final : public ControlBackend {
   void end(std::uint64_t session) noexcept;
   [[nodiscard]] Error lost() const;
   void apply_delayed();
+  Answer<void> check_privileges(const ControlStatements& statements, Deadline deadline);
 
   std::shared_ptr<ServerModel> model_;
   ServerModel::Server& modeled_;
   std::unique_ptr<ControlBackend> real_;  // only asked; null for a server that exists in the model alone
+  std::optional<ResultSet> grants_;       // read at the first change; empty if that failed
   std::chrono::steady_clock::time_point opened_at_ = std::chrono::steady_clock::now();
 };
 
