@@ -7,6 +7,7 @@
 #include "control/failover_settings.hpp"
 #include "core/ascii.hpp"
 #include "core/format.hpp"
+#include "mysql/server_error.hpp"
 #include "mysql/without_throwing.hpp"
 #include "topology/mysql/server_control.hpp"
 
@@ -148,11 +149,43 @@ ControlStatement long_writes_statement() {
           .need = Need::see_sessions};
 }
 
-// XA RECOVER needs XA_RECOVER_ADMIN on MySQL 8, and SHOW OPEN TABLES lists only tables that the account may read.
+// metadata_locks needs an optional grant, and by default only MySQL 8 fills it. SHOW OPEN TABLES lists the tables that
+// the account may read, and does not tell a lock from a running statement; on MariaDB a read that must not wait does.
+boost::asio::awaitable<Texts> locked_tables(ControlBackend& backend, ResultSet in_use, bool is_idle,
+                                            Deadline deadline) {
+  constexpr std::size_t most_reads = 20;
+  const bool is_mariadb = backend.server.version.is_mariadb();
+  Texts names;
+  for (std::size_t i = 0; i < in_use.size() && (is_idle || (is_mariadb && i < most_reads)); ++i) {
+    const auto row = in_use.row(i);
+    auto read = Result<ResultSet>();
+    if (!is_idle) {
+      ControlStatement question{.text = format("SET STATEMENT lock_wait_timeout = 0 FOR SELECT 1 FROM {}.{} LIMIT 0",
+                                               identifier(row.text("Database")), identifier(row.text("Table")))};
+      read = co_await ask_one(backend, std::move(question), deadline);
+    }
+    if (is_idle || (!read && read.error().number == server_errno::lock_wait_timeout)) {
+      names.push_back(format("{}.{}", row.text("Database"), row.text("Table")));
+    }
+  }
+  co_return names;
+}
+
+ControlStatement write_locks_statement() {
+  return {.text =
+              "SELECT CONCAT(OBJECT_SCHEMA, '.', OBJECT_NAME) FROM performance_schema.metadata_locks "
+              "WHERE LOCK_TYPE = 'SHARED_NO_READ_WRITE' AND LOCK_STATUS = 'GRANTED'"};
+}
+
+// XA RECOVER needs XA_RECOVER_ADMIN on MySQL 8.
 Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
   ControlStatement xa{.text = "XA RECOVER"};
   ControlStatement open_tables{.text = "SHOW OPEN TABLES WHERE In_use > 0"};
-  backend.read_ahead({open_tables, client_sessions_statement(backend.server), xa});
+  auto write_locks = write_locks_statement();
+  const bool has_lock_table = backend.server.has_performance_schema;
+  ControlStatements questions{open_tables, client_sessions_statement(backend.server), xa};
+  questions.insert(questions.end(), has_lock_table ? 1 : 0, write_locks);
+  backend.read_ahead(std::move(questions));
   auto question = long_writes_statement();
   const auto writes = co_await ask_one(backend, std::move(question), deadline);
   if (!writes) {
@@ -168,8 +201,17 @@ Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
   if (prepared && !prepared->empty()) {
     blockers.push_back(format("{} prepared XA transactions (XA RECOVER lists them)", prepared->size()));
   }
-  for (std::size_t i = 0; tables && busy && busy->empty() && i < tables->size(); ++i) {
-    blockers.push_back(format("LOCK TABLES on {}.{}", tables->row(i).text("Database"), tables->row(i).text("Table")));
+  Texts locked;
+  if (has_lock_table) {
+    const auto locks = co_await ask_one(backend, std::move(write_locks), deadline);
+    locked = locks ? first_column(*locks) : locked;
+  }
+  if (locked.empty() && tables && busy) {
+    const bool is_idle = busy->empty();
+    locked = co_await locked_tables(backend, *tables, is_idle, deadline);
+  }
+  for (const auto& name : locked) {
+    blockers.push_back("LOCK TABLES on " + name);
   }
   co_return blockers;
 }
