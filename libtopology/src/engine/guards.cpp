@@ -123,6 +123,27 @@ Done check_interruption(Operation& operation, Server& server, Interruption inter
   co_return done;
 }
 
+// With these options a server refuses to turn GTID positioning off (tried on MariaDB 10.11 and MySQL 8.4.2).
+Done check_coordinates(Server& replica, ReplicationChannel channel) {
+  std::string option = !channel.do_domain_ids.empty()        ? "DO_DOMAIN_IDS"
+                       : !channel.ignored_domain_ids.empty() ? "IGNORE_DOMAIN_IDS"
+                                                             : "";
+  if (channel.auto_position) {
+    const std::string question = "SELECT * FROM performance_schema.replication_connection_configuration";
+    const auto rows = co_await replica.ask(&mysql::ServerControl::select, question, question);
+    for (std::size_t at = 0; rows && at < rows->size(); ++at) {
+      for (const auto* column : {"GTID_ONLY", "SOURCE_CONNECTION_AUTO_FAILOVER"}) {
+        option = rows->row(at).text("CHANNEL_NAME") == channel.name && rows->row(at).flag(column) ? column : option;
+      }
+    }
+  }
+  co_return option.empty() ? Result<void>()
+                           : refusal(
+                                 "{} cannot replicate by file and position while {} is set; use relocate, or clear "
+                                 "that option",
+                                 replica.key(), option);
+}
+
 Done check_new_source(Operation& operation, Server& replica, mysql::SourceChange change) {
   auto& source = operation.server(operation.options.resolve(change.source));
   const auto* const now = replica.state.channel(change.channel);
@@ -299,7 +320,13 @@ Done guard(Operation& operation, Server& server, mysql::Change change) {
   }
   server.applies_until = server.applies_until || std::holds_alternative<mysql::ApplyUntil>(change);
   if (const auto* next = std::get_if<mysql::SourceChange>(&change)) {
-    done = co_await check_new_source(operation, server, *next);
+    const auto* const now = server.state.channel(next->channel);
+    if (now != nullptr && next->positioning == mysql::Positioning::coordinates) {
+      done = co_await check_coordinates(server, *now);
+    }
+    if (done) {
+      done = co_await check_new_source(operation, server, *next);
+    }
   }
   if (const auto* role = std::get_if<mysql::SemiSyncReplica>(&change); role != nullptr && !role->enabled) {
     const auto channels = server.state.channels;
