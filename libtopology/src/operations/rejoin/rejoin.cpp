@@ -125,7 +125,8 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
   auto* const sibling = co_await find_sibling(operation, master);
   auto change = source_change(
       operation, sibling == nullptr ? "" : recovery::channel_from(sibling->state, master.state)->name, master);
-  change.positioning = mysql::Positioning::former_primary;
+  // MariaDB refuses MASTER_DEMOTE_TO_SLAVE without a binary log.
+  change.positioning = server.state.log_bin ? mysql::Positioning::former_primary : mysql::Positioning::automatic;
   change.tls = operation.request.tls;
   if (server.state.channel(change.channel) == nullptr) {
     change.options = operation.request.channel_options;
