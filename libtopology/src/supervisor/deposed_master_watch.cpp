@@ -250,12 +250,12 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   if (context_->is_recovering(master_.cluster_id)) {
     co_return false;  // its successor may still name it, which prevents the comparison
   }
-  const auto now = std::chrono::system_clock::now();
+  const auto name = master_.key.to_string();
   if (!state.version.is_mariadb() && state.executed.empty()) {
+    const auto now = std::chrono::system_clock::now();
     const bool is_accepted = co_await hold_downtime();
     if (downtime_ends_at_ > now) {
-      auto message = master_.key.to_string() +
-                     " has no GTIDs to compare with its successor's. Check its data, then use end-downtime";
+      auto message = name + " has no GTIDs to compare with its successor's. Check its data, then use end-downtime";
       co_await report_divergence(std::move(message));
     }
     co_return is_accepted;
@@ -265,41 +265,40 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   static_cast<recovery::RejoinOptions&>(settings) = options();
   operations::Request request("rejoin", master_.key, rejoin_request(*topology, master_).new_master);
   const auto compared = co_await operations::dry_run(request, topology, settings);
-  operations::Ports ports{.may_act = [this] { return context_->store.still_leads(); }};
-  if (compared.extra_transactions == 0) {
-    // Its replicas have left, so its applier would wait for acknowledgements. Ending that wait acknowledges no lost
-    // commit, because it is fenced and its successor has all its transactions.
-    if (!compared.error.code && state.read_only && state.semi_sync.master_enabled && may_change() &&
-        maintenance_of(*context_->store.annotations(), master_.key, now) == nullptr) {
-      if (context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key)) {
-        co_return false;
-      }
-      request = operations::Request("disable-semi-sync-master", master_.key);
-      const auto disabled = co_await operations::run(request, topology, settings, ports);
-      if (disabled.error.code) {
-        context_->log.error({.instance = master_.key.to_string()},
-                            "cannot disable semi-sync on old master {}: {}; its applier may wait for acknowledgements",
-                            master_.key.to_string(), disabled.error.message());
-      }
-    }
+  const bool has_diverged = compared.extra_transactions > 0;
+  // Its replicas have left, so its applier would wait for acknowledgements. Ending that wait acknowledges no lost
+  // commit, because it is fenced and its successor has all its transactions.
+  const bool would_wait = !compared.error.code && state.read_only && state.semi_sync.master_enabled;
+  if (!has_diverged && !would_wait) {
     co_return !compared.error.code || compared.error.code == Errc::unsafe || compared.error.code == Errc::unsupported;
   }
-  auto message = compared.warnings.empty() ? compared.error.context : compared.warnings.front();
   if (!may_watch() || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key)) {
     co_return false;
   }
-  if (!may_change() || maintenance_of(*context_->store.annotations(), master_.key, now) != nullptr) {
-    message += context_->paused ? ". It will be detached when recoveries are enabled"
-                                : ". It will be detached when its maintenance ends";
+  auto message = !has_diverged               ? name + " would wait for semi-sync replicas that have left it"
+                 : compared.warnings.empty() ? compared.error.context
+                                             : compared.warnings.front();
+  if (!may_change() || maintenance_of(*context_->store.annotations(), master_.key, stored_now()) != nullptr) {
+    message += has_diverged ? ". It will be detached" : ". Semi-sync will be disabled there";
+    message += context_->paused ? " when recoveries are enabled" : " when its maintenance ends";
     co_await report_divergence(std::move(message));
     co_return false;
   }
-  request = operations::Request("detach-replica-master-host", master_.key);
-  const auto detached = co_await operations::run(request, topology, settings, ports);
-  message += detached.error.code ? ". It cannot be detached: " + detached.error.message() + "; retrying"
-                                 : ". It is detached; reattach-replica-master-host accepts the difference";
+  request = operations::Request(has_diverged ? "detach-replica-master-host" : "disable-semi-sync-master", master_.key);
+  operations::Ports ports{.may_act = [this] { return context_->store.still_leads(); }};
+  const auto changed = co_await operations::run(request, topology, settings, ports);
+  if (!has_diverged) {
+    if (changed.error.code) {
+      context_->log.error({.instance = name},
+                          "cannot disable semi-sync on old master {}: {}; its applier may wait for acknowledgements",
+                          name, changed.error.message());
+    }
+    co_return true;
+  }
+  message += changed.error.code ? ". It cannot be detached: " + changed.error.message() + "; retrying"
+                                : ". It is detached; reattach-replica-master-host accepts the difference";
   co_await report_divergence(std::move(message));
-  has_left_ = !detached.error.code;
+  has_left_ = !changed.error.code;
   co_return false;
 }
 

@@ -70,6 +70,30 @@ TEST_CASE("a replaced co-master that returns with commits of its own is detached
   CHECK(sandbox::replication_runs(shop[0]));
 }
 
+TEST_CASE("a replaced co-master that returns in maintenance loses its semi-sync role afterwards") {
+  e2e::SupervisedCluster shop({.servers = 2});
+  REQUIRE_THAT(shop.order("make-co-master", {1}), Catch::StartsWith(R"({"Code":"OK")"));
+  shop[0].execute("CREATE DATABASE on_both");
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(shop[1], shop[0]); }, 30s));
+  shop[0].execute("SET GLOBAL rpl_semi_sync_master_enabled = 1");
+  shop[0].freeze();
+  REQUIRE(shop.publishes(1));
+  REQUIRE(support::wait_until([&] { return sandbox::replication_status(shop[1]).empty(); }, 30s));
+
+  REQUIRE_THAT(shop.order("begin-maintenance", {0}, "/dba/test"), Catch::StartsWith(R"({"Code":"OK")"));
+  shop[0].thaw();
+  const auto logs = [&](const std::string& text) {
+    return support::wait_until([&] { return e2e::contains(shop.server().log(), text); }, 20s);
+  };
+  const auto is_source = [&] { return shop[0].query("SELECT @@rpl_semi_sync_master_enabled").scalar() == "1"; };
+  CHECK(logs("Semi-sync will be disabled there when its maintenance ends"));
+  CHECK(is_source());
+  REQUIRE_THAT(shop.order("end-maintenance", {0}), Catch::StartsWith(R"({"Code":"OK")"));
+  CHECK(logs("replicates from its cluster again"));
+  INFO(shop.server().log());
+  CHECK_FALSE(is_source());
+}
+
 TEST_CASE("a diverged old master that an operator has attached stays attached") {
   e2e::SupervisedCluster shop({.servers = 2});
   REQUIRE_THAT(shop.order("force-master-failover", {0}), Catch::StartsWith(R"({"Code":"OK")"));
