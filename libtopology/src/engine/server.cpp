@@ -165,7 +165,11 @@ Done Server::read_or_retry() {
 void Server::set_state(ServerState now) {
   is_read_ = true;
   has_failed_ = false;
-  was_writable_ = state.server_id == 0 ? !now.read_only : was_writable_;
+  if (state.server_id == 0) {
+    was_writable_ = !now.read_only;
+    was_refused_ =
+        std::ranges::count(now.channels, mysql::server_errno::access_denied, &ReplicationChannel::last_io_errno) > 0;
+  }
   state = std::move(now);
   if (purged_) {
     state.purged = *purged_;

@@ -41,6 +41,8 @@ class Server {
   [[nodiscard]] bool has_failed() const noexcept { return has_failed_; }
   // When it was first read.
   [[nodiscard]] bool was_writable() const noexcept { return was_writable_; }
+  // A source refused its login when it was first read.
+  [[nodiscard]] bool was_refused() const noexcept { return was_refused_; }
   // See ServerControl::round_trip(); zero until it has been read.
   [[nodiscard]] Clock::duration round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] std::chrono::milliseconds network_time(Exchange exchange) const noexcept {
@@ -113,6 +115,7 @@ class Server {
   Touched touched;
   std::chrono::milliseconds login_timeout;
   bool reads_back_position = false;  // its next change is followed by read_log_position()
+  bool has_new_password = false;     // see renew_password()
 
   // What engine/guards.hpp has found out.
   Server* approved_source = nullptr;
@@ -151,6 +154,7 @@ class Server {
   bool is_read_ = false;
   bool has_failed_ = false;
   bool was_writable_ = false;
+  bool was_refused_ = false;
   bool knows_log_start_ = false;
   bool has_restarted_ = false;
 };

@@ -8,6 +8,7 @@
 #include "control/control_statements.hpp"
 #include "core/gtid_list.hpp"
 #include "core/pause.hpp"
+#include "engine/configured_account.hpp"
 #include "engine/guards.hpp"
 #include "engine/log_scan.hpp"
 
@@ -294,6 +295,12 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
     }
   }
   auto done = co_await await_connection(operation, replica, channel);
+  if (done) {
+    const bool is_renewed = co_await renew_password(operation, replica, channel);
+    if (is_renewed) {
+      done = co_await await_connection(operation, replica, channel);
+    }
+  }
   // The applier stops when it cannot roll a half-received transaction back (tried with MyISAM on MySQL 8.4.2).
   if (done && rollback == Rollback::expected) {
     const std::function<bool(const ServerState&)> has_passed = [&](const ServerState& state) {

@@ -3,10 +3,9 @@
 #include "operations/accounts.hpp"
 
 #include <array>
-#include <boost/asio/this_coro.hpp>
 #include <utility>
 
-#include "control/privileges.hpp"
+#include "engine/account_trial.hpp"
 #include "mysql/server_error.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "topology/mysql/server_model.hpp"
@@ -16,25 +15,6 @@ namespace topology::operations {
 namespace {
 
 using mysql::ServerControl;
-
-boost::asio::awaitable<Result<mysql::ResultSet>> rows_of(Server& server, std::string query, std::string name) {
-  auto rows = co_await server.ask(&ServerControl::select, std::move(query), name);
-  if (!rows && rows.error().number != 0) {
-    co_return Error{rows.error().code, format("{}: {} fails with error {}", server.key(), name, rows.error().number),
-                    rows.error().number};
-  }
-  co_return rows;
-}
-
-// The login from here keeps its own TLS settings, so that the password never travels with less protection.
-constexpr std::array tls_questions{"SHOW CREATE USER CURRENT_USER()",
-                                   "SELECT IF(@@GLOBAL.require_secure_transport, ' REQUIRE SSL', '')"};
-
-bool requires_tls(std::string_view answer) {
-  constexpr std::array clauses{" REQUIRE SSL", " REQUIRE X509", " REQUIRE ISSUER", " REQUIRE SUBJECT",
-                               " REQUIRE CIPHER"};
-  return std::ranges::any_of(clauses, [&](const char* each) { return answer.find(each) != std::string_view::npos; });
-}
 
 Done read_stored_account(Server& replica, mysql::SourceChange& change) {
   const auto rows =
@@ -93,47 +73,7 @@ boost::asio::awaitable<void> use_own_files(Server& server, Server& owner, Replic
   tls = std::move(adapted);
 }
 
-Done query_account(Operation& operation, Server& server, mysql::SourceChange& change) {
-  const auto rows = co_await rows_of(server, operation.options.credentials_query, "ReplicationCredentialsQuery");
-  if (!rows) {
-    co_return rows.error();
-  }
-  const auto column = [&](std::size_t index) {
-    return rows->empty() ? std::string() : std::string(rows->row(0).text(index));
-  };
-  if (column(0).empty()) {
-    co_return refusal("{}: ReplicationCredentialsQuery gives no {}", server.key(), rows->empty() ? "row" : "user");
-  }
-  change.credentials = {column(0), column(1)};
-  if (!(column(2) + column(3) + column(4)).empty()) {
-    auto& tls = change.tls ? *change.tls : change.tls.emplace();
-    tls.allowed = true;
-    tls.ca_file = column(2);
-    tls.certificate = column(3);
-    tls.key = column(4);
-  }
-  co_return Result<void>();
-}
-
 }  // namespace
-
-Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& change) {
-  const auto& options = operation.options;
-  Result<void> done = refusal("neither ReplicationUser nor ReplicationCredentialsQuery is set");
-  if (!options.credentials_query.empty()) {
-    done = co_await query_account(operation, server, change);
-  }
-  if (!done && options.replication_account) {
-    auto& warnings = operation.report.warnings;
-    const auto warning = text_of(done.error()) + "; using ReplicationUser";
-    if (!options.credentials_query.empty() && std::ranges::count(warnings, warning) == 0) {
-      warnings.push_back(warning);
-    }
-    change.credentials = options.replication_account;
-    done = Result<void>();
-  }
-  co_return done;
-}
 
 Done find_present_account(Operation& operation, Server& replica, mysql::SourceChange& change) {
   const bool is_stored = !operation.options.has_account() && !replica.state.version.is_mariadb();
@@ -141,37 +81,10 @@ Done find_present_account(Operation& operation, Server& replica, mysql::SourceCh
 }
 
 Done try_account(Operation& operation, const Server& server, Login login) {
-  auto connect = server.connect_options();
-  if (const auto model = std::exchange(connect.model, nullptr);
-      model && model->servers.contains(server.key()) && !model->servers.at(server.key()).is_real) {
-    co_return Result<void>();
-  }
-  const std::string question = "SHOW GRANTS";
-  connect.credentials = std::move(login.account);
-  connect.first_queries.assign(1, question);
-  if (!login.uses_tls) {
-    connect.first_queries.insert(connect.first_queries.end(), tls_questions.begin(), tls_questions.end());
-  }
-  const auto executor = co_await boost::asio::this_coro::executor;
   const auto deadline = Clock::now() + server.login_timeout + operation.options.connect_timeout;
-  const auto session = co_await ServerControl::connect(executor, connect, deadline);
-  if (!session) {
-    co_return session.error();
-  }
-  const auto grants = co_await (*session)->select(question, question, deadline);
-  if (grants && !has_privilege(*grants, "REPLICATION SLAVE") && !has_privilege(*grants, "ALL PRIVILEGES")) {
-    co_return make_error(Errc::access_denied,
-                         format("{}: {} lacks REPLICATION SLAVE", server.key(), connect.credentials.user));
-  }
-  for (std::size_t at = 0; !login.uses_tls && at < tls_questions.size(); ++at) {
-    const std::string text = tls_questions.at(at);
-    const auto answer = co_await (*session)->select(text, text, deadline);
-    if (answer && !answer->empty() && requires_tls(answer->row(0).text(std::size_t{0}))) {
-      co_return make_error(Errc::access_denied, format("{} requires TLS of {}, and the channel does not use it",
-                                                       server.key(), connect.credentials.user));
-    }
-  }
-  co_return Result<void>();
+  auto trying = try_login(server.connect_options(), std::move(login.account), deadline);
+  const auto trial = co_await std::move(trying);
+  co_return trial.for_channel(login.uses_tls);
 }
 
 boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const Server& present, const Server& next,
@@ -205,9 +118,8 @@ boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const S
 
 boost::asio::awaitable<void> predict_login(Operation& operation, Server& replica, ReplicationChannel channel,
                                            Server& source) {
-  constexpr std::uint32_t access_denied = 1045;
   const auto model = replica.connect_options().model;
-  if (!model || channel.last_io_errno != access_denied) {
+  if (!model || channel.last_io_errno != mysql::server_errno::access_denied) {
     co_return;
   }
   mysql::SourceChange known;

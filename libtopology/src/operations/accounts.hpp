@@ -1,14 +1,11 @@
 // Finds the account and TLS settings with which a server that is no replica can become one.
 #pragma once
 
-#include "engine/operation.hpp"
+#include "engine/configured_account.hpp"
 
 namespace topology::operations {
 
-// What Options::credentials_query gives on the server, with TLS files if it names any; else the configured account.
-// The query may hold a password, so errors give the server's number, never its text.
-[[nodiscard]] Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& change);
-// The same; where neither is set, what a MySQL replica has stored for the channel.
+// Like ask_for_account(); where no account is configured, what a MySQL replica has stored for the channel.
 [[nodiscard]] Done find_present_account(Operation& operation, Server& replica, mysql::SourceChange& change);
 
 // Fills in credentials, TLS and options of a change that gives `server` this source. `change.tls` may hold settings to

@@ -253,6 +253,8 @@ asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDe
   const auto& finding = details.finding;
   const auto entries = run.unfinished ? run.unfinished->journal : std::vector<recovery::JournalEntry>();
   auto replicas = journaled_replicas(entries, view, details.settings);
+  options.credentials_query = details.settings.operations.credentials_query;
+  options.replication_account = details.settings.operations.replication_account;
   RecoveryReport report;
   if (kind_of(finding) == RecoveredKind::read_only_master) {
     auto master = read_only_master(view, details);
@@ -269,8 +271,6 @@ asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDe
     failure.uid = uid;
     failure.may_live = may_live(run);
     resume(failure, entries, std::move(replicas));
-    options.credentials_query = details.settings.operations.credentials_query;
-    options.replication_account = details.settings.operations.replication_account;
     report = co_await recover_master(std::move(failure), options, ports);
   }
   co_return report;

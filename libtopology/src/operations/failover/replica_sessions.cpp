@@ -190,28 +190,34 @@ void ReplicaSessions::check_account_when_opened() {
 }
 
 // The account may be limited to other hosts than this one, so a refusal by all replicas proves nothing.
-asio::awaitable<void> ReplicaSessions::await_account_check(ReplicaSession& candidate) {
+operations::Done ReplicaSessions::await_account_check(ReplicaSession& candidate) {
   const auto own = candidate.trial_login();
-  const auto uses_account = [&](const auto& each) {
-    return each->is_usable() && each->channel() != nullptr && each->channel()->user == own->user();
-  };
-  if (own == nullptr || std::ranges::none_of(all_, uses_account)) {
-    co_return;
+  bool is_used = false;
+  bool uses_tls = true;
+  for (const auto& each : all_) {
+    if (own != nullptr && each->is_usable() && each->channel() != nullptr && each->channel()->user == own->user()) {
+      is_used = true;
+      uses_tls = uses_tls && (each.get() == &candidate || each->channel()->tls.allowed);
+    }
   }
-  const auto outcome = co_await own->outcome();
+  if (!is_used) {
+    co_return Result<void>();
+  }
+  const auto outcome = co_await own->outcome(uses_tls);
   for (std::size_t at = 0; !outcome && outcome.error().code == Errc::access_denied && at < all_.size(); ++at) {
     const auto other = all_[at]->trial_login();
     if (other == nullptr || !all_[at]->is_usable() || all_[at]->channel() == nullptr) {
       continue;
     }
-    const auto accepted = co_await other->outcome();
+    const auto accepted = co_await other->outcome(uses_tls);
     if (accepted) {
       candidate.renew([](Contender& contender) {
         contender.second_choice = "it refuses the replication account, so the other replicas could not follow it";
       });
-      break;
+      co_return outcome;
     }
   }
+  co_return Result<void>();
 }
 
 void ReplicaSessions::report_follower(const ReplicaSession& replica, const InstanceKey& source,
@@ -220,6 +226,10 @@ void ReplicaSessions::report_follower(const ReplicaSession& replica, const Insta
   if (replica.has_rolled_back()) {
     context_.done(Step::repoint, begun, replica.key(),
                   "a half-received transaction is rolled back, except for changes to non-transactional tables");
+  }
+  if (context_.engine.server(replica.key()).has_new_password) {
+    context_.done(Step::repoint, begun, replica.key(),
+                  "its stored password was refused; it uses the configured one now");
   }
   context_.done(Step::repoint, begun, replica.key(),
                 !replica.is_following() ? "has " + source.to_string() + " as its source; its receiver stays stopped"

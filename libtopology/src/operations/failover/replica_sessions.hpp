@@ -36,8 +36,9 @@ class ReplicaSessions {
   Task freeze(ReplicaSession& replica, const ChoicePolicy& policy);
   // From now on each replica tries the configured replication account in the background when it is opened.
   void check_account_when_opened();
-  // Makes the candidate a second choice if it refuses that account while another replica accepts it.
-  Task await_account_check(ReplicaSession& candidate);
+  // Makes the candidate a second choice if it refuses that account while another replica accepts it, and returns
+  // that refusal.
+  operations::Done await_account_check(ReplicaSession& candidate);
   // Undoes what was changed, unless another program goes on with it.
   Task thaw();
 

@@ -125,6 +125,33 @@ asio::awaitable<Result<void>> Succession::await_first_choice() {
   co_return done;
 }
 
+// Risks only lower a rank in an outage. There is none yet, so those that outlast the promotion are refused.
+asio::awaitable<Result<void>> Succession::check_requested(ReplicaSession& requested) {
+  auto risks = lasting_risks(requested.contender(), {&requested.contender(), 1});
+  // Such an applier is not waited for, so chance would decide whether the fence was in vain.
+  if (requested.channel() != nullptr && requested.channel()->has_until_condition) {
+    risks.push_back({Refusal::until_condition, "its applier runs with an UNTIL condition"});
+  }
+  const auto allowed = enforce(risks, policy_.overrides());
+  if (!allowed) {
+    co_return allowed;
+  }
+  co_await requested.check_locks();
+  checked_.push_back(requested.key());
+  if (policy_.overrides().allows(Refusal::replication_account)) {
+    co_return allowed;
+  }
+  const auto name = requested.key().to_string();
+  if (requested.is_full()) {
+    co_return safety::refused(Refusal::replication_account,
+                              name + " has no free connection for clients or replicas; raise its max_connections");
+  }
+  const auto accepted = co_await replicas_.await_account_check(requested);
+  co_return accepted ? accepted
+                     : safety::refused(Refusal::replication_account,
+                                       "the other replicas could not follow " + name + ": " + accepted.error().context);
+}
+
 asio::awaitable<bool> Succession::check_before_fence() {
   const auto begun = steady_clock::now();
   const auto choice = choose_before_fence();
@@ -134,18 +161,8 @@ asio::awaitable<bool> Succession::check_before_fence() {
   auto done = std::ranges::any_of(choice.verdicts, is_possible) ? Result<void>()
                                                                 : make_error(Errc::unsupported, choice.refusal);
   auto* const requested = replicas_.find(policy_.requested);
-  // Risks only lower a rank in an outage. There is none yet, so those that outlast the promotion are refused.
   if (done && requested != nullptr) {
-    done = enforce(lasting_risks(requested->contender(), {&requested->contender(), 1}), policy_.overrides());
-  }
-  if (done && requested != nullptr) {
-    co_await requested->check_locks();
-    checked_.push_back(requested->key());
-    if (requested->is_full() && !policy_.overrides().allows(Refusal::replication_account)) {
-      done = safety::refused(
-          Refusal::replication_account,
-          requested->key().to_string() + " has no free connection for clients or replicas; raise its max_connections");
-    }
+    done = co_await check_requested(*requested);
   }
   if (done && (requested != nullptr || !policy_.accept_any_loss)) {
     done = co_await await_first_choice();
@@ -385,7 +402,7 @@ asio::awaitable<bool> Succession::run() {
     const auto begun = steady_clock::now();
     const auto rank = successor_->contender().second_choice;
     const bool ready = co_await bring_up_to_date();
-    co_await replicas_.await_account_check(*successor_);
+    [[maybe_unused]] const auto accepted = co_await replicas_.await_account_check(*successor_);
     if (successor_->contender().second_choice != rank) {
       continue;
     }

@@ -92,6 +92,7 @@ class Succession {
   [[nodiscard]] const ReplicaSession* follower_of(const InstanceKey& source) const;
   void succeed(RecoveryContext::Clock::time_point begun, std::string message);
   [[nodiscard]] Choice choose_before_fence() const;
+  boost::asio::awaitable<Result<void>> check_requested(ReplicaSession& requested);
   [[nodiscard]] boost::asio::awaitable<Result<void>> await_first_choice();
   // The risks that a promotion of the candidate does not end.
   [[nodiscard]] safety::Objections lasting_risks(const Contender& candidate, std::span<const Contender> replicas) const;

@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "engine/server.hpp"
+#include "engine/account_trial.hpp"
 
 namespace topology::recovery {
 
@@ -15,19 +15,18 @@ class TrialLogin {
   TrialLogin(const boost::asio::any_io_executor& executor, std::string user)
       : user_(std::move(user)), ended_(executor, operations::Clock::time_point::max()) {}
 
-  // A server that exists only in a model is not asked, and accepts.
   [[nodiscard]] static std::shared_ptr<TrialLogin> start(const boost::asio::any_io_executor& executor,
                                                          const operations::Server& server, mysql::Credentials account);
   [[nodiscard]] const std::string& user() const noexcept { return user_; }
-  [[nodiscard]] operations::Done outcome();
+  [[nodiscard]] operations::Done outcome(bool uses_tls);
 
  private:
-  static boost::asio::awaitable<void> log_in(std::shared_ptr<TrialLogin> self, mysql::ConnectOptions connect,
-                                             mysql::Deadline deadline);
+  static boost::asio::awaitable<void> log_in(std::shared_ptr<TrialLogin> self,
+                                             boost::asio::awaitable<operations::AccountTrial> trying);
 
   std::string user_;
   boost::asio::steady_timer ended_;
-  std::optional<Result<void>> outcome_;
+  std::optional<operations::AccountTrial> trial_;
 };
 
 }  // namespace topology::recovery

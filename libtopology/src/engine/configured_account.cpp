@@ -1,0 +1,111 @@
+// See the header.
+#include "engine/configured_account.hpp"
+
+#include <algorithm>
+
+#include "engine/account_trial.hpp"
+#include "mysql/server_error.hpp"
+
+namespace topology::operations {
+
+namespace {
+
+using mysql::ServerControl;
+
+Done query_account(Operation& operation, Server& server, mysql::SourceChange& change) {
+  const auto rows = co_await rows_of(server, operation.options.credentials_query, "ReplicationCredentialsQuery");
+  if (!rows) {
+    co_return rows.error();
+  }
+  const auto column = [&](std::size_t index) {
+    return rows->empty() ? std::string() : std::string(rows->row(0).text(index));
+  };
+  if (column(0).empty()) {
+    co_return refusal("{}: ReplicationCredentialsQuery gives no {}", server.key(), rows->empty() ? "row" : "user");
+  }
+  change.credentials = {column(0), column(1)};
+  if (!(column(2) + column(3) + column(4)).empty()) {
+    auto& tls = change.tls ? *change.tls : change.tls.emplace();
+    tls.allowed = true;
+    tls.ca_file = column(2);
+    tls.certificate = column(3);
+    tls.key = column(4);
+  }
+  co_return Result<void>();
+}
+
+// The same source and position, with the threads as they are.
+mysql::SourceChange reconnection_of(const ReplicationChannel& channel) {
+  mysql::SourceChange change;
+  change.channel = channel.name;
+  change.source = channel.source;
+  change.threads =
+      is_started(channel.sql_thread) ? mysql::ThreadsAfterChange::both : mysql::ThreadsAfterChange::receiver;
+  if (!channel.uses_gtid()) {
+    change.positioning = mysql::Positioning::coordinates;
+    change.coordinates = channel.exec_coordinates;
+  }
+  return change;
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<mysql::ResultSet>> rows_of(Server& server, std::string query, std::string name) {
+  auto rows = co_await server.ask(&ServerControl::select, std::move(query), name);
+  if (!rows && rows.error().number != 0) {
+    co_return Error{rows.error().code, format("{}: {} fails with error {}", server.key(), name, rows.error().number),
+                    rows.error().number};
+  }
+  co_return rows;
+}
+
+Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& change) {
+  const auto& options = operation.options;
+  Result<void> done = refusal("neither ReplicationUser nor ReplicationCredentialsQuery is set");
+  if (!options.credentials_query.empty()) {
+    done = co_await query_account(operation, server, change);
+  }
+  if (!done && options.replication_account) {
+    auto& warnings = operation.report.warnings;
+    const auto warning = text_of(done.error()) + "; using ReplicationUser";
+    if (!options.credentials_query.empty() && std::ranges::count(warnings, warning) == 0) {
+      warnings.push_back(warning);
+    }
+    change.credentials = options.replication_account;
+    done = Result<void>();
+  }
+  co_return done;
+}
+
+boost::asio::awaitable<bool> renew_password(Operation& operation, Server& replica, std::string channel) {
+  const auto* const now = replica.state.channel(channel);
+  if (now == nullptr || now->last_io_errno != mysql::server_errno::access_denied || replica.was_refused() ||
+      replica.has_new_password) {
+    co_return false;
+  }
+  const auto refused = *now;
+  auto& source = operation.source_of(refused);
+  mysql::SourceChange configured;
+  const auto found = co_await ask_for_account(operation, source, configured);
+  if (!found || configured.credentials->user != refused.user) {
+    co_return false;
+  }
+  const auto deadline = Clock::now() + source.login_timeout + operation.options.connect_timeout;
+  auto trying = try_login(source.connect_options(), *configured.credentials, deadline);
+  const auto trial = co_await std::move(trying);
+  auto reconnection = reconnection_of(refused);
+  reconnection.credentials = std::move(configured.credentials);
+  mysql::Change change = std::move(reconnection);
+  if (!trial.for_channel(refused.tls.allowed) || discarded_relay_log(change, replica.state) != nullptr) {
+    co_return false;
+  }
+  const auto changed = co_await operation.attempt(replica, std::move(change));
+  if (changed) {
+    replica.has_new_password = true;
+    operation.report.warnings.push_back(format(
+        "{} refused the password that {} had stored; it uses the configured one now", source.key(), replica.key()));
+  }
+  co_return changed.has_value();
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,20 @@
+// The replication account that the operator has configured.
+#pragma once
+
+#include "engine/operation.hpp"
+
+namespace topology::operations {
+
+// For a query or answer that may hold a password: an error gives `name` and the server's number, never its text.
+[[nodiscard]] boost::asio::awaitable<Result<mysql::ResultSet>> rows_of(Server& server, std::string query,
+                                                                       std::string name);
+
+// What Options::credentials_query gives on the server, with TLS files if it names any; else the configured account.
+[[nodiscard]] Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& change);
+
+// A replica stays connected when the password of its account is changed, and is refused at its next connection. If
+// that was caused by this operation, and the source accepts the configured password of the same user, the channel gets
+// that one. A replica that was refused before the operation is left as it is. True if the password was replaced.
+[[nodiscard]] boost::asio::awaitable<bool> renew_password(Operation& operation, Server& replica, std::string channel);
+
+}  // namespace topology::operations
