@@ -35,7 +35,7 @@ const std::vector<Action> action_table{
      {0, serve, obey | keep_up, moves}, leaf, candidate},
     {"move-up", change, "move-up -i leaf", {serve, 0, obey | keep_up, moves}, leaf, master},
     {"move-below", change, "move-below -i candidate -d sibling", {0, moves, serve}, candidate, sibling},
-    {"match", change, "match -i sibling -d candidate", {0, serve | keep_order, moves | serve}, sibling, candidate},
+    {"match", change, "match -i sibling -d candidate", {0, serve | keep_order, moves | serve | keep_order}, sibling, candidate},
     {"repoint", change, "repoint -i sibling", {serve, 0, obey | follow}, sibling, master},
     {"take-siblings", change, "take-siblings -i candidate", {obey, obey | serve, moves}, sibling, candidate},
     {"take-master", change, "take-master -i leaf", {serve, 0, moves | serve, moves | serve}, sibling, leaf},
@@ -52,10 +52,13 @@ const std::vector<Action> action_table{
 
 // What a command in RebuildProcesses does: it restores a snapshot of the donor's files.
 void restore_snapshot(Node& target, Node& donor) {
+  const bool logs = target.run("SELECT @@log_bin").scalar() == "1";
+  if (!logs) target.add_options("log-bin=binlog");  // the copy's position is in its binary log
   target.restore_from(donor);
   target.start();
   target.detach();
   if (!target.is_mysql()) target.run("SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos");
+  if (!logs) target.restart_with("skip-log-bin");
 }
 
 Outcome run_command(Cell& cell, const Action& action) {
@@ -66,7 +69,8 @@ Outcome run_command(Cell& cell, const Action& action) {
     return result.exit_status == 0 || result.exit_status == 3;
   };
   Outcome outcome{.predicted = is_carried_out(cell.command(line + " --dry-run"))};
-  auto* const donor = cell[candidate].running() ? cell.source_of(cell[candidate]) : nullptr;
+  auto* const donor =
+      cell[candidate].running() && !cell[candidate].is_frozen ? cell.source_of(cell[candidate]) : nullptr;
   auto running = std::async(std::launch::async, [&] { return cell.command(line); });
   const auto request = cell.orchestrator.directory() / "copying";
   while (running.wait_for(20ms) != std::future_status::ready) {
@@ -154,6 +158,7 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   if (outcome.end == Outcome::End::refused && is_reported()) {
     for (const auto* orphan : orphans) outcome.report += orphan->endpoint() + " ";
   }
+  if (outcome.end == Outcome::End::refused) outcome.message += cell.command("replication-analysis").output;
   return outcome;
 }
 

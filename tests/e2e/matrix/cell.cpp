@@ -113,6 +113,11 @@ void Cell::hold(Node& node, const sandbox::Account& account, const std::string& 
   for (const auto& statement : split(statements, ';')) session.execute(statement);
 }
 
+void Cell::change_until_lifted(Node& node, const std::string& change, const std::string& inverse) {
+  node.override_read_only(change);
+  lifts.emplace_back([inverse, &node] { node.override_read_only(inverse); });
+}
+
 void Cell::lift_states() {
   sessions.clear();
   for (const auto& lift : std::exchange(lifts, {})) {

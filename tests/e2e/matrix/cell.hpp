@@ -49,6 +49,7 @@ struct Cell {
   void require(const std::string& line);
   // Runs statements in a session that stays open until the states are lifted.
   void hold(Node& node, const sandbox::Account& account, const std::string& statements);
+  void change_until_lifted(Node& node, const std::string& change, const std::string& inverse);
   // Ends what is temporary in the states, as an operator would, so that replicas can catch up.
   void lift_states();
   // Replaces addresses by the servers' names, which are their first roles.

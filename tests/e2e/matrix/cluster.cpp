@@ -46,6 +46,10 @@ void Node::override_read_only(const std::string& statements) {
   run(is_protected ? "SET GLOBAL super_read_only = 0;" + statements + ";SET GLOBAL super_read_only = 1" : statements);
 }
 
+void Node::run_while_stopped(const std::string& statements) {
+  run(sandbox::replication_status(*this).empty() ? statements : "STOP REPLICA;" + statements + ";START REPLICA");
+}
+
 std::set<std::string> Node::column(const std::string& question) {
   std::set<std::string> values;
   await(
@@ -84,11 +88,16 @@ void Node::purge_logs() {
         [&] { return run("PURGE BINARY LOGS TO '" + latest + "'; SHOW BINARY LOGS").scalar() == latest; });
 }
 
-void Node::restart_with(const std::string& option_lines) {
+void Node::add_options(const std::string& lines) {
   is_reusable = false;
+  std::ofstream(directory() / "my.cnf", std::ios::app) << lines << '\n';
+}
+
+void Node::restart_with(const std::string& option_lines, End end) {
   const auto settings = run("SHOW GLOBAL VARIABLES WHERE Variable_name RLIKE '^(read_only|rpl_semi_sync.*enabled)$'");
-  std::ofstream(directory() / "my.cnf", std::ios::app) << option_lines << '\n';
-  restart();
+  add_options(option_lines);
+  end == End::crash ? kill() : stop();
+  start();
   for (const auto& row : settings.rows) run("SET GLOBAL " + *row[0] + " = " + *row[1]);
   if (!sandbox::replication_status(*this).empty()) run("START REPLICA");
 }
@@ -129,7 +138,8 @@ void Node::erase() {
   run("SET GLOBAL read_only = 0");
   if (!run("XA RECOVER").empty()) run("XA ROLLBACK 'planted'");
   run("DROP DATABASE IF EXISTS app; DROP DATABASE IF EXISTS side; CREATE DATABASE app; CREATE DATABASE side;"
-      "CREATE TABLE app.errant (id BIGINT PRIMARY KEY); CREATE TABLE app.other (id BIGINT PRIMARY KEY)");
+      "CREATE TABLE app.errant (id BIGINT PRIMARY KEY); CREATE TABLE app.other (id BIGINT PRIMARY KEY);"
+      "CREATE TABLE app.spare (id BIGINT PRIMARY KEY)");
   for (const auto& statement : ConflictingClients::schema()) execute(statement);
   // The optional privileges of docs/how-to/prepare.md.
   run("GRANT EVENT, " +

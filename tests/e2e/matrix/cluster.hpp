@@ -40,6 +40,7 @@ class Node : public sandbox::Server {
   void run_logged(const std::string& statements) { run("SET sql_log_bin = 1;" + statements); }
   // The same as run(), also under super_read_only.
   void override_read_only(const std::string& statements);
+  void run_while_stopped(const std::string& statements);
   [[nodiscard]] std::set<std::string> column(const std::string& question);
 
   void end_sessions(const std::string& condition);
@@ -47,8 +48,11 @@ class Node : public sandbox::Server {
   // Sets an option of the default channel, named without MASTER_ or SOURCE_.
   void change_channel(const std::string& option);
   void purge_logs();
+  // For its next start.
+  void add_options(const std::string& lines);
   // Keeps its role, except that read_only is on for a moment.
-  void restart_with(const std::string& option_lines);
+  enum class End { shutdown, crash };
+  void restart_with(const std::string& option_lines, End end = End::shutdown);
   // Kills it and replaces its data with a snapshot of the donor's files.
   void restore_from(Node& donor);
 

@@ -182,6 +182,8 @@ Outcome::End Judge::watch(const Action& action) {
   }
   // In an outage a full replica may be the only clean one. The operator then follows the remedy.
   if (action.is_failure() && contains(outcome.message, "was promoted without a free connection")) cell_.lift_states();
+  // The failure has taken the last replica that acknowledged, and the others were stopped by an operator.
+  if (action.is_failure() && !is_done && contains(outcome.message, "LockedSemiSyncMaster")) cell_.lift_states();
   check_one_writer();
   if (writer_ != &old_writer) {
     expect(!cell_.barred.contains(writer_), "barred: " + writer_->endpoint() + " was promoted");

@@ -1,5 +1,7 @@
-// The table of states.
+// The table of states that come from the history and the use of a server.
 #include "matrix/states.hpp"
+
+#include <algorithm>
 
 #include "failover/recorded_recoveries.hpp"
 #include "matrix/reading.hpp"
@@ -66,14 +68,9 @@ void let_events_be_read(Cell& cell, Node& /*node*/) {
   while (std::chrono::steady_clock::now() < end) cell.await_writes();
 }
 
-void alter_user(Cell& cell, Node& node, const std::string& change, const std::string& inverse) {
-  node.override_read_only("ALTER USER " + change);
-  cell.lifts.emplace_back([=, &node] { node.override_read_only("ALTER USER " + inverse); });
-}
-
 void change_password(Cell& cell, Node& node, const sandbox::Account& account) {
-  const auto identified = account.name + " IDENTIFIED BY ";
-  alter_user(cell, node, identified + "'changed'", identified + "'" + account.password + "'");
+  const auto identified = "ALTER USER " + account.name + " IDENTIFIED BY ";
+  cell.change_until_lifted(node, identified + "'changed'", identified + "'" + account.password + "'");
 }
 
 void stop_thread(Cell& cell, Node& node, const std::string& thread) {
@@ -127,12 +124,14 @@ void fill_connections(Cell& cell, Node& node) {
   }
 }
 
-void start_long_read(Cell& cell, Node& node) {
-  // The reader ends when it gets the named lock, or with its session.
+void start_long_statement(Cell& cell, Node& node, const std::string& statement) {
+  // It ends when it gets the named lock, or with its session.
   cell.hold(node, sandbox::application_account(), "DO GET_LOCK('report', 0)");
-  std::thread([session = node.connect(sandbox::application_account())]() mutable {
+  const sandbox::SqlTarget target{
+      .host = node.host(), .port = node.port(), .account = sandbox::application_account(), .timeout = 100s};
+  std::thread([session = sandbox::SqlConnection(target), statement]() mutable {
     try {
-      session.execute("SELECT GET_LOCK('report', 100 + id) FROM app.accounts");
+      session.execute(statement);
     } catch (const sandbox::SqlError&) {
     }
   }).detach();
@@ -149,11 +148,6 @@ void prepare_xa(Cell& cell, Node& node) {
   });
 }
 
-void set_while_stopped(Node& node, const std::string& statements) {
-  const bool is_replica = !read(node).source.empty();
-  node.run(is_replica ? "STOP REPLICA;" + statements + ";START REPLICA" : statements);
-}
-
 // clang-format off
 const std::vector<State> state_table{
     {.name = "tidy", .places = {master}},
@@ -162,7 +156,7 @@ const std::vector<State> state_table{
     {.name = "errant-domain", .places = replicas, .vendor = Flavour::mariadb,
      .plant = [](Cell& cell, Node& node) { write_errant_row(cell, node, "SET gtid_domain_id = 3;"); }},
     {.name = "filtered", .places = replicas, .impairs = lead | serve, .prepare = [](Cell& cell, Node& node) {
-       set_while_stopped(node, node.pick("SET GLOBAL replicate_wild_ignore_table = 'side.%'",
+       node.run_while_stopped(node.pick("SET GLOBAL replicate_wild_ignore_table = 'side.%'",
                                          "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('side.%')"));
        cell.filtered.merge(cell.below(node));
        for (auto* replica : cell.below(node)) cell.impaired[replica] |= follow;
@@ -224,8 +218,7 @@ const std::vector<State> state_table{
      }},
     {.name = "only-acknowledger", .places = replicas, .prepare = [](Cell& cell, Node& node) {
        rely_on_other_replica(cell, other_replica(cell, node));
-       set_while_stopped(other_replica(cell, node),
-                         "SET GLOBAL rpl_semi_sync_" + node.pick("slave", "replica") + "_enabled = 0");
+       other_replica(cell, node).run_while_stopped("SET GLOBAL rpl_semi_sync_" + node.pick("slave", "replica") + "_enabled = 0");
      }, .combines = false},
     {.name = "galera", .places = {master}, .impairs = step_down | follow | fail_over, .vendor = Flavour::mariadb,
      .prepare = form_galera_cluster, .combines = false},
@@ -282,13 +275,15 @@ const std::vector<State> state_table{
     // "Replication and Transaction Inconsistencies"
     {.name = "parallel-applier", .places = replicas, .prepare = [](Cell& cell, Node& node) {
        if (node.is_mysql()) cell.impaired[&node] |= keep_order;
-       set_while_stopped(node, node.pick("SET GLOBAL slave_parallel_threads = 4",
+       node.run_while_stopped(node.pick("SET GLOBAL slave_parallel_threads = 4",
                  "SET GLOBAL replica_preserve_commit_order = 0"));
      }},
     // MariaDB MDEV-30978
     {.name = "prepared-xa", .places = {master}, .impairs = step_down, .plant = prepare_xa},
     // signal18/replication-manager#1814
-    {.name = "long-read", .places = anywhere, .impairs = step_down, .plant = start_long_read},
+    {.name = "long-read", .places = anywhere, .impairs = step_down, .plant = [](Cell& cell, Node& node) {
+       start_long_statement(cell, node, "SELECT GET_LOCK('report', 100 + id) FROM app.accounts");
+     }},
     // signal18/replication-manager#1815
     {.name = "open-transaction", .places = {master}, .plant = [](Cell& cell, Node& node) {
        cell.hold(node, sandbox::application_account(), "START TRANSACTION; INSERT INTO app.errant VALUES (500)");
@@ -311,37 +306,6 @@ const std::vector<State> state_table{
     // openark/orchestrator#866, mariadb-operator#1852
     {.name = "no-replica-updates", .places = {candidate}, .impairs = lead | serve,
      .prepare = [](Cell&, Node& node) { node.restart_with("log-slave-updates=OFF"); }},
-
-    // Settings in which one server has come to differ from the others.
-    {.name = "ignored-server-id", .places = {sibling}, .impairs = follow, .vendor = Flavour::mariadb,
-     .prepare = [](Cell& cell, Node& node) {
-       const auto id = std::to_string(cell[candidate].server_id());
-       set_while_stopped(node, "CHANGE MASTER TO IGNORE_SERVER_IDS = (" + id + ")");
-       cell.impaired[&cell[candidate]] |= lead;
-     }, .combines = false},
-    {.name = "twin-server-id", .places = {leaf}, .impairs = lead | serve | follow, .prepare = [](Cell& cell, Node& node) {
-       set_while_stopped(node, "SET GLOBAL server_id = " + std::to_string(cell[candidate].server_id()));
-       cell.impaired[&cell[candidate]] |= lead | serve | follow;
-     }, .combines = false},
-    {.name = "twin-uuid", .places = {leaf}, .impairs = lead | serve | follow, .vendor = Flavour::mysql,
-     .prepare = [](Cell& cell, Node& node) {
-       std::filesystem::copy_file(cell[candidate].directory() / "data/auto.cnf", node.directory() / "data/auto.cnf",
-                                  std::filesystem::copy_options::overwrite_existing);
-       node.restart_with("");
-       cell.impaired[&cell[candidate]] |= lead | serve | follow;
-     }, .combines = false},
-    {.name = "read-only-transactions", .places = {candidate}, .impairs = lead | serve | follow,
-     .plant = [](Cell&, Node& node) { node.run("SET GLOBAL TRANSACTION READ ONLY"); }, .combines = false},
-    {.name = "requires-tls", .places = {candidate}, .impairs = lead | serve, .vendor = Flavour::mysql,
-     .plant = [](Cell& cell, Node& node) { alter_user(cell, node, "repl REQUIRE SSL", "repl REQUIRE NONE"); }},
-    {.name = "permissive-gtids", .places = {candidate}, .impairs = lead | serve, .vendor = Flavour::mysql,
-     .prepare = [](Cell&, Node& node) { node.run("SET GLOBAL gtid_mode = ON_PERMISSIVE"); }},
-    {.name = "current-pos", .places = {candidate}, .vendor = Flavour::mariadb,
-     .prepare = [](Cell&, Node& node) { node.change_channel("USE_GTID = current_pos"); }},
-    {.name = "named-channel", .places = {candidate}, .prepare = [](Cell& cell, Node& node) {
-       sandbox::reset_replication(node, "");
-       node.replicate_from(cell[master], "main");
-     }, .combines = false},
     // Left by a switchover by hand. With the candidate below another replica, starting it would close a ring.
     {.name = "old-channel", .places = {master}, .prepare = [](Cell& cell, Node& node) {
        node.replicate_from(cell[candidate]);
@@ -353,13 +317,106 @@ const std::vector<State> state_table{
        cell.hold(node, sandbox::root_account(),
                  node.pick("BACKUP STAGE START; BACKUP STAGE BLOCK_DDL", "LOCK INSTANCE FOR BACKUP"));
      }},
+    // MariaDB shows the lock only to an account that may read the table.
+    {.name = "table-lock", .places = {master}, .impairs = step_down, .plant = [](Cell& cell, Node& node) {
+       if (!node.is_mysql()) {
+         cell.change_until_lifted(node, "GRANT SELECT ON app.spare TO recovery", "REVOKE SELECT ON app.spare FROM recovery");
+       }
+       cell.hold(node, sandbox::application_account(), "LOCK TABLES app.spare WRITE");
+     }},
+    // As after a restart with skip_replica_start.
+    {.name = "stopped", .places = replicas, .impairs = lagging, .plant = [](Cell& cell, Node& node) {
+       stop_thread(cell, node, "");
+       rely_on_other_replica(cell, node);
+     }},
+    {.name = "errant-and-purged", .places = replicas, .plant = [](Cell& cell, Node& node) {
+       write_errant_row(cell, node, "");
+       node.purge_logs();
+     }, .excludes = {"strict-gtids"}},
+    // Restored from a dump whose gtid_purged names a master of long ago, which the others have forgotten.
+    {.name = "forgotten-history", .places = replicas, .vendor = Flavour::mysql, .prepare = [](Cell& cell, Node& node) {
+       auto holders = cell.below(node);
+       holders.insert(&node);
+       for (auto* holder : holders) {
+         holder->run("SET GLOBAL gtid_purged = '+00000000-0000-0000-0000-000000000099:1-50:60-70'");
+         cell.impaired[holder] |= lead | serve | follow;
+       }
+     }},
+    {.name = "tagged-gtids", .places = {master}, .vendor = Flavour::mysql, .plant = [](Cell& cell, Node& node) {
+       cell.hold(node, sandbox::root_account(), "SET gtid_next = 'AUTOMATIC:batch'; INSERT INTO app.other VALUES (600)");
+     }},
+    // A second domain in which nothing is written any more, and whose binary logs are gone.
+    {.name = "idle-domain", .places = {master}, .vendor = Flavour::mariadb, .plant = [](Cell& cell, Node& node) {
+       cell.hold(node, sandbox::root_account(), "SET gtid_domain_id = 7; INSERT INTO app.other VALUES (700)");
+       for (auto* each : cell.nodes) {
+         await("the row arrives", [&] { return each->column("SELECT id FROM app.other").contains("700"); });
+       }
+       for (auto* each : cell.nodes) each->purge_logs();
+     }, .combines = false},
+    {.name = "reset-logs", .places = {candidate}, .vendor = Flavour::mariadb,
+     .plant = [](Cell&, Node& node) { node.run_while_stopped("RESET MASTER"); }},
+    {.name = "long-write", .places = {master}, .impairs = step_down, .plant = [](Cell& cell, Node& node) {
+       start_long_statement(cell, node, "INSERT INTO app.spare SELECT GET_LOCK('report', 100)");
+       await("it has run for a second", [&] {
+         return !node.run("SELECT id FROM information_schema.processlist WHERE state = 'User lock' AND time >= 1").empty();
+       });
+     }, .excludes = {"long-read"}},
+    {.name = "must-not", .places = {candidate}, .impairs = lead, .plant = [](Cell& cell, Node& node) {
+       cell.require("register-candidate --promotion-rule must_not -i " + node.name());
+       cell.barred.insert(&node);
+     }},
+    {.name = "preferred", .places = {sibling, leaf}, .plant = [](Cell& cell, Node& node) {
+       cell.require("register-candidate --promotion-rule prefer -i " + node.name());
+     }},
+    {.name = "downtimed", .places = {candidate}, .plant = [](Cell& cell, Node& node) {
+       cell.require("begin-downtime -r test -i " + node.name());
+     }},
+    {.name = "detached", .places = {candidate}, .impairs = everything & ~fail_over, .plant = [](Cell& cell, Node& node) {
+       cell.require("detach-replica-master-host -i " + node.name());
+       cell.retired.insert(&node);
+       rely_on_other_replica(cell, node);
+     }, .combines = false},
+    {.name = "crashed", .places = {candidate}, .plant = [](Cell& cell, Node& node) {
+       node.restart_with("", Node::End::crash);
+       await("replication runs", [&] { return sandbox::replication_runs(node); });
+       cell.await_writes();
+     }},
+    {.name = "new-leader", .places = {master}, .plant = [](Cell& cell, Node&) {
+       static_cast<void>(cell.orchestrator.stop());
+       cell.orchestrator.start();
+     }},
+    {.name = "until", .places = replicas, .impairs = lagging, .plant = [](Cell& cell, Node& node) {
+       stop_thread(cell, node, "SQL_THREAD");
+       node.run(node.pick("START REPLICA SQL_THREAD UNTIL MASTER_LOG_FILE = 'binlog.000999', MASTER_LOG_POS = 4",
+                          "START REPLICA SQL_THREAD UNTIL SQL_AFTER_GTIDS = '00000000-0000-0000-0000-000000000099:1'"));
+     }},
+    {.name = "hung", .places = {candidate, leaf}, .impairs = everything & ~fail_over, .plant = [](Cell& cell, Node& node) {
+       if (&node == &cell[candidate]) rely_on_other_replica(cell, node);
+       node.is_frozen = true;
+       node.freeze();
+       cell.await_writes();
+     }, .combines = false},
+    // The replicas stay connected, although the password that they have stored is no longer valid.
+    {.name = "rotated-password", .places = {master}, .prepare = [](Cell& cell, Node&) {
+       cell.orchestrator.configure({{"ReplicationCredentialsQuery", R"("SELECT 'repl', 'rotated'")"}});
+     }, .plant = [](Cell& cell, Node&) {
+       for (auto* each : cell.nodes) {
+         each->is_reusable = false;
+         each->override_read_only("ALTER USER repl IDENTIFIED BY 'rotated'");
+       }
+     }, .combines = false},
 };
 // clang-format on
 
 }  // namespace
 
 const std::vector<State>& states() {
-  return state_table;
+  static const auto all = [] {
+    auto joined = state_table;
+    std::ranges::copy(drifted_states(), std::back_inserter(joined));
+    return joined;
+  }();
+  return all;
 }
 
 }  // namespace e2e::matrix

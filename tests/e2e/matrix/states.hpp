@@ -19,6 +19,8 @@ struct State {
 };
 
 [[nodiscard]] const std::vector<State>& states();
+// A part of them.
+[[nodiscard]] std::vector<State> drifted_states();
 
 // Each makes the server one of three members.
 inline constexpr const char* galera_library = "/usr/lib/galera/libgalera_smm.so";
