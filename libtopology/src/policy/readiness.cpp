@@ -15,6 +15,7 @@
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "safety/rules.hpp"
+#include "safety/server_ids.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -260,11 +261,14 @@ class Assessment {
     for (const auto& risk : safety::may_take_writes(*successor, {.master = &lost})) {
       if (risk.refusal == Refusal::locked) {
         add(Severity::weakens, Kind::locked, *choice.successor, "it is the first choice, but " + risk.reason);
-      } else if (risk.refusal == Refusal::replica_left_behind && !recovery::lacks_gtids(*successor)) {
-        add(Severity::weakens, Kind::cannot_follow, *choice.successor, "it is the first choice, but " + risk.reason,
-            "give each server its own server_id, and check IGNORE_SERVER_IDS and the domain filters");
-        break;
       }
+    }
+    safety::Objections risks;
+    safety::add_ignoring_replicas(*successor, lost.instance.get(), risks);
+    if (!risks.empty()) {
+      add(Severity::weakens, Kind::cannot_follow, *choice.successor,
+          "it is the first choice, but " + risks.front().reason,
+          "give each server its own server_id, and check IGNORE_SERVER_IDS and the domain filters");
     }
   }
 
