@@ -15,6 +15,15 @@ namespace topology::recovery {
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
 
+namespace {
+
+// MariaDB does not list its binary logs while commits wait for a semi-sync replica.
+bool may_wait_for_replicas(const Instance& server) {
+  return !server.read_only && server.semi_sync.master_status;
+}
+
+}  // namespace
+
 ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contender, const LostMaster& lost,
                                const RecoveryOptions& options, RecoveryContext& context)
     : executor_(std::move(executor)),
@@ -135,11 +144,10 @@ std::chrono::sys_seconds ReplicaSession::server_start() const {
   return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - contender_.state.uptime;
 }
 
-// MariaDB does not list its binary logs while commits wait for a semi-sync replica.
 std::vector<std::string> ReplicaSession::first_queries() const {
   const auto& measured = *contender_.instance;
   std::vector<std::string> queries;
-  if (measured.version.is_mariadb() && (measured.read_only || !measured.semi_sync.master_status)) {
+  if (measured.version.is_mariadb() && !may_wait_for_replicas(measured)) {
     queries.push_back(mysql::binary_logs_statement().text);
   }
   if (checks_account && !options_.credentials_query.empty()) {
@@ -173,7 +181,12 @@ asio::awaitable<void> ReplicaSession::open() {
     const auto found = co_await ask_for_account(context_.engine, server_, known);
     trial_login_ = found ? TrialLogin::start(executor_, server_, *known.credentials) : nullptr;
   }
-  if (is_mariadb) {
+  if (is_mariadb && may_wait_for_replicas(*contender_.instance)) {
+    const auto read = co_await server_.read();
+    if (read) {
+      co_await server_.read_log_start();  // which asks only while it has a semi-sync replica
+    }
+  } else if (is_mariadb) {
     // Without an answer a gap in its binary log shows only when a replica is moved.
     const auto files = co_await server_.ask(&mysql::ServerControl::read_binary_logs);
     if (files && !files->empty()) {

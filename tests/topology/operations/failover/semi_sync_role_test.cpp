@@ -1,9 +1,11 @@
-// Replicas that are semi-sync sources, too, as people configure them so that each can become the master.
+// Recoveries in which a semi-sync source would wait for acknowledgements.
 #include <algorithm>
+#include <future>
 #include <string>
 
 #include "backlog.hpp"
 #include "eventful_recovery.hpp"
+#include "topology/recovery/intermediate_master_recovery.hpp"
 
 namespace test {
 namespace {
@@ -63,6 +65,48 @@ TEST_CASE("A replica follows the new master even if the account may not switch i
   CHECK(report.end == RecoveryEnd::recovered);
   CHECK(report.followers == std::vector{key_of(servers[2])});
   CHECK(Controlled(servers[2]).state().semi_sync.master_enabled);
+}
+
+// MariaDB's SHOW BINARY LOGS would wait for these commits, and they wait for the recovery.
+TEST_CASE("A master whose commits wait for a dead intermediate master gets its replica without a delay") {
+  using namespace std::chrono_literals;
+  auto layout = of_flavour(sandbox::chain(3));
+  layout.semi_sync = sandbox::SemiSync::on;
+  sandbox::Topology servers(layout);
+  auto& master = servers.master();
+  const std::string role = is_mysql ? "rpl_semi_sync_source" : "rpl_semi_sync_master";
+  master.execute("SET GLOBAL " + role + "_timeout = 3600000, GLOBAL " + role + "_wait_point = AFTER_SYNC");
+  prepare_for_load(master);
+  REQUIRE(servers.wait_caught_up(master, 20s));
+  Recovery recovery;
+  topology::recovery::IntermediateMasterFailure failure;
+  failure.lost.key = key_of(servers[1]);
+  failure.lost.instance = recovery.measure(servers[1]);
+  failure.replicas.emplace_back().instance = recovery.measure(servers[2]);
+  failure.servers.emplace_back().instance = recovery.measure(master);
+  servers[1].kill();
+
+  std::vector<std::future<void>> commits;
+  const auto has_sessions = [&](const std::string& condition, std::size_t count) {
+    const auto question = "SELECT ID FROM information_schema.PROCESSLIST WHERE " + condition;
+    return support::wait_until([&] { return master.query(question).rows.size() == count; }, 20s);
+  };
+  while (commits.size() < 2) {
+    commits.push_back(std::async(std::launch::async, [client = master.connect(sandbox::root_account())]() mutable {
+      client.execute("INSERT INTO app.t (text) VALUES ('waits')");
+    }));
+    REQUIRE(has_sessions("INFO LIKE 'INSERT%waits%' AND TIME >= 1", commits.size()));
+  }
+  REQUIRE(has_sessions("COMMAND LIKE 'Binlog Dump%'", 0));
+  auto options = recovery_options();
+  options.statement_timeout = 60s;  // longer than the clients wait
+  const auto report = recovery.loop.run(topology::recovery::recover_intermediate_master(
+      std::move(failure), options, {recovery.journal, recovery.publication, recovery.hooks, recovery.witness}));
+  INFO(timeline(report));
+  CHECK(report.followers == std::vector{key_of(servers[2])});
+  for (auto& commit : commits) {
+    CHECK_NOTHROW(commit.get());
+  }
 }
 
 #ifdef TEST_WITH_MYSQL  // where a session loses such a privilege at once
