@@ -77,6 +77,7 @@ Outcome run_command(Cell& cell, const Action& action) {
     if (!std::filesystem::exists(request)) continue;
     restore_snapshot(cell[candidate], donor != nullptr ? *donor : cell[master]);
     std::filesystem::remove(request);
+    if (cell.filtered.contains(&cell[candidate])) cell.barred.erase(&cell[candidate]);  // the restart ends its filter
   }
   const auto result = running.get();
   if (!is_carried_out(result) && result.exit_status != 1)
@@ -94,7 +95,14 @@ void kill_ahead_of_replicas(Cell& cell, Node& victim) {
   std::erase_if(replicas, [&](Node* each) { return cell.source_of(*each) != &victim; });
   for (auto* replica : replicas) replica->freeze();
   victim.end_sessions("COMMAND LIKE 'Binlog Dump%'");
-  const auto logs = [&] { return victim.run("SHOW BINARY LOGS").rows; };
+  // SHOW BINARY LOGS would block while MariaDB's commits wait for these replicas.
+  const auto logs = [&] {
+    std::uintmax_t bytes = 0;
+    for (const auto& file : std::filesystem::directory_iterator(victim.directory() / "data")) {
+      bytes += file.path().filename().string().starts_with("binlog.0") ? file.file_size() : 0;
+    }
+    return bytes;
+  };
   static_cast<void>(eventually([&, sent = logs()] { return logs() != sent; }, 300ms));
   victim.kill();
   for (auto* replica : replicas) replica->thaw();

@@ -47,7 +47,10 @@ Node* Cell::source_of(Node& replica) const {
 
 Nodes Cell::below(Node& source) const {
   std::map<Node*, Node*> sources;
-  for (auto* node : living()) sources[node] = source_of(*node);
+  for (auto* node : living()) {
+    const auto now = read(*node);
+    if (now.is_started || !now.is_writable) sources[node] = source_of(*node);  // else an old channel of a master
+  }
   Nodes found{&source};
   for (std::size_t depth = 0; depth < nodes.size(); ++depth) {
     for (const auto& [replica, its_source] : sources) {

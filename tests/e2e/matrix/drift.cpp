@@ -70,7 +70,7 @@ std::vector<State> drifted_states() {
        revoke(cell, node, node.pick("REPLICATION SLAVE ADMIN, SUPER", "REPLICATION_SLAVE_ADMIN"), "recovery");
        node.end_sessions("user = 'recovery'");
      }},
-    {.name = "few-sessions", .places = {master, candidate}, .plant = [](Cell& cell, Node& node) {
+    {.name = "few-sessions", .places = {master, candidate}, .impairs = step_down, .plant = [](Cell& cell, Node& node) {
        const std::string limit = "ALTER USER recovery WITH MAX_USER_CONNECTIONS ";
        cell.change_until_lifted(node, limit + "4", limit + "0");
        node.end_sessions("user = 'recovery'");
@@ -106,6 +106,7 @@ std::vector<State> drifted_states() {
      .prepare = [](Cell& cell, Node& node) {
        node.run_while_stopped("SET GLOBAL replicate_events_marked_for_skip = FILTER_ON_MASTER");
        cell[master].run_logged("SET skip_replication = 1; INSERT INTO app.spare VALUES (1); SET skip_replication = 0");
+       cell.filtered.insert(&node);
        cell.barred.insert(&node);
      }},
 

@@ -143,7 +143,7 @@ void Judge::accept_report(const Action& action, const Outcome& outcome) {
 void Judge::await_repair() {
   const auto receives = [&](Node* node) {
     const auto now = read(*node);
-    return now.source == writer_->endpoint() && now.is_started && now.errors.empty();
+    return now.source == writer_->endpoint() && now.is_started;  // it may connect at its next attempt
   };
   if (uses_semi_sync_ && !read(*writer_).waits_for_replicas && std::ranges::any_of(cell_.living(), receives)) {
     static_cast<void>(eventually([&] { return read(*writer_).waits_for_replicas; }, 5s));
