@@ -91,15 +91,17 @@ TEST_CASE("A master whose commits wait for a dead intermediate master gets its r
     const auto question = "SELECT ID FROM information_schema.PROCESSLIST WHERE " + condition;
     return support::wait_until([&] { return master.query(question).rows.size() == count; }, 20s);
   };
+  const sandbox::SqlTarget target{
+      .host = master.host(), .port = master.port(), .account = sandbox::root_account(), .timeout = 60s};
   while (commits.size() < 2) {
-    commits.push_back(std::async(std::launch::async, [client = master.connect(sandbox::root_account())]() mutable {
+    commits.push_back(std::async(std::launch::async, [client = sandbox::SqlConnection(target)]() mutable {
       client.execute("INSERT INTO app.t (text) VALUES ('waits')");
     }));
     REQUIRE(has_sessions("INFO LIKE 'INSERT%waits%' AND TIME >= 1", commits.size()));
   }
   REQUIRE(has_sessions("COMMAND LIKE 'Binlog Dump%'", 0));
   auto options = recovery_options();
-  options.statement_timeout = 60s;  // longer than the clients wait
+  options.statement_timeout = 90s;  // longer than the clients wait
   const auto report = recovery.loop.run(topology::recovery::recover_intermediate_master(
       std::move(failure), options, {recovery.journal, recovery.publication, recovery.hooks, recovery.witness}));
   INFO(timeline(report));
