@@ -32,9 +32,12 @@ bool is_loss(std::uint32_t number) noexcept {
 }  // namespace
 
 const ReplicationChannel* channel_from(const std::vector<ReplicationChannel>& channels, const InstanceKey& master,
-                                       std::uint32_t server_id) noexcept {
+                                       std::uint32_t server_id, const InstanceKey& last_name) noexcept {
   const auto found = std::ranges::find_if(channels, [&](const ReplicationChannel& channel) {
-    return channel.source == master || (server_id != 0 && channel.source_server_id == server_id);
+    // Until a receiver has connected, the id that it shows may be that of its former source.
+    const bool has_moved = last_name.is_valid() && channel.source != last_name;
+    const bool is_id_current = channel.io_thread == ThreadState::running || !has_moved;
+    return channel.source == master || (server_id != 0 && channel.source_server_id == server_id && is_id_current);
   });
   return found == channels.end() ? nullptr : &*found;
 }

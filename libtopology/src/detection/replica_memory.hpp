@@ -12,9 +12,11 @@
 
 namespace topology {
 
-// The channel that receives from the master; null when there is none.
+// The channel that receives from the master; null when there is none. `last_name` is the name under which the replica
+// was last seen to know the master, if any.
 [[nodiscard]] const ReplicationChannel* channel_from(const std::vector<ReplicationChannel>& channels,
-                                                     const InstanceKey& master, std::uint32_t server_id) noexcept;
+                                                     const InstanceKey& master, std::uint32_t server_id,
+                                                     const InstanceKey& last_name = {}) noexcept;
 
 // Compares each answer with the one before, because SHOW REPLICA STATUS does not tell when something happened. Pure.
 // Between suspicions it learns what is normal; a loss counts only when the connection was there before.

@@ -220,7 +220,10 @@ void ReplicaWatch::fell_silent() {
 }
 
 void ReplicaWatch::take(const std::vector<ReplicationChannel>& channels, Clock::time_point asked) {
-  const auto* channel = channel_from(channels, master_, server_id_);
+  const auto* channel = channel_from(channels, master_, server_id_, name_of_master_);
+  if (channel != nullptr) {
+    name_of_master_ = channel->source;
+  }
   channel_ = channel == nullptr ? std::nullopt : std::optional(*channel);
   memory_.answered(channel, suspected_ ? asked - *suspected_ : Clock::duration(0));
   if (std::exchange(reconnect_if_waiting_, false) && channel_ && channel_->io_thread != ThreadState::running) {

@@ -89,6 +89,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   ServerVersion version_;
   std::optional<ServerIdentity> identity_;
   std::optional<ReplicationChannel> channel_;  // from the master, at the latest look
+  InstanceKey name_of_master_;                 // in the last such channel
   ReplicaMemory memory_;
 
   boost::asio::steady_timer turn_;

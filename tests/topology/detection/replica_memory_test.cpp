@@ -152,6 +152,16 @@ TEST_CASE("The channel from the master is found by its name or its server id") {
   CHECK(channel_from(channels, {"other-name", 3306}, 8) == nullptr);
 }
 
+TEST_CASE("A channel that was pointed elsewhere is not the master's, although it still shows the master's id") {
+  std::vector<ReplicationChannel> channels{channel(ThreadState::other)};
+  channels.front().source = {"alias", 3306};
+  CHECK(channel_from(channels, {"master", 3306}, 7, {"alias", 3306}) != nullptr);
+  channels.front().source = {"sibling", 3306};
+  CHECK(channel_from(channels, {"master", 3306}, 7, {"alias", 3306}) == nullptr);
+  channels.front().io_thread = ThreadState::running;  // now the id is that of the server that it reached
+  CHECK(channel_from(channels, {"master", 3306}, 7, {"alias", 3306}) != nullptr);
+}
+
 TEST_CASE("A receiver that gave up may be restarted, one that somebody stopped may not") {
   const auto can_restart = [](const std::string& error) {
     auto stopped = channel(ThreadState::stopped, 2003, error);
