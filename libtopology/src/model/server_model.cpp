@@ -253,8 +253,9 @@ void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
   }
   if (channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0 && !replica.backlog) {
     channel.exec_coordinates = channel.read_coordinates;
-    // A real server may have a position in a domain that it has never logged.
-    add_executed(state, replica.is_real ? state.received.subtracted(state.executed) : state.received);
+    // A server may have a position in a domain that it has never logged.
+    const bool has_log = replica.is_real || !state.binlog_state.empty();
+    add_executed(state, has_log ? state.received.subtracted(state.executed) : state.received);
   }
 }
 

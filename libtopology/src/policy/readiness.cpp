@@ -294,13 +294,14 @@ class Assessment {
   // They only lower a rank, so a failover spreads them when no better replica is left.
   void add_errant(const recovery::LostMaster& lost, std::span<const recovery::Contender> replicas,
                   const Choice& choice) {
+    const auto servers = recovery::readable_among(replicas);
+    const auto history = recovery::MasterHistory::make(lost, servers);
     for (const auto& replica : replicas) {
       const bool is_successor = replica.state.key == choice.successor;
       if (!is_needed(replica.state.key, replicas, choice)) {
         continue;
       }
-      const std::array servers{&replica};
-      const auto errant = recovery::MasterHistory::make(lost, servers)->errant(replica).transactions;
+      const auto errant = history->errant(replica).transactions;
       if (!errant.empty()) {
         add(Severity::weakens, Kind::errant, replica.state.key,
             format("{} errant transactions, which other replicas may then apply: {}",

@@ -31,9 +31,7 @@ bool only_ackers_count(const Situation& situation, std::span<const Contender> al
 // Others read its binary log, so it must apply first. That is waited for unless nothing acknowledged is at stake.
 TransactionSet served_by(const Candidate& candidate, const TransactionSet& executed, const Situation& situation) {
   const auto& state = candidate.contender->state;
-  const bool serves = state.log_bin && state.log_replica_updates && !state.version.is_binlog_server() &&
-                      situation.history.errant(*candidate.contender).transactions.empty();
-  if (!serves) {
+  if (!state.log_bin || !state.log_replica_updates || state.version.is_binlog_server()) {
     return {};
   }
   const bool is_worth_waiting = candidate.may_have_acknowledged || candidate.backlog <= situation.policy.catch_up_limit;
@@ -48,7 +46,9 @@ void read_sets(Candidate& candidate, const Situation& situation) {
   candidate.received = situation.history.part_of(contender.state.received, contender);
   candidate.has = can_apply ? candidate.received : executed;
   candidate.backlog = count_missing(candidate.has, executed);
-  candidate.serves = served_by(candidate, executed, situation);
+  auto errant = situation.history.errant(contender);
+  candidate.serves = errant.transactions.empty() ? served_by(candidate, executed, situation) : TransactionSet();
+  candidate.foreign = std::move(errant.foreign);
   const auto* channel = source_channel(contender.state, lost);
   if (channel != nullptr && is_from(*channel, lost)) {
     candidate.received_log = channel->read_coordinates;

@@ -18,6 +18,7 @@ struct Candidate {
   TransactionSet received;             // all that it received, even if it cannot be applied
   TransactionSet has;                  // what it has once its relay logs are applied
   TransactionSet serves;               // what others can soon get from it; empty when nothing
+  TransactionSet foreign;              // what it would send besides, from its other sources
   std::uint64_t backlog = 0;           // how many transactions it has yet to apply
   BinlogCoordinates received_log;      // how far it received the master's binary log
   bool has_uncounted = false;          // only received_log tells what it holds: it has no GTIDs for it

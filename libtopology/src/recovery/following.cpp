@@ -105,6 +105,18 @@ std::string why_cannot_follow(const Contender& replica, const Contender& source,
   return veto;
 }
 
+// Only what the source has applied is fetched, so its delay does not matter. Filters are compared for one channel.
+bool can_fetch_from(const Contender& replica, const Contender& source, const LostMaster& lost) {
+  const auto objections = safety::may_replicate(
+      replica, source, {.former_source = lost.instance.get(), .position = replica.state.received});
+  const auto matters = [](const safety::Objection& each) {
+    return each.refusal != Refusal::delay && each.refusal != Refusal::replication_filters;
+  };
+  const auto filters = filters_of(source.state, lost);
+  return std::ranges::none_of(objections, matters) && (filters.empty() || filters == filters_of(replica.state, lost)) &&
+         own_binlog_filters(source, lost).empty() && why_cannot_apply(replica, lost).empty();
+}
+
 std::string name_of(const ServerVersion& version) {
   return std::string(to_string(version.flavour)) + " " + version.major_version();
 }
@@ -197,6 +209,14 @@ std::vector<const Contender*> direct_replicas(std::span<const Contender* const> 
                         [&keys](const ReplicationChannel& channel) { return keys.contains(channel.source); });
   });
   return result;
+}
+
+bool has_other_source(const ServerState& server, const LostMaster& lost, std::span<const Contender* const> servers) {
+  return std::ranges::any_of(server.channels, [&](const ReplicationChannel& channel) {
+    const auto source = channel.source.reattached();
+    return source.is_valid() && source != lost.key &&
+           std::ranges::none_of(servers, [&source](const Contender* each) { return each->state.key == source; });
+  });
 }
 
 bool descends_from(const ServerState& server, const InstanceKey& ancestor, std::span<const Contender* const> servers) {

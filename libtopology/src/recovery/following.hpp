@@ -25,6 +25,8 @@ namespace topology::recovery {
 [[nodiscard]] Contender caught_up(Contender server, const TransactionSet& transactions);
 // Why the replica could not be moved below the source once that has replaced the lost master; "" when it could.
 [[nodiscard]] std::string why_cannot_follow(const Contender& replica, const Contender& source, const LostMaster& lost);
+// Whether the replica can get the lost master's last transactions by replicating from the source for a moment.
+[[nodiscard]] bool can_fetch_from(const Contender& replica, const Contender& source, const LostMaster& lost);
 
 // "MySQL 8.4", "MariaDB 10.11".
 [[nodiscard]] std::string name_of(const ServerVersion& version);
@@ -48,6 +50,9 @@ namespace topology::recovery {
 [[nodiscard]] bool has_uncounted_relay_log(const ServerState& state, const LostMaster& lost);
 // Those that replicate from none of the others.
 [[nodiscard]] std::vector<const Contender*> direct_replicas(std::span<const Contender* const> servers);
+// Whether the server has a source that is neither the lost master nor one of these servers.
+[[nodiscard]] bool has_other_source(const ServerState& server, const LostMaster& lost,
+                                    std::span<const Contender* const> servers);
 // Whether the server receives from the ancestor, directly or through others of these servers.
 [[nodiscard]] bool descends_from(const ServerState& server, const InstanceKey& ancestor,
                                  std::span<const Contender* const> servers);

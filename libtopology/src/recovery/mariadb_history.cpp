@@ -70,10 +70,17 @@ class MariadbHistory final : public MasterHistory {
   [[nodiscard]] ErrantTransactions errant(const Contender& server) const override {
     ErrantTransactions errant;
     MariadbGtidPosition transactions;
+    MariadbGtidPosition foreign;
     bool is_counted = true;
     for (const auto& gtid : gtids_of(server.state.binlog_state)) {
       const auto known = sequence_of(known_, gtid.domain, gtid.server_id);
-      if (gtid.server_id != server.state.server_id || known >= gtid.sequence || is_pardoned(gtid, server)) {
+      const bool is_own = gtid.server_id == server.state.server_id;
+      if (known >= gtid.sequence || is_source_of_master(gtid.server_id) ||
+          (is_own ? is_pardoned(gtid, server) : !is_from_elsewhere(gtid, server))) {
+        continue;
+      }
+      if (!is_own && has_other_source(server.state, lost_, servers_)) {
+        foreign.add(gtid);
         continue;
       }
       transactions.add(gtid);
@@ -82,6 +89,7 @@ class MariadbHistory final : public MasterHistory {
       errant.count += gtid.sequence - before;
     }
     errant.transactions = TransactionSet(transactions);
+    errant.foreign = TransactionSet(foreign);
     errant.count = is_counted ? errant.count : 0;
     return errant;
   }
@@ -144,9 +152,31 @@ class MariadbHistory final : public MasterHistory {
     }
   }
 
+  // A transaction that came from an earlier or a second source of the server. A master that was built from a backup
+  // does not list old writers either, so it counts only if another replica would be sent it.
+  [[nodiscard]] bool is_from_elsewhere(const MariadbGtid& gtid, const Contender& server) const {
+    if (known_.empty() || may_come_from_master(gtid)) {
+      return false;
+    }
+    const auto of_master = known_.domain(gtid.domain);
+    return std::ranges::any_of(servers_, [&](const Contender* other) {
+      const auto own = mariadb_position(other->state.received).domain(gtid.domain);
+      const auto reached = own ? own : of_master;
+      return other->state.key != server.state.key && (!reached || reached->sequence < gtid.sequence);
+    });
+  }
+
+  // The master also passes on what its sources and the other nodes of a Galera cluster write.
+  [[nodiscard]] bool may_come_from_master(const MariadbGtid& gtid) const {
+    const auto* const master = lost_.instance.get();
+    if (master == nullptr || master->is_galera_node || gtid.server_id == master_id_) {
+      return true;
+    }
+    return !master->channels.empty() && sequence_of(known_, gtid.domain, gtid.server_id) > 0;
+  }
+
   [[nodiscard]] bool is_pardoned(const MariadbGtid& gtid, const Contender& server) const {
-    return is_source_of_master(gtid.server_id) || is_old(gtid, server) ||
-           others_have(gtid, server).value_or(known_.empty());
+    return is_old(gtid, server) || others_have(gtid, server).value_or(known_.empty());
   }
 
   // A co-master's last writes may not have reached the lost master.
@@ -172,7 +202,7 @@ class MariadbHistory final : public MasterHistory {
   [[nodiscard]] std::optional<bool> others_have(const MariadbGtid& gtid, const Contender& server) const {
     std::optional<bool> found;
     for (const auto* other : direct_replicas_) {
-      if (other == &server || other->state.binlog_state.empty()) {
+      if (other->state.key == server.state.key || other->state.binlog_state.empty()) {
         continue;
       }
       if (sequence_of(other->state.binlog_state, gtid.domain, gtid.server_id) < gtid.sequence) {

@@ -13,6 +13,7 @@ namespace topology::recovery {
 struct ErrantTransactions {
   TransactionSet transactions;
   std::uint64_t count = 0;  // 0 when there are some and their number is not known
+  TransactionSet foreign;   // not errant, because they came from another source that it still has
 };
 
 // Refers to what it was made from, which must outlive it.

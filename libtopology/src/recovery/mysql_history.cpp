@@ -48,8 +48,8 @@ class MysqlHistory final : public MasterHistory {
   }
 
   [[nodiscard]] ErrantTransactions errant(const Contender& server) const override {
-    const auto set = beyond(mysql_set(server.state.received), server).errant;
-    return {.transactions = TransactionSet(set), .count = set.count()};
+    const auto [errant, foreign] = beyond(mysql_set(server.state.received), server);
+    return {.transactions = TransactionSet(errant), .count = errant.count(), .foreign = TransactionSet(foreign)};
   }
 
  private:
@@ -80,8 +80,9 @@ class MysqlHistory final : public MasterHistory {
     if (known_.empty() || master_uuids_.empty()) {
       return {.errant = written_here, .foreign = {}};
     }
-    return has_other_source(server) ? Beyond{.errant = written_here, .foreign = rest.subtracted(written_here)}
-                                    : Beyond{.errant = rest, .foreign = {}};
+    return has_other_source(server.state, lost_, servers_)
+               ? Beyond{.errant = written_here, .foreign = rest.subtracted(written_here)}
+               : Beyond{.errant = rest, .foreign = {}};
   }
 
   // A server that was master itself is not pardoned for what it wrote later, unless the lost master replicated from it.
@@ -112,16 +113,6 @@ class MysqlHistory final : public MasterHistory {
       }
     }
     return witnesses < 2 ? std::nullopt : common;
-  }
-
-  [[nodiscard]] bool has_other_source(const Contender& server) const {
-    const auto& channels = server.state.channels;
-    return std::any_of(channels.begin(), channels.end(), [this](const ReplicationChannel& channel) {
-      const auto source = channel.source.reattached();
-      return source.is_valid() && source != lost_.key &&
-             std::none_of(servers_.begin(), servers_.end(),
-                          [&source](const Contender* each) { return each->state.key == source; });
-    });
   }
 
   const LostMaster& lost_;

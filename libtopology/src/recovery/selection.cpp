@@ -42,15 +42,9 @@ std::string find_divergence(Field field, const Candidate& best) {
 }
 
 bool can_catch_up(const Candidate& replica, const Candidate& source, const LostMaster& lost) {
-  const auto& to = *replica.contender;
-  const auto& from = *source.contender;
-  if (replica.has.contains(source.serves) || !source.serves.contains(replica.has)) {
-    return false;
-  }
-  const auto filters = filters_of(from.state, lost);
-  return (filters.empty() || filters == filters_of(to.state, lost)) && why_cannot_apply(to, lost).empty() &&
-         can_read_version(to.state.version, from.state.version) && can_log_format(to, from) &&
-         own_binlog_filters(from, lost).empty() && find_gap_in_log(from.state, to.state.received).empty();
+  return !replica.has.contains(source.serves) && source.serves.contains(replica.has) &&
+         replica.contender->state.received.contains(source.foreign) &&
+         can_fetch_from(*replica.contender, *source.contender, lost);
 }
 
 // The one that can give it most, and soonest; null when nobody can give it anything.

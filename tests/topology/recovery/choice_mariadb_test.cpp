@@ -71,9 +71,43 @@ TEST_CASE("A former master is not pardoned for what it wrote later") {
   CHECK(replicas.reason(2) == "has 1 transaction that db1:3306 never had: 0-2-101");
 }
 
-TEST_CASE("More in a domain of another source is neither errant nor an advantage") {
+TEST_CASE("Errant transactions that came from an earlier source count if another replica would apply them") {
   auto replicas = mariadb_replicas();
-  replicas.master_had("0-1-100").add(2, "0-1-99,7-70-9000").add(3, "0-1-100");
+  replicas.master_had("0-1-100");
+  SECTION("in a domain of their own") {
+    replicas.add(2, "0-1-100,5-9-1", logged("0-1-100,5-9-1")).add(3, "0-1-100", logged("0-1-100"));
+    CHECK(replicas.reason(2) == "has transactions that db1:3306 never had: 5-9-1");
+  }
+  SECTION("among the master's, where a replica has not passed them") {
+    replicas.add(2, "0-1-100", logged("0-1-100,0-9-90")).add(3, "0-1-100").add(4, "0-1-80", logged("0-1-80"));
+    CHECK(replicas.reason(2) == "has transactions that db1:3306 never had: 0-9-90");
+  }
+  CHECK(replicas.successor() == "db3");
+}
+
+TEST_CASE("Transactions of other servers that the master does not list need not be errant") {
+  auto replicas = mariadb_replicas();
+  replicas.master_had("0-1-100");
+  SECTION("the master and a replica were built from a backup") {
+    replicas.add(2, "0-1-100", logged("0-1-100,0-9-50")).add(3, "0-1-100", logged("0-1-100"));
+  }
+  SECTION("the master has deleted their domain") {
+    replicas.add(2, "0-1-100,5-9-1", logged("0-1-100,5-9-1")).add(3, "0-1-100,5-9-1", logged("0-1-100"));
+  }
+  SECTION("the master has just received them") {
+    auto master = *replicas.lost.instance;
+    master.channels.emplace_back().source_server_id = 8;
+    replicas.lost.instance = std::make_shared<const topology::Instance>(master);
+    replicas.master_had("0-1-100,5-9-1");
+    replicas.add(2, "0-1-100,5-9-2", logged("0-1-100,5-9-2")).add(3, "0-1-100,5-9-1", logged("0-1-100,5-9-1"));
+  }
+  CHECK(replicas.successor() == "db2");
+  CHECK(replicas.reason(2).find("never had") == std::string::npos);
+}
+
+TEST_CASE("More in a domain of another source is no advantage, and is not errant unless it was logged") {
+  auto replicas = mariadb_replicas();
+  replicas.master_had("0-1-100").add(2, "0-1-99,7-70-9000", logged("0-1-99")).add(3, "0-1-100");
   CHECK(replicas.successor() == "db3");
   CHECK(replicas.reason(2) == "lacks 1 transaction (0-1-100) that db3:3306 has");
 }
@@ -117,4 +151,15 @@ TEST_CASE("A domain of the master counts only while it is in a binary log or a r
     holder.log_replica_updates = false;
   }
   CHECK(replicas.successor() == "db3");
+}
+
+TEST_CASE("A successor does not catch up from a replica that would send it another source's domain") {
+  auto replicas = mariadb_replicas();
+  replicas.master_had("0-1-100").add(2, "0-1-100,7-70-9", [](Contender& db) {
+    logged("0-1-100,7-70-9")(db);
+    db.state.channels.emplace_back().source = key("blog");
+  });
+  replicas.add(3, "0-1-99", logged("0-1-99"));
+  CHECK(replicas.successor() == "db2");
+  CHECK_FALSE(replicas.choose().catch_up_from);
 }

@@ -245,3 +245,34 @@ TEST_CASE("Without any replica, and without any that may, the refusal says so") 
   replicas.policy.requested = key("db9");
   CHECK(replicas.choose().refusal == "db9:3306 was requested and is not among the replicas of db1:3306");
 }
+
+TEST_CASE("A successor does not catch up from a replica that would send it another source's transactions") {
+  Replicas replicas;
+  const auto of_blog = "," + uuid(9) + ":1-5";
+  replicas.master_had(uuid(1) + ":1-100").add(2, uuid(1) + ":1-100" + of_blog, [](Contender& db) {
+    db.state.channels.emplace_back().source = key("blog");
+  });
+  replicas.add(3, uuid(1) + ":1-99");
+  CHECK(replicas.successor() == "db2");
+  replicas.add(4, uuid(1) + ":1-99" + of_blog, [](Contender& db) {
+    db.state.channels.emplace_back().source = key("blog");
+    db.rule = topology::PromotionRule::prefer;
+  });
+  CHECK(replicas.successor() == "db4");
+  CHECK(replicas.choose().catch_up_from == key("db2"));
+}
+
+TEST_CASE("No catch-up is planned from a replica that the successor cannot replicate from") {
+  Replicas replicas;
+  replicas.master_had(all).add(2, all).add(3, uuid(1) + ":1-99");
+  replicas.contenders.back().rule = topology::PromotionRule::prefer;
+  REQUIRE(replicas.choose().catch_up_from == key("db2"));
+  auto& source = replicas.contenders.front();
+  SECTION("offline_mode") {
+    source.state.offline_mode = true;
+  }
+  SECTION("gtid_mode") {
+    remeasure(source, [](topology::Instance& instance) { instance.gtid_mode = "ON_PERMISSIVE"; });
+  }
+  CHECK_FALSE(replicas.choose().catch_up_from);
+}

@@ -127,7 +127,7 @@ asio::awaitable<Result<void>> Succession::await_first_choice() {
 
 // Risks only lower a rank in an outage. There is none yet, so those that outlast the promotion are refused.
 asio::awaitable<Result<void>> Succession::check_requested(ReplicaSession& requested) {
-  auto risks = lasting_risks(requested.contender(), {&requested.contender(), 1});
+  auto risks = lasting_risks(requested.contender(), replicas_.contenders());
   // Such an applier is not waited for, so chance would decide whether the fence was in vain.
   if (requested.channel() != nullptr && requested.channel()->has_until_condition) {
     risks.push_back({Refusal::until_condition, "its applier runs with an UNTIL condition"});
