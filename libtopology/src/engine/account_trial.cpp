@@ -4,9 +4,12 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/this_coro.hpp>
+#include <span>
 
 #include "control/privileges.hpp"
 #include "core/format.hpp"
+#include "mysql/decode.hpp"
+#include "mysql/dialect.hpp"
 #include "topology/mysql/server_model.hpp"
 #include "topology/mysql/session.hpp"
 
@@ -25,10 +28,16 @@ bool requires_tls(const mysql::ResultSet& answer) {
   return std::ranges::any_of(clauses, [&](const char* each) { return text.find(each) != std::string_view::npos; });
 }
 
-AccountTrial judge(const mysql::StatementResults& answers, const InstanceKey& server, const std::string& user) {
-  const auto& rows = answers.results;
+// The first answer tells which server it is.
+AccountTrial judge(const mysql::StatementResults& answers, const mysql::ConnectOptions& login) {
+  const auto& server = login.server;
+  const auto& user = login.credentials.user;
+  const auto rows = std::span(answers.results).subspan(answers.results.empty() ? 0 : 1);
   AccountTrial trial;
-  if (rows.empty()) {
+  if (const auto& expected = login.expected_identity;
+      expected && !answers.results.empty() && !is_same_server(*expected, mysql::decode_identity(answers.results[0]))) {
+    trial.login = make_error(Errc::wrong_server, format("{}: expected {}", server, to_string(*expected)));
+  } else if (rows.empty()) {
     trial.login =
         answers.failure && answers.failure->error.code == Errc::access_denied ? answers.failure->error : Result<void>();
   } else if (!has_privilege(rows.front(), "REPLICATION SLAVE") && !has_privilege(rows.front(), "ALL PRIVILEGES")) {
@@ -58,10 +67,10 @@ boost::asio::awaitable<AccountTrial> try_login(mysql::ConnectOptions server, mys
     trial.login = session.error();
     co_return trial;
   }
-  std::string text(questions);
+  auto text = format("{}; {}", mysql::variable_names_statement(), questions);
   const auto end = Clock::now() + timeout;
   const auto answers = co_await (*session)->query(std::move(text), end);
-  co_return answers ? judge(*answers, server.server, server.credentials.user) : trial;
+  co_return answers ? judge(*answers, server) : trial;
 }
 
 }  // namespace topology::operations

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "engine/account_trial.hpp"
 #include "mysql/server_error.hpp"
 
 namespace topology::operations {
@@ -50,6 +49,12 @@ mysql::SourceChange reconnection_of(const ReplicationChannel& channel) {
 
 }  // namespace
 
+boost::asio::awaitable<AccountTrial> try_login(const Operation& operation, const Server& server,
+                                               mysql::Credentials account) {
+  const auto deadline = Clock::now() + server.login_timeout + operation.options.connect_timeout;
+  return try_login(server.connect_options(), std::move(account), deadline);
+}
+
 boost::asio::awaitable<Result<mysql::ResultSet>> rows_of(Server& server, std::string query, std::string name) {
   auto rows = co_await server.ask(&ServerControl::select, std::move(query), name);
   if (!rows && rows.error().number != 0) {
@@ -79,8 +84,8 @@ Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& 
 
 boost::asio::awaitable<bool> renew_password(Operation& operation, Server& replica, std::string channel) {
   const auto* const now = replica.state.channel(channel);
-  if (now == nullptr || now->last_io_errno != mysql::server_errno::access_denied || replica.was_refused() ||
-      replica.has_new_password) {
+  if (now == nullptr || now->last_io_errno != mysql::server_errno::access_denied || replica.was_refused(channel) ||
+      replica.renewed_channels.contains(channel)) {
     co_return false;
   }
   const auto refused = *now;
@@ -90,9 +95,7 @@ boost::asio::awaitable<bool> renew_password(Operation& operation, Server& replic
   if (!found || configured.credentials->user != refused.user) {
     co_return false;
   }
-  const auto deadline = Clock::now() + source.login_timeout + operation.options.connect_timeout;
-  auto trying = try_login(source.connect_options(), *configured.credentials, deadline);
-  const auto trial = co_await std::move(trying);
+  const auto trial = co_await try_login(operation, source, *configured.credentials);
   auto reconnection = reconnection_of(refused);
   reconnection.credentials = std::move(configured.credentials);
   mysql::Change change = std::move(reconnection);
@@ -101,7 +104,7 @@ boost::asio::awaitable<bool> renew_password(Operation& operation, Server& replic
   }
   const auto changed = co_await operation.attempt(replica, std::move(change));
   if (changed) {
-    replica.has_new_password = true;
+    replica.renewed_channels.insert(channel);
     operation.report.warnings.push_back(format(
         "{} refused the password that {} had stored; it uses the configured one now", source.key(), replica.key()));
   }

@@ -167,8 +167,11 @@ void Server::set_state(ServerState now) {
   has_failed_ = false;
   if (state.server_id == 0) {
     was_writable_ = !now.read_only;
-    was_refused_ =
-        std::ranges::count(now.channels, mysql::server_errno::access_denied, &ReplicationChannel::last_io_errno) > 0;
+    for (const auto& channel : now.channels) {
+      if (channel.last_io_errno == mysql::server_errno::access_denied) {
+        refused_channels_.insert(channel.name);
+      }
+    }
   }
   state = std::move(now);
   if (purged_) {

@@ -3,6 +3,7 @@
 
 #include <boost/asio/steady_timer.hpp>
 #include <memory>
+#include <set>
 
 #include "core/network_time.hpp"
 #include "engine/operation_journal.hpp"
@@ -41,8 +42,8 @@ class Server {
   [[nodiscard]] bool has_failed() const noexcept { return has_failed_; }
   // When it was first read.
   [[nodiscard]] bool was_writable() const noexcept { return was_writable_; }
-  // A source refused its login when it was first read.
-  [[nodiscard]] bool was_refused() const noexcept { return was_refused_; }
+  // The source of the channel refused its login when it was first read.
+  [[nodiscard]] bool was_refused(const std::string& channel) const { return refused_channels_.contains(channel); }
   // See ServerControl::round_trip(); zero until it has been read.
   [[nodiscard]] Clock::duration round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] std::chrono::milliseconds network_time(Exchange exchange) const noexcept {
@@ -114,8 +115,8 @@ class Server {
   recovery::JournaledReplica prior;  // in a recovery; its source is invalid until it has been read
   Touched touched;
   std::chrono::milliseconds login_timeout;
-  bool reads_back_position = false;  // its next change is followed by read_log_position()
-  bool has_new_password = false;     // see renew_password()
+  bool reads_back_position = false;        // its next change is followed by read_log_position()
+  std::set<std::string> renewed_channels;  // see renew_password()
 
   // What engine/guards.hpp has found out.
   Server* approved_source = nullptr;
@@ -140,6 +141,7 @@ class Server {
   std::vector<std::string> first_queries_;
   std::optional<std::chrono::milliseconds> silence_limit_;
   std::chrono::milliseconds login_time_{0};
+  std::set<std::string> refused_channels_;
   std::string oldest_log_;
   std::optional<TransactionSet> purged_;  // MariaDB
   Clock::duration round_trip_{};
@@ -154,7 +156,6 @@ class Server {
   bool is_read_ = false;
   bool has_failed_ = false;
   bool was_writable_ = false;
-  bool was_refused_ = false;
   bool knows_log_start_ = false;
   bool has_restarted_ = false;
 };

@@ -81,8 +81,7 @@ Done find_present_account(Operation& operation, Server& replica, mysql::SourceCh
 }
 
 Done try_account(Operation& operation, const Server& server, Login login) {
-  const auto deadline = Clock::now() + server.login_timeout + operation.options.connect_timeout;
-  auto trying = try_login(server.connect_options(), std::move(login.account), deadline);
+  auto trying = try_login(operation, server, std::move(login.account));
   const auto trial = co_await std::move(trying);
   co_return trial.for_channel(login.uses_tls);
 }

@@ -1,6 +1,7 @@
 // What the checks assume of real servers that have locks, purged logs or unusual settings.
 #include <future>
 
+#include "engine/account_trial.hpp"
 #include "operated_cluster.hpp"
 #include "topology/mysql/server_control.hpp"
 
@@ -126,6 +127,21 @@ TEST_CASE("A candidate that does not accept the replication account is not promo
   cluster.check_data();
   cluster.expect(End::refused, cluster.request(takeover, 0, 1U), "--allow replication-account");
   CHECK(cluster.shape() == shape);
+}
+
+TEST_CASE("A trial login proves nothing when another server answers at the address") {
+  auto& cluster = arranged("-0");
+  const auto account = sandbox::replication_account();
+  const auto try_as = [&](std::size_t expected) {
+    auto server = cluster.options.connect_options(cluster.key(0));
+    server.expected_identity = topology::identity_of(*cluster.probe(expected));
+    return cluster.loop.run(
+        topology::operations::try_login(server, {account.name, account.password}, in(generous_timeout)));
+  };
+  CHECK(try_as(0).login.has_value());
+  const auto elsewhere = try_as(1).login;
+  REQUIRE_FALSE(elsewhere.has_value());
+  CHECK(elsewhere.error().code == topology::Errc::wrong_server);
 }
 
 TEST_CASE("A working replication account is not replaced by one that cannot log in") {

@@ -227,7 +227,7 @@ void ReplicaSessions::report_follower(const ReplicaSession& replica, const Insta
     context_.done(Step::repoint, begun, replica.key(),
                   "a half-received transaction is rolled back, except for changes to non-transactional tables");
   }
-  if (context_.engine.server(replica.key()).has_new_password) {
+  if (!context_.engine.server(replica.key()).renewed_channels.empty()) {
     context_.done(Step::repoint, begun, replica.key(),
                   "its stored password was refused; it uses the configured one now");
   }

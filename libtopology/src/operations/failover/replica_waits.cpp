@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/format.hpp"
+#include "engine/configured_account.hpp"
 #include "engine/waits.hpp"
 #include "operations/failover/replica_session.hpp"
 
@@ -152,10 +153,16 @@ ReplicaSession::Done ReplicaSession::catch_up(InstanceKey source, TransactionSet
   if (done) {
     done = co_await change(std::move(next));
   }
-  if (done) {
-    done = co_await wait_until_applied(std::move(transactions), OnStall::give_way);
-  } else {
+  if (!done) {
     end_stall();
+    co_return done;
+  }
+  done = co_await wait_until_applied(transactions, OnStall::give_way);
+  if (!done && is_usable()) {
+    const bool is_renewed = co_await operations::renew_password(context_.engine, server_, before_.channel);
+    if (is_renewed) {
+      done = co_await wait_until_applied(std::move(transactions), OnStall::give_way);
+    }
   }
   co_return done;
 }
