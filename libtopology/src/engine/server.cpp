@@ -182,12 +182,17 @@ void Server::set_state(ServerState now) {
   }
 }
 
-// MariaDB does not list its binary logs while two commits wait for a semi-sync replica (tried on 10.11).
+// MariaDB does not list its binary logs while two commits wait for a semi-sync replica (tried on 10.11). It still
+// counts a frozen replica, and the commits may wait for this very recovery.
 boost::asio::awaitable<void> Server::read_log_start() {
   const bool is_mariadb = state.version.is_mariadb();
   const auto& role = state.semi_sync;
-  if (knows_log_start_ || (is_mariadb && !state.read_only && role.master_status && role.master_clients == 0)) {
+  const bool may_stall = is_mariadb && !state.read_only && role.master_status;
+  if (knows_log_start_ || (may_stall && role.master_clients == 0)) {
     co_return;
+  }
+  if (may_stall && urgency_ == Urgency::recovery) {
+    next_timeout_ = 300ms + network_time(Exchange::answer);
   }
   const auto files = co_await ask(&mysql::ServerControl::read_binary_logs);
   oldest_log_ = files && !files->empty() ? files->front() : "";

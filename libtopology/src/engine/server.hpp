@@ -86,12 +86,13 @@ class Server {
   [[nodiscard]] boost::asio::awaitable<Result<Answer>> ask(
       boost::asio::awaitable<Result<Answer>> (mysql::ServerControl::*question)(Parameters...), Arguments... arguments) {
     const auto questions = std::exchange(questions_, {});
+    const auto timeout = std::exchange(next_timeout_, std::nullopt).value_or(options_.statement_timeout);
     const auto turn = co_await take_turn();
     if (!turn) {
       co_return turn.error();
     }
     (*turn)->read_ahead(questions);
-    const auto deadline = Clock::now() + options_.statement_timeout;
+    const auto deadline = Clock::now() + timeout;
     auto answer = co_await (turn->get()->*question)(std::move(arguments)..., deadline);
     reading_session_ = is_connected() ? 0 : control_->connection_id();
     co_return answer;
@@ -138,6 +139,7 @@ class Server {
   std::unique_ptr<mysql::ServerControl> lock_;
   std::unique_ptr<mysql::ServerControl> spare_;
   mysql::ReadAhead questions_;
+  std::optional<std::chrono::milliseconds> next_timeout_;  // of the next ask()
   std::vector<std::string> first_queries_;
   std::optional<std::chrono::milliseconds> silence_limit_;
   std::chrono::milliseconds login_time_{0};

@@ -84,7 +84,8 @@ TEST_CASE("A master whose commits wait for a dead intermediate master gets its r
   failure.lost.instance = recovery.measure(servers[1]);
   failure.replicas.emplace_back().instance = recovery.measure(servers[2]);
   failure.servers.emplace_back().instance = recovery.measure(master);
-  servers[1].kill();
+  const bool is_frozen = GENERATE(false, true);  // the master then still counts it
+  is_frozen ? servers[1].freeze() : servers[1].kill();
 
   std::vector<std::future<void>> commits;
   const auto has_sessions = [&](const std::string& condition, std::size_t count) {
@@ -99,7 +100,7 @@ TEST_CASE("A master whose commits wait for a dead intermediate master gets its r
     }));
     REQUIRE(has_sessions("INFO LIKE 'INSERT%waits%' AND TIME >= 1", commits.size()));
   }
-  REQUIRE(has_sessions("COMMAND LIKE 'Binlog Dump%'", 0));
+  REQUIRE(has_sessions("COMMAND LIKE 'Binlog Dump%'", is_frozen ? 1 : 0));
   auto options = recovery_options();
   options.statement_timeout = 90s;  // longer than the clients wait
   const auto report = recovery.loop.run(topology::recovery::recover_intermediate_master(
