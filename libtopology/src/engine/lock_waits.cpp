@@ -34,6 +34,13 @@ boost::asio::awaitable<void> kill_queries(mysql::ServerControl& control, Session
   }
 }
 
+// Until the lock is taken, its session is idle.
+mysql::ServerControl* idle_lock_session(const Server& server, const mysql::Change& change) {
+  auto* const session = server.lock_session();
+  return session != nullptr && session->is_alive() && std::holds_alternative<mysql::SetWriteAccess>(change) ? session
+                                                                                                            : nullptr;
+}
+
 // On MySQL the lock also waits for reads. If it gave up, their tables would stay blocked until they end (seen
 // on 8.4.2).
 boost::asio::awaitable<void> end_lock_waits(Server& server, WatchedChange& watched) {
@@ -46,7 +53,10 @@ boost::asio::awaitable<void> end_lock_waits(Server& server, WatchedChange& watch
     if (watched.outcome) {
       break;
     }
-    auto* const spare = co_await server.spare_session();
+    auto* spare = server.lacks_spare_session() ? idle_lock_session(server, watched.change) : nullptr;
+    if (spare == nullptr) {
+      spare = co_await server.spare_session();
+    }
     if (spare == nullptr) {
       break;
     }
@@ -63,7 +73,8 @@ Done apply_despite_lock_waits(Server& server, mysql::ServerControl& control, mys
   const auto executor = co_await boost::asio::this_coro::executor;
   WatchedChange watched{std::move(change), std::move(questions), deadline, boost::asio::steady_timer(executor)};
   // A full server has no second session to watch with. Few new waits begin between this and the statement.
-  if (server.lacks_spare_session() && std::holds_alternative<mysql::SetWriteAccess>(watched.change)) {
+  if (server.lacks_spare_session() && std::holds_alternative<mysql::SetWriteAccess>(watched.change) &&
+      idle_lock_session(server, watched.change) == nullptr) {
     co_await pause_for(list_renewal);
     auto question = control.read_row_lock_waits(deadline);
     co_await kill_queries(control, std::move(question), watched);

@@ -61,6 +61,27 @@ TEST_CASE("A takeover ends a statement that waits for a row lock") {
   cluster.check_data();
 }
 
+TEST_CASE("Without a spare connection the session of the lock ends a wait that begins with read_only") {
+  if (is_mysql) return;  // it takes no lock
+  auto& cluster = arranged("-0");
+  const std::string limit = "ALTER USER recovery WITH MAX_USER_CONNECTIONS ";
+  cluster.cleanups[&cluster[0]].push_back(limit + "0");
+  OperatedCluster::unlogged(cluster[0], limit + "2");
+  std::future<bool> waiter;
+  auto holder = cluster[0].connect(sandbox::application_account());
+  cluster.before_statement([&](const topology::InstanceKey&, const std::string& statement) {
+    if (statement.ends_with("read_only = 1") && !waiter.valid()) {
+      holder.execute("BEGIN");
+      holder.execute("INSERT INTO app.t VALUES (-1)");
+      waiter = in_background(cluster[0], "INSERT INTO app.t VALUES (-1)");
+      await_rows(cluster[0], "SELECT 1 FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'");
+    }
+  });
+  cluster.must(takeover, 0);
+  CHECK_FALSE(waiter.get());
+  cluster.check_data();
+}
+
 TEST_CASE("A dry run follows the real applier of a candidate that is behind") {
   auto& cluster = arranged("-0");
   auto backup = cluster[1].connect(sandbox::root_account());
