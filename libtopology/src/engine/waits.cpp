@@ -215,7 +215,9 @@ Done wait_until_able_to_serve(Operation& operation, Server& source, TransactionS
   const auto may_have = [](const Server& server, const MariadbGtid& gtid) {
     return server.has_failed() || server.state.binlog_state.domain(gtid.domain).has_value();
   };
-  if (!std::ranges::all_of(gtids, [&](const auto& gtid) { return may_have(source, gtid); })) {
+  // In a model, transactions pass only through servers that have been read.
+  if (source.connect_options().model ||
+      !std::ranges::all_of(gtids, [&](const auto& gtid) { return may_have(source, gtid); })) {
     auto chain = servers_above(operation, source);
     co_await operation.read_all(chain);
     chain.push_back(&source);
@@ -225,7 +227,7 @@ Done wait_until_able_to_serve(Operation& operation, Server& source, TransactionS
         expected.add(gtid);
       }
     }
-    position = TransactionSet(std::move(expected));
+    position = gtids.empty() ? position : TransactionSet(std::move(expected));
   }
   Target target(std::move(position));
   const auto done = co_await wait_until_applied(operation, source, std::move(target), deadline);

@@ -49,6 +49,26 @@ ControlBackend::Answer<void> read_into(ServerModel& model, ControlBackend& real,
   co_return Result<void>();
 }
 
+// What the servers above this one had received and not applied when they were read.
+TransactionSet backlog_above(const ServerModel& model, const ServerModel::Server& server) {
+  TransactionSet waiting;
+  const auto* replica = &server;
+  for (auto hops = model.servers.size(); hops > 0; --hops) {
+    const auto& channels = replica->state.channels;
+    const auto channel = std::ranges::find(channels, ThreadState::running, &ReplicationChannel::io_thread);
+    const auto source =
+        channel == channels.end() ? model.servers.end() : model.servers.find(model.source_key(*channel));
+    if (source == model.servers.end()) {
+      break;
+    }
+    replica = &source->second;
+    if (replica->backlog) {
+      waiting = waiting.united(replica->state.received.subtracted(replica->state.executed));
+    }
+  }
+  return waiting;
+}
+
 }  // namespace
 
 ModelSession::ModelSession(std::shared_ptr<ServerModel> model, ServerModel::Server& modeled,
@@ -116,13 +136,20 @@ ModelSession::Answer<std::vector<ResultSet>> ModelSession::ask(ControlStatements
 
 ModelSession::Answer<ServerState> ModelSession::read_state(Deadline deadline) {
   apply_delayed();
-  if (const auto backlog = modeled_.backlog; real_ && backlog) {
+  // A backlog may never end, so it counts as applied only when the real server shows that.
+  const auto backlog = modeled_.backlog;
+  const auto awaited = backlog_above(*model_, modeled_).subtracted(modeled_.state.received);
+  if (real_ && (backlog || !awaited.empty())) {
     const auto real = co_await real_->read_state(deadline);
-    const auto* const channel = real ? real->channel(backlog->name) : nullptr;
-    if (channel != nullptr && channel->exec_coordinates >= backlog->read_coordinates) {
+    const auto* const channel = real && backlog ? real->channel(backlog->name) : nullptr;
+    if (channel != nullptr && (backlog->is_replicating() ? channel->exec_coordinates >= backlog->read_coordinates
+                                                         : real->executed.contains(real->received))) {
       modeled_.backlog.reset();
-      model_->replicate();
     }
+    if (real && real->received.contains(awaited)) {
+      modeled_.state.received = modeled_.state.received.united(awaited);
+    }
+    model_->replicate();
   }
   co_return is_alive() ? Result<ServerState>(modeled_.state) : Result<ServerState>(lost());
 }

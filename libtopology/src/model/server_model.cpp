@@ -81,7 +81,7 @@ TransactionSet sent_by(const ServerModel::Server& source) {
   if (!source.is_real) {
     return state.executed;
   }
-  const auto applied = logged_part(source.backlog ? state.received : state.executed, state);
+  const auto applied = logged_part(state.executed, state);
   return state.binlog_state.empty() ? applied : applied.united(TransactionSet(state.binlog_state));
 }
 
@@ -285,8 +285,11 @@ void ServerModel::add(Server server) {
         std::ranges::count(position_refused, channel.last_io_errno) > 0) {
       server.disconnected.emplace(channel.name, channel);
     }
-    if (awaits_backlogs && channel.is_replicating() && channel.sql_delay.count() == 0 &&
-        channel.exec_coordinates < channel.read_coordinates) {
+    // A stopped receiver may have left half a transaction, which is never applied.
+    const bool has_work = channel.io_thread == ThreadState::running
+                              ? channel.exec_coordinates < channel.read_coordinates
+                              : !server.state.executed.contains(server.state.received);
+    if (awaits_backlogs && channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0 && has_work) {
       server.backlog = channel;
     }
   }

@@ -100,6 +100,41 @@ TEST_CASE("A dry run follows the real applier of a candidate that is behind") {
   CHECK(predicted().end == End::done);
 }
 
+TEST_CASE("A dry run sees the lock of an applier whose receiver is stopped") {
+  auto& cluster = arranged("-00");
+  auto backup = cluster[1].connect(sandbox::root_account());
+  backup.execute("LOCK TABLES app.t READ");
+  cluster[0].execute("INSERT INTO app.t VALUES (-1)");
+  await_rows(cluster[1], "SELECT 1 FROM information_schema.processlist WHERE STATE LIKE 'Waiting for table%'");
+  cluster[1].execute("STOP REPLICA IO_THREAD");
+  const auto request = cluster.request("restart-replica", 1);
+  const auto predicted = cluster.loop.run(topology::operations::dry_run(request, cluster.snapshot(), cluster.options));
+  CHECK_THAT(predicted.message, Catch::Contains("--allow locked"));
+  cluster.expect(End::refused, request, "--allow locked");
+}
+
+TEST_CASE("A dry run does not expect a server to get what its locked source has not applied") {
+  if (is_mysql) return;  // a move does not wait for its destination
+  auto& cluster = arranged("-001");
+  auto backup = cluster[1].connect(sandbox::root_account());
+  backup.execute("LOCK TABLES app.t READ");
+  cluster[0].execute("INSERT INTO app.t VALUES (-1)");
+  await_received(cluster, 1);
+  await_received(cluster, 2);
+  const auto request = cluster.request("relocate", 2, 3U);
+  const auto predicted = [&] {
+    return cluster.loop.run(topology::operations::dry_run(request, cluster.snapshot(), cluster.options));
+  };
+  cluster.options.catch_up_timeout = 100ms;
+  CHECK_THAT(predicted().message, Catch::Contains("has not applied"));
+  cluster.expect(End::undone, request, "has not applied");
+  cluster.options.catch_up_timeout = 30s;
+  cluster.options.describe = [&](topology::recovery::Contender&) { backup.execute("UNLOCK TABLES"); };
+  const auto unlocked = predicted();
+  INFO(described(unlocked));
+  CHECK(unlocked.end == End::done);
+}
+
 TEST_CASE("A relay log whose transactions the master has purged is kept") {
   auto& cluster = arranged("-00");
   cluster.must("delay-replication", 2, "3600");
