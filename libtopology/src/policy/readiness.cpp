@@ -8,6 +8,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
+#include "detection/receiver_restart.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_inputs.hpp"
 #include "policy/readiness_rules.hpp"
@@ -16,6 +17,7 @@
 #include "recovery/master_history.hpp"
 #include "safety/rules.hpp"
 #include "safety/server_ids.hpp"
+#include "topology/replication_links.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -279,6 +281,12 @@ class Assessment {
     for (auto& contender : failure.replicas) {
       const auto* settings = settings_of(contender.instance->key);
       contender.blocked_by = is_locked(*contender.instance) ? "its applier waits for a lock" : "";
+      // A failover does not wait for an applier with UNTIL. One that keeps up has ended its work by then.
+      if (const auto* const channel = source_channel(contender.state, failure.lost);
+          channel != nullptr && channel->has_until_condition && channel->is_replicating() &&
+          channel->sql_delay.count() == 0 && contender.lag.value_or(std::chrono::seconds::max()).count() <= 1) {
+        contender.state.executed = contender.state.received;
+      }
       if (contender.veto.empty() && settings != nullptr && !settings->may_promote) {
         contender.veto = "the orchestrator's account lacks privileges there";
       }
@@ -311,6 +319,21 @@ class Assessment {
     }
   }
 
+  // A master counts as dead only after a replica has failed to connect to it.
+  void add_witnesses() {
+    const auto would_connect = [&](NodeIndex index) {
+      const auto& replica = topology_.node(index);
+      const auto* const channel = channel_between(topology_, master_, replica);
+      return channel != nullptr &&
+             (is_started(channel->io_thread) || can_restart_receiver(replica.instance()->version, *channel));
+    };
+    if (std::ranges::none_of(replicas_on_any_channel(master_), would_connect)) {
+      add(Severity::prevents, Kind::not_receiving, master_.key(),
+          "the receivers of all its replicas are stopped, so none could confirm its death",
+          "start replication on one of them with orchestrator-client -c start-replica");
+    }
+  }
+
   void add_successor() {
     if (master_.replicas.empty() && master_.extra_replicas.empty()) {
       add(Severity::prevents, Kind::no_replica, master_.key(), "it has no replica that could take its place",
@@ -320,6 +343,7 @@ class Assessment {
     choice_ = choose();
     result_.successor = choice_.successor;
     if (choice_.successor) {
+      add_witnesses();
       return;
     }
     const bool all_excluded = std::all_of(choice_.verdicts.begin(), choice_.verdicts.end(),

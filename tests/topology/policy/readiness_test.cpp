@@ -365,6 +365,14 @@ TEST_CASE("A stopped applier weakens a failover only if its server would be prom
   CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens stopped-applier db2"));
 }
 
+TEST_CASE("A cluster is not ready when no replica could confirm the death of its master") {
+  World world;
+  world.fleet["db2"].channels.front().io_thread = topology::ThreadState::stopped;
+  CHECK(summary(world.readiness()) == "ready db2; weakens not-receiving db2");
+  world.fleet["db3"].channels.front().io_thread = topology::ThreadState::stopped;
+  CHECK_THAT(summary(world.readiness()), Catch::StartsWith("not ready db2; prevents not-receiving db1"));
+}
+
 TEST_CASE("The filters of an only replica are doubted, and those that all replicas share are not") {
   World world;
   for (const auto* name : {"db2", "db3"}) {
