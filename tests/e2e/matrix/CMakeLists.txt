@@ -9,6 +9,8 @@ foreach(vendor IN ITEMS mariadb mysql)
     orchestrator_add_long_test(e2e_long_matrix_${vendor}_${mode}
       ${run} "MATRIX_CELLS=^${vendor}/${mode}/" $<TARGET_FILE:e2e_matrix_test> "[cells]")
   endforeach()
-  orchestrator_add_long_test(e2e_long_matrix_${vendor}_sequences
-    ${run} "MATRIX_CELLS=^${vendor}/" $<TARGET_FILE:e2e_matrix_test> "[sequences]")
+  foreach(part IN ITEMS uneven sequences)
+    orchestrator_add_long_test(e2e_long_matrix_${vendor}_${part}
+      ${run} "MATRIX_CELLS=^${vendor}/" $<TARGET_FILE:e2e_matrix_test> "[${part}]")
+  endforeach()
 endforeach()

@@ -33,6 +33,8 @@ const std::vector<Action> action_table{
     {"relocate", change, "relocate -i sibling -d candidate", {0, serve, moves}, sibling, candidate},
     {"relocate-replicas", change, "relocate-replicas -i sibling -d candidate",
      {0, serve, obey | keep_up, moves}, leaf, candidate},
+    {"relocate-below-leaf", change, "relocate -i candidate -d leaf",
+     {0, moves, obey | serve | keep_up, serve}, candidate, leaf},
     {"move-up", change, "move-up -i leaf", {serve, 0, obey | keep_up, moves}, leaf, master},
     {"move-below", change, "move-below -i candidate -d sibling", {0, moves, serve}, candidate, sibling},
     {"match", change, "match -i sibling -d candidate", {0, serve | keep_order, moves | serve | keep_order}, sibling, candidate},

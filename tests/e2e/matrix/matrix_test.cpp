@@ -167,6 +167,13 @@ Names placed_states_of(const std::string& vendor) {
   return names;
 }
 
+bool go_together(const std::string& first, const std::string& second) {
+  const auto& one = state_of(first);
+  const auto& other = state_of(second);
+  return one.combines && other.combines && split(first, '@').back() != split(second, '@').back() &&
+         !one.excludes.contains(other.name) && !other.excludes.contains(one.name);
+}
+
 std::mt19937_64 seeded() {
   return std::mt19937_64(std::stoull(variable("MATRIX_SEED", "1")));
 }
@@ -213,6 +220,7 @@ const Names sample{
     "mariadb/async/missing-grant@sibling/relocate",
     "mariadb/async/table-lock@master/takeover",
     "mariadb/semi-sync/rotated-password@master/takeover",
+    "mariadb/async/second-channel@sibling,receiver-stopped@candidate/kill-master",
 
     "mysql/async/errant@candidate/make-co-master",
     "mysql/async/stopped-and-purged@sibling/takeover",
@@ -244,20 +252,33 @@ TEST_CASE("Every action is judged clean in every state", "[.][cells]") {
   run_cells(vendor, names);
 }
 
+// In the other cells the replicas are usually level, so that none has to fetch anything from another.
+TEST_CASE("A failover with one replica behind is judged clean in every state of the other", "[.][uneven]") {
+  const auto vendor = GENERATE(as<std::string>(), "mariadb", "mysql");
+  Names names;
+  for (const auto& placed : placed_states_of(vendor)) {
+    for (const std::string behind : {"receiver-stopped@candidate", "receiver-stopped@sibling"}) {
+      if (!go_together(placed, behind) || placed.starts_with("receiver-stopped") || placed.starts_with("tidy"))
+        continue;
+      for (const auto* mode : {"/async/", "/semi-sync/"}) {
+        names.push_back(vendor + mode + placed + "," + behind + "/kill-master");
+      }
+    }
+  }
+  std::ranges::shuffle(names, seeded());
+  run_cells(vendor, names);
+}
+
 TEST_CASE("Sequences of two states and three actions are judged clean", "[.][sequences]") {
   const auto vendor = GENERATE(as<std::string>(), "mariadb", "mysql");
   auto random = seeded();
   const auto any = [&](const auto& list) { return list.at(random() % list.size()); };
-  auto placed = placed_states_of(vendor);
-  std::erase_if(placed, [](const auto& name) { return !state_of(name).combines; });
+  const auto placed = placed_states_of(vendor);
   Names names;
   while (names.size() < std::stoul(variable("MATRIX_SEQUENCES", "200"))) {
     const auto first = any(placed);
     const auto second = any(placed);
-    if (&state_of(first) == &state_of(second) || split(first, '@').back() == split(second, '@').back()) continue;
-    if (state_of(first).excludes.contains(state_of(second).name) ||
-        state_of(second).excludes.contains(state_of(first).name))
-      continue;
+    if (&state_of(first) == &state_of(second) || !go_together(first, second)) continue;
     auto name = vendor + any(Names{"/async/", "/semi-sync/"}) + first + "," + second;
     for (const auto* separator : {"/", ",", ","}) name += separator + any(actions()).name;
     names.push_back(name);

@@ -185,7 +185,7 @@ const std::vector<State> state_table{
          if (read(node).source.empty()) return;
          node.change_channel("PASSWORD = '" + sandbox::replication_account().password + "'");
        });
-     }},
+     }, .excludes = {"receiver-stopped", "stopped"}},  // a semi-sync master could not commit
     {.name = "refuses-replicas", .places = replicas, .impairs = lead | serve,
      .plant = [](Cell& cell, Node& node) { change_password(cell, node, sandbox::replication_account()); }},
     {.name = "fenced", .places = anywhere, .impairs = everything, .plant = depose, .combines = false},
@@ -328,7 +328,7 @@ const std::vector<State> state_table{
     {.name = "stopped", .places = replicas, .impairs = lagging, .plant = [](Cell& cell, Node& node) {
        stop_thread(cell, node, "");
        rely_on_other_replica(cell, node);
-     }},
+     }, .excludes = {"receiver-stopped"}},
     {.name = "errant-and-purged", .places = replicas, .plant = [](Cell& cell, Node& node) {
        write_errant_row(cell, node, "");
        node.purge_logs();
