@@ -251,8 +251,10 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
     co_return Result<void>();
   }
   std::string reasons;
+  const auto* const start = std::get_if<mysql::StartThreads>(&change);
+  const bool is_applier_only = start != nullptr && start->threads == mysql::ReplicationThreads::applier;
   for (const auto& channel : server.state.channels) {
-    reasons += channel.last_io_error.empty() ? "" : ": " + channel.last_io_error;
+    reasons += channel.last_io_error.empty() || is_applier_only ? "" : ": " + channel.last_io_error;
     reasons += channel.last_sql_error.empty() ? "" : ": " + channel.last_sql_error;
   }
   const auto is_for_server = [&](const auto& statement) { return statement.server == server.key(); };

@@ -153,8 +153,10 @@ Outcome cause_failure(Cell& cell, const Action& action) {
     // Readiness has named the very obstacle at which the first choice failed: a lock, or a stopped applier.
     const bool is_last_resort = contains(outcome.message, "its relay log was not applied within") &&
                                 contains(outcome.message, "was promoted as a last resort");
-    if ((outcome.predicted == false && is_last_resort) ||
-        (names_doubt && contains(outcome.message, "its SQL thread is stopped"))) {
+    // The applier may meet its error before or after the START has been read back.
+    const bool has_stopped_again =
+        contains(outcome.message, "its SQL thread is stopped") || contains(outcome.message, " SQL_THREAD): ");
+    if ((outcome.predicted == false && is_last_resort) || (names_doubt && has_stopped_again)) {
       outcome.predicted.reset();
     }
     cell.transcript += recorded_steps(cell.orchestrator, latest().uid);
