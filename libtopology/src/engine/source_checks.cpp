@@ -83,8 +83,12 @@ safety::Objections objections_to_source(Operation& operation, const Server& repl
   safety::SourceFacts facts{
       .role = use.role, .above_source = above_source, .tolerated_delay = operation.options.catch_up_timeout};
   Instance as_master;
+  std::vector<recovery::Contender> above_former;
   if (channel != nullptr && !use.is_compared) {
-    facts.former_source = operation.server(operation.options.resolve(channel->source.reattached())).instance.get();
+    const auto& former = operation.server(operation.options.resolve(channel->source.reattached()));
+    above_former = described_all(operation, servers_above(operation, former));
+    facts.former_source = former.instance.get();
+    facts.above_former_source = above_former;
   } else if (replica.instance != nullptr && (!replica.state.read_only || use.is_compared)) {
     as_master = *replica.instance;  // its binary log filters are those of its cluster
     as_master.channels.clear();

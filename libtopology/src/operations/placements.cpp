@@ -58,7 +58,11 @@ Done check_later_move(Operation& operation, Server& replica, Server& target) {
     co_return channel.error();
   }
   SourceUse use{.channel = channel->name, .by_gtid = channel->uses_gtid()};
-  const auto done = co_await check_move(operation, replica, target, std::move(use));
+  auto done = co_await check_move(operation, replica, target, std::move(use));
+  if (done) {
+    mysql::Change stop = mysql::StopThreads{channel->name, mysql::ReplicationThreads::applier};
+    done = co_await guard(operation, replica, std::move(stop));
+  }
   co_return done;
 }
 

@@ -88,7 +88,8 @@ safety::Objections objections_to(const Contender& server, const Move& move) {
                                {.former_source = move.dead.instance.get(),
                                 .position = move.replica.state.executed,
                                 .above_replica = above,
-                                .above_source = above.subspan(1)});
+                                .above_source = above.subspan(1),
+                                .above_former_source = above.subspan(1)});
 }
 
 // When the dead server was never measured, nobody knows its master, and any server may be a sibling.

@@ -74,6 +74,7 @@ struct SourceFacts {
   // first list the caller has compared the histories itself.
   std::optional<std::span<const Contender>> above_replica{};
   std::span<const Contender> above_source{};
+  std::span<const Contender> above_former_source{};
   std::chrono::milliseconds tolerated_delay{0};
 };
 [[nodiscard]] Objections may_replicate(const Contender& replica, const Contender& source, const SourceFacts& facts);

@@ -163,42 +163,105 @@ ReplicationChannel first_channel(const std::vector<ReplicationChannel>& channels
   return channels.empty() ? ReplicationChannel() : channels.front();
 }
 
+std::string log_filters_of(const Instance* server) {
+  return server == nullptr ? "" : server->binlog_filters;
+}
+
+// A replica through which the master's writes reach another.
+struct Relay {
+  InstanceKey key;
+  ReplicationChannel channel;
+  std::string log_filters;
+};
+using Path = std::vector<Relay>;
+
+// Up to the first server that takes writes.
+void extend(Path& path, std::span<const Contender> above) {
+  for (const auto& each : above) {
+    const auto* const seen = each.instance.get();
+    if (seen == nullptr || !seen->read_only || seen->channels.empty()) {
+      break;
+    }
+    path.push_back({seen->key, seen->channels.front(), seen->binlog_filters});
+  }
+}
+
+// A master may have a stopped channel from its time as a replica.
+Path path_through(const Contender& source, const SourceFacts& facts) {
+  const auto& state = source.state;
+  Path path;
+  if (!state.channels.empty() && (state.read_only || is_started(state.channels.front().sql_thread))) {
+    path.push_back({state.key, state.channels.front(), log_filters_of(source.instance.get())});
+    extend(path, state.read_only ? facts.above_source : std::span<const Contender>());
+  }
+  return path;
+}
+
+Path former_path(const SourceFacts& facts) {
+  Path path;
+  if (const auto* const former = facts.former_source; former != nullptr && former->read_only) {
+    path.push_back({former->key, first_channel(former->channels), former->binlog_filters});
+    extend(path, facts.above_former_source);
+  }
+  return path;
+}
+
+// The first server of the path whose filters the replica meets nowhere else; null when there is none.
+const Relay* find_other_filters(const Path& path, const Path& other, const ReplicationChannel& own) {
+  const auto found = std::ranges::find_if(path, [&](const Relay& relay) {
+    const auto& filters = relay.channel.filters;
+    return !filters.empty() && filters != own.filters &&
+           std::ranges::none_of(other, [&](const Relay& each) { return each.channel.filters == filters; });
+  });
+  return found == path.end() ? nullptr : &*found;
+}
+
+Objection missed_writes(Refusal refusal, const InstanceKey& server, const std::string& filters) {
+  return {refusal, format("would miss writes, because {} has {}", server, filters)};
+}
+
 // Whether the replica would get the same writes as before, as promptly.
 void add_changed_stream(const Contender& replica, const Contender& source, const SourceFacts& facts,
                         Objections& found) {
-  const auto& name = source.state.key;
-  const auto* const former = facts.former_source;
-  const auto log_filters = [](const Instance* server) { return server == nullptr ? "" : server->binlog_filters; };
-  const bool is_promoted = facts.role == SourceRole::future_master;
-  const auto passed = first_channel(source.state.channels);
-  // A master may have a stopped channel from its time as a replica.
-  const bool relays =
-      !is_promoted && !source.state.channels.empty() && (source.state.read_only || is_started(passed.sql_thread));
-  if (const auto filters = log_filters(source.instance.get());
-      !filters.empty() && filters != log_filters(former) &&
-      (is_promoted || (relays && filters != log_filters(replica.instance.get())))) {
-    found.push_back({Refusal::binlog_filters, format("would miss writes, because {} has {}", name, filters)});
-  }
-  if (is_promoted) {
+  if (facts.role == SourceRole::future_master) {
+    if (const auto filters = log_filters_of(source.instance.get());
+        !filters.empty() && filters != log_filters_of(facts.former_source)) {
+      found.push_back(missed_writes(Refusal::binlog_filters, source.state.key, filters));
+    }
     return;
   }
-  if (relays && source.state.log_bin && !source.state.log_replica_updates) {
+  const auto next = path_through(source, facts);
+  const auto before = former_path(facts);
+  std::set<std::string> harmless{"", log_filters_of(facts.former_source), log_filters_of(replica.instance.get())};
+  for (const auto& each : facts.above_former_source) {
+    harmless.insert(log_filters_of(each.instance.get()));
+  }
+  for (const auto& relay : next) {
+    if (!harmless.contains(relay.log_filters)) {
+      found.push_back(missed_writes(Refusal::binlog_filters, relay.key, relay.log_filters));
+    }
+  }
+  if (!next.empty() && source.state.log_bin && !source.state.log_replica_updates) {
     found.push_back({Refusal::source_not_logging,
-                     format("{} is off on {}", recovery::name_of_log_updates(source.state.version), name)});
+                     format("{} is off on {}", recovery::name_of_log_updates(source.state.version), source.state.key)});
   }
   const auto own = first_channel(replica.state.channels);
-  const auto before = former == nullptr || !former->read_only ? ReplicationChannel() : first_channel(former->channels);
-  if (relays && !passed.filters.empty() && passed.filters != own.filters && passed.filters != before.filters) {
-    found.push_back(
-        {Refusal::replication_filters, format("would miss writes, because {} has {}", name, passed.filters)});
-  } else if (!before.filters.empty() && before.filters != own.filters && before.filters != passed.filters) {
+  if (const auto* const added = find_other_filters(next, before, own)) {
+    found.push_back(missed_writes(Refusal::replication_filters, added->key, added->channel.filters));
+  } else if (const auto* const left = find_other_filters(before, next, own)) {
     found.push_back(
         {Refusal::replication_filters,
-         format("would get writes to tables that it lacks, because only {} has {}", former->key, before.filters)});
+         format("would get writes to tables that it lacks, because only {} has {}", left->key, left->channel.filters)});
   }
-  if (relays && passed.sql_delay >
-                    std::max<std::chrono::milliseconds>({own.sql_delay, before.sql_delay, facts.tolerated_delay})) {
-    found.push_back({Refusal::delay, format("{} is delayed by {} s", name, passed.sql_delay.count()), Weight::risk});
+  auto accepted = std::max<std::chrono::milliseconds>(own.sql_delay, facts.tolerated_delay);
+  for (const auto& relay : before) {
+    accepted = std::max<std::chrono::milliseconds>(accepted, relay.channel.sql_delay);
+  }
+  for (const auto& relay : next) {
+    if (relay.channel.sql_delay > accepted) {
+      found.push_back(
+          {Refusal::delay, format("{} is delayed by {} s", relay.key, relay.channel.sql_delay.count()), Weight::risk});
+    }
   }
 }
 

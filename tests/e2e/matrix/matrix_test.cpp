@@ -185,6 +185,7 @@ const Names sample{
     "mariadb/semi-sync/strict-gtids@master/rejoin",
     "mariadb/async/errant-domain@candidate/relocate",
     "mariadb/async/filtered@candidate/regroup",
+    "mariadb/async/filtered@sibling/relocate-below-leaf",
     "mariadb/async/binlog-filter@candidate/takeover-any",
     "mariadb/async/locked@sibling/takeover",
     "mariadb/async/stopped-and-purged@sibling/delay",
