@@ -386,13 +386,23 @@ class Assessment {
            !instance->supports_mysql_gtid();
   }
 
-  void add_delayed_acknowledgements(const Node& node) {
+  // The master goes on when such a replica alone has a transaction.
+  void add_useless_acknowledgements(const Node& node) {
     const auto* const channel = node.instance() == nullptr ? nullptr : node.instance()->primary_channel();
-    if (channel != nullptr && channel->sql_delay.count() > 0 && node.instance()->semi_sync.replica_status &&
-        verdict_on(node) != nullptr && master_.instance() != nullptr && master_.instance()->semi_sync.master_enabled) {
+    const auto* const verdict = verdict_on(node);
+    if (channel == nullptr || !node.instance()->semi_sync.replica_status || verdict == nullptr ||
+        master_.instance() == nullptr || !master_.instance()->semi_sync.master_enabled) {
+      return;
+    }
+    const auto add_with = [&](std::string_view state, std::string_view result) {
       add(Severity::weakens, Kind::semi_sync_replicas, node.key(),
-          "it acknowledges and is delayed: if only it has the last transaction, a failover waits for the delay",
+          format("it acknowledges and {}: if only it has the last transaction, a failover {}", state, result),
           "orchestrator-client -c disable-semi-sync-replica -i " + shell_word(node.key().to_string()));
+    };
+    if (channel->sql_delay.count() > 0) {
+      add_with("is delayed", "waits for the delay");
+    } else if (channel->has_filters && verdict->verdict == Verdict::excluded) {
+      add_with("has replication filters", "needs --accept-data-loss");
     }
   }
 
@@ -410,7 +420,7 @@ class Assessment {
                                .follows_by_markers = follows_by_markers(node),
                                .master_settings = settings_of(master_.key())});
     }
-    add_delayed_acknowledgements(node);
+    add_useless_acknowledgements(node);
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
         std::ranges::count(points, Kind::no_gtid, &Point::kind) == 0 &&

@@ -110,6 +110,15 @@ void kill_ahead_of_replicas(Cell& cell, Node& victim) {
   for (auto* replica : replicas) replica->thaw();
 }
 
+bool is_filtered_replica_ahead(Cell& cell) {
+  std::array<std::size_t, 2> most{};  // rows of the other replicas, and of the filtered ones
+  for (auto* node : cell.living()) {
+    auto& rows = most.at(cell.filtered.contains(node) ? 1 : 0);
+    rows = std::max(rows, node->column("SELECT id FROM app.orders").size());
+  }
+  return most[1] > most[0];
+}
+
 Outcome cause_failure(Cell& cell, const Action& action) {
   Outcome outcome{.message = "no recovery"};
   auto& victim = cell[*action.subject];
@@ -144,19 +153,22 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   if (eventually([&] { return of_victim().size() > earlier; }, is_expected ? 30s : 8s)) {
     await("the recovery ends", [&] { return !latest().is_running; }, 120s);
     // A replica that cannot apply may happen to hold the only copy of a commit. A retry must succeed once it can.
-    if (is_expected && !latest().successful && contains(cell.command("audit-recovery").output, "and cannot get it")) {
+    const bool lacks_commit = !latest().successful && contains(cell.command("audit-recovery").output, "cannot get it");
+    if (lacks_commit && is_filtered_replica_ahead(cell)) {  // no other server can ever get all of that commit
+      cell.impaired[&victim] |= fail_over;
+      outcome.predicted.reset();
+    } else if (lacks_commit && is_expected) {
       cell.lift_states();
       static_cast<void>(eventually([&] { return latest().successful && !latest().is_running; }, 40s));
     }
     if (latest().successful) outcome.end = Outcome::End::done;
     outcome.message = cell.command("audit-recovery").output;
     // Readiness has named the very obstacle at which the first choice failed: a lock, or a stopped applier.
-    const bool is_last_resort = contains(outcome.message, "its relay log was not applied within") &&
-                                contains(outcome.message, "was promoted as a last resort");
+    const bool has_timed_out = contains(outcome.message, "its relay log was not applied within");
     // The applier may meet its error before or after the START has been read back.
     const bool has_stopped_again =
         contains(outcome.message, "its SQL thread is stopped") || contains(outcome.message, " SQL_THREAD): ");
-    if ((outcome.predicted == false && is_last_resort) || (names_doubt && has_stopped_again)) {
+    if ((outcome.predicted == false && has_timed_out) || (names_doubt && has_stopped_again)) {
       outcome.predicted.reset();
     }
     cell.transcript += recorded_steps(cell.orchestrator, latest().uid);

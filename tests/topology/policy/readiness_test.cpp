@@ -434,10 +434,16 @@ TEST_CASE("A locked applier prevents a failover only while no other replica can 
   CHECK(summary(world.readiness()) == "ready db2");
 }
 
-TEST_CASE("A delayed replica that acknowledges is reported") {
+TEST_CASE("A delayed or filtered replica that acknowledges is reported") {
   World world;
   world.use_semi_sync();
-  world.fleet["db3"].channels.front().sql_delay = 1h;
+  auto& channel = world.fleet["db3"].channels.front();
+  if (GENERATE(false, true)) {
+    channel.sql_delay = 1h;
+  } else {
+    channel.has_filters = true;
+    channel.filters = "replicate_do_db=app";
+  }
   world.fleet["db3"].semi_sync.replica_status = true;
   CHECK(summary(world.readiness()) == "ready db2; weakens semi-sync-replicas db3");
 }
