@@ -117,6 +117,7 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
   const bool applies = now->sql_thread == ThreadState::running;
   const bool receives = is_started(now->io_thread);
   const bool by_gtids = uses_gtids(*now);
+  const bool keeps_log_only_while_running = now->uses_mariadb_gtid();
   // A writable co-master with nothing to apply keeps its clients' commits waiting until its replicas follow.
   const auto& state = contender_.state;
   auto done = Result<void>();
@@ -126,6 +127,14 @@ ReplicaSession::Done ReplicaSession::apply_received(OnStall on_stall) {
   if (done && !applies) {
     auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::applier});
     done = co_await std::move(starting);
+  }
+  // The applier may stop on an error again. With the receiver stopped too, MariaDB would delete the relay log.
+  if (done && !applies && receives && keeps_log_only_while_running) {
+    auto waiting = wait(state.received, on_stall);
+    done = co_await std::move(waiting);
+    if (!done) {
+      co_return done;
+    }
   }
   if (done && receives) {
     done = co_await stop_receiver(stop_timeout());

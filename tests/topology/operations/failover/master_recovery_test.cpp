@@ -97,6 +97,35 @@ TEST_CASE("A replica whose SQL thread somebody stopped follows the new master, a
   CHECK(status.text(is_mysql ? "Replica_SQL_Running" : "Slave_SQL_Running") == "No");
 }
 
+TEST_CASE("A relay log stays usable when the applier that a recovery has started stops on an error") {
+  using namespace std::chrono_literals;
+  sandbox::Topology topology(of_flavour(sandbox::star(2)));
+  auto& master = topology.master();
+  auto& replica = topology[1];
+  master.execute("CREATE DATABASE kept");
+  master.execute("CREATE TABLE kept.t (id INT PRIMARY KEY)");
+  REQUIRE(topology.wait_caught_up(master, 20s));
+  auto unlogged = replica.connect(sandbox::root_account());
+  unlogged.execute("STOP REPLICA SQL_THREAD");
+  unlogged.execute(is_mysql ? "SET sql_log_bin = 0, GLOBAL super_read_only = 0" : "SET sql_log_bin = 0");
+  unlogged.execute("INSERT INTO kept.t VALUES (2)");
+  auto client = master.connect(sandbox::root_account());
+  client.execute("SET binlog_format = STATEMENT");
+  client.execute("INSERT INTO kept.t VALUES (1 + SLEEP(0.5))");  // the error comes after the START has succeeded
+  client.execute("INSERT INTO kept.t VALUES (2)");
+  Recovery recovery;
+  const auto end = recovery.measure(master)->self_coordinates;
+  REQUIRE(support::wait_until([&] { return recovery.measure(replica)->channels.at(0).read_coordinates == end; }, 20s));
+  auto failure = recovery.failure(topology);
+  master.kill();
+  const auto report = recovery.recover(std::move(failure));
+  INFO(timeline(report));
+  REQUIRE_FALSE(report.successor);
+  unlogged.execute("DELETE FROM kept.t WHERE id = 2");
+  unlogged.execute("START REPLICA SQL_THREAD");
+  CHECK(support::wait_until([&] { return replica.query("SELECT id FROM kept.t").rows.size() == 2; }, 20s));
+}
+
 TEST_CASE("When the best replica dies too, the next one takes the master's place") {
   auto topology = small_topology();
   Recovery recovery;
