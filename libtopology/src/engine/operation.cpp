@@ -4,6 +4,7 @@
 #include "engine/guards.hpp"
 #include "engine/lock_waits.hpp"
 #include "engine/run_all.hpp"
+#include "engine/waits.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace topology::operations {
@@ -26,6 +27,15 @@ bool may_wait_for_rest(const mysql::Change& change, const ServerState& state) {
   return channel != nullptr && stop->threads != mysql::ReplicationThreads::receiver &&
          channel->io_thread != ThreadState::running && is_started(channel->sql_thread) &&
          channel->exec_coordinates != channel->read_coordinates;
+}
+
+std::optional<std::string> channel_started_by(const mysql::Changes& changes) {
+  for (const auto& each : changes) {
+    if (const auto* const start = std::get_if<mysql::StartThreads>(&each)) {
+      return start->channel;
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -391,6 +401,7 @@ Done Operation::settle(Server& server) {
     co_return outcome;
   }
   outcome = drop_outdated(server);
+  const auto restarted = channel_started_by(pending);
   while (!pending.empty() && server.is_read()) {
     // A master that has restarted may have lost commits: whether it takes writes is for a recovery to decide.
     const auto* access = std::get_if<mysql::SetWriteAccess>(&pending.front());
@@ -408,6 +419,9 @@ Done Operation::settle(Server& server) {
     // The applier must not start on a server whose executed GTIDs are incomplete.
     const bool is_essential = !done && std::holds_alternative<mysql::ResetGtids>(pending.front());
     pending.erase(pending.begin(), is_essential ? pending.end() : pending.begin() + 1);
+  }
+  if (outcome && restarted && pending.empty()) {
+    outcome = co_await restart_other_receivers(*this, server, *restarted);
   }
   co_return outcome;
 }

@@ -109,30 +109,6 @@ Done await_connection(Operation& operation, Server& replica, std::string channel
   }
 }
 
-// A server has one semi-sync state for all channels. While one receiver is stopped, another that gets an event stops
-// with one of these errors (MDEV-3793; tried on MariaDB 10.11.19 and MySQL 8.4.2). It loses nothing, and can be started
-// again.
-Done restart_other_receivers(Operation& operation, Server& replica, std::string own) {
-  constexpr std::array<std::uint32_t, 3> errors{1593, 1595, 13122};  // a fatal one, and two relay log write failures
-  const auto channels = replica.state.channels;
-  for (const auto& channel : channels) {
-    if (channel.name == own || is_started(channel.io_thread) || !is_started(channel.sql_thread) ||
-        std::ranges::count(errors, channel.last_io_errno) == 0) {
-      continue;
-    }
-    mysql::Change start = mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver};
-    const auto started = co_await operation.attempt(replica, std::move(start));
-    if (!started && (operation.is_left || !replica.is_read())) {
-      co_return started;
-    }
-    if (!started) {  // error 1593 has other causes too, which are no fault of this operation
-      operation.report.warnings.push_back(
-          format("channel '{}' of {} does not receive: {}", channel.name, replica.key(), text_of(started.error())));
-    }
-  }
-  co_return Result<void>();
-}
-
 }  // namespace
 
 boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, Server& replica, std::string channel) {
@@ -278,6 +254,28 @@ Done drain_relay_log(Operation& operation, Server& replica, std::string channel)
   }
 }
 
+Done restart_other_receivers(Operation& operation, Server& replica, std::string own) {
+  constexpr std::array<std::uint32_t, 3> errors{1593, 1595, 13122};  // a fatal one, and two relay log write failures
+  const auto channels =
+      replica.state.semi_sync.replica_status ? replica.state.channels : std::vector<ReplicationChannel>();
+  for (const auto& channel : channels) {
+    if (channel.name == own || is_started(channel.io_thread) || !is_started(channel.sql_thread) ||
+        std::ranges::count(errors, channel.last_io_errno) == 0) {
+      continue;
+    }
+    mysql::Change start = mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver};
+    const auto started = co_await operation.attempt(replica, std::move(start));
+    if (!started && (operation.is_left || !replica.is_read())) {
+      co_return started;
+    }
+    if (!started) {  // error 1593 has other causes too, which are no fault of this operation
+      operation.report.warnings.push_back(
+          format("channel '{}' of {} does not receive: {}", channel.name, replica.key(), text_of(started.error())));
+    }
+  }
+  co_return Result<void>();
+}
+
 bool applies_partial_transaction(const ServerState& replica) {
   return replica.gtid_owners.size() > replica.committing.count() && replica.executed.contains(replica.received);
 }
@@ -319,7 +317,7 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
     co_await pause_for(pause);
     done = co_await replica.read();
   }
-  if (done && replica.state.semi_sync.replica_status) {
+  if (done) {
     done = co_await restart_other_receivers(operation, replica, channel);
   }
   const auto* now = replica.state.channel(channel);

@@ -42,6 +42,10 @@ struct Target {
 // Stops the receiver, and waits until the whole transactions of the relay log are applied.
 [[nodiscard]] Done drain_relay_log(Operation& operation, Server& replica, std::string channel);
 
+// A server has one semi-sync state for all channels. While the receiver of `own` is stopped, another that gets an event
+// stops with an error (MDEV-3793; tried on MariaDB 10.11.19 and MySQL 8.4.2). It loses nothing, and is started again.
+[[nodiscard]] Done restart_other_receivers(Operation& operation, Server& replica, std::string own);
+
 // Until the source has accepted the receiver's position, and no thread reports an error; else Errc::query_failed.
 [[nodiscard]] Done verify_receiving(Operation& operation, Server& replica, std::string channel);
 

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "engine/waits.hpp"
 #include "operations/failover/replica_session.hpp"
 
 namespace topology::recovery {
@@ -57,6 +58,9 @@ ReplicaSession::Done ReplicaSession::thaw() {
     auto starting = change(mysql::StartThreads{before_.channel, will_receive() ? Threads::both : Threads::applier});
     const auto started = co_await std::move(starting);
     done = done ? started : done;
+  }
+  if (done && server_.is_read() && will_receive()) {
+    done = co_await operations::restart_other_receivers(context_.engine, server_, before_.channel);
   }
   co_return done;
 }
