@@ -186,7 +186,8 @@ void Server::set_state(ServerState now) {
 // counts a frozen replica, and the commits may wait for this very recovery.
 boost::asio::awaitable<void> Server::read_log_start() {
   const bool is_mariadb = state.version.is_mariadb();
-  const auto& role = state.semi_sync;
+  // A model counts only the replicas that it has.
+  const auto& role = connect_.model && instance != nullptr ? instance->semi_sync : state.semi_sync;
   const bool may_stall = is_mariadb && !state.read_only && role.master_status;
   if (knows_log_start_ || (may_stall && role.master_clients == 0)) {
     co_return;

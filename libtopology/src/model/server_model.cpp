@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "control/change_source.hpp"
 #include "core/gtid_list.hpp"
@@ -118,9 +119,10 @@ void change_source(ServerState& state, ReplicationChannel& channel, const Source
     discard_relay_log(state, channel);
     channel.last_sql_errno = 0;
   }
-  channel.source = change.source;
-  channel.source_server_id = 0;
-  channel.source_uuid.clear();
+  if (std::exchange(channel.source, change.source) != change.source) {
+    channel.source_server_id = 0;
+    channel.source_uuid.clear();
+  }
   channel.user = change.credentials ? change.credentials->user : channel.user;
   channel.tls = change.tls.value_or(channel.tls);
   channel.auto_position = by_gtid && !state.version.is_mariadb();
