@@ -202,6 +202,7 @@ const Names sample{
     "mariadb/semi-sync/only-acknowledger@sibling/relocate",
     "mariadb/async/galera@master/kill-master",
     "mariadb/async/receiver-stopped@sibling/purge",
+    "mariadb/semi-sync/stopped-and-purged@sibling/drain",
     "mariadb/async/session-defaults@candidate/move-below",
     "mariadb/async/file-position@sibling/take-master",
     "mariadb/semi-sync/refuses-replicas@candidate/kill-intermediate",
