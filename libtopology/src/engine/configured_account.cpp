@@ -95,7 +95,8 @@ boost::asio::awaitable<bool> renew_password(Operation& operation, Server& replic
   if (!found || configured.credentials->user != refused.user) {
     co_return false;
   }
-  const auto trial = co_await try_login(operation, source, *configured.credentials);
+  auto trying = try_login(operation, source, *configured.credentials);
+  const auto trial = co_await std::move(trying);
   auto reconnection = reconnection_of(refused);
   reconnection.credentials = std::move(configured.credentials);
   mysql::Change change = std::move(reconnection);
