@@ -62,7 +62,8 @@ TransactionSet backlog_above(const ServerModel& model, const ServerModel::Server
       break;
     }
     replica = &source->second;
-    if (replica->backlog) {
+    const auto is_delayed = [](const ReplicationChannel& each) { return each.sql_delay.count() > 0; };
+    if (replica->backlog || std::ranges::any_of(replica->state.channels, is_delayed)) {
       waiting = waiting.united(replica->state.received.subtracted(replica->state.executed));
     }
   }
