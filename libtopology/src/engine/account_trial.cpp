@@ -28,14 +28,15 @@ bool requires_tls(const mysql::ResultSet& answer) {
   return std::ranges::any_of(clauses, [&](const char* each) { return text.find(each) != std::string_view::npos; });
 }
 
-// The first answer tells which server it is.
+// If a certain server is expected, the first answer tells which one it is.
 AccountTrial judge(const mysql::StatementResults& answers, const mysql::ConnectOptions& login) {
   const auto& server = login.server;
   const auto& user = login.credentials.user;
-  const auto rows = std::span(answers.results).subspan(answers.results.empty() ? 0 : 1);
+  const auto& expected = login.expected_identity;
+  const bool has_identity = expected && !answers.results.empty();
+  const auto rows = std::span(answers.results).subspan(has_identity ? 1 : 0);
   AccountTrial trial;
-  if (const auto& expected = login.expected_identity;
-      expected && !answers.results.empty() && !is_same_server(*expected, mysql::decode_identity(answers.results[0]))) {
+  if (has_identity && !is_same_server(*expected, mysql::decode_identity(answers.results.front()))) {
     trial.login = make_error(Errc::wrong_server, format("{}: expected {}", server, to_string(*expected)));
   } else if (rows.empty()) {
     trial.login =
@@ -67,7 +68,8 @@ boost::asio::awaitable<AccountTrial> try_login(mysql::ConnectOptions server, mys
     trial.login = session.error();
     co_return trial;
   }
-  auto text = format("{}; {}", mysql::variable_names_statement(), questions);
+  auto text = server.expected_identity ? format("{}; {}", mysql::variable_names_statement(), questions)
+                                       : std::string(questions);
   const auto end = Clock::now() + timeout;
   const auto answers = co_await (*session)->query(std::move(text), end);
   co_return answers ? judge(*answers, server) : trial;

@@ -12,8 +12,11 @@ std::shared_ptr<TrialLogin> TrialLogin::start(const boost::asio::any_io_executor
                                               const operations::Server& server, mysql::Credentials account) {
   auto login = std::make_shared<TrialLogin>(executor, account.user);
   const auto deadline = operations::Clock::now() + server.login_timeout;
-  net::Tasks(executor).spawn(
-      "trial login", log_in(login, operations::try_login(server.connect_options(), std::move(account), deadline)));
+  // The promotion waits for the outcome, which only affects a rank. The recovery has just checked the identity.
+  auto options = server.connect_options();
+  options.expected_identity.reset();
+  net::Tasks(executor).spawn("trial login",
+                             log_in(login, operations::try_login(std::move(options), std::move(account), deadline)));
   return login;
 }
 
