@@ -186,7 +186,6 @@ const Names sample{
     "mariadb/async/errant-domain@candidate/relocate",
     "mariadb/async/filtered@candidate/regroup",
     "mariadb/async/filtered@sibling/relocate-below-leaf",
-    "mariadb/async/tidy@master/delay,relocate-below-leaf",
     "mariadb/async/binlog-filter@candidate/takeover-any",
     "mariadb/async/locked@sibling/takeover",
     "mariadb/async/stopped-and-purged@sibling/delay",
