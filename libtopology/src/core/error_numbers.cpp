@@ -48,6 +48,11 @@ bool proves_alive(std::uint32_t error_number) noexcept {
   return error_number != 0 && !is_client_error(error_number) && !contains(farewells, error_number);
 }
 
+bool is_connection_limit(std::uint32_t error_number) noexcept {
+  constexpr std::array<std::uint32_t, 3> limits{1040, 1203, 1226};
+  return contains(limits, error_number);
+}
+
 bool is_connection_failure(std::uint32_t io_errno) noexcept {
   return is_client_error(io_errno) || io_errno == 1053;
 }

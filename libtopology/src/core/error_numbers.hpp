@@ -7,6 +7,8 @@ namespace topology {
 
 // True for an error that only a running server can have sent. Its last words before a shutdown do not count.
 [[nodiscard]] bool proves_alive(std::uint32_t error_number) noexcept;
+// Of a login: the server, or the account, has no free connection.
+[[nodiscard]] bool is_connection_limit(std::uint32_t error_number) noexcept;
 
 // Of a replica's IO thread (Last_IO_Errno): it could not connect, or lost the connection.
 [[nodiscard]] bool is_connection_failure(std::uint32_t io_errno) noexcept;

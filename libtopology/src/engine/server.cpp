@@ -3,9 +3,9 @@
 
 #include "control/control_statements.hpp"
 #include "control/decode_state.hpp"
+#include "core/error_numbers.hpp"
 #include "core/format.hpp"
 #include "core/pause.hpp"
-#include "mysql/server_error.hpp"
 
 namespace topology::operations {
 
@@ -43,23 +43,31 @@ boost::asio::awaitable<Result<Server::Turn>> Server::take_turn() {
   co_return Turn(control_.get(), end);
 }
 
+// A probe or a readiness check may be about to give back the last connection of the account, or the one that a full
+// server keeps for administrators.
+boost::asio::awaitable<Result<std::unique_ptr<mysql::ServerControl>>> Server::log_in(mysql::ConnectOptions connect,
+                                                                                     std::chrono::milliseconds timeout,
+                                                                                     int retries) {
+  for (;; --retries) {
+    const auto deadline = Clock::now() + timeout;
+    auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect, deadline);
+    if (connected || retries == 0 || !is_connection_limit(connected.error().number)) {
+      co_return connected;
+    }
+    co_await pause_for(50ms);
+  }
+}
+
 Done Server::connect() {
   control_.reset();
   const auto begun = Clock::now();
   if (begun < silent_until_) {
     co_return make_error(Errc::timeout, key().to_string());
   }
-  const auto deadline = begun + (silence_limit_ ? liveness_interval() : login_timeout);
+  const auto timeout = silence_limit_ ? liveness_interval() : login_timeout;
   auto connect = connect_;
   connect.first_queries = std::exchange(first_queries_, {});
-  auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), std::move(connect), deadline);
-  // A full server has one more connection for administrators, which a check may be about to give back.
-  for (int retries = 0;
-       retries < 3 && !connected && connected.error().number == mysql::server_errno::too_many_connections; ++retries) {
-    co_await pause_for(50ms);
-    const auto later = Clock::now() + login_timeout;
-    connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, later);
-  }
+  auto connected = co_await log_in(std::move(connect), timeout, 3);
   if (!connected) {
     if (connected.error().code == Errc::timeout && urgency_ == Urgency::planned) {
       silent_until_ = Clock::now() + std::max<Clock::duration>(Clock::now() - begun, login_timeout);
@@ -232,8 +240,7 @@ boost::asio::awaitable<void> Server::read_lock() {
 
 boost::asio::awaitable<mysql::ServerControl*> Server::spare_session() {
   if (spare_ == nullptr) {
-    const auto deadline = Clock::now() + login_timeout;
-    auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
+    auto connected = co_await log_in(connect_, login_timeout, 0);
     spare_ = connected ? std::move(*connected) : nullptr;
     lacks_spare_session_ = spare_ == nullptr;
   }
@@ -241,8 +248,8 @@ boost::asio::awaitable<mysql::ServerControl*> Server::spare_session() {
 }
 
 Done Server::open_lock_session() {
-  const auto deadline = Clock::now() + options_.connect_timeout;
-  auto connected = co_await mysql::ServerControl::connect(turn_ended_.get_executor(), connect_, deadline);
+  lock_.reset();  // the account may have no connection for both
+  auto connected = co_await log_in(connect_, options_.connect_timeout, 10);
   if (!connected) {
     co_return connected.error();
   }

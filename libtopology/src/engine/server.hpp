@@ -127,6 +127,8 @@ class Server {
 
  private:
   [[nodiscard]] Done connect();
+  [[nodiscard]] boost::asio::awaitable<Result<std::unique_ptr<mysql::ServerControl>>> log_in(
+      mysql::ConnectOptions connect, std::chrono::milliseconds timeout, int retries);
   [[nodiscard]] Done read_settled();
   [[nodiscard]] Done read_once();
   [[nodiscard]] std::chrono::milliseconds liveness_interval() const noexcept;

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "core/error_numbers.hpp"
 #include "operations/functions.hpp"
 #include "operations/refusal_kind.hpp"
 #include "topology/mysql/server_model.hpp"
@@ -181,9 +182,7 @@ Done perform(Operation& operation) {
   if (done || !function.needs_instance) {
     done = co_await function.call(operation, server);
   }
-  constexpr std::array<unsigned, 3> too_many_connections{1040, 1203, 1226};
-  if (!done && operation.row->kind == Kind::takeover &&
-      std::ranges::count(too_many_connections, done.error().number) > 0) {
+  if (!done && operation.row->kind == Kind::takeover && is_connection_limit(done.error().number)) {
     co_return refusal(
         Refusal::unreachable,
         "{}; free some connections, or use force-master-takeover, which needs only one and ends the clients' sessions",

@@ -82,6 +82,26 @@ TEST_CASE("Without a spare connection the session of the lock ends a wait that b
   cluster.check_data();
 }
 
+TEST_CASE("A takeover waits a moment for the connection of its lock") {
+  if (is_mysql) return;  // it takes no lock
+  auto& cluster = arranged("-0");
+  const std::string limit = "ALTER USER recovery WITH MAX_USER_CONNECTIONS ";
+  cluster.cleanups[&cluster[0]].push_back(limit + "0");
+  OperatedCluster::unlogged(cluster[0], limit + "2");
+  std::optional probe(cluster[0].connect(sandbox::recovery_account()));
+  auto watcher = cluster[0].connect(sandbox::root_account());
+  const auto refusals = [&] {
+    return std::stoi(watcher.query("SHOW GLOBAL STATUS LIKE 'Aborted_connects'").text("Value"));
+  };
+  auto release = std::async(std::launch::async, [&, earlier = refusals()] {
+    const bool was_refused = support::wait_until([&] { return refusals() >= earlier + 3; }, 20s);
+    probe.reset();
+    return was_refused;
+  });
+  cluster.must(takeover, 0);
+  CHECK(release.get());
+}
+
 TEST_CASE("A dry run follows the real applier of a candidate that is behind") {
   auto& cluster = arranged("-0");
   auto backup = cluster[1].connect(sandbox::root_account());
