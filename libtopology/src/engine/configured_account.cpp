@@ -84,7 +84,8 @@ Done ask_for_account(Operation& operation, Server& server, mysql::SourceChange& 
 
 boost::asio::awaitable<bool> renew_password(Operation& operation, Server& replica, std::string channel) {
   const auto* const now = replica.state.channel(channel);
-  if (now == nullptr || now->last_io_errno != mysql::server_errno::access_denied || replica.was_refused(channel) ||
+  constexpr auto denied = mysql::server_errno::access_denied;
+  if (now == nullptr || now->last_io_errno != denied || replica.first_receiver_error(channel) == denied ||
       replica.renewed_channels.contains(channel)) {
     co_return false;
   }

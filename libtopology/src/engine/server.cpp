@@ -176,9 +176,7 @@ void Server::set_state(ServerState now) {
   if (state.server_id == 0) {
     was_writable_ = !now.read_only;
     for (const auto& channel : now.channels) {
-      if (channel.last_io_errno == mysql::server_errno::access_denied) {
-        refused_channels_.insert(channel.name);
-      }
+      first_receiver_errors_[channel.name] = channel.last_io_errno;
     }
   }
   state = std::move(now);
@@ -188,6 +186,11 @@ void Server::set_state(ServerState now) {
   if (journaled.started == std::chrono::sys_seconds()) {
     journaled.started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - state.uptime;
   }
+}
+
+std::uint32_t Server::first_receiver_error(const std::string& channel) const {
+  const auto found = first_receiver_errors_.find(channel);
+  return found == first_receiver_errors_.end() ? 0 : found->second;
 }
 
 // MariaDB does not list its binary logs while two commits wait for a semi-sync replica (tried on 10.11). It still

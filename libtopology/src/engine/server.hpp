@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/asio/steady_timer.hpp>
+#include <map>
 #include <memory>
 #include <set>
 
@@ -42,8 +43,8 @@ class Server {
   [[nodiscard]] bool has_failed() const noexcept { return has_failed_; }
   // When it was first read.
   [[nodiscard]] bool was_writable() const noexcept { return was_writable_; }
-  // The source of the channel refused its login when it was first read.
-  [[nodiscard]] bool was_refused(const std::string& channel) const { return refused_channels_.contains(channel); }
+  // The Last_IO_Errno of the channel when it was first read.
+  [[nodiscard]] std::uint32_t first_receiver_error(const std::string& channel) const;
   // See ServerControl::round_trip(); zero until it has been read.
   [[nodiscard]] Clock::duration round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] std::chrono::milliseconds network_time(Exchange exchange) const noexcept {
@@ -145,7 +146,7 @@ class Server {
   std::vector<std::string> first_queries_;
   std::optional<std::chrono::milliseconds> silence_limit_;
   std::chrono::milliseconds login_time_{0};
-  std::set<std::string> refused_channels_;
+  std::map<std::string, std::uint32_t> first_receiver_errors_;
   std::string oldest_log_;
   std::optional<TransactionSet> purged_;  // MariaDB
   Clock::duration round_trip_{};

@@ -255,12 +255,15 @@ Done drain_relay_log(Operation& operation, Server& replica, std::string channel)
 }
 
 Done restart_other_receivers(Operation& operation, Server& replica, std::string own) {
-  constexpr std::array<std::uint32_t, 3> errors{1593, 1595, 13122};  // a fatal one, and two relay log write failures
+  constexpr std::uint32_t fatal_error = 1593;  // has other causes too, so an old one waits for start-replica
+  constexpr std::array<std::uint32_t, 3> errors{fatal_error, 1595, 13122};  // and two relay log write failures
+  const bool is_asked = operation.row != nullptr && operation.row->kind == Kind::start;
   const auto channels =
       replica.state.semi_sync.replica_status ? replica.state.channels : std::vector<ReplicationChannel>();
   for (const auto& channel : channels) {
     if (channel.name == own || is_started(channel.io_thread) || !is_started(channel.sql_thread) ||
-        std::ranges::count(errors, channel.last_io_errno) == 0) {
+        std::ranges::count(errors, channel.last_io_errno) == 0 ||
+        (!is_asked && replica.first_receiver_error(channel.name) == fatal_error)) {
       continue;
     }
     mysql::Change start = mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver};
@@ -268,7 +271,7 @@ Done restart_other_receivers(Operation& operation, Server& replica, std::string 
     if (!started && (operation.is_left || !replica.is_read())) {
       co_return started;
     }
-    if (!started) {  // error 1593 has other causes too, which are no fault of this operation
+    if (!started) {  // this operation may not be the cause
       operation.report.warnings.push_back(
           format("channel '{}' of {} does not receive: {}", channel.name, replica.key(), text_of(started.error())));
     }
