@@ -167,43 +167,55 @@ std::string log_filters_of(const Instance* server) {
   return server == nullptr ? "" : server->binlog_filters;
 }
 
-// A replica through which the master's writes reach another.
+// A channel through which writes reach a replica.
 struct Relay {
   InstanceKey key;
   ReplicationChannel channel;
   std::string log_filters;
+  bool may_be_outside = false;  // it may bring the writes of another cluster instead of the master's
 };
 using Path = std::vector<Relay>;
 
-// Up to the first server that takes writes.
-void extend(Path& path, std::span<const Contender> above) {
+// A writable server may be a replica without read_only, a master with a channel from outside, or a master with a
+// stopped channel from its time as a replica. The path ends at a writable server of a ring, and before `replica`.
+Path path_from(const Instance& first, std::span<const Contender> above, const InstanceKey& replica) {
+  std::vector<const Instance*> servers{&first};
   for (const auto& each : above) {
-    const auto* const seen = each.instance.get();
-    if (seen == nullptr || !seen->read_only || seen->channels.empty()) {
+    if (each.instance != nullptr) {
+      servers.push_back(each.instance.get());
+    }
+  }
+  Path path;
+  bool has_writer = false;
+  for (auto at = servers.begin(); at != servers.end() && (*at)->key != replica; ++at) {
+    const auto& server = **at;
+    has_writer = has_writer || !server.read_only;
+    for (const auto& channel : server.channels) {
+      if (server.read_only || is_started(channel.sql_thread)) {
+        path.push_back(
+            {server.key, channel, server.binlog_filters, has_writer || &channel != server.primary_channel()});
+      }
+    }
+    const auto is_its_replica = [&](const Instance* other) {
+      const auto* const link = other->primary_channel();
+      return link != nullptr && (link->source == server.key || link->source_server_id == server.server_id);
+    };
+    if (path.empty() || (!server.read_only && std::any_of(at + 1, servers.end(), is_its_replica))) {
       break;
     }
-    path.push_back({seen->key, seen->channels.front(), seen->binlog_filters});
-  }
-}
-
-// A master may have a stopped channel from its time as a replica.
-Path path_through(const Contender& source, const SourceFacts& facts) {
-  const auto& state = source.state;
-  Path path;
-  if (!state.channels.empty() && (state.read_only || is_started(state.channels.front().sql_thread))) {
-    path.push_back({state.key, state.channels.front(), log_filters_of(source.instance.get())});
-    extend(path, state.read_only ? facts.above_source : std::span<const Contender>());
   }
   return path;
 }
 
-Path former_path(const SourceFacts& facts) {
-  Path path;
-  if (const auto* const former = facts.former_source; former != nullptr && former->read_only) {
-    path.push_back({former->key, first_channel(former->channels), former->binlog_filters});
-    extend(path, facts.above_former_source);
-  }
-  return path;
+// The source is taken as it was just read, the servers above it as they were last measured.
+Path path_through(const Contender& source, const SourceFacts& facts, const InstanceKey& replica) {
+  Instance now;
+  now.key = source.state.key;
+  now.server_id = source.state.server_id;
+  now.read_only = source.state.read_only;
+  now.channels = source.state.channels;
+  now.binlog_filters = log_filters_of(source.instance.get());
+  return path_from(now, facts.above_source, replica);
 }
 
 // The first server of the path whose filters the replica meets nowhere else; null when there is none.
@@ -230,8 +242,17 @@ void add_changed_stream(const Contender& replica, const Contender& source, const
     }
     return;
   }
-  const auto next = path_through(source, facts);
-  const auto before = former_path(facts);
+  auto next = path_through(source, facts, replica.state.key);
+  auto before = facts.former_source == nullptr
+                    ? Path()
+                    : path_from(*facts.former_source, facts.above_former_source, replica.state.key);
+  // A doubtful channel of the former path excuses only itself.
+  std::erase_if(next, [&](const Relay& relay) {
+    return std::ranges::any_of(before, [&](const Relay& each) {
+      return each.may_be_outside && each.key == relay.key && each.channel.name == relay.channel.name;
+    });
+  });
+  std::erase_if(before, [](const Relay& each) { return each.may_be_outside; });
   std::set<std::string> harmless{"", log_filters_of(facts.former_source), log_filters_of(replica.instance.get())};
   for (const auto& each : facts.above_former_source) {
     harmless.insert(log_filters_of(each.instance.get()));
@@ -241,7 +262,8 @@ void add_changed_stream(const Contender& replica, const Contender& source, const
       found.push_back(missed_writes(Refusal::binlog_filters, relay.key, relay.log_filters));
     }
   }
-  if (!next.empty() && source.state.log_bin && !source.state.log_replica_updates) {
+  if (std::ranges::count(next, source.state.key, &Relay::key) > 0 && source.state.log_bin &&
+      !source.state.log_replica_updates) {
     found.push_back({Refusal::source_not_logging,
                      format("{} is off on {}", recovery::name_of_log_updates(source.state.version), source.state.key)});
   }

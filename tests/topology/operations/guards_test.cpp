@@ -121,6 +121,65 @@ TEST_CASE("A refusal has a name, changes nothing, and is overridden by that name
   }
 }
 
+TEST_CASE("The filters of every channel between the master and a destination are compared") {
+  const int destination = GENERATE(2, 3);
+  Modeled cluster({.is_mariadb = GENERATE(false, true), .servers = 4});
+  cluster.model->before_change = {};
+  REQUIRE(cluster.run({"relocate", db(3), db(2)}).end == End::done);
+  auto& relay = state_of(cluster, 2);
+  const auto unfiltered = relay.channels.front();
+  relay.channels.front().filters = "replicate_do_db=a";
+  SECTION("a replica without read_only") {
+    relay.read_only = false;
+  }
+  SECTION("a replica whose first channel comes from outside") {
+    relay.channels.front().name = "main";
+    relay.channels.insert(relay.channels.begin(), unfiltered)->source = db(9);
+    relay.channels.front().source_server_id = 10;
+  }
+  cluster.discover();
+  CHECK(cluster.run({"relocate", db(1), db(destination)}).error.refusal == "replication-filters");
+}
+
+TEST_CASE("The filters of a master's channel from outside do not prevent a move") {
+  Modeled cluster({.is_mariadb = GENERATE(false, true)});
+  auto& feed = state_of(cluster, 0).channels.emplace_back(state_of(cluster, 1).channels.front());
+  feed.name = "feed";
+  feed.source = db(9);
+  feed.source_server_id = 10;
+  feed.filters = "replicate_do_db=a";
+  state_of(cluster, 0).log_replica_updates = GENERATE(false, true);
+  for (const int destination : {1, 0}) {
+    cluster.discover();
+    const auto report = cluster.run({"relocate", db(2), db(destination)});
+    INFO(report.message);
+    CHECK(report.end == End::done);
+  }
+  state_of(cluster, 1).channels.front().filters = feed.filters;
+  cluster.discover();
+  CHECK(cluster.run({"relocate", db(2), db(1)}).error.refusal == "replication-filters");
+}
+
+TEST_CASE("A move leaves another channel alone that had failed before") {
+  Modeled cluster({.is_mariadb = GENERATE(false, true), .semi_sync = true, .servers = 4});
+  cluster.model->before_change = {};
+  auto& channels = state_of(cluster, 2).channels;
+  auto feed = channels.front();
+  feed.name = "feed";
+  feed.source = db(3);
+  feed.source_server_id = 4;
+  feed.io_thread = ThreadState::stopped;
+  feed.last_io_errno = 1593;
+  channels.push_back(feed);
+  cluster.discover();
+  const auto report = cluster.run({"repoint", db(2)});
+  INFO(report.message);
+  CHECK(report.end == End::done);
+  for (const auto& statement : report.statements) {
+    CHECK_THAT(statement.text, !Catch::Contains("feed"));
+  }
+}
+
 TEST_CASE("Disabling the last semi-sync replica gives a warning") {
   Modeled cluster({.semi_sync = true});
   CHECK(cluster.run({"disable-semi-sync-replica", db(1)}).warnings.empty());
