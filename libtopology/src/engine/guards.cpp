@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "control/change_source.hpp"
+#include "control/control_statements.hpp"
 #include "core/overloaded.hpp"
 
 namespace topology::operations {
@@ -186,6 +187,19 @@ Result<void> check_writer(Operation& operation, const Server& server) {
   return allowed ? allowed : explained(allowed.error(), "{} cannot be made writable", server.key());
 }
 
+// By file and position MariaDB keeps the relay log of stopped threads (tried on 10.11). "" for any other channel.
+std::string how_to_apply_stopped(const ReplicationChannel* channel) {
+  if (channel == nullptr || !channel->uses_mariadb_gtid() || is_started(channel->io_thread) ||
+      is_started(channel->sql_thread)) {
+    return "";
+  }
+  return format(
+      "before you start either thread, run CHANGE MASTER {}TO MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, "
+      "RELAY_LOG_POS = {}",
+      channel->name.empty() ? "" : mysql::quoted(channel->name) + " ", mysql::quoted(channel->relay_coordinates.file),
+      channel->relay_coordinates.position);
+}
+
 // Own writes count only for the source of the relay log: those of another server may merely have the same numbers.
 safety::Objections objections_to_deletion(const Server& replica, const mysql::Change& change, const Server& source,
                                           const Server* next) {
@@ -283,6 +297,7 @@ Done check_relay_log(Operation& operation, Server& replica, mysql::Change change
     co_return Result<void>();
   }
   auto& source = operation.server(operation.options.resolve(discarded->source.reattached()));
+  const auto channel = discarded->name;
   const auto* const move = std::get_if<mysql::SourceChange>(&change);
   auto* const next = move != nullptr && move->source.is_valid()
                          ? &operation.server(operation.options.resolve(move->source))
@@ -305,8 +320,11 @@ Done check_relay_log(Operation& operation, Server& replica, mysql::Change change
     }
   }
   const auto& reason = found.front().reason;
-  co_return operation.row == nullptr ? refusal("{}", reason)
-                                     : refusal(Refusal::relay_log, "{}; let it apply them first", reason);
+  const auto remedy = how_to_apply_stopped(replica.state.channel(channel));
+  if (operation.row == nullptr) {
+    co_return refusal("{}{}{}", reason, remedy.empty() ? "" : "; ", remedy);
+  }
+  co_return refusal(Refusal::relay_log, "{}; {}", reason, remedy.empty() ? "let it apply them first" : remedy);
 }
 
 Done guard(Operation& operation, Server& server, mysql::Change change) {

@@ -249,7 +249,8 @@ asio::awaitable<void> ReplicaSessions::thaw(ReplicaSession& replica) {
   if (thawed) {
     context_.done(Step::thaw, begun, replica.key(), "replicates as before");
   } else {
-    context_.failed(Step::thaw, begun, replica.key(), "does not replicate as before: " + thawed.error().message());
+    context_.failed(Step::thaw, begun, replica.key(),
+                    "does not replicate as before: " + operations::text_of(thawed.error()));
   }
 }
 

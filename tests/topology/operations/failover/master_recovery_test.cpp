@@ -1,5 +1,6 @@
 // Real replicas that lose their master, and what is left of them after each way out.
 #include <cstdio>
+#include <future>
 
 #include "recovery_fixture.hpp"
 #include "wait_until.hpp"
@@ -97,8 +98,9 @@ TEST_CASE("A replica whose SQL thread somebody stopped follows the new master, a
   CHECK(status.text(is_mysql ? "Replica_SQL_Running" : "Slave_SQL_Running") == "No");
 }
 
-TEST_CASE("A relay log stays usable when the applier that a recovery has started stops on an error") {
+TEST_CASE("A relay log stays usable when its applier stops on an error during a recovery") {
   using namespace std::chrono_literals;
+  const bool was_running = GENERATE(false, true);
   sandbox::Topology topology(of_flavour(sandbox::star(2)));
   auto& master = topology.master();
   auto& replica = topology[1];
@@ -106,8 +108,8 @@ TEST_CASE("A relay log stays usable when the applier that a recovery has started
   master.execute("CREATE TABLE kept.t (id INT PRIMARY KEY)");
   REQUIRE(topology.wait_caught_up(master, 20s));
   auto unlogged = replica.connect(sandbox::root_account());
-  unlogged.execute("STOP REPLICA SQL_THREAD");
   unlogged.execute(is_mysql ? "SET sql_log_bin = 0, GLOBAL super_read_only = 0" : "SET sql_log_bin = 0");
+  unlogged.execute(was_running ? "START TRANSACTION" : "STOP REPLICA SQL_THREAD");  // a running one waits for the row
   unlogged.execute("INSERT INTO kept.t VALUES (2)");
   auto client = master.connect(sandbox::root_account());
   client.execute("SET binlog_format = STATEMENT");
@@ -118,9 +120,23 @@ TEST_CASE("A relay log stays usable when the applier that a recovery has started
   REQUIRE(support::wait_until([&] { return recovery.measure(replica)->channels.at(0).read_coordinates == end; }, 20s));
   auto failure = recovery.failure(topology);
   master.kill();
+  auto release = std::async(std::launch::async, [&] {
+    const auto is_frozen = [&] {
+      return replication_status(replica).text(is_mysql ? "Replica_IO_Running" : "Slave_IO_Running") == "No";
+    };
+    const bool is_time = !was_running || support::wait_until(is_frozen, 20s);
+    unlogged.execute("COMMIT");
+    return is_time;
+  });
   const auto report = recovery.recover(std::move(failure));
   INFO(timeline(report));
+  REQUIRE(release.get());
   REQUIRE_FALSE(report.successor);
+  if (was_running && !is_mysql) {  // both threads are stopped now, and the report says how to keep the relay log
+    const auto remedy = report.errors.back().find("CHANGE MASTER");
+    REQUIRE(remedy != std::string::npos);
+    unlogged.execute(report.errors.back().substr(remedy));
+  }
   unlogged.execute("DELETE FROM kept.t WHERE id = 2");
   unlogged.execute("START REPLICA SQL_THREAD");
   CHECK(support::wait_until([&] { return replica.query("SELECT id FROM kept.t").rows.size() == 2; }, 20s));
