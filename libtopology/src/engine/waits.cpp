@@ -109,6 +109,28 @@ Done await_connection(Operation& operation, Server& replica, std::string channel
   }
 }
 
+// A receiver that is working off a backlog is nearly always in the middle of a transaction, so it gets a moment to
+// catch up before it is stopped again.
+Done fetch_rest_of_transaction(Operation& operation, Server& replica, Target received, Clock::time_point deadline) {
+  const auto channel = *received.channel;
+  Changes start{mysql::StartThreads{channel, mysql::ReplicationThreads::receiver}};
+  auto done = co_await operation.apply(replica, std::move(start));
+  if (done) {
+    done = co_await wait_until_applied(operation, replica, received, deadline);
+  }
+  if (!done) {
+    co_return done;
+  }
+  const std::function<bool(const ServerState&)> is_idle = [&](const ServerState& state) {
+    const auto* now = state.channel(channel);
+    return now == nullptr ||
+           (now->exec_coordinates >= received.coordinates && now->exec_coordinates == now->read_coordinates);
+  };
+  const auto limit = std::min(deadline, Clock::now() + 500ms);
+  const auto waited = co_await await_state(operation, replica, is_idle, limit);
+  co_return waited ? done : waited.error();
+}
+
 }  // namespace
 
 boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, Server& replica, std::string channel) {
@@ -242,11 +264,7 @@ Done drain_relay_log(Operation& operation, Server& replica, std::string channel)
       co_return Result<void>();
     }
     if (is_partial) {
-      Changes start{mysql::StartThreads{channel, mysql::ReplicationThreads::receiver}};
-      done = co_await operation.apply(replica, std::move(start));
-      if (done) {
-        done = co_await wait_until_applied(operation, replica, received, deadline);
-      }
+      done = co_await fetch_rest_of_transaction(operation, replica, received, deadline);
       if (!done) {
         co_return done;
       }
