@@ -276,8 +276,9 @@ Done restart_other_receivers(Operation& operation, Server& replica, std::string 
   constexpr std::uint32_t fatal_error = 1593;  // has other causes too, so an old one waits for start-replica
   constexpr std::array<std::uint32_t, 3> errors{fatal_error, 1595, 13122};  // and two relay log write failures
   const bool is_asked = operation.row != nullptr && operation.row->kind == Kind::start;
+  const auto& role = replica.state.semi_sync;  // any receiver that stops switches the status off
   const auto channels =
-      replica.state.semi_sync.replica_status ? replica.state.channels : std::vector<ReplicationChannel>();
+      role.replica_enabled || role.replica_status ? replica.state.channels : std::vector<ReplicationChannel>();
   for (const auto& channel : channels) {
     if (channel.name == own || is_started(channel.io_thread) || !is_started(channel.sql_thread) ||
         std::ranges::count(errors, channel.last_io_errno) == 0 ||

@@ -205,6 +205,27 @@ TEST_CASE("A failover leaves one writable server whichever change fails") {
   }
 }
 
+TEST_CASE("A failover that is given up restarts the channel that its freeze has broken") {
+  Failover failover({.is_mariadb = GENERATE(false, true)});
+  auto& channels = failover.state(2).channels;
+  auto feed = channels.front();
+  feed.name = "feed";
+  feed.source = db(1);
+  feed.source_server_id = 2;
+  channels.push_back(feed);
+  failover.cluster.model->before_change = [&](const InstanceKey& key, const mysql::Change& change) {
+    if (key == db(2) && std::holds_alternative<mysql::StopThreads>(change)) {
+      channels.back().io_thread = ThreadState::stopped;
+      channels.back().last_io_errno = 1595;
+      failover.cluster.model->servers.at(db(0)).is_dead = false;
+      failover.is_master_back = true;
+    }
+    return Fault::none;
+  };
+  REQUIRE(failover.run().end == RecoveryEnd::master_is_alive);
+  CHECK(channels.back().is_replicating());
+}
+
 TEST_CASE("A failover that is resumed after the master is back restores all settings, unless it has promoted") {
   const auto scene = any_scene();
   const auto before = Failover(scene).settings();
