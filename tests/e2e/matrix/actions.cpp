@@ -46,7 +46,7 @@ const std::vector<Action> action_table{
     {"take-siblings", change, "take-siblings -i candidate", {obey, obey | serve, moves}, sibling, candidate},
     {"take-master", change, "take-master -i leaf", {serve, 0, moves | serve, moves | serve}, sibling, leaf},
     {"regroup", change, "regroup-replicas -i master", {obey, moves, moves}},
-    {"make-co-master", change, "make-co-master -i candidate", {obey | follow, obey | serve}, master, candidate},
+    {"make-co-master", change, "make-co-master -i candidate", {obey | follow, obey | serve | stand_by}, master, candidate},
     {"co-master-takeover", takeover, "graceful-master-takeover-auto -i master -d candidate",
      {step_down, lead, follow}, candidate, {}, "make-co-master"},
     {"drain", change, "drain -i sibling", {serve, 0, obey | keep_up | leave, moves}},
@@ -139,6 +139,10 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   if (read(victim).is_writable && !cell.members.contains(&victim)) {
     const auto readiness = cell.command("failover-readiness -i " + victim.endpoint());
     outcome.predicted = readiness.exit_status == 0;
+    // Readiness must not count on it, but so short a delay may end while the failure is detected.
+    if (readiness.exit_status != 0 && contains(readiness.output, "cannot apply: it is delayed by 1 s")) {
+      outcome.predicted.reset();
+    }
     names_doubt = contains(readiness.output, "nothing shows that it can apply its relay log");
   }
   const auto of_victim = [&] {

@@ -71,6 +71,7 @@ void Cell::start() {
       ConflictingClients::Options{.find_master =
                                       [servers = nodes] {
                                         thread_local std::size_t attempts = 0;
+                                        while (servers[attempts % servers.size()]->is_unguarded) ++attempts;
                                         return servers[attempts++ % servers.size()]->endpoint();
                                       },
                                   .lock_time = nodes.front()->is_mysql() ? 30ms : 15ms,  // MySQL needs more CPU

@@ -23,6 +23,7 @@ enum Ability : unsigned {
   leave = 1U << 6U,       // stop being a direct replica of the master
   obey = 1U << 7U,        // be the subject of any command
   keep_order = 1U << 8U,  // log transactions in the order of its source
+  stand_by = 1U << 9U,    // be the co-master that takes no writes
   everything = ~0U,
 };
 

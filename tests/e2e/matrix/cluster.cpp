@@ -125,6 +125,7 @@ void Node::detach() {
 }
 
 void Node::erase() {
+  is_unguarded = false;
   end_sessions("user = 'repl'");
   // Whatever a state or the orchestrator has set.
   for (const auto& row : run("SHOW GLOBAL VARIABLES WHERE Variable_name NOT RLIKE "

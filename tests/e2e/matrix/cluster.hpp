@@ -1,6 +1,7 @@
 // The database servers that the cells of the matrix share.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <set>
@@ -61,6 +62,8 @@ class Node : public sandbox::Server {
 
   bool is_reusable = true;
   bool is_frozen = false;
+  // A replica without read_only. The clients avoid it, and it is no writer until it has lost its source.
+  std::atomic<bool> is_unguarded = false;
 
  private:
   std::map<std::string, std::string> first_variables_;

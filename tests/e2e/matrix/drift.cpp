@@ -70,6 +70,14 @@ std::vector<State> drifted_states() {
        revoke(cell, node, node.pick("REPLICATION SLAVE ADMIN, SUPER", "REPLICATION_SLAVE_ADMIN"), "recovery");
        node.end_sessions("user = 'recovery'");
      }},
+    // On the master it stands for all replicas.
+    {.name = "writable", .places = {master, candidate, sibling, leaf}, .prepare = [](Cell& cell, Node& node) {
+       for (auto* replica : &node == &cell[master] ? cell.below(node) : Nodes{&node}) {
+         replica->is_unguarded = true;
+         cell.impaired[replica] |= stand_by;
+         replica->run("SET GLOBAL read_only = 0");
+       }
+     }},
     {.name = "few-sessions", .places = {master, candidate}, .impairs = step_down, .plant = [](Cell& cell, Node& node) {
        const std::string limit = "ALTER USER recovery WITH MAX_USER_CONNECTIONS ";
        cell.change_until_lifted(node, limit + "4", limit + "0");

@@ -61,6 +61,7 @@ void Judge::check_one_writer() {
   });
   expect(is_one, "one-writer: " + std::to_string(found.size()) + " servers take writes");
   writer_ = found.front();
+  writer_->is_unguarded = false;
 }
 
 // Also touches the clients' table, which a forgotten lock would block.

@@ -35,7 +35,7 @@ Reading read_once(Node& node) {
                          "@@rpl_semi_sync_source_enabled AS waits, @@rpl_semi_sync_replica_enabled AS acknowledges, "
                          "@@super_read_only AS super_read_only"));
   for (const auto& name : variables.columns) reading.settings += name + "=" + variables.text(name) + " ";
-  reading.is_writable = variables.text("read_only") == "0";
+  reading.is_writable = variables.text("read_only") == "0" && (!node.is_unguarded || reading.source.empty());
   reading.waits_for_replicas = variables.text("waits") == "1";
   if (variables.text("scheduler") == "ON") {
     reading.running_events = node.column(
