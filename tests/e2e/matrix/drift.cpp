@@ -78,6 +78,9 @@ std::vector<State> drifted_states() {
          replica->run("SET GLOBAL read_only = 0");
        }
      }},
+    // It knows its source by another name than the orchestrator does.
+    {.name = "other-name", .places = {candidate, sibling, leaf},
+     .prepare = [](Cell&, Node& node) { node.change_channel("HOST = 'localhost'"); }, .excludes = {"file-position"}},
     {.name = "few-sessions", .places = {master, candidate}, .impairs = step_down, .plant = [](Cell& cell, Node& node) {
        const std::string limit = "ALTER USER recovery WITH MAX_USER_CONNECTIONS ";
        cell.change_until_lifted(node, limit + "4", limit + "0");

@@ -75,6 +75,9 @@ Outcome::End act(Cell& cell, Judge& judge, const Action& action) {
   cell.await_writes();
   static_cast<void>(cell.orchestrator.get("ack-all-recoveries?comment=test"));
   cell.refresh();
+  if (action.name == "drain" && &cell[sibling] == judge.writer()) {  // a state has promoted it
+    return judge.watch({action.name, Action::Kind::takeover, action.command, action.needs});
+  }
   return judge.watch(action);
 }
 

@@ -11,7 +11,8 @@ Reading read_channels(Node& node) {
   const auto replica = node.pick("Slave", "Replica");
   for (std::size_t row = 0; row < status.rows.size(); ++row) {
     const auto field = [&](const std::string& name) { return status.text(name, row); };
-    const auto endpoint = field(source + "_Host") + ":" + field(source + "_Port");
+    const auto host = field(source + "_Host");
+    const auto endpoint = (host == "localhost" ? node.host() : host) + ":" + field(source + "_Port");
     const bool receives = field(replica + "_IO_Running") != "No";
     const bool applies = field(replica + "_SQL_Running") != "No";
     reading.settings += "source=" + endpoint + (receives ? " receiver" : "") + (applies ? " applier" : "") +
