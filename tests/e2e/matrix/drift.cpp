@@ -85,6 +85,11 @@ std::vector<State> drifted_states() {
        const std::string limit = "ALTER USER recovery WITH MAX_USER_CONNECTIONS ";
        cell.change_until_lifted(node, limit + "4", limit + "0");
        node.end_sessions("user = 'recovery'");
+       // The leader keeps three on a master. One that returned later would change the answer after the dry run.
+       await("the sessions return", [&] {
+         return &node != &cell[master] ||
+                node.column("SELECT id FROM information_schema.processlist WHERE user = 'recovery'").size() >= 3;
+       });
      }},
     // It can log in only to a server that has cached the password, which the candidate has not.
     {.name = "no-public-key", .places = {sibling}, .vendor = Flavour::mysql, .prepare = [](Cell& cell, Node& node) {
