@@ -126,6 +126,12 @@ bool is_filtered_replica_ahead(Cell& cell) {
   return most[1] > most[0];
 }
 
+bool prevents(const std::string& readiness, const std::string& reason) {
+  return std::ranges::any_of(split(readiness, '\n'), [&](const std::string& line) {
+    return line.starts_with("  prevents: ") && contains(line, reason);
+  });
+}
+
 Outcome cause_failure(Cell& cell, const Action& action) {
   Outcome outcome{.message = "no recovery"};
   auto& victim = cell[*action.subject];
@@ -139,8 +145,10 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   if (read(victim).is_writable && !cell.members.contains(&victim)) {
     const auto readiness = cell.command("failover-readiness -i " + victim.endpoint());
     outcome.predicted = readiness.exit_status == 0;
-    // Readiness must not count on it, but so short a delay may end while the failure is detected.
-    if (readiness.exit_status != 0 && contains(readiness.output, "cannot apply: it is delayed by 1 s")) {
+    // Readiness must not count on luck: a short delay may end while the failure is detected, and replicas without
+    // GTIDs may be at the same position.
+    if (prevents(readiness.output, "it is delayed by 1 s") ||
+        prevents(readiness.output, "does not replicate by GTID")) {
       outcome.predicted.reset();
     }
     names_doubt = contains(readiness.output, "nothing shows that it can apply its relay log");
