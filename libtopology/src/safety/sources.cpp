@@ -172,7 +172,8 @@ struct Relay {
   InstanceKey key;
   ReplicationChannel channel;
   std::string log_filters;
-  bool may_be_outside = false;  // it may bring the writes of another cluster instead of the master's
+  bool is_primary = false;
+  bool is_past_writer = false;  // its server, or one before it on the path, takes writes
 };
 using Path = std::vector<Relay>;
 
@@ -192,8 +193,7 @@ Path path_from(const Instance& first, std::span<const Contender> above, const In
     has_writer = has_writer || !server.read_only;
     for (const auto& channel : server.channels) {
       if (server.read_only || is_started(channel.sql_thread)) {
-        path.push_back(
-            {server.key, channel, server.binlog_filters, has_writer || &channel != server.primary_channel()});
+        path.push_back({server.key, channel, server.binlog_filters, &channel == server.primary_channel(), has_writer});
       }
     }
     const auto is_its_replica = [&](const Instance* other) {
@@ -246,13 +246,23 @@ void add_changed_stream(const Contender& replica, const Contender& source, const
   auto before = facts.former_source == nullptr
                     ? Path()
                     : path_from(*facts.former_source, facts.above_former_source, replica.state.key);
-  // A doubtful channel of the former path excuses only itself.
+  const auto is_common = [&](const InstanceKey& key) {
+    return key == source.state.key ||
+           std::ranges::any_of(facts.above_source, [&](const Contender& each) { return each.state.key == key; });
+  };
+  const bool paths_meet =
+      std::ranges::any_of(facts.above_former_source, [&](const Contender& each) { return is_common(each.state.key); });
+  // Such a channel may bring the writes of another cluster, so it excuses only itself. A writable server below the
+  // point where the paths meet is a replica.
+  const auto may_be_outside = [&](const Relay& each) {
+    return !each.is_primary || (each.is_past_writer && (!paths_meet || is_common(each.key)));
+  };
   std::erase_if(next, [&](const Relay& relay) {
     return std::ranges::any_of(before, [&](const Relay& each) {
-      return each.may_be_outside && each.key == relay.key && each.channel.name == relay.channel.name;
+      return may_be_outside(each) && each.key == relay.key && each.channel.name == relay.channel.name;
     });
   });
-  std::erase_if(before, [](const Relay& each) { return each.may_be_outside; });
+  std::erase_if(before, may_be_outside);
   std::set<std::string> harmless{"", log_filters_of(facts.former_source), log_filters_of(replica.instance.get())};
   for (const auto& each : facts.above_former_source) {
     harmless.insert(log_filters_of(each.instance.get()));

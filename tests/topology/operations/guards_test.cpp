@@ -141,6 +141,29 @@ TEST_CASE("The filters of every channel between the master and a destination are
   CHECK(cluster.run({"relocate", db(1), db(destination)}).error.refusal == "replication-filters");
 }
 
+TEST_CASE("A replica does not leave the filters of a source without read_only") {
+  Modeled cluster({.is_mariadb = GENERATE(false, true), .servers = 4});
+  cluster.model->before_change = {};
+  REQUIRE(cluster.run({"relocate", db(3), db(2)}).end == End::done);
+  state_of(cluster, 2).read_only = false;
+  state_of(cluster, 2).channels.front().filters = "replicate_do_db=a";
+  cluster.discover();
+  CHECK(cluster.run({"relocate", db(3), db(GENERATE(0, 1))}).error.refusal == "replication-filters");
+}
+
+TEST_CASE("A refused start says how to keep the relay log of a stopped MariaDB replica") {
+  Modeled cluster({.is_mariadb = true});
+  auto& replica = state_of(cluster, 1);
+  auto& channel = replica.channels.front();
+  channel.io_thread = channel.sql_thread = ThreadState::stopped;
+  channel.retrieved_gtid_set = "0-1-99";
+  channel.relay_coordinates = {"relay.000002", 1089};
+  replica.received = TransactionSet::parse(replica.version.flavour, channel.retrieved_gtid_set).value();
+  cluster.model->servers.at(db(0)).is_dead = true;
+  CHECK_THAT(cluster.run({"start-replica", db(1)}).message,
+             Catch::Contains("RELAY_LOG_FILE = 'relay.000002', RELAY_LOG_POS = 1089"));
+}
+
 TEST_CASE("The filters of a master's channel from outside do not prevent a move") {
   Modeled cluster({.is_mariadb = GENERATE(false, true)});
   auto& feed = state_of(cluster, 0).channels.emplace_back(state_of(cluster, 1).channels.front());
