@@ -420,13 +420,13 @@ asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
 
 asio::awaitable<void> DeposedMasterWatch::settle(Settlement settlement, std::string message) {
   over_ = true;
+  auto remark = settlement_remark(master_, settlement, message);
+  co_await record(std::move(remark));  // until then a restart or a new leader would fence it again
   if (settlement == Settlement::rejoined) {
     context_->log.info({.instance = master_.key.to_string()}, "{}", message);
   } else {
     context_->log.warning({.instance = master_.key.to_string()}, "{}; it is left alone from now on", message);
   }
-  auto remark = settlement_remark(master_, settlement, std::move(message));
-  co_await record(std::move(remark));
 }
 
 asio::awaitable<void> DeposedMasterWatch::record(RecoveryStep remark) {
