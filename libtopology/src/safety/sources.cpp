@@ -191,8 +191,11 @@ Path path_from(const Instance& first, std::span<const Contender> above, const In
   for (auto at = servers.begin(); at != servers.end() && (*at)->key != replica; ++at) {
     const auto& server = **at;
     has_writer = has_writer || !server.read_only;
+    // The filters of a stopped replica without read_only take effect when it is started.
+    const bool may_be_replica =
+        at != servers.begin() || std::any_of(at + 1, servers.end(), [](const auto* each) { return !each->read_only; });
     for (const auto& channel : server.channels) {
-      if (server.read_only || is_started(channel.sql_thread)) {
+      if (server.read_only || is_started(channel.sql_thread) || (may_be_replica && !channel.filters.empty())) {
         path.push_back({server.key, channel, server.binlog_filters, &channel == server.primary_channel(), has_writer});
       }
     }

@@ -132,6 +132,10 @@ TEST_CASE("The filters of every channel between the master and a destination are
   SECTION("a replica without read_only") {
     relay.read_only = false;
   }
+  SECTION("a stopped replica without read_only") {
+    relay.read_only = false;
+    relay.channels.front().io_thread = relay.channels.front().sql_thread = ThreadState::stopped;
+  }
   SECTION("a replica whose first channel comes from outside") {
     relay.channels.front().name = "main";
     relay.channels.insert(relay.channels.begin(), unfiltered)->source = db(9);
