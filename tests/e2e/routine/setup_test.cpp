@@ -108,7 +108,7 @@ void check_three_commands(sandbox::Flavour flavour) {
   REQUIRE(user.shows("status", "semi-sync  yes"));
   // A replica that has only just restarted may have lost what it acknowledged, which rules out LOSSLESS.
   const auto uptime = [&] { return std::stoi(servers[2].query("SHOW GLOBAL STATUS LIKE 'Uptime'").text("Value")); };
-  REQUIRE(support::wait_until([&] { return uptime() >= 4; }, patience));
+  REQUIRE(support::wait_until([&] { return uptime() >= 4; }, 20s));
   servers[1].kill();
   CHECK(user.cluster.has_rows_of(client, user.cluster.master()));
   CHECK(user.shows("audit-recovery", "LOSSLESS"));
