@@ -18,7 +18,7 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 # For code that mostly waits for others: a fifth less time to compile.
-option(ORCHESTRATOR_OPTIMISE_LIGHTLY "Compile most of a Release build with -O1; for the demo and the tests" OFF)
+option(ORCHESTRATOR_OPTIMISE_LIGHTLY "Compile most of a Release build with -O1; for the demo" OFF)
 function(orchestrator_optimise_lightly)
   if(NOT ORCHESTRATOR_OPTIMISE_LIGHTLY)
     return()

@@ -38,6 +38,15 @@ function(orchestrator_configure_test_target target)
   endif()
 endfunction()
 
+# For a library or program of the tests that has no cases. The names in its anonymous namespaces must differ.
+function(orchestrator_compile_support_together)
+  foreach(target IN LISTS ARGN)
+    if(ORCHESTRATOR_UNITY_BUILD AND TARGET ${target})
+      orchestrator_enable_unity_build(${target} ${orchestrator_compiled_alone})
+    endif()
+  endforeach()
+endfunction()
+
 # These call a function named quoted without its namespace, which would be std::quoted after another file's <iomanip>.
 set(orchestrator_tests_compiled_alone tests/topology/control/control_statements_test.cpp)
 list(TRANSFORM orchestrator_tests_compiled_alone PREPEND "${PROJECT_SOURCE_DIR}/")

@@ -42,3 +42,9 @@ if(TARGET orchestrator::node)
   orchestrator_configure_target(example_embed_node)
   target_link_libraries(example_embed_node PRIVATE orchestrator::node)
 endif()
+
+# They spend their time in the libraries, so optimizing them would only lengthen the build.
+get_directory_property(examples BUILDSYSTEM_TARGETS)
+foreach(example IN LISTS examples)
+  target_compile_options(${example} PRIVATE $<$<CONFIG:Release>:-O0>)
+endforeach()

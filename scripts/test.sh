@@ -49,7 +49,7 @@ run_tests() {
   local fetching=$!
   # shellcheck disable=SC2064 # the process of now
   trap "kill $fetching 2>/dev/null || true" EXIT
-  (cd "$ROOT" && OPTIMISE=lightly build "$preset" "${targets[@]}")
+  (cd "$ROOT" && build "$preset" "${targets[@]}")
   wait "$fetching"
   trap - EXIT
   directory=$(build_directory "$preset")

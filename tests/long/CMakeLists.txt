@@ -40,3 +40,10 @@ if(TARGET orchestrator AND TARGET orchestrator-client AND TARGET kvstore_kuberne
   orchestrator_add_kubernetes_test(bitpoke operators bitpoke)
   orchestrator_add_kubernetes_test(image image)
 endif()
+
+if(NOT ORCHESTRATOR_SANITIZE)
+  orchestrator_add_long_test(recovery_with_sanitizers
+    "${PROJECT_SOURCE_DIR}/dev" test --preset asan-quick -L recovery -R _mysql_test)
+  orchestrator_add_long_test(group_with_thread_sanitizer "${PROJECT_SOURCE_DIR}/dev" test --preset tsan
+    --target server_group_test --target log_behind_state_test -R "^(server_group|log_behind_state)_test")
+endif()
