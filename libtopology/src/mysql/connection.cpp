@@ -3,6 +3,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -60,6 +61,16 @@ class SocketGuard {
   int copy_;
 };
 
+// The kernel retransmits after close(), so a statement that has timed out could run when a partition ends, long after
+// its operation was undone. A linger time of zero discards it (tried on Linux; see e2e_sites_test, late-statement).
+void discard_undelivered(int socket) noexcept {
+  int undelivered = 0;
+  if (::ioctl(socket, TIOCOUTQ, &undelivered) == 0 && undelivered > 0) {
+    const linger at_once{.l_onoff = 1, .l_linger = 0};
+    ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+  }
+}
+
 Deadline later(Deadline deadline, Deadline::duration time) noexcept {
   return deadline > Deadline::max() - time ? Deadline::max() : deadline + time;
 }
@@ -83,6 +94,9 @@ void Session::Connection::shut() noexcept {
     descriptor_.release();  // before the library closes the socket
   }
   timer_.cancel();
+  if (client_.use_count() == 1) {  // else another thread is still logging in
+    discard_undelivered(client_->socket());
+  }
   client_.reset();
 }
 
