@@ -51,6 +51,7 @@ orchestrator_add_component(topology core
     topology/operations/table.hpp
     topology/problems.hpp
     topology/promotion_rule.hpp
+    topology/durability.hpp
     topology/refusal.hpp
     topology/replication_channel.hpp
     topology/search.hpp

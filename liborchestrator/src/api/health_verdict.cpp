@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "topology/durability.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::api {
@@ -58,11 +59,13 @@ class HealthAssessment {
   static bool prevents(const Point& point) { return point.severity == Point::Severity::prevents; }
   static bool suspends(const Point& point) {
     return point.kind == Point::Kind::downtime || point.kind == Point::Kind::global_switch ||
-           point.kind == Point::Kind::recent_recovery;
+           point.kind == Point::Kind::recent_recovery || point.kind == Point::Kind::durability;
   }
-  [[nodiscard]] bool has(Point::Kind kind) const {
-    return std::ranges::count(verdict_.readiness.points, kind, &Point::kind) > 0;
+  [[nodiscard]] const Point* find(Point::Kind kind) const {
+    const auto found = std::ranges::find(verdict_.readiness.points, kind, &Point::kind);
+    return found == verdict_.readiness.points.end() ? nullptr : &*found;
   }
+  [[nodiscard]] bool has(Point::Kind kind) const { return find(kind) != nullptr; }
   [[nodiscard]] bool is_probed() const {
     return std::ranges::none_of(cluster_.members, [&](auto index) { return awaits_probe(topology_.node(index)); });
   }
@@ -89,17 +92,18 @@ class HealthAssessment {
       add({Aspect::writes, Level::notice, "not-probed", master_.key(), "it has not been probed yet"});
     } else if (finding == nullptr ? seems_dead() : finding->facts.reachability == topology::Reachability::lost) {
       add_outage(topology::to_string(code == Code::no_problem ? Code::dead_master : code), "its master is down",
-                 verdict_.readiness.successor ? "start it, or run: " + command_for(master_, "recover")
-                                              : "start it; no replica can take its place");
+                 dead_master_remedy());
     } else if (code == Code::master_cannot_commit) {
       add_outage(topology::to_string(code), "its master cannot commit",
-                 "check its disk and its semi-sync replicas, or run: " + cluster_command("force-master-failover"));
+                 "check its disk and its semi-sync replicas, or run: " + stuck_master_command(finding->facts));
     } else if (code == Code::locked_semi_sync_master) {
       add_outage(topology::to_string(code), "its master waits for semi-sync replicas",
                  "start a semi-sync replica, or accept asynchronous commits: " +
                      command_for(master_, "disable-semi-sync-master"));
     } else if (!answers(master_)) {
       judge_unreadable_master();
+    } else if (const auto* lost = find(Point::Kind::lost_history)) {
+      add_outage("read-only-master", "its master is read-only, and " + lost->problem, lost->remedy);
     } else if (master_.instance()->read_only) {
       add_outage("read-only-master", "its master is read-only", read_only_remedy());
     } else {
@@ -112,6 +116,35 @@ class HealthAssessment {
              command_for(*former, "set-read-only")});
       }
     }
+  }
+
+  [[nodiscard]] std::string dead_master_remedy() const {
+    if (const auto* replaced = find(Point::Kind::old_master); replaced != nullptr && !replaced->remedy.empty()) {
+      return replaced->remedy;
+    }
+    if (!verdict_.readiness.successor) {
+      return "start it; no replica can take its place";
+    }
+    return has(Point::Kind::durability) ? "start it and any replica that is down; only if they are gone for good, use "
+                                          "recover with --accept-data-loss"
+                                        : "start it, or run: " + command_for(master_, "recover");
+  }
+
+  // A master whose probe hangs may accept no login, and cannot be fenced then.
+  [[nodiscard]] std::string stuck_master_command(const topology::AnalysisFacts& facts) const {
+    return facts.is_stuck_on_acknowledgements
+               ? command_for(master_, "recover")
+               : cluster_command("force-master-failover") + (answers(master_) ? "" : " --allow failed-fence");
+  }
+
+  // It waits for acknowledgements without a limit, and all of its replicas say that they send none.
+  [[nodiscard]] bool is_cut_off_from_replicas() const {
+    const auto is_disconnected = [&](topology::NodeIndex index) {
+      const auto& replica = topology_.node(index);
+      return answers(replica) && replica.instance()->primary_channel()->io_thread != topology::ThreadState::running;
+    };
+    return master_.instance() != nullptr && topology::waits_indefinitely(master_.instance()->semi_sync) &&
+           !master_.replicas.empty() && std::ranges::all_of(master_.replicas, is_disconnected);
   }
 
   // Error numbers from 2000 to 2999 are the client library's; only a living server sends others.
@@ -136,6 +169,9 @@ class HealthAssessment {
                  "end idle sessions, or raise max_connections");
     } else if (check.error_number == offline_mode) {
       add_outage("connections-refused", "its master is in offline mode", "SET GLOBAL offline_mode = OFF");
+    } else if (is_cut_off_from_replicas()) {
+      add_outage(topology::to_string(Code::unreachable_master), "no semi-sync replica reaches its master",
+                 "repair the network, or run: " + cluster_command("force-master-failover"));
     } else {
       add({Aspect::writes, Level::warning, std::string(topology::to_string(Code::unreachable_master)), master_.key(),
            "whether it takes writes is unknown: " + check.error,
@@ -211,6 +247,11 @@ class HealthAssessment {
     for (const auto& point : verdict_.readiness.points) {
       if (point.kind == Point::Kind::unknown_input || point.kind == Point::Kind::unstable_filter) {
         add(Aspect::settings, Level::warning, point);
+      } else if (point.kind == Point::Kind::only_copy && verdict_.readiness.cluster.has_automated_master_recovery) {
+        add(Aspect::failover, Level::warning, point);
+      } else if (point.kind == Point::Kind::errant && is_writable(master_) &&
+                 master_.instance()->version.is_mariadb()) {
+        add(Aspect::replication, Level::warning, point);  // MySQL's are among the members' problems
       } else if (point.kind == Point::Kind::filter || point.kind == Point::Kind::no_replica) {
         add(Aspect::failover, Level::notice, point);
       } else if (prevents(point) && !is_listed(point)) {
@@ -286,8 +327,19 @@ class HealthAssessment {
       }
     }
     for (const auto& problem : facts_.member_problems) {
-      add({Aspect::replication, Level::warning, "instance", {}, problem, cluster_command("explain")});
+      add({Aspect::replication, Level::warning, "instance", {}, problem, member_remedy(problem)});
     }
+  }
+
+  // A recovery that could not reach a replica again may have left its receiver stopped.
+  [[nodiscard]] std::string member_remedy(const std::string& problem) const {
+    for (const auto& point : verdict_.readiness.points) {
+      if (point.kind == Point::Kind::not_receiving && !point.remedy.empty() &&
+          problem.starts_with(point.instance.to_string() + " does not replicate")) {
+        return point.remedy;
+      }
+    }
+    return cluster_command("explain");
   }
 
   const topology::Topology& topology_;

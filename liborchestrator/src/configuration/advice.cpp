@@ -80,6 +80,9 @@ void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
 Diagnostics advice_on(const Configuration& configuration) {
   Diagnostics advice;
   advise_on_hooks(advice, configuration.hooks);
+  for (const auto& entry : configuration.recovery.clusters) {
+    advise(advice, "Clusters", filter_problem(entry.match));
+  }
   for (const auto& filter : configuration.recovery.master_cluster_filters) {
     advise(advice, "RecoverMasterClusterFilters", filter_problem(filter));
   }

@@ -8,6 +8,54 @@
 namespace orchestrator {
 
 template <>
+struct Codec<std::vector<ClusterEntry>> {
+  using Durability = topology::Durability;
+  static constexpr std::string_view type = "list of {Match, Durability}";
+  static constexpr Limits limits{};
+
+  // A misspelled entry must not leave a cluster without its declaration, so nothing is ignored.
+  static std::string read_entry(const boost::json::value& value, ClusterEntry& entry) {
+    if (!value.is_object()) return R"(expected an object such as {"Match": "alias=shop", "Durability": "wait"})";
+    for (const auto& [name, member] : value.get_object()) {
+      if (name == "Match") {
+        entry.match = member.is_string() ? std::string(member.get_string()) : "";
+      } else if (name != "Durability") {
+        return fmt::format("unknown key {}; expected Match or Durability", boost::json::serialize(name));
+      } else if (member == "wait" || member == "lose") {
+        entry.durability = member == "wait" ? Durability::wait : Durability::lose;
+      } else {
+        return R"(Durability must be "wait" or "lose")";
+      }
+    }
+    return entry.match.empty() ? R"(Match must be a cluster filter, such as "alias=shop")" : "";
+  }
+
+  static std::string read(const boost::json::value& value, const Limits& /*allowed*/,
+                          std::vector<ClusterEntry>& target) {
+    if (!value.is_array()) return R"(expected a list such as [{"Match": "alias=shop", "Durability": "wait"}])";
+    std::vector<ClusterEntry> entries;
+    for (const auto& each : value.get_array()) {
+      const auto problem = read_entry(each, entries.emplace_back());
+      if (!problem.empty()) return fmt::format("entry {}: {}", entries.size(), problem);
+    }
+    target = std::move(entries);
+    return {};
+  }
+
+  static void print(const std::vector<ClusterEntry>& entries, std::string& json) {
+    boost::json::array list;
+    for (const auto& entry : entries) {
+      auto& object = list.emplace_back(boost::json::object()).get_object();
+      object["Match"] = entry.match;
+      if (entry.durability != Durability::undeclared) {
+        object["Durability"] = entry.durability == Durability::wait ? "wait" : "lose";
+      }
+    }
+    json += boost::json::serialize(list);
+  }
+};
+
+template <>
 struct Codec<ClusterDurations> {
   using Milliseconds = Codec<std::chrono::milliseconds>;
   static constexpr std::string_view type = "object: regular expression → integer";
@@ -84,6 +132,10 @@ constexpr Key recovery_keys[] = {
         "PreferConsistencyClusterFilters",
         "Clusters in which a silent master is left to an operator while enough semi-sync replicas may still "
         "acknowledge its writes; written like RecoverMasterClusterFilters."),
+    recovery<&R::clusters>("Clusters",
+                           "Settings by cluster; the first entry that matches counts. Match is written like an element "
+                           "of RecoverMasterClusterFilters. Durability is wait (a failover needs proof that no "
+                           "acknowledged commit is lost) or lose (it prefers a writer)."),
     recovery<&R::stuck_master_cluster_filters>("RecoverStuckMasterClusterFilters",
                                                "Clusters, among those of RecoverMasterClusterFilters, whose master is "
                                                "fenced and replaced when it answers but cannot commit."),

@@ -10,13 +10,23 @@
 #include <vector>
 
 #include "configuration/pattern.hpp"
+#include "topology/durability.hpp"
 
 namespace orchestrator {
 
 // Durations of the clusters whose name or alias matches; the first match counts.
 using ClusterDurations = std::vector<std::pair<Pattern, std::chrono::milliseconds>>;
 
+// An entry of Clusters. The first one that matches a cluster counts.
+struct ClusterEntry {
+  std::string match;  // like an element of RecoverMasterClusterFilters
+  topology::Durability durability = topology::Durability::undeclared;
+
+  friend bool operator==(const ClusterEntry&, const ClusterEntry&) = default;
+};
+
 struct RecoverySettings {
+  std::vector<ClusterEntry> clusters;
   std::chrono::milliseconds master_ping_interval{250};
   std::chrono::milliseconds master_ping_timeout{1000};
   std::chrono::milliseconds master_failover_patience{0};  // of the clusters that the next one does not name

@@ -19,6 +19,7 @@ void add_instance(const state::InstanceRecord& record, topology::DiscoveryMemory
     observation.instance = std::move(stored->instance);
     observation.warnings = std::move(stored->warnings);
     observation.not_receiving_since = stored->not_receiving_since;
+    observation.left_master = stored->left_master;
     observation.writable_since = stored->writable_since;
   } else {
     log_warning("what was recorded of {} cannot be read: {}", record.key.to_string(), stored.error().message());

@@ -125,6 +125,7 @@ asio::awaitable<state::Result<topology::DiscoveryMemory>> Recorder::Impl::load()
     row.observation.warnings = observation.warnings;
     row.observation.at = observation.check.last_seen;
     row.observation.not_receiving_since = observation.not_receiving_since;
+    row.observation.left_master = observation.left_master;
     row.cluster_id = memory->cluster_ids.at(observation.key);
   }
   for (const auto& cluster : *clusters) {
@@ -196,9 +197,9 @@ void Recorder::Impl::add_instances(const topology::Topology& picture, Batch& bat
                        to_state_time(check.last_seen), topology::to_stored(*node.observation)});
     statuses.emplace(node.key(), instance_status(*node.observation));
     const auto& seen = *node.observation;
-    batch.rows.emplace_back(
-        node.key(),
-        Row{{seen.instance, seen.warnings, check.last_check_valid, check.last_seen, seen.not_receiving_since}, id});
+    batch.rows.emplace_back(node.key(), Row{{seen.instance, seen.warnings, check.last_check_valid, check.last_seen,
+                                             seen.not_receiving_since, seen.left_master},
+                                            id});
   }
   order_by_cluster(records, [this](const std::string& id) { return clusters_.contains(id); });
   for (auto& record : records) {

@@ -98,7 +98,7 @@ bool is_worth_recording(const topology::Observation& now, const RecordedObservat
     return false;
   }
   if (!recorded.instance || recorded.valid != now.check.last_check_valid ||
-      recorded.not_receiving_since != now.not_receiving_since) {
+      recorded.not_receiving_since != now.not_receiving_since || recorded.left_master != now.left_master) {
     return true;
   }
   if (now.check.last_check_valid && now.check.last_seen - recorded.at >= record_lifetime) {

@@ -24,6 +24,7 @@ struct RecordedObservation {
   bool valid = false;
   topology::SystemTime at{};
   topology::SystemTime not_receiving_since{};
+  topology::InstanceKey left_master{};
 };
 
 // True when the observation differs in kind from what was recorded: identity, version, role, replication edges, thread

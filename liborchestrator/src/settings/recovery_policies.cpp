@@ -37,6 +37,15 @@ ClusterFilter one_filter(const std::string& filter) {
   };
 }
 
+auto declared_durability(const std::vector<ClusterEntry>& entries) {
+  std::vector<std::pair<ClusterFilter, topology::Durability>> rules;
+  for (const auto& entry : entries) rules.emplace_back(one_filter(entry.match), entry.durability);
+  return [rules = std::move(rules)](const topology::Cluster& cluster) {
+    const auto found = std::ranges::find_if(rules, [&](const auto& rule) { return rule.first(cluster); });
+    return found == rules.end() ? topology::Durability::undeclared : found->second;
+  };
+}
+
 topology::AnalysisPolicy analysis_policy(const Configuration& configuration) {
   const auto& from = configuration.recovery;
   topology::AnalysisPolicy policy;
@@ -168,6 +177,8 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.co_master_must_promote_other_co_master = from.co_master_must_promote_other_co_master;
   policy.injects_pseudo_gtid = configuration.pseudo_gtid.automatic;
   policy.has_other_nodes = configuration.raft.enabled;
+  policy.durability = declared_durability(from.clusters);
+  policy.yields_leadership = false;  // FitnessWatch chooses the next leader
   return policy;
 }
 

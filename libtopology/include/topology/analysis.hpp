@@ -42,6 +42,8 @@ struct CommitStall {
   SystemTime since{};
   bool waits_for_replicas = false;  // for semi-sync acknowledgements; else for its disk
   std::string cause{};              // for people
+  // Its replicas are ready to acknowledge, no release has helped, and its cluster has a declared durability.
+  bool is_stuck = false;
 };
 
 // What the picture does not show.

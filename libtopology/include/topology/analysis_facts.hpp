@@ -73,6 +73,12 @@ struct AnalysisFacts {
   bool is_replaced_as_stuck = false;     // it has lasted so long that the policy replaces the master
   bool is_successor = false;             // of an old master that has not rejoined
   bool is_semi_sync_lowered = false;
+  bool is_stuck_on_acknowledgements = false;  // see CommitStall::is_stuck
+
+  // It is to be replaced, and might commit again at any moment.
+  [[nodiscard]] bool must_be_fenced_first() const noexcept {
+    return is_replaced_as_stuck && !is_stuck_on_acknowledgements;
+  }
 
   // The legacy LastCheckValid, corrected by the failure detector.
   [[nodiscard]] bool last_check_valid() const noexcept { return reachability == Reachability::answers; }

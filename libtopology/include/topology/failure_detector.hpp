@@ -92,8 +92,11 @@ class FailureDetector {
   // has ended.
   void watch(std::vector<WatchedMaster> masters);
 
-  // What this process sees now, for another voter who asks. unknown for a master that is not watched.
+  // What this process sees now, for another voter who asks. unknown for a server that is not watched.
+  // Also for the replicas of a master that is under suspicion.
   [[nodiscard]] VoterView::Word sees(const InstanceKey& master) const;
+  // The servers for which that is master_lost.
+  [[nodiscard]] std::vector<InstanceKey> lost_servers() const;
   // Nothing when the master has not answered yet, or is not watched.
   [[nodiscard]] std::optional<MasterLastSeen> last_seen(const InstanceKey& master) const;
   // Its last seconds, for the certificate of its recovery; kept as long as it is watched. Empty likewise.

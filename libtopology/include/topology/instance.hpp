@@ -94,6 +94,8 @@ struct Instance {
   bool offline_mode = false;           // MySQL: only administrators can connect
   bool transaction_read_only = false;  // the default of new sessions, which then cannot write
   std::uint32_t gtid_domain_id = 0;    // MariaDB: the domain of its clients' writes, unless a session sets another
+  // When its process started, by the server's own clock and to within a second. Zero when unknown.
+  std::chrono::sys_seconds started{};
 
   // The channel that decides the instance's place in the tree: the default one, else the first that has a valid or
   // detached source. Null when the instance replicates from nowhere.

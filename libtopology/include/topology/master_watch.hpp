@@ -26,6 +26,8 @@ struct WatchedMaster {
   // PreferConsistencyClusterFilters: silence is no proof of death while it may still acknowledge commits.
   bool prefers_consistency = false;
   std::vector<InstanceKey> semi_sync_replicas{};  // those of the replicas that have semi-sync enabled
+  // Its cluster has Durability::wait, so other voters are told that it is lost while no replica acknowledges.
+  bool needs_acknowledgements = false;
 
   friend bool operator==(const WatchedMaster&, const WatchedMaster&) = default;
 };
@@ -46,6 +48,7 @@ struct MasterLastSeen {
   // Sessions that wait for an acknowledgement (Rpl_semi_sync_*_wait_sessions); nothing while semi-sync is off.
   std::optional<std::uint32_t> waiting_sessions{};
   std::uint64_t acknowledged = 0;  // commits that semi-sync replicas have acknowledged (Rpl_semi_sync_*_yes_tx)
+  std::chrono::milliseconds unacknowledged_for{0};  // how long commits have waited without any acknowledgement
 
   friend bool operator==(const MasterLastSeen&, const MasterLastSeen&) = default;
 };

@@ -24,6 +24,9 @@ struct Observation {
   // When read_only was turned off, as far as probes tell: the last time that it was seen on, but at most five seconds
   // before it was seen off. Zero while it is on, and after a restart, which turns it off without anyone's decision.
   SystemTime writable_since{};
+  // Its master, from the moment it stops being a read-only replica until that master is seen alive again. While this
+  // is set, a writable server may have been promoted by hand.
+  InstanceKey left_master{};
 };
 
 }  // namespace topology

@@ -51,6 +51,7 @@ struct ServerState {
   bool lacks_semi_sync_replica = false;
   bool offline_mode = false;           // MySQL: only administrators can connect
   bool transaction_read_only = false;  // the default of new sessions, which then cannot write
+  std::chrono::sys_seconds started{};  // see Instance::started
 
   // Null when there is none of that name.
   [[nodiscard]] const ReplicationChannel* channel(std::string_view name) const noexcept {

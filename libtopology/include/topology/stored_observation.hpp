@@ -19,6 +19,7 @@ struct StoredObservation {
   std::vector<ProbeWarning> warnings;
   SystemTime not_receiving_since{};
   SystemTime writable_since{};
+  InstanceKey left_master{};
 };
 
 // JSON of all measured fields, under names of its own: it is no part of the HTTP interface.

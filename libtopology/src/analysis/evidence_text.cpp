@@ -153,7 +153,8 @@ void explain_code(const Topology& topology, const Node& node, const Finding& fin
     if (!finding.facts.is_replaced_as_stuck) {
       sentences.push_back(
           "it is replaced only by force-master-failover, or after RecoverStuckMasterSeconds if "
-          "RecoverStuckMasterClusterFilters names its cluster");
+          "RecoverStuckMasterClusterFilters names its cluster, or if the cluster has a Durability and its replicas "
+          "are ready to acknowledge");
     }
   } else if (is_one_of(Code::non_writeable_master)) {
     sentences.push_back("read_only is on");

@@ -156,9 +156,17 @@ void take_stall(AnalysisFacts& facts, const CommitStall& stall, const Cluster& c
                 const AnalysisPolicy& policy) {
   facts.cannot_commit = true;
   facts.is_blocked_by_semi_sync = stall.waits_for_replicas;
-  facts.is_replaced_as_stuck = facts.count_valid_receiving_replicas > 0 &&
-                               now - stall.since >= policy.stuck_master_timeout &&
-                               policy.recovers_stuck_master(cluster);
+  facts.is_stuck_on_acknowledgements = stall.is_stuck;
+  facts.is_replaced_as_stuck =
+      stall.is_stuck || (facts.count_valid_receiving_replicas > 0 && now - stall.since >= policy.stuck_master_timeout &&
+                         policy.recovers_stuck_master(cluster));
+  // It answers pings. MariaDB's probe hangs behind two waiting commits, so the probed count of clients is outdated.
+  if (stall.waits_for_replicas && facts.reachability != Reachability::answers) {
+    facts.reachability = Reachability::answers;
+    facts.is_loss_confirmed = false;
+    facts.semi_sync_master_enabled = facts.semi_sync_master_status = true;
+    facts.semi_sync_master_clients = std::min(facts.count_semi_sync_replicas, facts.count_valid_receiving_replicas);
+  }
 }
 
 void take_tally(AnalysisFacts& facts, const Tally& tally) {
@@ -210,8 +218,10 @@ AnalysisFacts collect_facts(const Topology& topology, NodeIndex index, const Ana
   }
   take_tally(facts, tally);
   judge(facts, tally, node, evidence, policy);
+  const bool is_dead = facts.reachability == Reachability::lost && evidence.judgements.contains(node.key());
   if (const auto stall = evidence.commit_stalls.find(node.key());
-      stall != evidence.commit_stalls.end() && facts.reachability != Reachability::lost) {
+      stall != evidence.commit_stalls.end() &&
+      (stall->second.waits_for_replicas ? !is_dead : facts.reachability != Reachability::lost)) {
     take_stall(facts, stall->second, topology.cluster_of(node), evidence.now, policy);
   }
   facts.is_successor = evidence.successors.contains(node.key());

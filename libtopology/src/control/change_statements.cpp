@@ -55,6 +55,9 @@ Planned source_statements(ControlBackend& backend, SourceChange change, Deadline
     co_return state.error();
   }
   const auto* const before = state->channel(change.channel);
+  if (change.keeps_relay_log && before != nullptr) {
+    co_return ControlStatements(1, keep_relay_log_statement(*before));
+  }
   if (const auto reason = why_impossible(change, before); !reason.empty()) {
     co_return make_error(Errc::invalid_argument, format("{}: {}", backend.server.key, reason));
   }
@@ -68,7 +71,10 @@ Planned source_statements(ControlBackend& backend, SourceChange change, Deadline
   const auto periods = co_await read_heartbeat_periods(backend, deadline);
   const auto heartbeat = periods ? heartbeat_of(*periods, change.channel) : std::string_view();
   const auto applied = periods && !periods->empty() ? periods->row(0).text("Gtid_Slave_Pos") : std::string_view();
-  co_return with_slave_position(change_source_statements(state->version, change, before, heartbeat), *state, applied);
+  auto statements = change_source_statements(state->version, change, before, heartbeat);
+  co_return change.positioning == Positioning::former_primary
+      ? with_logged_position(std::move(statements), *state, change.channel)
+      : with_slave_position(std::move(statements), *state, applied);
 }
 
 Planned kill_applier_statements(ControlBackend& backend, Deadline deadline) {

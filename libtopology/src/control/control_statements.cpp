@@ -325,7 +325,7 @@ std::string state_variable_names_statement() {
 }
 
 std::string state_variables_statement(const VariableNames& existing) {
-  auto statement = variables_statement(existing);
+  auto statement = variables_statement(existing).append(clock_column);
   for (const std::string_view name : {"gtid_slave_pos", "gtid_binlog_pos", "gtid_owned", "event_scheduler",
                                       "rpl_semi_sync_master_wait_no_slave", "rpl_semi_sync_source_wait_no_replica"}) {
     if (existing.contains(name)) {

@@ -82,6 +82,7 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   state.server_uuid = variables.text("server_uuid");
   state.server_id = server.server_id;
   state.uptime = uptime_of(rows.status);
+  state.started = decode_start(rows.variables, state.uptime);
   state.read_only = server.read_only;
   state.super_read_only = server.super_read_only;
   state.log_bin = server.log_bin;

@@ -21,21 +21,53 @@ bool is_applied_by_client(const MariadbGtid& logged, const MariadbGtidPosition& 
          std::ranges::count(channels, logged.server_id, &ReplicationChannel::source_server_id) > 0;
 }
 
+namespace {
+
 // Other domains may advance until the applier has stopped, so the server itself edits the position.
+void continue_after(const MariadbGtid& gtid, ControlStatements& change) {
+  const auto is_change = [](const ControlStatement& each) { return each.text.starts_with("CHANGE MASTER"); };
+  change.insert(std::ranges::find_if(change, is_change),
+                {.text = format("SET GLOBAL gtid_slave_pos = TRIM(LEADING ',' FROM "
+                                "CONCAT(REGEXP_REPLACE(@@gtid_slave_pos, '(^|,){}-[^,]*', ''), ',{}'))",
+                                gtid.domain, gtid.to_string()),
+                 .need = Need::replication_threads});
+}
+
+}  // namespace
+
 ControlStatements with_slave_position(ControlStatements change, const ServerState& state,
                                       std::string_view slave_position) {
   const auto position = MariadbGtidPosition::parse(slave_position);
-  const auto is_change = [](const ControlStatement& each) { return each.text.starts_with("CHANGE MASTER"); };
   for (const auto& gtid : gtids_of(state.binlog_state.united({}))) {
     if (position && is_applied_by_client(gtid, *position, state.channels)) {
-      change.insert(
-          std::ranges::find_if(change, is_change),
-          {.text = format("SET GLOBAL gtid_slave_pos = REGEXP_REPLACE(@@gtid_slave_pos, '(?<![^,]){}-[^,]*', '{}')",
-                          gtid.domain, gtid.to_string()),
-           .need = Need::replication_threads});
+      continue_after(gtid, change);
     }
   }
   return change;
+}
+
+// MASTER_DEMOTE_TO_SLAVE and current_pos take only the server's own GTIDs from its binary log. The position cannot be
+// set while another channel runs.
+ControlStatements with_logged_position(ControlStatements change, const ServerState& state, std::string_view channel) {
+  const bool has_other_channel = std::ranges::any_of(state.channels, [&](const ReplicationChannel& each) {
+    return each.name != channel && (is_started(each.io_thread) || is_started(each.sql_thread));
+  });
+  for (const auto& gtid : gtids_of(state.binlog_state.united({}))) {
+    const auto* const executed = state.executed.mariadb();
+    const auto applied = executed == nullptr ? std::nullopt : executed->domain(gtid.domain);
+    if (!has_other_channel && gtid.server_id != state.server_id && (!applied || applied->sequence <= gtid.sequence)) {
+      continue_after(gtid, change);
+    }
+  }
+  return change;
+}
+
+// By file and position MariaDB keeps the relay log of stopped threads (tried on 10.11).
+ControlStatement keep_relay_log_statement(const ReplicationChannel& channel) {
+  return {.text = format("CHANGE MASTER{} TO MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, RELAY_LOG_POS = {}",
+                         mariadb_connection(channel.name), mysql::quoted(channel.relay_coordinates.file),
+                         channel.relay_coordinates.position),
+          .need = Need::replication_threads};
 }
 
 }  // namespace topology::mysql

@@ -18,4 +18,11 @@ namespace topology::mysql {
 [[nodiscard]] ControlStatements with_slave_position(ControlStatements change, const ServerState& state,
                                                     std::string_view slave_position);
 
+// Lets a former master continue after all that it has logged, also under the ids of other servers.
+[[nodiscard]] ControlStatements with_logged_position(ControlStatements change, const ServerState& state,
+                                                     std::string_view channel);
+
+// See SourceChange::keeps_relay_log.
+[[nodiscard]] ControlStatement keep_relay_log_statement(const ReplicationChannel& channel);
+
 }  // namespace topology::mysql

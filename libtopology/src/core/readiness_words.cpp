@@ -131,6 +131,14 @@ std::string_view to_string(Kind kind) noexcept {
       return "unknown-input";
     case Kind::unstable_filter:
       return "unstable-filter";
+    case Kind::durability:
+      return "durability";
+    case Kind::single_failure:
+      return "single-failure";
+    case Kind::lost_history:
+      return "lost-history";
+    case Kind::only_copy:
+      return "only-copy";
     case Kind::galera:
       return "galera";
   }
@@ -138,7 +146,8 @@ std::string_view to_string(Kind kind) noexcept {
 }
 
 bool is_intended(Kind kind) noexcept {
-  return kind == Kind::global_switch || kind == Kind::filter || kind == Kind::downtime || kind == Kind::no_replica;
+  return kind == Kind::global_switch || kind == Kind::filter || kind == Kind::downtime || kind == Kind::no_replica ||
+         kind == Kind::durability;
 }
 
 bool ClusterReadiness::is_ready() const noexcept {

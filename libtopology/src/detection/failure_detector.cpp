@@ -45,6 +45,17 @@ class FailureDetector::Impl {
     return found == watches_.end() ? nullptr : found->second;
   }
 
+  [[nodiscard]] std::map<InstanceKey, VoterView::Word> troubled_views() const {
+    std::map<InstanceKey, VoterView::Word> views;
+    for (const auto& [key, watch] : watches_) {
+      if (watch->sees() == VoterView::Word::master_lost) {
+        views[key] = VoterView::Word::master_lost;
+        views.merge(watch->sees_replicas());
+      }
+    }
+    return views;
+  }
+
   void reconfigure(DetectionPolicy policy, std::shared_ptr<const mysql::ProbeSettings> settings) {
     context_->policy = policy;
     context_->settings = std::move(settings);
@@ -84,7 +95,22 @@ void FailureDetector::watch(std::vector<WatchedMaster> masters) {
 
 VoterView::Word FailureDetector::sees(const InstanceKey& master) const {
   const auto watch = impl_->find(master);
-  return watch ? watch->sees() : VoterView::Word::unknown;
+  if (watch) {
+    return watch->sees();
+  }
+  const auto views = impl_->troubled_views();
+  const auto found = views.find(master);
+  return found == views.end() ? VoterView::Word::unknown : found->second;
+}
+
+std::vector<InstanceKey> FailureDetector::lost_servers() const {
+  std::vector<InstanceKey> lost;
+  for (const auto& [key, word] : impl_->troubled_views()) {
+    if (word == VoterView::Word::master_lost) {
+      lost.push_back(key);
+    }
+  }
+  return lost;
 }
 
 std::optional<MasterLastSeen> FailureDetector::last_seen(const InstanceKey& master) const {

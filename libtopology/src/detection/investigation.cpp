@@ -53,7 +53,9 @@ milliseconds MasterWatch::contact_limit() const noexcept {
 milliseconds MasterWatch::silence_limit() const noexcept {
   const auto shortest = FailureEvidence{}.silence_limit;
   if (suspicion_->cause == Suspicion::Cause::ping_unanswered) {
-    return std::max(shortest, context_->policy.ping_timeout + contact_limit());
+    // The link may have become slow since the login. One slow ping says nothing about it.
+    const auto round_trip = std::chrono::ceil<milliseconds>(std::ranges::min(ping_times_));
+    return std::max(shortest, context_->policy.ping_timeout + std::max(contact_limit(), 4 * round_trip));
   }
   return suspicion_->is_newest_attempt(Contact::timed_out) ? std::max(shortest, context_->settings->connect_timeout)
                                                            : shortest;

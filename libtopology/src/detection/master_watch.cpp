@@ -7,6 +7,7 @@
 #include "core/pause.hpp"
 #include "detection/contact.hpp"
 #include "mysql/decode.hpp"
+#include "topology/durability.hpp"
 
 namespace topology {
 
@@ -89,7 +90,23 @@ void MasterWatch::follow_replicas() {
   }
 }
 
+std::map<InstanceKey, VoterView::Word> MasterWatch::sees_replicas() const {
+  std::map<InstanceKey, VoterView::Word> views;
+  for (const auto& replica : replicas_) {
+    if (!suspicion_ || replica->testimony().word != ReplicaTestimony::Word::not_asked) {
+      views[replica->key()] = replica->is_reachable() ? VoterView::Word::master_answers : VoterView::Word::master_lost;
+    }
+  }
+  return views;
+}
+
 VoterView::Word MasterWatch::sees() const noexcept {
+  // A master that only its own site reaches cannot commit, and must not keep the other sites from replacing it.
+  constexpr std::chrono::seconds longest_wait{3};
+  if (master_.needs_acknowledgements && last_seen_ && waits_indefinitely(last_seen_->semi_sync) &&
+      last_seen_->unacknowledged_for >= longest_wait) {
+    return VoterView::Word::master_lost;
+  }
   if (!suspicion_) {
     return last_seen_ ? VoterView::Word::master_answers : VoterView::Word::unknown;
   }
@@ -214,6 +231,7 @@ asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::
   self->ping_overdue_.cancel();
   self->turn_.cancel();
   if (answer) {
+    self->ping_times_ = {self->ping_times_[1], Clock::now() - asked};
     self->pinged(*answer, asked_at);
     self->next_ping_ = !was_learned && self->learned_ ? asked : asked + self->context_->policy.ping_interval;
   } else {
@@ -221,6 +239,16 @@ asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::
     self->session_.reset();
     self->suspect(asked, ended ? Suspicion::Cause::host_responded : Suspicion::Cause::ping_unanswered);
   }
+}
+
+void MasterWatch::remember(MasterLastSeen ping) {
+  const auto now = Clock::now();
+  const bool is_unacknowledged = last_seen_ && ping.semi_sync.master_status && ping.waiting_sessions > 0U &&
+                                 ping.acknowledged == last_seen_->acknowledged;
+  unacknowledged_since_ = is_unacknowledged ? std::optional(unacknowledged_since_.value_or(now)) : std::nullopt;
+  ping.unacknowledged_for = std::chrono::ceil<std::chrono::milliseconds>(now - unacknowledged_since_.value_or(now));
+  last_seen_ = std::move(ping);
+  history_.add(*last_seen_);
 }
 
 void MasterWatch::pinged(const mysql::StatementResults& answer, SystemTime asked_at) {
@@ -232,8 +260,7 @@ void MasterWatch::pinged(const mysql::StatementResults& answer, SystemTime asked
     learned_ = true;
   } else {
     const auto server_id = last_seen_ ? last_seen_->server_id : 0;
-    last_seen_ = ping_.decode(answer, asked_at);
-    history_.add(*last_seen_);
+    remember(ping_.decode(answer, asked_at));
     if (last_seen_->server_id != server_id) {
       follow_replicas();
     }

@@ -1,9 +1,11 @@
 // Holds the connection to one master, and judges when it is lost.
 #pragma once
 
+#include <array>
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -32,6 +34,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   [[nodiscard]] std::shared_ptr<const void> keep_confirmations();
 
   [[nodiscard]] VoterView::Word sees() const noexcept;
+  [[nodiscard]] std::map<InstanceKey, VoterView::Word> sees_replicas() const;
   [[nodiscard]] const std::optional<MasterLastSeen>& last_seen() const noexcept { return last_seen_; }
   [[nodiscard]] MasterPings pings() const;
   static boost::asio::awaitable<Judgement> investigate(std::shared_ptr<MasterWatch> self, mysql::Deadline deadline);
@@ -46,6 +49,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   boost::asio::awaitable<void> connect();
   void send_ping();
   static boost::asio::awaitable<void> ping(std::shared_ptr<MasterWatch> self, std::shared_ptr<mysql::Session> session);
+  void remember(MasterLastSeen ping);
   void pinged(const mysql::StatementResults& answer, SystemTime asked_at);
   void adopt(std::unique_ptr<mysql::Session> session);
   [[nodiscard]] mysql::ConnectOptions options_with(const mysql::ProbeSettings& settings) const;
@@ -90,6 +94,9 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   PingHistory history_;
   Clock::duration connect_time_{0};  // of the latest connection
   Clock::duration round_trip_{0};    // likewise
+
+  std::array<Clock::duration, 2> ping_times_{};  // of the latest two answered pings
+  std::optional<Clock::time_point> unacknowledged_since_;
 
   SuspicionPtr suspicion_;  // null: it is well
   boost::asio::steady_timer turn_;

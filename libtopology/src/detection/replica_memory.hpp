@@ -37,6 +37,7 @@ class ReplicaMemory {
   void reconnecting(Age age, Age connect_limit = std::chrono::milliseconds(300));
 
   [[nodiscard]] ReplicaTestimony::Word word() const noexcept { return word_; }
+  [[nodiscard]] bool is_reachable() const noexcept { return reachable_; }
   [[nodiscard]] bool tried_again() const noexcept { return tried_again_; }
   // Its position has moved in the last second, if only by what was left in the socket.
   [[nodiscard]] bool has_just_received(Age age) const noexcept;

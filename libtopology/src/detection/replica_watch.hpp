@@ -63,6 +63,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   }
   [[nodiscard]] bool has_just_received() const noexcept { return memory_.has_just_received(age()); }
   [[nodiscard]] ReplicaTestimony testimony() const;
+  [[nodiscard]] bool is_reachable() const noexcept { return memory_.is_reachable(); }
 
  private:
   static boost::asio::awaitable<void> run(std::shared_ptr<ReplicaWatch> self);

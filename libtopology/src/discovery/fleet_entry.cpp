@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/server_start.hpp"
 #include "topology/instance_name.hpp"
 
 namespace topology {
@@ -91,6 +92,35 @@ SystemTime writable_since(const Observation& now, const Observation& before) {
   constexpr std::chrono::seconds longest_doubt{5};
   return before.instance->read_only ? std::max(before.check.last_seen, now.check.last_seen - longest_doubt)
                                     : before.writable_since;
+}
+
+InstanceKey left_master(const Observation& now, const Observation& before, const Observation* master) {
+  if (!now.check.last_check_valid || !before.instance) {
+    return before.left_master;
+  }
+  const auto& server = *now.instance;
+  const auto& earlier = *before.instance;
+  const auto* const channel = server.primary_channel();
+  if (channel != nullptr && (server.read_only || channel->io_thread == ThreadState::running)) {
+    return {};
+  }
+  if (before.left_master.is_valid()) {
+    // Only a probe by this process leaves an address, so both times are from one clock.
+    const bool is_alive = master != nullptr && !master->address.empty() && !before.address.empty() &&
+                          master->check.is_seen_since(before.check.last_seen) && !master->instance->read_only;
+    return is_alive ? InstanceKey() : before.left_master;
+  }
+  const auto* const former = earlier.primary_channel();
+  if (former == nullptr) {
+    return {};
+  }
+  // A restart turns read_only off without anyone's decision.
+  const bool is_made_writable =
+      earlier.read_only && server.uptime >= earlier.uptime && is_same_start(server.started, earlier.started);
+  const bool is_stopped = channel != nullptr && (is_started(former->io_thread) || is_started(former->sql_thread)) &&
+                          !is_started(channel->io_thread) && !is_started(channel->sql_thread) &&
+                          channel->last_sql_errno == 0;
+  return channel == nullptr || is_made_writable || is_stopped ? former->source.reattached() : InstanceKey();
 }
 
 InstanceKey shown_name(InstanceKey name) {

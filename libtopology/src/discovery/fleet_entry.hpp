@@ -97,6 +97,8 @@ struct SeenServer {
 [[nodiscard]] SystemTime not_receiving_since(const Observation& observation);
 // Likewise Observation::writable_since.
 [[nodiscard]] SystemTime writable_since(const Observation& now, const Observation& before);
+// Likewise Observation::left_master. `master` is the observation of before.left_master; it may be null.
+[[nodiscard]] InstanceKey left_master(const Observation& now, const Observation& before, const Observation* master);
 
 // The name as the fleet shows it: letters as they came, no dot at the end, an IPv6 address in its shortest form.
 [[nodiscard]] InstanceKey shown_name(InstanceKey name);

@@ -199,6 +199,8 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
   }
   now->not_receiving_since = not_receiving_since(*now);
   now->writable_since = writable_since(*now, *before);
+  const auto left = before->left_master.is_valid() ? find(before->left_master) : nullptr;
+  now->left_master = left_master(*now, *before, left ? left->observation.get() : nullptr);
   entry->observation = now;
   schedule_.probed(is_routine(*now, *before) ? SnapshotSchedule::Probe::routine : SnapshotSchedule::Probe::change);
   if (instance) {

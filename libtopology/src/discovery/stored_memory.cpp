@@ -78,6 +78,7 @@ Result<DiscoveryMemory> memory_from_stored(std::string_view text) {
     observation.warnings = std::move(seen->warnings);
     observation.not_receiving_since = seen->not_receiving_since;
     observation.writable_since = seen->writable_since;
+    observation.left_master = seen->left_master;
     observation.check.last_seen = instance.last_seen;
     observation.check.error = "not probed since the start";
   }

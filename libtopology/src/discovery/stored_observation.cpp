@@ -60,6 +60,10 @@ template <class Rep, class Period>
 json::value written(std::chrono::duration<Rep, Period> value) {
   return value.count();
 }
+json::value written(std::chrono::sys_seconds value) {
+  return written(value.time_since_epoch());
+}
+
 template <class T>
 json::value written(const std::optional<T>& value);
 template <class T>
@@ -136,6 +140,13 @@ class Reader {
     return good;
   }
 
+  bool read(const json::value& from, std::chrono::sys_seconds& to) {
+    std::uint32_t count = 0;
+    const bool good = read(from, count);
+    to = std::chrono::sys_seconds(std::chrono::seconds(count));
+    return good;
+  }
+
   template <class T>
   bool read(const json::value& from, std::optional<T>& to) {
     to.reset();
@@ -187,6 +198,9 @@ std::string to_stored(const Observation& observation) {
       record[name] = written(std::chrono::floor<std::chrono::microseconds>(time.time_since_epoch()));
     }
   }
+  if (observation.left_master.is_valid()) {
+    record["left_master"] = written(observation.left_master);
+  }
   return json::serialize(record);
 }
 
@@ -221,6 +235,10 @@ Result<StoredObservation> from_stored(std::string_view text) {
   };
   observation.not_receiving_since = time_of("not_receiving_since");
   observation.writable_since = time_of("writable_since");
+  if (const auto* left = record->if_contains("left_master");
+      left != nullptr && !reader.read(*left, observation.left_master)) {
+    observation.left_master = {};
+  }
   return observation;
 }
 

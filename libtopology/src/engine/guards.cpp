@@ -5,7 +5,9 @@
 
 #include "control/change_source.hpp"
 #include "control/control_statements.hpp"
+#include "control/slave_position.hpp"
 #include "core/overloaded.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::operations {
 
@@ -13,10 +15,11 @@ namespace {
 
 using mysql::ReplicationThreads;
 
-// After a switch by hand the old master heads a cluster of its own. Its successor has its alias or its transactions.
+// After a switch by hand the old master heads a cluster of its own. If the switch was not observed, its
+// successor is guessed by its alias or its transactions, which is enough to refuse planned work but not a failover.
 std::vector<InstanceKey> successors_by_hand(const Topology& topology, const Server& master) {
-  std::vector<InstanceKey> found;
-  const auto index = topology.find(master.key());
+  auto found = recovery::promoted_elsewhere(topology, master.key());
+  const auto index = found.empty() ? topology.find(master.key()) : std::nullopt;
   for (const auto& cluster : index ? topology.clusters() : std::span<const Cluster>()) {
     const auto& own = topology.cluster_of(topology.node(*index));
     const auto writer = topology.writable_master(cluster);
@@ -187,17 +190,13 @@ Result<void> check_writer(Operation& operation, const Server& server) {
   return allowed ? allowed : explained(allowed.error(), "{} cannot be made writable", server.key());
 }
 
-// By file and position MariaDB keeps the relay log of stopped threads (tried on 10.11). "" for any other channel.
+// For a stopped MariaDB channel with GTIDs; "" for any other.
 std::string how_to_apply_stopped(const ReplicationChannel* channel) {
   if (channel == nullptr || !channel->uses_mariadb_gtid() || is_started(channel->io_thread) ||
       is_started(channel->sql_thread)) {
     return "";
   }
-  return format(
-      "before you start either thread, run CHANGE MASTER {}TO MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, "
-      "RELAY_LOG_POS = {}",
-      channel->name.empty() ? "" : mysql::quoted(channel->name) + " ", mysql::quoted(channel->relay_coordinates.file),
-      channel->relay_coordinates.position);
+  return "before you start either thread, run " + mysql::keep_relay_log_statement(*channel).text;
 }
 
 // Own writes count only for the source of the relay log: those of another server may merely have the same numbers.
@@ -218,7 +217,8 @@ safety::Objections objections_to_deletion(const Server& replica, const mysql::Ch
       move != nullptr && move->positioning == mysql::Positioning::coordinates ? move->coordinates : BinlogCoordinates();
   if (next != nullptr && next->is_read() &&
       (!coordinates.empty() || !replica.state.executed.contains(replica.state.received))) {
-    holders.push_back({next->state, next->state.received, next->oldest_log(), coordinates});
+    const bool is_downstream = next != &source && source.instance != nullptr && !source.instance->is_replica();
+    holders.push_back({next->state, next->state.received, next->oldest_log(), coordinates, is_downstream});
   }
   return safety::may_delete_relay_log(replica.state, *channel, holders);
 }
@@ -245,11 +245,9 @@ safety::WriteFacts writers_beside(Operation& operation, const Server& server, co
     }
   }
   for (const auto* replica : operation.replicas_of(top.key())) {
-    const auto& channels = replica->state.channels;
-    const bool is_master =
-        is_serving ? channels.empty() : std::ranges::none_of(channels, &ReplicationChannel::is_replicating);
-    if (replica != &server && replica->is_read() && !replica->state.read_only && is_master &&
-        replica->journaled.pending.empty()) {
+    // Beside a master that serves, a stopped replica without read_only is still a replica.
+    const bool is_master = recovery::acts_as_master(replica->state) && (!is_serving || replica->state.channels.empty());
+    if (replica != &server && replica->is_read() && is_master && replica->journaled.pending.empty()) {
       facts.other_writers.push_back(replica->key());
     }
   }

@@ -29,6 +29,13 @@ bool may_wait_for_rest(const mysql::Change& change, const ServerState& state) {
          channel->exec_coordinates != channel->read_coordinates;
 }
 
+Ports with_lease(Ports ports, const Options& options) {
+  if (!ports.may_act && options.new_lease) {
+    ports.may_act = options.new_lease();
+  }
+  return ports;
+}
+
 std::optional<std::string> channel_started_by(const mysql::Changes& changes) {
   for (const auto& each : changes) {
     if (const auto* const start = std::get_if<mysql::StartThreads>(&each)) {
@@ -90,7 +97,7 @@ Operation::Operation(const boost::asio::any_io_executor& executor, Request asked
       row(find_operation(request.operation)),
       topology(std::move(fleet)),
       options(std::move(with)),
-      ports(std::move(from)),
+      ports(with_lease(std::move(from), options)),
       saved_(executor, Clock::time_point::max()) {}
 
 Operation::Operation(const boost::asio::any_io_executor& executor, Options with, recovery::Journal& journal,
@@ -476,6 +483,14 @@ boost::asio::awaitable<Report> Operation::end(Result<void> outcome) {
     takeover.reset();
     const auto saved = co_await save();
     is_unfinished = is_unfinished || !saved;
+  }
+  // The next leader finishes or undoes what the journal holds, so this program cannot tell how it ends.
+  if (is_unfinished && outcome) {
+    const auto leads = co_await check_lease();
+    if (!leads) {
+      outcome = make_error(Errc::canceled,
+                           "the outcome is unknown, because this node lost its lease; check the cluster with status");
+    }
   }
   report.end = is_unfinished ? End::unfinished
                : outcome     ? (report.errors.empty() ? End::done : End::partial)

@@ -6,6 +6,7 @@
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
 #include "core/pause.hpp"
+#include "core/server_start.hpp"
 
 namespace topology::operations {
 
@@ -108,7 +109,7 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
   if (!now) {
     co_return now.error();
   }
-  const auto started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - now->uptime;
+  const auto started = start_of(*now, std::chrono::system_clock::now());
   const auto tolerance = urgency_ == Urgency::planned ? 2s : 5s;
   const bool is_new_process =
       journaled.started != std::chrono::sys_seconds() && started > journaled.started + tolerance;
@@ -184,7 +185,7 @@ void Server::set_state(ServerState now) {
     state.purged = *purged_;
   }
   if (journaled.started == std::chrono::sys_seconds()) {
-    journaled.started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - state.uptime;
+    journaled.started = start_of(state, std::chrono::system_clock::now());
   }
 }
 

@@ -111,6 +111,10 @@ void switch_threads(ReplicationChannel& channel, ReplicationThreads threads, boo
 }
 
 void change_source(ServerState& state, ReplicationChannel& channel, const SourceChange& change) {
+  if (change.keeps_relay_log) {
+    channel.mariadb_using_gtid = "No";
+    return;
+  }
   const bool keeps = keeps_applier(state.version, channel, change);
   const bool by_gtid = change.positioning != Positioning::coordinates;
   switch_threads(channel, keeps ? ReplicationThreads::receiver : ReplicationThreads::both, false);

@@ -111,6 +111,7 @@ class Decoder {
     for (std::size_t i = 0; i < status.size(); ++i) {
       if (status.row(i).text(std::size_t{0}) == "Uptime") {
         instance().uptime = std::chrono::seconds(status.row(i).number<std::int64_t>("Value").value_or(0));
+        instance().started = decode_start(results_.get(Part::variables), instance().uptime);
       }
     }
     if (const auto& position = results_.get(Part::binlog_position); !position.empty()) {

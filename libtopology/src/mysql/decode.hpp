@@ -36,6 +36,8 @@ struct Decoded {
 [[nodiscard]] ServerIdentity decode_identity(const ResultSet& variables);
 // Fields of the server itself: identity, role, binary log, GTID.
 [[nodiscard]] Instance decode_server(const Row& variables);
+// Instance::started.
+[[nodiscard]] std::chrono::sys_seconds decode_start(const ResultSet& variables, std::chrono::seconds uptime);
 // One channel per row of SHOW REPLICA STATUS or its ancestors; group replication's own channels are left out.
 [[nodiscard]] std::vector<ReplicationChannel> decode_channels(const ResultSet& rows);
 // Adds MariaDB's replicate_events_marked_for_skip, which the replica status does not show, to the channels' filters.

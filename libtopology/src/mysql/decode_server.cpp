@@ -38,6 +38,11 @@ std::string_view value_of(const ResultSet& variables, std::string_view name) noe
   return "";
 }
 
+std::chrono::sys_seconds decode_start(const ResultSet& variables, std::chrono::seconds uptime) {
+  const auto now = variables.empty() ? std::nullopt : variables.row(0).number<std::int64_t>("server_time");
+  return now ? std::chrono::sys_seconds(std::chrono::seconds(*now)) - uptime : std::chrono::sys_seconds();
+}
+
 Instance decode_server(const Row& variables) {
   Instance instance;
   instance.server_uuid = server_uuid_of(variables);

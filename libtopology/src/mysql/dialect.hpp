@@ -43,6 +43,8 @@ struct Dialect {
 [[nodiscard]] std::string_view variable_names_statement();
 // One row with a column for each of the variables that exist.
 [[nodiscard]] std::string variables_statement(const std::set<std::string, std::less<>>& existing);
+// May be appended to that statement, for Instance::started.
+inline constexpr std::string_view clock_column = ", UNIX_TIMESTAMP() AS server_time";
 
 // Threads that send the binary log, on a server whose performance schema is switched off and thus empty.
 [[nodiscard]] std::string_view dump_threads_without_performance_schema() noexcept;

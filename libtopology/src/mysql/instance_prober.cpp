@@ -258,7 +258,7 @@ class InstanceProber::State {
   // The statements of a probe, in the order they are sent.
   [[nodiscard]] std::vector<Statement> routine_statements(const Names& existing_variables) const {
     std::vector<Statement> statements;
-    add(statements, Part::variables, variables_statement(existing_variables));
+    add(statements, Part::variables, variables_statement(existing_variables).append(clock_column));
     add_replication_statements(statements);
     add(statements, Part::status, std::string(status_statement()));
     if (existing_variables.contains("group_replication_group_name")) {

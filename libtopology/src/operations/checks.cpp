@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 
@@ -52,6 +53,20 @@ bool can_use_gtid(const Server& server) {
   return server.state.version.is_mariadb() || server.instance == nullptr || server.instance->supports_mysql_gtid();
 }
 
+TransactionSet errant_in(Operation& operation, const Server& replica, const Server& master) {
+  std::vector<recovery::Contender> replicas;
+  for (const auto* each : operation.replicas_of(master.key())) {
+    if (each->is_read()) {
+      replicas.push_back(described(operation, *each));
+    }
+  }
+  const recovery::LostMaster history{master.key(), master.instance,
+                                     master.state.binlog_state.empty()
+                                         ? master.state.executed.united(master.state.committing)
+                                         : TransactionSet(master.state.binlog_state)};
+  return recovery::errant_in(described(operation, replica), history, replicas);
+}
+
 Result<void> check_candidate(Operation& operation, const Server& replica, const Server& master, SourceRole role,
                              std::string errant) {
   if (!replica.is_read()) {
@@ -91,8 +106,6 @@ Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::ve
   if (eligible.empty()) {
     return explained(error, "no replica of {} can take its place", master.key());
   }
-  auto history = master.state;
-  history.executed = history.executed.united(history.committing);
   const auto rank = [&](const Server* server) {
     const auto contender = described(operation, *server);
     const auto& received = channel_from(operation, *server, master)->read_coordinates;
@@ -110,9 +123,8 @@ Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::ve
     const bool is_elsewhere = server->instance != nullptr && master.instance != nullptr &&
                               server->instance->attributes.data_center != master.instance->attributes.data_center;
     const bool is_preferred = contender.rule == PromotionRule::must || contender.rule == PromotionRule::prefer;
-    const bool is_last_resort =
-        !objections_to_candidate(operation, *server, master, role, {}).empty() ||
-        (master.is_read() && !recovery::find_extra_transactions(server->state, history).empty());
+    const bool is_last_resort = !objections_to_candidate(operation, *server, master, role, {}).empty() ||
+                                (master.is_read() && !errant_in(operation, *server, master).empty());
     return std::tuple(ahead, is_last_resort, !contender.second_choice.empty(), lost, !is_preferred,
                       contender.rule == PromotionRule::prefer_not, !server->state.log_replica_updates, is_elsewhere,
                       contender.lag.value_or(std::chrono::seconds(0)), server->key());

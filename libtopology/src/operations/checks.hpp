@@ -10,6 +10,9 @@ namespace topology::operations {
 [[nodiscard]] Result<ReplicationChannel> channel_of(const Operation& operation, const Server& replica);
 [[nodiscard]] bool can_use_gtid(const Server& server);
 
+// recovery::errant_in() by the last readings. The master must have been read after the replica.
+[[nodiscard]] TransactionSet errant_in(Operation& operation, const Server& replica, const Server& master);
+
 // Whether the replica may be given its siblings or become the master. `errant`: see safety::WriteFacts.
 [[nodiscard]] Result<void> check_candidate(Operation& operation, const Server& replica, const Server& master,
                                            SourceRole role, std::string errant = {});

@@ -439,6 +439,26 @@ Done switch_source(Operation& operation, Server& replica, mysql::SourceChange ch
   co_return done;
 }
 
+// A replica whose receiver is stopped serves stale reads and acknowledges nothing, so the target comes close first.
+Done await_target(Operation& operation, Server& replica, std::string channel, Server& target) {
+  const auto deadline = Clock::now() + operation.options.catch_up_timeout;
+  auto done = Result<void>();
+  for (bool is_far = true; done && is_far && Clock::now() < deadline;) {
+    const auto begun = Clock::now();
+    const auto* const now = replica.state.channel(channel);
+    const auto retrieved =
+        TransactionSet::parse(replica.state.version.flavour, now == nullptr ? "" : now->retrieved_gtid_set);
+    if (retrieved && !transactions_of(target).contains(*retrieved)) {
+      done = co_await wait_until_able_to_serve(operation, target, *retrieved);
+    }
+    is_far = Clock::now() - begun > std::chrono::milliseconds(500) + target.network_time(Exchange::login);
+    if (done && is_far) {
+      done = co_await replica.read();
+    }
+  }
+  co_return done;
+}
+
 // A MariaDB source turns a replica away that is ahead of it. In a takeover the replica may alone have acknowledged
 // transactions, and a failover compares only the master's direct replicas.
 Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel channel, Server& target) {
@@ -446,7 +466,12 @@ Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel chan
   const auto flavour = replica.state.version.flavour;
   if ((flavour == Flavour::mariadb || operation.row->kind == Kind::takeover) && !target.state.channels.empty()) {
     Changes stop{mysql::StopThreads{channel.name, ReplicationThreads::receiver}};
-    done = co_await operation.apply(replica, std::move(stop));
+    if (operation.row->kind == Kind::takeover) {
+      done = co_await await_target(operation, replica, channel.name, target);
+    }
+    if (done) {
+      done = co_await operation.apply(replica, std::move(stop));
+    }
     const auto* now = replica.state.channel(channel.name);
     auto retrieved = TransactionSet::parse(flavour, now == nullptr ? "" : now->retrieved_gtid_set);
     if (done && retrieved && !transactions_of(target).contains(*retrieved)) {

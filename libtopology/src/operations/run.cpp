@@ -254,6 +254,7 @@ asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology>
     return connect;
   };
   model->awaits_backlogs = true;
+  options.new_lease = nullptr;
   // In the model, a receiver that has not connected at once never will.
   options.start_timeout = std::min(options.start_timeout, std::chrono::milliseconds(500));
   Ports none;

@@ -2,6 +2,7 @@
 #include <charconv>
 
 #include "engine/acknowledgements.hpp"
+#include "engine/reopening.hpp"
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
@@ -218,11 +219,35 @@ Done change_replication(Operation& operation, Server& replica) {
   co_return done;
 }
 
+// A replica may take writes on purpose, and the engine warns of other writers.
+Done prepare_reopening(Operation& operation, Server& master) {
+  const auto replicas = operation.replicas_of(master.key());
+  if (!master.state.read_only || replicas.empty() ||
+      std::ranges::any_of(master.state.channels, is_started, &ReplicationChannel::io_thread)) {
+    co_return Result<void>();
+  }
+  co_await operation.read_all(replicas);
+  const auto known = operation.options.recall(master.key());
+  auto reopening = co_await assess_reopening(master, replicas, known);
+  reopening.facts.other_writers.clear();
+  auto done = enforce(safety::may_any_take_writes(reopening.facts), operation.request.overrides());
+  if (done) {
+    done = co_await operation.apply(master, std::move(reopening.first));
+  }
+  co_return done ? done : explained(done.error(), "{} cannot be made writable", master.key());
+}
+
 Done change_role(Operation& operation, Server& server) {
   using mysql::WriteAccess;
   const auto kind = operation.row->kind;
   const auto& state = server.state;
   Changes changes;
+  if (kind == Kind::read_only && !is_on(operation)) {
+    const auto prepared = co_await prepare_reopening(operation, server);
+    if (!prepared) {
+      co_return prepared;
+    }
+  }
   if (kind == Kind::read_only) {
     const auto fenced = operation.options.use_super_read_only || state.super_read_only ? WriteAccess::super_read_only
                                                                                        : WriteAccess::read_only;

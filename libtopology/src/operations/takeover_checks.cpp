@@ -233,6 +233,12 @@ Done check_errant(Operation& operation, Server& master, const Server& candidate)
   for (bool may_be_committing = true, is_shown = false; !operation.request.allows(Refusal::errant_transactions);) {
     const auto extra = recovery::find_extra_transactions(candidate.state, master.state);
     if (extra.empty()) {
+      // MariaDB sends no replica a transaction that later ones have overtaken, and it may be a harmless FLUSH.
+      if (const auto errant = errant_in(operation, candidate, master); !errant.empty()) {
+        operation.report.warnings.push_back(
+            format("{} has errant transactions ({}), so its data may differ from that of {}", candidate.key(), errant,
+                   master.key()));
+      }
       break;
     }
     if (!may_be_committing || Clock::now() >= deadline) {

@@ -19,6 +19,7 @@ target_sources(topology_supervisor PRIVATE
   readiness_takeover.cpp
   recommendations.cpp
   recovery_history.cpp
+  readiness_data.cpp
   recovery_order.cpp
   recovery_pace.cpp
   repair_rules.cpp

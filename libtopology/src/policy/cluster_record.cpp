@@ -2,7 +2,17 @@
 #include "policy/cluster_record.hpp"
 
 #include "core/format.hpp"
+#include "core/server_start.hpp"
 #include "core/stored_json.hpp"
+#include "recovery/assessment.hpp"
+#include "topology/replication_links.hpp"
+
+namespace topology {
+
+BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
+BOOST_DESCRIBE_STRUCT(CommitHolders, (), (wait_count, baseline, replicas))
+
+}  // namespace topology
 
 namespace topology::supervisor {
 
@@ -10,22 +20,64 @@ BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
-                       missing_events))
+                       missing_events, durability, holders))
 
 namespace {
 
 enum class Process { same, restarted };
 
-// Uptime is in whole seconds, and is read a moment before the probe ends.
+// The start times of a crash loop are too close to tell apart, so a server that has just started counts as restarted.
 Process follow_start(std::chrono::sys_seconds& started, const Node& node) {
-  constexpr std::chrono::seconds tolerance{2};
-  const auto now =
-      std::chrono::floor<std::chrono::seconds>(node.observation->check.last_seen) - node.instance()->uptime;
-  if (std::chrono::abs(now - started) <= tolerance) {
-    return Process::same;
+  const auto& server = *node.instance();
+  const auto now = start_of(server, node.observation->check.last_seen);
+  const bool is_same = is_same_start(now, started);
+  started = is_same ? started : now;
+  return is_same && server.uptime > 2 * start_tolerance ? Process::same : Process::restarted;
+}
+
+// A holder is added at once. It is dropped, or replaced by its next process, only when the master no longer counts it.
+// All that the master has at that moment becomes the baseline, since the holder may have had the only other copy.
+void follow_holders(CommitHolders& holders, const Topology& topology, const Node& master) {
+  const auto& server = *master.instance();
+  const auto logged = TransactionSet::parse(
+      server.version.flavour, server.version.is_mariadb() ? server.gtid_binlog_state : server.executed_gtid_set);
+  if (!waits_indefinitely(server.semi_sync) || !logged) {
+    holders = {};
+    return;
   }
-  started = now;
-  return Process::restarted;
+  std::vector<ReplicaProcess> connected;
+  std::vector<ReplicaProcess> unseen;
+  bool is_master_newer = true;
+  for (const auto index : replicas_on_any_channel(master)) {
+    const auto& node = topology.node(index);
+    const auto& seen = node.observation->check;
+    if (recovery::is_acknowledging(node)) {
+      connected.push_back({node.key(), node.instance()->started});
+      is_master_newer = is_master_newer && master.observation->check.last_seen >
+                                               seen.last_seen - node.instance()->uptime + start_tolerance;
+    } else if (node.instance() != nullptr && !seen.last_check_valid && node.instance()->semi_sync.replica_enabled) {
+      unseen.push_back({node.key(), node.instance()->started});
+    }
+  }
+  const auto wait_count = std::max(1U, server.semi_sync.master_wait_for_replica_count);
+  const bool has_unseen_clients = server.semi_sync.master_clients > connected.size();
+  const auto has_ended = [&](const ReplicaProcess& holder) {
+    const auto now = std::ranges::find(connected, holder.key, &ReplicaProcess::key);
+    return now == connected.end() ? !has_unseen_clients : !is_same_start(now->started, holder.started);
+  };
+  // Without enough replicas the master's log may end in commits that will never be acknowledged.
+  const bool commits = std::min<std::size_t>(connected.size(), server.semi_sync.master_clients) >= wait_count;
+  const bool has_dropped = commits && is_master_newer && std::erase_if(holders.replicas, has_ended) > 0;
+  if (has_dropped || wait_count > holders.wait_count || !logged->contains(holders.baseline)) {
+    holders.baseline = *logged;
+  }
+  holders.wait_count = wait_count;
+  connected.insert(connected.end(), unseen.begin(), has_unseen_clients ? unseen.end() : unseen.begin());
+  for (auto& each : connected) {
+    if (std::ranges::count(holders.replicas, each.key, &ReplicaProcess::key) == 0) {
+      holders.replicas.push_back(std::move(each));
+    }
+  }
 }
 
 void follow_value(KeptValue& value, std::uint64_t seen, Process process) {
@@ -66,6 +118,8 @@ ClusterRecord inherited(ClusterRecord record, const InstanceKey& successor) {
   entry_of(record.replicas, record.master) = {.key = record.master, .acknowledges = {.wanted = 1}};
   record.master = successor;
   record.started = {};
+  record.holders.replicas.clear();
+  record.holders.baseline = {};
   for (auto& event : std::exchange(record.events, {})) {
     if (std::ranges::count(record.missing_events, event) == 0) {
       record.missing_events.push_back(std::move(event));
@@ -96,11 +150,38 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
     follow_value(record.waits_after_sync, role.wait_point == "AFTER_SYNC" ? 1 : 0, process);
   }
   follow_replicas(record, topology, master);
+  if (record.durability == Durability::wait) {
+    follow_holders(record.holders, topology, master);
+  }
   if (events != nullptr) {
     record.events = *events;
     std::erase_if(record.missing_events, [events](const auto& each) { return std::ranges::count(*events, each) > 0; });
   }
   return record;
+}
+
+ClusterRecord declared(ClusterRecord record, Durability durability) {
+  if (std::exchange(record.durability, durability) == durability) {
+    return record;
+  }
+  record.holders = {};
+  if (durability != Durability::undeclared) {
+    record.wait_count.wanted = std::max<std::uint64_t>(1, record.wait_count.wanted);
+  }
+  if (durability == Durability::wait) {
+    record.timeout_ms.wanted = std::max<std::uint64_t>(endless_semi_sync_timeout.count(), record.timeout_ms.wanted);
+    record.waits_after_sync.wanted = 1;
+  }
+  return record;
+}
+
+std::optional<mysql::SemiSyncSource> last_source_role(const ClusterRecord& record) {
+  if (record.wait_count.actual == 0) {
+    return std::nullopt;
+  }
+  return mysql::SemiSyncSource{true, static_cast<std::uint32_t>(record.wait_count.actual),
+                               std::chrono::milliseconds(record.timeout_ms.wanted),
+                               record.waits_after_sync.wanted > 0 ? "AFTER_SYNC" : ""};
 }
 
 std::string describe_lowered_semi_sync(const ClusterRecord& record) {

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <string>
 #include <vector>
 
+#include "topology/durability.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/supervisor/records.hpp"
 #include "topology/topology.hpp"
@@ -38,13 +40,17 @@ struct ClusterRecord {
   std::vector<KeptReplica> replicas{};
   std::vector<mysql::ScheduledEvent> events{};          // that run on the master
   std::vector<mysql::ScheduledEvent> missing_events{};  // that ran on its predecessor, and have not been enabled here
+  Durability durability = Durability::undeclared;       // the declaration that the wanted values follow
+  CommitHolders holders{};                              // kept under Durability::wait
 
   // It has something that a successor must get.
   [[nodiscard]] bool is_worth_storing() const noexcept {
-    return wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
+    return durability != Durability::undeclared || wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
   }
   friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
 };
+
+using ClusterRecords = std::map<ClusterId, ClusterRecord>;
 
 // The functions below are pure.
 
@@ -61,6 +67,12 @@ struct ClusterRecord {
 // a restart or a new master is still wanted. `events` is null while the master's are not known.
 [[nodiscard]] ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node& master,
                                     const std::vector<mysql::ScheduledEvent>* events);
+
+// A new declaration asks for semi-sync once. An operator may lower it again.
+[[nodiscard]] ClusterRecord declared(ClusterRecord record, Durability durability);
+
+// What the master had in effect when it last took writes; nothing without semi-sync.
+[[nodiscard]] std::optional<mysql::SemiSyncSource> last_source_role(const ClusterRecord& record);
 
 // For people; "" when nothing is lowered.
 [[nodiscard]] std::string describe_lowered_semi_sync(const ClusterRecord& record);

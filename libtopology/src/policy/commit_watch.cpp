@@ -12,13 +12,21 @@ constexpr std::chrono::seconds sample_lifetime{3};
 
 }  // namespace
 
+std::optional<CommitStall> unacknowledged_commits(const MasterLastSeen& ping, SystemTime now,
+                                                  std::chrono::milliseconds ping_interval) {
+  if (ping.unacknowledged_for < stall_threshold || now - ping.at > ping_interval + sample_lifetime) {
+    return std::nullopt;
+  }
+  return CommitStall{
+      ping.at - ping.unacknowledged_for, true,
+      format("commits wait for semi-sync acknowledgements, and none arrives from its {} connected replicas",
+             ping.semi_sync.master_clients)};
+}
+
 bool CommitWatch::take_ping(const MasterLastSeen& ping) {
   const auto before = std::exchange(ping_, ping);
-  const bool is_unacknowledged =
-      before && ping.semi_sync.master_status && ping.waiting_sessions > 0U && ping.acknowledged == before->acknowledged;
-  unacknowledged_since_ = is_unacknowledged ? std::optional(unacknowledged_since_.value_or(ping.at)) : std::nullopt;
-  const bool stands_still = before && !ping.read_only && !is_unacknowledged && ping.gtid == before->gtid &&
-                            ping.gtid_binlog_state == before->gtid_binlog_state;
+  const bool stands_still = before && !ping.read_only && ping.unacknowledged_for.count() == 0 &&
+                            ping.gtid == before->gtid && ping.gtid_binlog_state == before->gtid_binlog_state;
   if (!stands_still) {
     first_seen_.clear();
   }
@@ -40,11 +48,8 @@ std::optional<CommitStall> CommitWatch::stall(SystemTime now, std::chrono::milli
   if (!ping_ || now - ping_->at > ping_interval + sample_lifetime) {
     return std::nullopt;
   }
-  if (unacknowledged_since_ && ping_->at - *unacknowledged_since_ >= stall_threshold) {
-    return CommitStall{
-        *unacknowledged_since_, true,
-        format("commits wait for semi-sync acknowledgements, and none arrives from its {} connected replicas",
-               ping_->semi_sync.master_clients)};
+  if (auto waiting = unacknowledged_commits(*ping_, now, ping_interval)) {
+    return waiting;
   }
   const auto oldest = std::ranges::min_element(first_seen_, std::less(), [](const auto& each) { return each.second; });
   // Only a ping after the first sample shows that the session has not committed in between.

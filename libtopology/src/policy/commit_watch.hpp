@@ -9,6 +9,10 @@
 
 namespace topology::supervisor {
 
+// A wait for semi-sync replicas, by the latest ping alone: such a master may accept no further login. Pure.
+[[nodiscard]] std::optional<CommitStall> unacknowledged_commits(const MasterLastSeen& ping, SystemTime now,
+                                                                std::chrono::milliseconds ping_interval);
+
 // Pure. A master is stalled when it has committed nothing for some seconds although a session has been trying to. An
 // idle master has no such session, and one that runs DDL or waits for a lock is in another state.
 class CommitWatch {
@@ -17,13 +21,14 @@ class CommitWatch {
   [[nodiscard]] bool take_ping(const MasterLastSeen& ping);
   void take_sessions(const std::vector<mysql::WaitingCommit>& sessions, SystemTime at);
 
-  [[nodiscard]] bool is_suspicious() const noexcept { return !first_seen_.empty() || unacknowledged_since_; }
+  [[nodiscard]] bool is_suspicious() const noexcept {
+    return !first_seen_.empty() || (ping_ && ping_->unacknowledged_for.count() > 0);
+  }
   // Nothing either when the samples are too old to tell.
   [[nodiscard]] std::optional<CommitStall> stall(SystemTime now, std::chrono::milliseconds ping_interval) const;
 
  private:
   std::optional<MasterLastSeen> ping_;
-  std::optional<SystemTime> unacknowledged_since_;
   std::map<std::uint64_t, SystemTime> first_seen_;  // the sessions of the last sample
   SystemTime sampled_at_{};
   bool lacks_space_ = false;

@@ -51,6 +51,11 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
     const auto& seen = *node.observation;
     contender.was_read_only = (seen.instance->read_only ? seen.check.last_seen : seen.writable_since) >
                               std::max(master_seen, master->check.last_seen);
+    const bool has_left = seen.left_master.is_valid() && view.topology->find(seen.left_master) == node.master;
+    // A ping is newer than the master's last probe, and may show that it has outlived the change.
+    const bool is_outlived =
+        master_seen > std::max(seen.writable_since, seen.not_receiving_since) && !seen.address.empty();
+    contender.was_read_only = contender.was_read_only || (has_left && !is_outlived);
   }
   return contender;
 }

@@ -68,8 +68,6 @@ struct DeposedMaster {
   // it, and its successor does so too, or has not served for ten seconds.
   void update_rivalry(const Topology& topology);
 
-  friend bool operator==(const DeposedMaster&, const DeposedMaster&) = default;
-
  private:
   [[nodiscard]] bool is_still_rival(const Topology& topology);
 };

@@ -8,6 +8,7 @@
 
 #include "core/format.hpp"
 #include "policy/contenders.hpp"
+#include "recovery/durability_proof.hpp"
 #include "topology/replication_links.hpp"
 
 namespace topology::supervisor {
@@ -57,6 +58,42 @@ class Scope {
       }
     }
     return replicas;
+  }
+
+  // A master that dies just after its promotion is judged by its predecessor's record: semi-sync was in effect before
+  // it took writes, and the predecessor may have become one of its replicas.
+  void add_durability(LostMaster& lost, std::span<const Contender> replicas) const {
+    const auto& record = view_.record_of(details_.finding.cluster.id);
+    const auto* const cluster = lost_ ? &topology_.cluster_of(topology_.node(*lost_)) : nullptr;
+    // During a promotion the lost master may head a cluster without the alias.
+    const bool is_current = cluster != nullptr && cluster->id == details_.finding.cluster.id;
+    lost.durability = lost.standby_of ? Durability::undeclared
+                      : is_current    ? details_.settings.durability(*cluster)
+                                      : record.durability;
+    if (lost.durability != Durability::wait) {
+      return;
+    }
+    lost.holders = record.holders;
+    const bool is_inherited = record.master != lost.key;
+    if (is_inherited) {
+      lost.holders.replicas.push_back({record.master, record.started});
+    }
+    std::erase_if(lost.holders.replicas, [&](const ReplicaProcess& holder) {
+      if (std::ranges::any_of(replicas, [&](const Contender& each) { return each.instance->key == holder.key; })) {
+        return false;
+      }
+      const auto index = topology_.find(holder.key);
+      const bool is_moved = holder.key != lost.key && index && topology_.node(*index).master.has_value();
+      lost.moved_holders += is_moved ? 1 : 0;
+      return is_moved || is_inherited;
+    });
+    for (const auto& replica : replicas) {
+      const auto& server = *replica.instance;
+      const auto seen = topology_.node(*topology_.find(server.key)).observation->check.last_seen;
+      // Uptime is a difference of whole seconds, so it may be up to a second too large.
+      note_restart(lost, {server.key, server.started},
+                   std::min<SystemTime>(seen, seen - server.uptime + std::chrono::seconds(1)));
+    }
   }
 
   [[nodiscard]] std::vector<Contender> direct_replicas() const {
@@ -142,6 +179,7 @@ recovery::MasterFailure master_failure(const FleetView& view, const FailureDetai
   recovery::MasterFailure failure;
   failure.lost = scope.lost();
   failure.replicas = scope.replicas();
+  scope.add_durability(failure.lost, failure.replicas);
   failure.evidence = join(details.finding.evidence, "; ");
   const auto* other = scope.other_co_master();
   const bool takes_writes = other != nullptr && other->instance() != nullptr && !other->instance()->read_only;

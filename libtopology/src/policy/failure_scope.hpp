@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "policy/cluster_record.hpp"
 #include "topology/analysis.hpp"
 #include "topology/failure_detector.hpp"
 #include "topology/recovery/intermediate_master_recovery.hpp"
@@ -14,11 +15,18 @@
 
 namespace topology::supervisor {
 
-// One moment of the fleet. Neither pointer is null.
+// One moment of the fleet. Topology and annotations are not null.
 struct FleetView {
   std::shared_ptr<const Topology> topology;
   AnnotationsPtr annotations;
   SystemTime now{};
+  std::shared_ptr<const ClusterRecords> records{};  // the present ones; may be null
+
+  // An empty one if the cluster has none.
+  [[nodiscard]] const ClusterRecord& record_of(const ClusterId& cluster) const {
+    static const ClusterRecord none;
+    return records && records->contains(cluster) ? records->at(cluster) : none;
+  }
 };
 
 struct FailureDetails {

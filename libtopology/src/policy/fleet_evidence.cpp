@@ -25,6 +25,7 @@ std::vector<WatchedMaster> masters_to_watch(const Topology& topology, const Supe
     master.patience = settings.patience(cluster);
     master.is_intermediate = node.upstream() && !node.is_co_master;
     master.prefers_consistency = !master.is_intermediate && settings.prefers_consistency(cluster);
+    master.needs_acknowledgements = !master.is_intermediate && settings.durability(cluster) == Durability::wait;
     for (const auto index : replicas) {
       const auto& replica = topology.node(index);
       master.replicas.push_back(replica.key());
@@ -84,6 +85,7 @@ ServerState observed_state(const Instance& instance) {
   state.version = instance.version;
   state.server_uuid = instance.server_uuid;
   state.server_id = instance.server_id;
+  state.started = instance.started;
   state.read_only = instance.read_only;
   state.log_bin = instance.log_bin;
   state.log_replica_updates = instance.log_replica_updates;

@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "core/format.hpp"
+#include "core/server_start.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
 
@@ -29,6 +31,9 @@ std::string rival_of(const Topology& topology, const InstanceKey& master) {
   if (!cluster.claimed_alias.empty()) {
     return "another cluster is called " + cluster.claimed_alias;
   }
+  if (const auto promoted = recovery::promoted_elsewhere(topology, master); !promoted.empty()) {
+    return "its former replica " + promoted.front().to_string() + " takes writes";
+  }
   const auto writable = topology.writable_master(cluster);
   return writable && *writable != *index ? topology.node(*writable).key().to_string() + " takes the writes" : "";
 }
@@ -42,6 +47,15 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   const auto lost = master_failure(view, details).lost;
   master.last_seen = lost.last_seen.united(details.pings.lost_commits);
   master.was_seen_writable = !std::ranges::all_of(details.pings.answered, &MasterLastSeen::read_only);
+  const auto& record = view.record_of(finding.cluster.id);
+  master.durability = lost.durability;
+  master.last_seen = master.last_seen.united(lost.holders.baseline);
+  // The same process has the role that an operator has left it with.
+  const bool has_restarted = lost.instance && (record.master != master.key || lost.instance->uptime < just_started ||
+                                               !is_same_start(lost.instance->started, record.started));
+  if (has_restarted && (details.settings.restores_settings || lost.durability != Durability::undeclared)) {
+    master.semi_sync = last_source_role(record);
+  }
   if (lost.instance) {
     master.identity = identity_of(*lost.instance);
   }

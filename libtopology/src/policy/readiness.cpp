@@ -10,9 +10,11 @@
 #include "core/format.hpp"
 #include "detection/receiver_restart.hpp"
 #include "policy/planning.hpp"
+#include "policy/readiness_data.hpp"
 #include "policy/readiness_inputs.hpp"
 #include "policy/readiness_rules.hpp"
 #include "policy/readiness_takeover.hpp"
+#include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "safety/rules.hpp"
@@ -82,6 +84,7 @@ class Assessment {
           "if it fails, relocate its replicas below another node");
       return std::move(result_);
     }
+    add_other_writers();
     add_dependencies();
     add_stores();
     add_successor();
@@ -142,6 +145,17 @@ class Assessment {
     if (master_.matches(facts_.policy.analysis.ignore)) {
       add(Severity::prevents, Kind::filter, master_.key(), "RecoveryIgnoreHostnameFilters matches its name",
           "remove that pattern from RecoveryIgnoreHostnameFilters");
+    }
+  }
+
+  void add_other_writers() {
+    const auto writers = master_.observation->check.last_check_valid
+                             ? std::vector<InstanceKey>()
+                             : recovery::promoted_elsewhere(topology_, master_.key());
+    if (!writers.empty() && !master_.replicas.empty()) {
+      add(Severity::prevents, Kind::old_master, master_.key(),
+          format("its former replica {} takes writes, so a failover would make a second master", writers.front()),
+          format("relocate the remaining replicas below {}", writers.front()));
     }
   }
 
@@ -255,7 +269,7 @@ class Assessment {
       return;
     }
     const auto* const successor = *found;
-    if (const auto doubt = recovery::doubt_about_filters(*successor, lost, readable); !doubt.empty()) {
+    if (const auto doubt = recovery::doubt_about_filters(*successor, lost); !doubt.empty()) {
       add(Severity::unknown, Kind::unknown_input, *choice.successor, "it " + doubt + ", and may lack data",
           "grant SELECT on performance_schema.replication_applier_global_filters (MySQL 8.0), or attach a replica "
           "without filters");
@@ -291,7 +305,10 @@ class Assessment {
         contender.veto = "the orchestrator's account lacks privileges there";
       }
     }
+    const auto durability = std::exchange(failure.lost.durability, Durability::undeclared);
     auto choice = choose_successor(failure.lost, failure.replicas, failure.policy);
+    failure.lost.durability = durability;  // a missing proof is a point of its own
+    std::ranges::move(judge_data(master_, failure, choice), std::back_inserter(result_.points));
     add_errant(failure.lost, failure.replicas, choice);
     add_locks(failure.replicas, choice);
     add_stopped_applier(failure.lost, failure.replicas, choice);
@@ -306,11 +323,14 @@ class Assessment {
     const auto history = recovery::MasterHistory::make(lost, servers);
     for (const auto& replica : replicas) {
       const bool is_successor = replica.state.key == choice.successor;
-      if (!is_needed(replica.state.key, replicas, choice)) {
+      const auto errant = replica.trouble.empty() ? history->errant(replica).transactions : TransactionSet();
+      if (errant.empty()) {
         continue;
       }
-      const auto errant = history->errant(replica).transactions;
-      if (!errant.empty()) {
+      if (!is_needed(replica.state.key, replicas, choice)) {
+        add(Severity::weakens, Kind::errant, replica.state.key, format("it has errant transactions: {}", errant),
+            "compare its data with the master's, and rebuild it if they differ");
+      } else {
         add(Severity::weakens, Kind::errant, replica.state.key,
             format("{} errant transactions, which other replicas may then apply: {}",
                    is_successor ? "it would be promoted with" : "the successor would fetch its", errant),
@@ -386,26 +406,6 @@ class Assessment {
            !instance->supports_mysql_gtid();
   }
 
-  // The master goes on when such a replica alone has a transaction.
-  void add_useless_acknowledgements(const Node& node) {
-    const auto* const channel = node.instance() == nullptr ? nullptr : node.instance()->primary_channel();
-    const auto* const verdict = verdict_on(node);
-    if (channel == nullptr || !node.instance()->semi_sync.replica_status || verdict == nullptr ||
-        master_.instance() == nullptr || !master_.instance()->semi_sync.master_enabled) {
-      return;
-    }
-    const auto add_with = [&](std::string_view state, std::string_view result) {
-      add(Severity::weakens, Kind::semi_sync_replicas, node.key(),
-          format("it acknowledges and {}: if only it has the last transaction, a failover {}", state, result),
-          "orchestrator-client -c disable-semi-sync-replica -i " + shell_word(node.key().to_string()));
-    };
-    if (channel->sql_delay.count() > 0) {
-      add_with("is delayed", "waits for the delay");
-    } else if (channel->has_filters && verdict->verdict == Verdict::excluded) {
-      add_with("has replication filters", "needs --accept-data-loss");
-    }
-  }
-
   void add_server(const Node& node) {
     const bool is_downtimed = downtime_of(*facts_.view.annotations, node.key(), facts_.view.now) != nullptr;
     std::vector<Point> points;
@@ -420,7 +420,6 @@ class Assessment {
                                .follows_by_markers = follows_by_markers(node),
                                .master_settings = settings_of(master_.key())});
     }
-    add_useless_acknowledgements(node);
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
         std::ranges::count(points, Kind::no_gtid, &Point::kind) == 0 &&

@@ -60,6 +60,9 @@ std::optional<ReadinessPoint> unstable_filters(const Cluster& cluster, const std
         unstable.emplace_back(setting);
       }
     }
+    if (policy.durability(cluster) != policy.durability(renamed)) {
+      unstable.emplace_back("Clusters");
+    }
     if (!unstable.empty()) {
       const auto settings = join(unstable, " and ");
       return ReadinessPoint{

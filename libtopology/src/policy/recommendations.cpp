@@ -5,6 +5,7 @@
 
 #include "control/privileges.hpp"
 #include "policy/readiness_rules.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
 
@@ -17,6 +18,10 @@ std::vector<std::string> least_privileges(const ServerVersion& version) {
 }
 
 // One rule names one setting at a time, so the server is judged again as it will be.
+bool should_acknowledge(const Instance& replica, const Instance& master) {
+  return recovery::why_cannot_pass_on(replica, master).empty();
+}
+
 std::vector<ServerSetting> recommended_settings(const Instance& server, const mysql::FailoverSettings& settings) {
   auto logging = server;
   logging.log_bin = true;

@@ -106,7 +106,7 @@ Result<std::vector<UnfinishedRecovery>> read_unfinished_recoveries(StoreView& vi
   return found;
 }
 
-asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::string cluster_id,
+asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::string cluster_id, RecoveredKind kind,
                                                     std::chrono::seconds recovery_block) {
   const auto question = [cluster_id](StoreView& view) { return view.recoveries({.cluster_id = cluster_id}); };
   const auto recoveries = co_await store.ask(question);
@@ -119,7 +119,7 @@ asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::
     if (recovery.is_running()) {
       blockers.push_back(
           {Blocker::Kind::running_recovery, format("recovery {} of this cluster is under way", recovery.uid), ""});
-    } else if (recovery.blocks_next(now - recovery_block)) {
+    } else if (recovery.blocks_next(now - recovery_block) && can_block(recovery, kind)) {
       const auto left = std::chrono::ceil<std::chrono::minutes>(recovery.ended_at + recovery_block - now).count();
       blockers.push_back({Blocker::Kind::recent_recovery,
                           format("automatic recovery of this cluster is blocked for another {} minutes", left),

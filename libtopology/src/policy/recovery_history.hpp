@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "policy/recovered_kind.hpp"
 #include "policy/recovery_order.hpp"
 #include "topology/observation.hpp"
 #include "topology/recovery/ports.hpp"
@@ -33,8 +34,14 @@ struct UnfinishedRecovery {
 // How the journal of a recovery stands in the state, and back. Remarks are left out.
 [[nodiscard]] std::vector<recovery::JournalEntry> journal_of(const std::vector<RecoveryStep>& steps);
 
+// The recovery of an intermediate master does not block the failover of the master.
+[[nodiscard]] inline bool can_block(const Recovery& earlier, RecoveredKind next) {
+  return next == RecoveredKind::intermediate_master || earlier.type != "IntermediateMasterRecovery";
+}
+
 // What of the past keeps a recovery of the cluster from starting by itself now.
 [[nodiscard]] boost::asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::string cluster_id,
+                                                                         RecoveredKind kind,
                                                                          std::chrono::seconds recovery_block);
 
 }  // namespace topology::supervisor

@@ -3,6 +3,7 @@
 
 #include "core/format.hpp"
 #include "detection/receiver_restart.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
 
@@ -76,6 +77,10 @@ class RepairRules {
            !node.matches(policy_.analysis.ignore);
   }
 
+  [[nodiscard]] bool restores(const ClusterRecord& record) const {
+    return policy_.restores_settings || record.durability != Durability::undeclared;
+  }
+
   Repair& add(Kind kind, const Node& node, std::string problem, bool is_automatic) {
     ReadinessPoint point{ReadinessPoint::Severity::weakens, kind, node.key(), std::move(problem),
                          "orchestrator-client -c repair -i " + node.key().to_string()};
@@ -94,8 +99,9 @@ class RepairRules {
       }
     }
     std::ranges::stable_sort(found, std::less(), [this](const Node* node) {
-      return std::pair(-std::int64_t{node->instance()->semi_sync.priority},
-                       promotion_rule_of(*view_.annotations, node->key(), node->instance(), view_.now));
+      return std::tuple(-std::int64_t{node->instance()->semi_sync.priority},
+                        !recovery::why_cannot_pass_on(*node->instance(), *master_.instance()).empty(),
+                        promotion_rule_of(*view_.annotations, node->key(), node->instance(), view_.now));
     });
     return found;
   }
@@ -121,7 +127,7 @@ class RepairRules {
     const bool is_possible =
         master_.instance()->semi_sync.available && count > 0 &&
         (count > record.wait_count.actual || record.timeout_ms.is_lowered() || record.waits_after_sync.is_lowered());
-    auto& repair = add(Kind::semi_sync_lowered, master_, std::move(problem), policy_.restores_settings);
+    auto& repair = add(Kind::semi_sync_lowered, master_, std::move(problem), restores(record));
     if (!is_possible) {
       repair.point.remedy = master_.instance()->semi_sync.available
                                 ? format(
@@ -161,7 +167,7 @@ class RepairRules {
       if ((is_lowered || is_needed) && !acknowledges(replica)) {
         add_replica_role(Kind::semi_sync_lowered, *replica,
                          "since a recovery or restart, it does not acknowledge transactions", true)
-            .is_automatic = policy_.restores_settings;
+            .is_automatic = restores(record);
       }
     }
   }

@@ -14,6 +14,9 @@ target_sources(topology_recovery PRIVATE
   selection.cpp
   semi_sync.cpp
   semi_sync_proof.cpp
+  durability_proof.cpp
+  assessment.cpp
+  lost_history.cpp
   standing.cpp
   transactions.cpp)
 target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "following.hpp"
+#include "recovery/assessment.hpp"
 #include "transactions.hpp"
 
 namespace topology::recovery {
@@ -15,14 +16,15 @@ namespace {
 // since its last ping, it would have lived for the whole timeout without answering another one.
 bool only_ackers_count(const Situation& situation, std::span<const Contender> all) {
   constexpr std::chrono::seconds least_timeout{5};
+  if (situation.lost.durability == Durability::wait && !situation.policy.accept_any_loss) {
+    return true;  // or else the choice is refused for lack of proof
+  }
   const auto& pings = situation.lost.pings.answered;
   if (pings.empty()) {
     return false;
   }
   const auto& last = pings.back();
-  const auto is_acker = [](const Contender& each) {
-    return each.trouble.empty() && each.state.semi_sync.replica_status;
-  };
+  const auto is_acker = [](const Contender& each) { return each.trouble.empty() && may_have_acknowledged(each); };
   return last.semi_sync.master_enabled && last.semi_sync.master_status && last.waits_without_replicas &&
          last.semi_sync.master_timeout >= least_timeout && last.semi_sync.master_clients > 0 &&
          std::cmp_greater_equal(std::ranges::count_if(all, is_acker), last.semi_sync.master_clients);
@@ -91,7 +93,9 @@ Candidates make_candidates(const LostMaster& lost, std::span<const Contender> co
     candidate.contender = contender;
     candidate.assessment = assess(*contender, situation);
     if (contender->trouble.empty()) {
-      candidate.may_have_acknowledged = !trusts_semi_sync || contender->state.semi_sync.replica_status;
+      candidate.may_have_acknowledged =
+          !trusts_semi_sync || may_have_acknowledged(*contender) || contender->state.semi_sync.replica_enabled ||
+          std::ranges::count(lost.holders.replicas, contender->state.key, &ReplicaProcess::key) > 0;
       read_sets(candidate, situation);
     }
   }

@@ -173,8 +173,7 @@ class Examination {
              " (error 1236), so their GTIDs may not mean the same transactions";
     }
     // A transaction that a filter has emptied keeps its GTID.
-    const auto replicas = readable_among(evidence_.before);
-    const auto doubt = successor == nullptr ? "" : doubt_about_filters(*successor, evidence_.lost, replicas);
+    const auto doubt = successor == nullptr ? "" : doubt_about_filters(*successor, evidence_.lost);
     return doubt.empty() ? "" : certificate_.successor.to_string() + " " + doubt;
   }
 

@@ -6,6 +6,7 @@
 
 #include "following.hpp"
 #include "ranking.hpp"
+#include "recovery/durability_proof.hpp"
 #include "selection.hpp"
 #include "transactions.hpp"
 
@@ -134,6 +135,12 @@ Choice choose_successor(const LostMaster& lost, std::span<const Contender> conte
     choice.missing = candidates.seen.subtracted(selection.result);
     choice.missing_count = count_missing(candidates.seen, selection.result);
     choice.refusal = refuse_loss(choice, selection.successor->key(), lost, policy);
+  }
+  if (choice.refusal.empty() && lost.durability == Durability::wait && !policy.accept_any_loss) {
+    const auto doubt = doubt_about_durability(lost, contenders, *selection.successor->contender, selection.result);
+    choice.refusal = doubt.empty() ? ""
+                                   : "the failover waits (Durability is \"wait\"): " + doubt + "; start " +
+                                         lost.key.to_string() + ", or use --accept-data-loss";
   }
   if (choice.refusal.empty()) {
     choice.successor = selection.successor->key();

@@ -265,10 +265,9 @@ bool are_filters_of_master(const std::string& filters, const LostMaster& lost,
   return is_shared && replicas.size() > (only_ignores ? 0U : 1U);
 }
 
-std::string doubt_about_filters(const Contender& server, const LostMaster& lost,
-                                std::span<const Contender* const> replicas) {
+std::string doubt_about_filters(const Contender& server, const LostMaster& lost) {
   const auto filters = filters_of(server.state, lost);
-  return filters.empty() || are_filters_of_master(filters, lost, replicas.size() > 1 ? replicas : replicas.first(0))
+  return filters.empty() || are_filters_of_master(filters, lost, {})
              ? ""
              : "has replication filters (" + filters + ") that " + lost.key.to_string() + " is not known to have";
 }

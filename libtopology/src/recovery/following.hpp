@@ -64,8 +64,7 @@ namespace topology::recovery {
 // a single replica keeps only some schemas or tables.
 [[nodiscard]] bool are_filters_of_master(const std::string& filters, const LostMaster& lost,
                                          std::span<const Contender* const> replicas);
-// A reason if the server has filters that neither the master shows nor all of several replicas share; else "".
-[[nodiscard]] std::string doubt_about_filters(const Contender& server, const LostMaster& lost,
-                                              std::span<const Contender* const> replicas);
+// A reason if the server has filters that the master does not show; else "". Other replicas' filters prove nothing.
+[[nodiscard]] std::string doubt_about_filters(const Contender& server, const LostMaster& lost);
 
 }  // namespace topology::recovery

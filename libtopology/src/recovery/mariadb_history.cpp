@@ -53,11 +53,15 @@ class MariadbHistory final : public MasterHistory {
 
   // A domain that the server lacks altogether counts as behind only if the lost master wrote there itself: of one that
   // somebody left long ago nobody misses anything.
-  [[nodiscard]] TransactionSet part_of(const TransactionSet& set, const Contender& /*server*/) const override {
+  [[nodiscard]] TransactionSet part_of(const TransactionSet& set, const Contender& server) const override {
     MariadbGtidPosition part;
     MariadbGtidPosition not_missed;
     for (const auto& [number, domain] : domains_) {
-      const auto own = mariadb_position(set).domain(number);
+      auto own = mariadb_position(set).domain(number);
+      if (own && own->server_id == server.state.server_id &&
+          mariadb_position(errant(server).transactions).domain(number) == own) {
+        own = last_replicated(server.state, number);
+      }
       if (domain.is_masters && own) {
         part.add(*own);
       } else if (domain.is_masters && domain.newest.server_id != master_id_) {
@@ -96,6 +100,25 @@ class MariadbHistory final : public MasterHistory {
 
  private:
   static MariadbGtidPosition newest_of(const MariadbGtidPosition& state) { return state.united({}); }
+
+  // With current_pos, an errant transaction advances a replica's position as if it had come from the master.
+  static std::optional<MariadbGtid> last_replicated(const ServerState& server, std::uint32_t domain) {
+    MariadbGtidPosition replicated;
+    const auto add = [&](const MariadbGtidPosition& position) {
+      for (const auto& gtid : gtids_of(position)) {
+        if (gtid.server_id != server.server_id) {
+          replicated.add(gtid);
+        }
+      }
+    };
+    add(server.binlog_state);
+    for (const auto& channel : server.channels) {
+      if (const auto retrieved = MariadbGtidPosition::parse(channel.retrieved_gtid_set)) {
+        add(*retrieved);
+      }
+    }
+    return replicated.domain(domain);
+  }
 
   void learn(const MariadbGtidPosition& position) {
     for (const auto& gtid : gtids_of(position)) {

@@ -10,7 +10,8 @@ namespace topology::recovery {
 
 SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor, std::uint32_t ackers) {
   const auto& now = successor.semi_sync;
-  const bool was_on = lost.instance != nullptr && lost.instance->semi_sync.master_enabled;
+  const bool was_on =
+      lost.instance != nullptr && (lost.instance->semi_sync.master_enabled || lost.holders.wait_count > 0);
   if (!was_on && !now.master_enabled) {
     return {};
   }
@@ -19,7 +20,13 @@ SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor
   }
   const auto wanted = std::max(
       {1U, now.master_wait_for_replica_count, was_on ? lost.instance->semi_sync.master_wait_for_replica_count : 0U});
-  const mysql::SemiSyncSource plan{.enabled = ackers > 0, .wait_for_replica_count = std::min(wanted, ackers)};
+  mysql::SemiSyncSource plan{.enabled = ackers > 0, .wait_for_replica_count = std::min(wanted, ackers)};
+  if (lost.holders.wait_count > 0 && now.master_timeout < endless_semi_sync_timeout) {
+    plan.timeout = endless_semi_sync_timeout;
+  }
+  if (lost.holders.wait_count > 0 && now.wait_point != "AFTER_SYNC") {
+    plan.wait_point = "AFTER_SYNC";
+  }
   const auto reason = plan.enabled ? "waits for " + std::to_string(plan.wait_for_replica_count) + " of " +
                                          std::to_string(ackers) + " replicas that can acknowledge"
                                    : std::string("waits for nobody: no replica could acknowledge");

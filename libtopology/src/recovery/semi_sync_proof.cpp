@@ -6,6 +6,7 @@
 #include <chrono>
 #include <optional>
 
+#include "recovery/assessment.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
 
@@ -87,12 +88,6 @@ std::string gap_in_memory(const CertificateEvidence& evidence, const Contender& 
     return after.instance->key.to_string() + " no longer has all that it had received";
   }
   return "";
-}
-
-// Before the recovery or when it was last measured: a restart may have left its receiver stopped.
-bool may_have_acknowledged(const Contender& replica) {
-  return replica.instance->semi_sync.replica_status ||
-         (replica.trouble.empty() && replica.state.semi_sync.replica_status);
 }
 
 // Acknowledgements are cumulative: who acknowledges a transaction has all before it. Each transaction needs as many

@@ -55,6 +55,7 @@ struct WriteFacts {
   std::vector<InstanceKey> other_writers{};        // that would go on taking writes
   // It, or the master above it, has been replaced by this server.
   std::optional<InstanceKey> replaced_by{};
+  std::string lost_history{};  // see recovery::describe_lost_history()
 };
 [[nodiscard]] Objections may_take_writes(const Contender& server, const WriteFacts& facts);
 // The part of that answer which is the same for all replicas of a master.
@@ -87,6 +88,8 @@ struct LogHolder {
   TransactionSet transactions{};     // that it has, or will have
   std::string oldest_log{};          // "" when it is not known
   BinlogCoordinates continues_at{};  // in its binary log; empty when the replica continues by GTID
+  // It gets the transactions from the same source as the replica, and there is no other way to them.
+  bool is_downstream = false;
 };
 [[nodiscard]] Objections may_delete_relay_log(const ServerState& replica, const ReplicationChannel& channel,
                                               std::span<const LogHolder> holders);

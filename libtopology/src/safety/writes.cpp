@@ -87,6 +87,9 @@ Objections may_any_take_writes(const WriteFacts& facts) {
     found.push_back({Refusal::second_writer,
                      format("{} takes writes too; use set-read-only there first", join(facts.other_writers, ", "))});
   }
+  if (!facts.lost_history.empty()) {
+    found.push_back({Refusal::data_loss, facts.lost_history + "; replace it with force-master-failover"});
+  }
   const auto* const master = facts.master == nullptr ? nullptr : facts.master->instance.get();
   if (master != nullptr && (master->is_galera_node || !master->group.name.empty())) {
     found.push_back({Refusal::group_member,

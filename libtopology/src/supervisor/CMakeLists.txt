@@ -27,6 +27,7 @@ target_sources(topology_supervisor PRIVATE
   requests.cpp
   resumption.cpp
   server_settings.cpp
+  stalled_masters.cpp
   stored_journal.cpp
   supervisor.cpp
   takeover_record.cpp

@@ -23,6 +23,9 @@ namespace {
 
 // A master that could not be made writable, or not be fenced, is replaced at once when it dies.
 std::string paced(const Finding& finding) {
+  if (kind_of(finding) == RecoveredKind::intermediate_master) {
+    return finding.cluster.id + " intermediate";
+  }
   const bool is_read_only = kind_of(finding) == RecoveredKind::read_only_master;
   return finding.cluster.id + (is_read_only ? " alive" : finding.facts.is_replaced_as_stuck ? " stuck" : "");
 }
@@ -43,9 +46,10 @@ ActiveRecoveries::ActiveRecoveries(asio::any_io_executor executor, const Supervi
       parts_(std::move(parts)),
       on_ended_(std::move(on_ended)),
 
-      deposed_masters_(std::make_shared<DeposedMasters>(FencingContext{
-          executor_, parts_.tasks, parts_.store, parts_.discovery,
-          [this](const ClusterId& cluster) { return is_busy(cluster); }, parts_.log, parts_.is_operated})) {
+      deposed_masters_(
+          std::make_shared<DeposedMasters>(FencingContext{executor_, parts_.tasks, parts_.store, parts_.discovery,
+                                                          [this](const ClusterId& cluster) { return is_busy(cluster); },
+                                                          parts_.log, parts_.is_operated, parts_.operate})) {
   reconfigure();
 }
 
@@ -145,19 +149,32 @@ bool ActiveRecoveries::is_resting(const Finding& finding) const {
   return pace_.is_resting(paced(finding), steady_clock::now());
 }
 
+bool ActiveRecoveries::answers(const InstanceKey& server) const {
+  const auto seen = parts_.discovery.observation(server);
+  return seen && seen->check.last_check_valid;
+}
+
 asio::awaitable<void> ActiveRecoveries::end_backoffs() {
   const auto backoffs = backoffs_;
   for (const auto& backoff : backoffs) {
     const auto& cluster = backoff.first;
+    const auto& attempt = backoff.second;
     const bool is_over = !pace_.is_resting(cluster, steady_clock::now());
     bool is_lifted = false;
-    if (!is_over && backoff.second.empty()) {
-      const auto blockers = co_await past_blockers(parts_.store, cluster, policy_.recovery_block);
+    for (const auto& replica : attempt.unread) {
+      const auto seen = parts_.discovery.observation(replica);
+      is_lifted = is_lifted || (seen && seen->check.is_seen_since(attempt.ended_at));
+      parts_.discovery.discover_later(replica);
+    }
+    if (!is_over && !is_lifted && attempt.uid.empty()) {
+      const auto blockers = co_await past_blockers(parts_.store, attempt.cluster, attempt.kind, policy_.recovery_block);
       is_lifted = blockers.empty();
-    } else if (!is_over) {
-      const auto question = [uid = backoff.second](StoreView& view) { return view.recoveries({.uid = uid}); };
+    } else if (!is_over && !is_lifted) {
+      const auto question = [uid = attempt.uid](StoreView& view) { return view.recoveries({.uid = uid}); };
       const auto found = co_await parts_.store.ask(question);
-      is_lifted = found && !found->empty() && found->front().acknowledgement.given;
+      // An attempt to make a master writable is acknowledged automatically.
+      is_lifted = attempt.kind != RecoveredKind::read_only_master && found && !found->empty() &&
+                  found->front().acknowledgement.given;
     }
     if (is_lifted) {
       pace_.reset(cluster);
@@ -216,7 +233,7 @@ void ActiveRecoveries::begin(Finding finding) {
     pace_.begun(steady_clock::now(), evidence_for(finding));
   }
   RecoveryRun automatic;
-  automatic.order.may_live = finding.facts.is_replaced_as_stuck;
+  automatic.order.may_live = finding.facts.must_be_fenced_first();
   parts_.tasks.spawn_critical("recovery", run(shared_from_this(), nullptr, std::move(finding), std::move(automatic)));
 }
 
@@ -286,7 +303,7 @@ void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& re
   };
   if (finding.facts.is_replaced_as_stuck && std::ranges::any_of(report.steps, is_undo_of_fence)) {
     pace_.disturbed_clients(cluster, steady_clock::now());
-    backoffs_[cluster] = report.uid;
+    backoffs_[cluster] = {finding.cluster.id, kind_of(finding), report.uid, {}};
     parts_.log.warning({.cluster = finding.cluster.alias, .recovery_uid = report.uid},
                        "recovery of cluster {}: {} is not fenced again for an hour, or until ack-cluster-recoveries; "
                        "it is still replaced if it dies",
@@ -297,9 +314,12 @@ void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& re
     pace_.outdated(cluster, steady_clock::now());
   } else {
     pace_.failed(cluster, steady_clock::now());
-    if (cluster == finding.cluster.id) {  // the others only wait for their backoff
-      backoffs_[cluster] = report.epoch == 0 ? std::string() : report.uid;
-    }
+    const auto silent = parts_.monitor.detector().pings(finding.key).silent_replicas;
+    auto unread = report.epoch == 0 ? std::vector<InstanceKey>() : finding.replicas;
+    std::erase_if(unread,
+                  [&](const InstanceKey& each) { return answers(each) && std::ranges::count(silent, each) == 0; });
+    backoffs_[cluster] = {finding.cluster.id, kind_of(finding), report.epoch == 0 ? std::string() : report.uid,
+                          std::move(unread)};
   }
 }
 
@@ -315,6 +335,7 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
   if (report.successful()) {
     latest_success_ = steady_clock::now();
     pace_.reset(paced(finding));
+    pace_.reset(finding.cluster.id);  // a failover may have waited for the master that has now returned
     if (kind_of(finding) != RecoveredKind::read_only_master) {
       parts_.monitor.forget(finding.key);
     }

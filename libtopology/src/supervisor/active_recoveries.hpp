@@ -56,7 +56,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   [[nodiscard]] std::string reason_not_to_replace(const InstanceKey& master) const;
   // An automatic recovery of the same kind in the same cluster has failed a short time ago.
   [[nodiscard]] bool is_resting(const Finding& finding) const;
-  // Ends the backoff of clusters whose last attempt has been acknowledged, or is no longer blocked by another recovery.
+  // Ends a backoff if the last attempt has been acknowledged, is no longer blocked, or lacked a replica that is back.
   [[nodiscard]] boost::asio::awaitable<void> end_backoffs();
   // Why MaxAutomaticRecoveries keeps it from beginning now; "" when it does not.
   [[nodiscard]] std::string reason_to_wait(const Finding& finding) const;
@@ -90,6 +90,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
                                                    boost::asio::awaitable<HookOutcome> hooks);
   void resume(const UnfinishedRecovery& unfinished);
   void ended(const Finding& finding, const recovery::RecoveryReport& report, bool is_automatic);
+  [[nodiscard]] bool answers(const InstanceKey& server) const;
   void back_off(const Finding& finding, const recovery::RecoveryReport& report);
   [[nodiscard]] RecoveryPace::Evidence evidence_for(const Finding& finding) const;
 
@@ -104,8 +105,14 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   std::set<std::string> busy_;                 // clusters, by id
   std::map<ClusterId, std::string> reserved_;  // with the uid of the takeover
   std::map<ClusterId, RunningHook> running_hooks_;
-  // Clusters that back off, by id: the uid of the attempt that failed, or "" when another recovery blocked it.
-  std::map<std::string, std::string> backoffs_;
+  struct Backoff {
+    ClusterId cluster;
+    RecoveredKind kind;
+    std::string uid;                  // of the attempt that failed; "" when another recovery blocked it
+    std::vector<InstanceKey> unread;  // the return of one of these replicas ends it
+    SystemTime ended_at = std::chrono::system_clock::now();
+  };
+  std::map<std::string, Backoff> backoffs_;     // by the name that pace_ has for them
   std::set<InstanceKey> recovering_;            // failed servers whose recovery is running
   std::map<InstanceKey, SystemTime> promoted_;  // and when that ended
   std::chrono::steady_clock::time_point latest_success_{};

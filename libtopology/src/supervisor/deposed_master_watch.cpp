@@ -405,11 +405,10 @@ asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
     co_return;
   }
   next_rejoin_ = steady_clock::now() + rejoin_interval;
-  auto request = rejoin_request(*topology, master_);
-  auto checked = options();
-  const auto report = co_await recovery::rejoin(std::move(request), std::move(checked));
-  const auto message = report ? report->message : report.error().message();
-  if (report && report->end == recovery::RejoinEnd::rejoined) {
+  operations::Request request("rejoin", master_.key);
+  const auto result = co_await context_->operate(std::move(request));
+  const auto& message = result.report.message;
+  if (result.report.end == operations::End::done) {
     context_->log.info({.instance = master_.key.to_string()}, "{}", message);
   } else if (message != last_rejoin_error_) {
     context_->log.warning({.instance = master_.key.to_string()}, "an old master cannot rejoin its cluster: {}",

@@ -15,6 +15,7 @@
 #include "supervisor/certificate_settlement.hpp"
 #include "topology/discovery.hpp"
 #include "topology/mysql/server_control.hpp"
+#include "topology/supervisor/order.hpp"
 #include "topology/supervisor/store.hpp"
 
 namespace topology::supervisor {
@@ -28,6 +29,7 @@ struct FencingContext {
   std::function<bool(const ClusterId&)> is_recovering;
   Log log;
   std::function<bool(const InstanceKey&)> is_operated;  // by a planned operation, such as a rebuild
+  std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate{};  // see RecoveryParts
   recovery::RejoinOptions options{};
   bool rejoins = false;  // AutoRejoinDeposedMaster
   bool paused = false;   // recoveries are disabled for all clusters

@@ -3,13 +3,42 @@
 
 #include <algorithm>
 
+#include "core/error_numbers.hpp"
 #include "core/pause.hpp"
+#include "recovery/assessment.hpp"
+#include "supervisor/lease.hpp"
 
 namespace topology::supervisor {
 
 namespace asio = boost::asio;
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
+
+namespace {
+
+// The names and addresses of unreachable replicas that the master still counts, although it can commit without them.
+std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const Node& master) {
+  std::vector<std::string> lost;
+  std::vector<std::string> living;
+  std::uint32_t ackers = 0;
+  for (const auto index : master.replicas) {
+    const auto& replica = topology.node(index);
+    const auto& check = replica.observation->check;
+    auto& hosts = !check.last_check_valid && !proves_alive(check.error_number) && check.last_checked != SystemTime()
+                      ? lost
+                      : living;
+    hosts.insert(hosts.end(), {replica.key().hostname, replica.observation->address});
+    ackers += recovery::is_acknowledging(replica) ? 1 : 0;
+  }
+  const auto& role = master.instance()->semi_sync;
+  const bool are_spare = role.master_clients > ackers && ackers >= std::max(1U, role.master_wait_for_replica_count);
+  std::erase_if(lost, [&](const std::string& host) {
+    return !are_spare || host.empty() || std::ranges::count(living, host) > 0;
+  });
+  return lost;
+}
+
+}  // namespace
 
 struct MasterInspection::Master {
   Master(const asio::any_io_executor& executor, const Instance& instance)
@@ -31,6 +60,8 @@ struct MasterInspection::Master {
   CommitWatch commits;
   std::optional<std::vector<mysql::ScheduledEvent>> events;
   steady_clock::time_point next_events{};
+  std::vector<std::string> lost_hosts;  // see hosts_of_lost_replicas()
+  steady_clock::time_point next_disconnect{};
   bool lacks_privilege = false;
   bool is_retired = false;
 };
@@ -63,6 +94,9 @@ void MasterInspection::watch(const Topology& topology) {
     }
     const auto known = masters_.find(node->key());
     if (known != masters_.end() && is_same_server(known->second->identity, identity_of(*node->instance()))) {
+      const bool waits =
+          tools_.policy.durability(cluster) == Durability::wait && tools_.policy.analysis.recovers_master(cluster);
+      known->second->lost_hosts = waits ? hosts_of_lost_replicas(topology, *node) : std::vector<std::string>();
       wanted.insert(masters_.extract(known));
     } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {
       const auto added = wanted.emplace(node->key(), std::make_shared<Master>(executor_, *node->instance())).first;
@@ -96,6 +130,28 @@ MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> s
   }
 }
 
+// A master counts a replica whose host has lost power until TCP gives up, and a failover would wait for that replica
+// meanwhile. Ending its session settles the question: a replica that lives connects again at once.
+MasterInspection::Task MasterInspection::disconnect_lost_replicas(Master& master, mysql::ServerControl& control) {
+  master.next_disconnect = steady_clock::now() + 1min;
+  Lease lease(tools_.parts.store);
+  const auto disabled = co_await tools_.parts.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
+  const auto deadline = steady_clock::now() + 2s;
+  const std::string question = "SELECT ID, HOST FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%'";
+  const auto sessions = co_await control.select(question, question, deadline);
+  for (std::size_t at = 0; disabled && !*disabled && sessions && at < sessions->size(); ++at) {
+    const std::string peer(sessions->row(at).text("HOST"));
+    const auto session = sessions->row(at).number<std::uint64_t>("ID").value_or(0);
+    const bool leads = co_await lease.may_act();
+    if (leads && !master.is_retired && std::ranges::count(master.lost_hosts, peer.substr(0, peer.rfind(':'))) > 0) {
+      const auto ended = co_await control.end_session(session, deadline);
+      tools_.parts.log.info({.instance = master.key.to_string()},
+                            "{}: ending the session of the unreachable replica at {}: {}", master.key, peer,
+                            ended ? "done" : ended.error().message());
+    }
+  }
+}
+
 // A privilege that has been granted shows only in a new session.
 MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerControl& control) {
   master.lacks_privilege = false;
@@ -122,6 +178,11 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
         std::max({1000ms, tools_.policy.detection.ping_interval, static_cast<int>(masters_.size()) * 4ms});
     if (!is_suspicious && !master.lacks_privilege && steady_clock::now() >= master.next_events) {
       co_await master.read_events(control, 2 * usual);
+    }
+    if (master.lost_hosts.empty()) {
+      master.next_disconnect = steady_clock::now() + 2s;
+    } else if (!is_suspicious && steady_clock::now() >= master.next_disconnect) {
+      co_await disconnect_lost_replicas(master, control);
     }
     const auto interval = is_suspicious ? 500ms : usual;
     co_await master.pause(interval);

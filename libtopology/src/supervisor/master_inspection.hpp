@@ -31,6 +31,7 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
 
   static Task run(std::shared_ptr<MasterInspection> self, std::shared_ptr<Master> master);
   Task inspect(Master& master, mysql::ServerControl& control);
+  Task disconnect_lost_replicas(Master& master, mysql::ServerControl& control);
 
   boost::asio::any_io_executor executor_;
   RecoveryTools tools_;

@@ -6,6 +6,7 @@
 #include "supervisor/log.hpp"
 #include "topology/discovery.hpp"
 #include "topology/supervisor/master_monitor.hpp"
+#include "topology/supervisor/order.hpp"
 #include "topology/supervisor/ports.hpp"
 
 namespace topology::supervisor {
@@ -17,7 +18,7 @@ struct RecoveryParts : SupervisorPorts {
       : SupervisorPorts(std::move(ports)), discovery(fleet), monitor(masters), log(events.on_log), tasks(executor) {}
 
   [[nodiscard]] FleetView view() const {
-    return {discovery.topology(), store.annotations(), std::chrono::system_clock::now()};
+    return {discovery.topology(), store.annotations(), std::chrono::system_clock::now(), records};
   }
 
   Discovery& discovery;
@@ -31,6 +32,9 @@ struct RecoveryParts : SupervisorPorts {
   // The server that a takeover which has not ended may have made writable in the place of this one.
   std::function<std::optional<InstanceKey>(const InstanceKey&)> pending_successor;
   RepairPoints repair_points;
+  // Runs a planned operation with its locks, journal and lease.
+  std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate;
+  std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();  // kept by Repairs
 };
 
 }  // namespace topology::supervisor

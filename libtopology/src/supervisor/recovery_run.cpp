@@ -88,6 +88,25 @@ class DetectorWitness final : public recovery::Witness {
   InstanceKey failed_;
 };
 
+// A master that gets no acknowledgement commits nothing, and freezing its replicas keeps it so. It may accept no login,
+// so it is fenced after the promotion, like a silent one.
+class StallWitness final : public recovery::Witness {
+ public:
+  StallWitness(FailureDetector& detector, InstanceKey master) : detector_(detector), master_(std::move(master)) {}
+
+  asio::awaitable<Judgement> look(Clock::time_point /*deadline*/) override {
+    const auto ping = detector_.last_seen(master_);
+    if (ping && ping->unacknowledged_for < std::chrono::seconds(1)) {
+      co_return Judgement{FailureVerdict::alive, "its commits are acknowledged again"};
+    }
+    co_return Judgement{FailureVerdict::dead, "its commits get no acknowledgement"};
+  }
+
+ private:
+  FailureDetector& detector_;
+  InstanceKey master_;
+};
+
 bool may_live(const RecoveryRun& run) {
   const auto journal = run.unfinished ? read_journal(run.unfinished->journal) : recovery::InterruptedRecovery();
   return run.order.may_live || journal.has_closed_master || journal.request.may_live;
@@ -103,6 +122,9 @@ std::unique_ptr<recovery::Witness> witness_for(const Finding& finding, const Rec
   if (finding.code == AnalysisCode::all_intermediate_master_replicas_failing_to_connect_or_dead) {
     return std::make_unique<StatedWitness>("it answers, but none of its replicas can connect to it", detector,
                                            finding.key);
+  }
+  if (finding.facts.is_stuck_on_acknowledgements) {
+    return std::make_unique<StallWitness>(detector, finding.key);
   }
   if (run.unfinished) {
     return std::make_unique<ResumedWitness>(tools.parts.monitor, options, finding.key);

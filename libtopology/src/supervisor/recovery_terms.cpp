@@ -81,6 +81,7 @@ JournalTerms journal_terms(const Finding& finding, const RecoveryRun& run, const
   if (!order.is_automatic() && tools.parts.describe_order) {
     terms.detection.analysis_entry = tools.parts.describe_order(finding, order);
   }
+  terms.kind = kind_of(finding);
   terms.forced = !order.is_automatic();
   terms.blocks_since = terms.detection.detected_at - tools.policy.recovery_block;
   terms.has_post_hooks = has_post_hooks(hooks_of(order, tools), kind_of(finding));

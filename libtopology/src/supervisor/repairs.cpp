@@ -1,6 +1,7 @@
 // A repair is an ordinary planned operation, so it is journaled, read back and undone like any other.
 #include "supervisor/repairs.hpp"
 
+#include "core/server_start.hpp"
 #include "policy/recovery_order.hpp"
 
 namespace topology::supervisor {
@@ -39,8 +40,8 @@ asio::awaitable<bool> Repairs::load() {
     co_return true;
   }
   const auto texts = co_await tools_.parts.store.ask(std::mem_fn(&StoreView::cluster_records));
-  if (!texts) {
-    co_return false;
+  if (!texts || is_loaded_) {
+    co_return is_loaded_;
   }
   for (const auto& [cluster, text] : *texts) {
     if (auto record = decode_cluster_record(text)) {
@@ -58,7 +59,8 @@ asio::awaitable<bool> Repairs::load() {
 // A master that was changed by hand has the settings that its operator wants.
 Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) {
   const auto* const master = serving_master(topology, cluster);
-  if (master == nullptr || is_busy(cluster.id) || active_->may_be_deposed(master->key())) {
+  if (master == nullptr || is_busy(cluster.id) || active_->is_new_master(master->key()) ||
+      active_->may_be_deposed(master->key())) {
     co_return;
   }
   auto record = records_[cluster.id];
@@ -67,10 +69,12 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
     query.page.size = 1;
     const auto question = [query](StoreView& view) { return view.recoveries(query); };
     const auto found = co_await tools_.parts.store.ask(question);
-    if (!found || (!found->empty() && !master->observation->check.is_seen_since(found->front().ended_at))) {
+    if (!found) {
       co_return;
     }
-    const bool is_promoted = !found->empty() && found->front().ended_at > record.since;
+    const bool is_promoted =
+        !found->empty() && (found->front().ended_at > record.since ||
+                            (found->front().key == record.master && record.durability != Durability::undeclared));
     const auto uid = is_promoted ? found->front().uid : std::string();
     const auto read_steps = [uid](StoreView& view) { return view.steps(uid); };
     const auto steps = co_await tools_.parts.store.ask(read_steps);
@@ -86,12 +90,16 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
     }
     record = is_promoted ? inherited(std::move(record), master->key()) : ClusterRecord();
     record.events = std::move(moved);
+  }
+  // What a new master or a restart has lost was not changed by another tool, so no backoff applies.
+  if (!is_same_start(record.started, master->instance()->started)) {
     std::erase_if(attempts_, [&](const auto& each) { return each.first.first == master->key(); });
   }
   if (record.master != master->key() || record.started == std::chrono::sys_seconds()) {
     record.master = master->key();
     record.since = std::chrono::time_point_cast<Time::duration>(master->observation->check.last_seen);
   }
+  record = declared(std::move(record), tools_.policy.durability(cluster));
   records_[cluster.id] = updated(std::move(record), topology, *master, inspection_->events_of(master->key()));
 }
 
@@ -311,6 +319,7 @@ void Repairs::note_done(const operations::Request& request, const ClusterId& clu
     inspection_->forget_events(record.master);
   } else if (request.instance == record.master && row.kind == Kind::semi_sync_source) {
     record.wait_count = record.timeout_ms = record.waits_after_sync = {};
+    record.holders.wait_count = disables ? 0 : record.holders.wait_count;
   } else if (const auto replica = std::ranges::find(record.replicas, request.instance, &KeptReplica::key);
              replica != record.replicas.end() && row.kind == Kind::semi_sync_replica && disables) {
     replica->acknowledges = {};

@@ -14,6 +14,8 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   Repairs(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
           std::shared_ptr<MasterInspection> inspection);
 
+  // Reads the records once. No recovery may begin before that has succeeded.
+  [[nodiscard]] boost::asio::awaitable<bool> load();
   // In the background, unless a check is running. Call it about once a second.
   void check_soon();
   void stop() noexcept { is_stopped_ = true; }
@@ -40,7 +42,6 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   };
 
   static Task check(std::shared_ptr<Repairs> self);
-  [[nodiscard]] boost::asio::awaitable<bool> load();
   Task follow(const Cluster& cluster, const Topology& topology);
   Task save();
   void consider(const Cluster& cluster, const FleetView& view, Repair repair);
@@ -53,7 +54,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   std::shared_ptr<PlannedOperations> operations_;
   std::shared_ptr<MasterInspection> inspection_;
   RecoveryTools tools_;
-  std::map<ClusterId, ClusterRecord> records_;
+  ClusterRecords& records_ = *tools_.parts.records;
   std::map<ClusterId, ClusterRecord> stored_;  // as the store has them
   std::map<Subject, Attempts> attempts_;
   std::set<ClusterId> repairing_;  // one repair at a time in each

@@ -91,7 +91,7 @@ asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::Impl::recover(std:
   if (const auto allowed = self->check_no_other_writer(*finding, order); !allowed) {
     co_return as_canceled(allowed.error());
   }
-  order.may_live = order.may_live || finding->facts.is_replaced_as_stuck;
+  order.may_live = order.may_live || finding->facts.must_be_fenced_first();
   if (order.is_automatic()) {
     order.command = "recover";
   }
@@ -106,14 +106,15 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Imp
   }
   const net::Tasks::Guest guest(self->parts_.tasks);
   const auto recoveries = co_await self->global_recoveries();
-  order.may_live = order.may_live || failure->facts.is_replaced_as_stuck;
+  order.may_live = order.may_live || failure->facts.must_be_fenced_first();
   auto plan = co_await recover_on_model(self->active_->tools(), *failure, std::move(order));
   plan.obstacles = self->obstacles(plan.finding, recoveries);
 
   std::vector<InstanceKey> servers;
   std::ranges::transform(plan.report.choice.verdicts, std::back_inserter(servers), &recovery::InstanceVerdict::key);
   const auto settings = co_await read_settings(self->parts_.tasks, self->policy_, std::move(servers));
-  auto past = co_await past_blockers(self->parts_.store, plan.finding.cluster.id, self->policy_.recovery_block);
+  const auto kind = kind_of(plan.finding);
+  auto past = co_await past_blockers(self->parts_.store, plan.finding.cluster.id, kind, self->policy_.recovery_block);
   std::ranges::move(past, std::back_inserter(plan.obstacles));
   for (const auto& [server, found] : settings) {
     if (found && !found->missing_grants.empty()) {

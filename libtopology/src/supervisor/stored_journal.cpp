@@ -60,6 +60,18 @@ asio::awaitable<void> StoredJournal::record_remarks(std::vector<Command> command
 }
 
 asio::awaitable<Result<std::uint64_t>> StoredJournal::claim() {
+  // Nodes of all releases must apply a claim alike, so the leader itself exempts the recoveries that cannot block it.
+  if (!terms_.forced) {
+    const RecoveryQuery query{.cluster_id = terms_.recovery.cluster_id, .ended_since = terms_.blocks_since};
+    const auto read_recent = [query](StoreView& view) { return view.recoveries(query); };
+    const auto recent = co_await store_.ask(read_recent);
+    const auto blocks = [this](const Recovery& each) {
+      return each.blocks_next(terms_.blocks_since) && can_block(each, terms_.kind);
+    };
+    if (recent && !recent->empty() && std::ranges::none_of(*recent, blocks)) {
+      terms_.blocks_since = std::ranges::max(*recent, {}, &Recovery::ended_at).ended_at;
+    }
+  }
   std::vector<Command> commands;
   const bool is_failure = !terms_.order.is_takeover();
   if (is_failure) {

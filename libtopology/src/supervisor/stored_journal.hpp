@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "policy/recovery_history.hpp"
 #include "policy/recovery_order.hpp"
 #include "supervisor/lease.hpp"
 #include "supervisor/log.hpp"
@@ -22,6 +23,7 @@ struct JournalTerms {
   // A successful recovery of the cluster that ended after this blocks a new one (RecoveryPeriodBlockSeconds) unless it
   // is acknowledged, or the new one is forced.
   Time blocks_since{};
+  RecoveredKind kind = RecoveredKind::master;
   bool forced = false;
   RecoveryOrder order{};                          // of a new recovery; recorded with the claim unless it is automatic
   std::vector<recovery::JournalEntry> entries{};  // recorded so far

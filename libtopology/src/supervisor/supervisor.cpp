@@ -13,9 +13,11 @@
 #include "policy/obstacles.hpp"
 #include "policy/read_only_masters.hpp"
 #include "policy/recovered_kind.hpp"
+#include "recovery/assessment.hpp"
 #include "safety/rules.hpp"
 #include "supervisor/active_recoveries.hpp"
 #include "supervisor/aftermath.hpp"
+#include "supervisor/lease.hpp"
 #include "supervisor/lost_replicas.hpp"
 #include "supervisor/supervisor_impl.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -98,7 +100,8 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
   auto evidence = evidence_of(now);
   evidence.judgements = parts_.monitor.judgements();
   evidence.stale_coordinates = stale_coordinates_;
-  evidence.commit_stalls = inspection_->commit_stalls();
+  evidence.commit_stalls = stalled_->stalls();
+  evidence.commit_stalls.merge(inspection_->commit_stalls());
   evidence.successors = active_->deposed().successors(*now.topology);
   evidence.lowered_semi_sync = repairs_->lowered_semi_sync();
   auto policy = policy_.analysis;
@@ -108,8 +111,11 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
 
 // ---- Looking -------------------------------------------------------------------------------------------------------
 
-// Every recovery, operation and rejoin learns from its connection options what replicas are to call a server.
-void Supervisor::Impl::name_sources() {
+// Every operation gets a lease from its options, and learns from them what replicas are to call a server.
+void Supervisor::Impl::complete_policy() {
+  policy_.operations.new_lease = [&store = parts_.store] {
+    return [lease = std::make_shared<Lease>(store)] { return lease->may_act(); };
+  };
   for (auto* options : {&policy_.recovery.connect_options, &policy_.operations.connect_options}) {
     *options = [weak = weak_from_this(), plain = std::move(*options)](const InstanceKey& key) {
       auto connect = plain(key);
@@ -125,7 +131,7 @@ void Supervisor::Impl::name_sources() {
 }
 
 void Supervisor::Impl::prepare() {
-  name_sources();
+  complete_policy();
   wake_ = [weak = weak_from_this()] {
     if (const auto self = weak.lock()) {
       self->wake();
@@ -146,6 +152,7 @@ void Supervisor::Impl::prepare() {
   parts_.repair_points = [this](const Cluster& cluster, const FleetView& view) {
     return repairs_->points(cluster, view);
   };
+  parts_.operate = [this](operations::Request request) { return operations_->run(std::move(request)); };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
   readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);
@@ -155,6 +162,7 @@ void Supervisor::Impl::prepare() {
   markers_ = std::make_shared<MarkerInjection>(executor_, active_, is_busy);
   inspection_ = std::make_shared<MasterInspection>(executor_, active_->tools(), wake_);
   repairs_ = std::make_shared<Repairs>(active_, operations_, inspection_);
+  stalled_ = std::make_shared<StalledMasters>(active_, operations_);
   lost_replicas_ = std::make_shared<LostReplicas>(policy_, parts_, is_busy);
 }
 
@@ -172,7 +180,8 @@ asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
   while (!self->stopped_) {
     // First, so that the recoveries that are resumed or begun find the interrupted operations at work.
     co_await self->operations_->resume_interrupted();
-    if (!self->active_->knows_history() && self->operations_->is_loaded()) {
+    const bool has_records = co_await self->repairs_->load();
+    if (!self->active_->knows_history() && self->operations_->is_loaded() && has_records) {
       co_await self->active_->learn_history();
     }
     co_await self->active_->end_backoffs();
@@ -225,7 +234,7 @@ void Supervisor::Impl::look() {
   });
   end_lost_downtimes(parts_, found);
   const auto lost_here = parts_.monitor.lost_only_here(isolation_limit);
-  if (lost_here && steady_clock::now() >= next_hand_over_) {
+  if (lost_here && policy_.yields_leadership && steady_clock::now() >= next_hand_over_) {
     next_hand_over_ = steady_clock::now() + hand_over_interval;
     parts_.tasks.spawn("leadership transfer", hand_over(shared_from_this(), *lost_here));
   }
@@ -233,6 +242,7 @@ void Supervisor::Impl::look() {
     reconnect_all_replicas();
     markers_->look_at(*now.topology);
     repairs_->check_soon();
+    stalled_->look_at(now);
     look_at_findings(*now.topology);
   }
 }
@@ -348,6 +358,9 @@ Result<void> Supervisor::Impl::check_no_other_writer(const Finding& finding, con
       now && now->check.last_check_valid && !now->instance->read_only) {
     facts.replaced_by = successor;
   }
+  if (!active_->deposed().successor_of(finding.key)) {
+    facts.other_writers = recovery::promoted_elsewhere(*parts_.discovery.topology(), finding.key);
+  }
   return enforce(may_any_take_writes(facts), order.overrides());
 }
 
@@ -407,12 +420,33 @@ asio::awaitable<GlobalRecoveries> Supervisor::Impl::global_recoveries() {
   co_return *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
 }
 
+// A replica that only this node cannot reach may have the last commits. The voter that reaches it gets time to take
+// over.
+asio::awaitable<bool> Supervisor::Impl::awaits_better_leader(const Finding& finding) {
+  constexpr std::chrono::seconds longest_wait{6};
+  const auto silent = parts_.monitor.detector().pings(finding.key).silent_replicas;
+  const auto now = steady_clock::now();
+  if (silent.empty() || kind_of(finding) != RecoveredKind::master ||
+      now - lasting_.try_emplace({finding.key, finding.code}, now).first->second > longest_wait) {
+    co_return false;
+  }
+  const auto deadline = now + std::chrono::milliseconds(250);
+  for (const auto& replica : silent) {
+    const auto views = co_await parts_.monitor.ask_voters(replica, deadline);
+    if (std::ranges::count(views, VoterView::Word::master_answers, &VoterView::word) > 0) {
+      co_return true;
+    }
+  }
+  co_return false;
+}
+
 asio::awaitable<void> Supervisor::Impl::respond(std::shared_ptr<Impl> self, Finding finding) {
   auto considering = net::on_release([&] { self->considered_.erase(finding.key); });
+  const bool is_deferred = co_await self->awaits_better_leader(finding);
   const auto recoveries = co_await self->global_recoveries();
   const auto obstacles = self->obstacles(finding, recoveries);
   considering.reset();
-  if (self->stopped_ || self->active_->is_busy(finding.cluster.id)) {
+  if (self->stopped_ || is_deferred || self->active_->is_busy(finding.cluster.id)) {
     co_return;
   }
   if (obstacles.empty()) {
@@ -470,7 +504,7 @@ asio::awaitable<void> Supervisor::Impl::shutdown(std::shared_ptr<Impl> self) {
 
 void Supervisor::Impl::reconfigure(SupervisorPolicy policy) {
   policy_ = std::move(policy);
-  name_sources();
+  complete_policy();
   watched_ = nullptr;
   active_->reconfigure();
   readiness_->reconfigure(policy_);

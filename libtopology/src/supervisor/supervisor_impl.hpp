@@ -12,6 +12,7 @@
 #include "supervisor/planned_operations.hpp"
 #include "supervisor/readiness_service.hpp"
 #include "supervisor/repairs.hpp"
+#include "supervisor/stalled_masters.hpp"
 #include "topology/supervisor.hpp"
 
 namespace topology::supervisor {
@@ -50,7 +51,8 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   [[nodiscard]] Result<void> check_no_other_writer(const Finding& finding, const RecoveryOrder& order) const;
   [[nodiscard]] std::vector<Blocker> obstacles(const Finding& finding, GlobalRecoveries recoveries) const;
   void stop_loops();
-  void name_sources();
+  void complete_policy();
+  [[nodiscard]] boost::asio::awaitable<bool> awaits_better_leader(const Finding& finding);
   void look();
   void master_returned(const InstanceKey& master);
   void reconnect_replicas(const InstanceKey& master);
@@ -75,6 +77,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<MarkerInjection> markers_;
   std::shared_ptr<MasterInspection> inspection_;
   std::shared_ptr<Repairs> repairs_;
+  std::shared_ptr<StalledMasters> stalled_;
   std::unique_ptr<ReadinessService> readiness_;
   std::shared_ptr<const Topology> watched_;        // the picture that the monitor got last
   std::set<InstanceKey> considered_;               // failures that are being responded to

@@ -5,6 +5,7 @@
 #include "engine/run_all.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/recovered_kind.hpp"
+#include "policy/recovery_history.hpp"
 #include "supervisor/recovery_model.hpp"
 #include "supervisor/supervisor_impl.hpp"
 
@@ -22,7 +23,7 @@ struct Assumptions {
   const FailureDetector& detector;
   const ReadinessService& readiness;
   GlobalRecoveries recoveries = GlobalRecoveries::enabled;
-  std::set<ClusterId> blocked{};  // by an earlier recovery
+  std::set<std::pair<ClusterId, RecoveredKind>> blocked{};  // by an earlier recovery
 };
 
 std::shared_ptr<const Topology> with_deaths(const Cluster& cluster, const Assumptions& given) {
@@ -128,7 +129,7 @@ void check_semi_sync(WhatIf& result, const Topology& topology, const mysql::Serv
 }
 
 asio::awaitable<void> play(WhatIf& result, const Cluster& cluster, const Assumptions& given) {
-  const FleetView view{with_deaths(cluster, given), given.view.annotations, given.view.now};
+  const FleetView view{with_deaths(cluster, given), given.view.annotations, given.view.now, given.view.records};
   const auto model = model_of(*view.topology, given);
   const auto findings = failures_of(view, given);
   const bool loses_master = model->servers.at(result.master).is_dead;
@@ -141,7 +142,7 @@ asio::awaitable<void> play(WhatIf& result, const Cluster& cluster, const Assumpt
       continue;
     }
     auto blockers = obstacles_to(finding, given.recoveries);
-    if (given.blocked.contains(cluster.id)) {
+    if (given.blocked.contains({cluster.id, kind_of(finding)})) {
       blockers.push_back(
           {Blocker::Kind::recent_recovery, "a recent recovery is not acknowledged", "ack-cluster-recoveries"});
     }
@@ -209,8 +210,10 @@ asio::awaitable<std::vector<WhatIf>> Supervisor::Impl::what_if(std::shared_ptr<I
   const auto question = [since](StoreView& view) { return view.recoveries({.ended_since = since}); };
   const auto recent = co_await self->parts_.store.ask(question);
   for (const auto& recovery : recent ? *recent : std::vector<Recovery>()) {
-    if (recovery.blocks_next(since)) {
-      given.blocked.insert(recovery.cluster_id);
+    for (const auto kind : {RecoveredKind::master, RecoveredKind::intermediate_master}) {
+      if (recovery.blocks_next(since) && can_block(recovery, kind)) {
+        given.blocked.emplace(recovery.cluster_id, kind);
+      }
     }
   }
   auto scenarios = scenarios_of(given);

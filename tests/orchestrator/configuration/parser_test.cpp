@@ -48,6 +48,16 @@ TEST_CASE("Every type of value is read") {
   CHECK(values.kv.consul_scheme == ConsulScheme::https);
 }
 
+TEST_CASE("A mistake in Clusters is an error, not a cluster without a declaration") {
+  const auto clusters = [](const std::string& entry) { return R"({"Clusters": [{"Match": "a"}, )" + entry + "]}"; };
+  CHECK(values_of(clusters(R"({"Match": "alias=shop", "Durability": "wait"})")).recovery.clusters ==
+        std::vector<ClusterEntry>{{"a"}, {"alias=shop", topology::Durability::wait}});
+  CHECK_THAT(lines_of(clusters(R"({"Match": "b", "Durabilty": "wait"})")), Catch::Contains("entry 2: unknown key"));
+  CHECK_THAT(lines_of(clusters(R"({"Match": "b", "Durability": true})")), Catch::Contains("Durability must be"));
+  CHECK_THAT(lines_of(clusters(R"({"Durability": "wait"})")), Catch::Contains("Match must be"));
+  CHECK_THAT(lines_of(clusters("7")), Catch::Contains("expected an object"));
+}
+
 TEST_CASE("Names match without case, and null puts the default back") {
   CHECK(values_of(R"({"instancepollseconds": 9})").discovery.poll_interval == std::chrono::seconds(9));
   auto base = parse_configuration(R"({"InstancePollSeconds": 9, "DiscoverySeeds": ["a"]})", "a.json").draft;

@@ -164,7 +164,10 @@ TEST_CASE("Commits are stalled only while the same session waits and nothing is 
     ++ping.acknowledged;
     return Sessions();
   }));
-  REQUIRE(is_stalled_after([](auto) { return Sessions(); }));
+  REQUIRE(is_stalled_after([&](auto) {
+    ping.unacknowledged_for += 1s;
+    return Sessions();
+  }));
   CHECK(watch.stall(ping.at, 1s)->waits_for_replicas);
 }
 

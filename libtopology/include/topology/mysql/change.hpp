@@ -50,6 +50,9 @@ struct SourceChange {
   ThreadsAfterChange threads = ThreadsAfterChange::both;
   BinlogCoordinates coordinates{};  // in the new source's binary log
   ChannelOptions options{};
+  // MariaDB, with both threads stopped and Positioning::coordinates: only turns GTID positioning off, so that the next
+  // start continues in the relay log instead of deleting it.
+  bool keeps_relay_log = false;
 };
 
 // What braces become in a call: see topology/views.hpp.

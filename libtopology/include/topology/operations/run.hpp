@@ -14,6 +14,7 @@
 #include "topology/operations/request.hpp"
 #include "topology/operations/table.hpp"
 #include "topology/recovery/pseudo_gtid.hpp"
+#include "topology/recovery/read_only_master.hpp"
 #include "topology/recovery/rejoin.hpp"
 #include "topology/topology.hpp"
 
@@ -41,6 +42,10 @@ struct Options : recovery::RejoinOptions {
   // The replicas that a recovery has lost, likewise.
   std::map<InstanceKey, InstanceKey> lost_replicas{};
   recovery::ChoicePolicy choice{};  // its limits on data center and region also bind a takeover
+  // What is on record of a server that set-writeable is to make the master again.
+  std::function<recovery::ReadOnlyMaster(const InstanceKey&)> recall = [](const InstanceKey&) {
+    return recovery::ReadOnlyMaster();
+  };
 };
 
 // Shared between an operation and whoever started it, on one executor.

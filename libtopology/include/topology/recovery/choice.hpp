@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "topology/durability.hpp"
 #include "topology/master_watch.hpp"
 #include "topology/promotion_rule.hpp"
 #include "topology/refusal.hpp"
@@ -35,6 +36,12 @@ struct LostMaster {
   MasterPings pings = {};
   // Set if it was a co-master and its partner was the cluster's master.
   std::optional<InstanceKey> standby_of = {};
+  Durability durability = Durability::undeclared;
+  CommitHolders holders = {};  // counts only under Durability::wait
+  // Former holders that now replicate elsewhere in its cluster. It may still have counted their connections.
+  std::uint32_t moved_holders = 0;
+  // Holders that restarted before one of its last pings. The baseline covers the relay logs that they have lost.
+  std::vector<InstanceKey> restarted_holders = {};
 };
 
 // One server that might take its place, as it is after its receiver was stopped.
@@ -139,7 +146,8 @@ struct Choice {
 //     stale.
 //  2. The successor has, or gets before it is promoted, every transaction that any readable replica has received and
 //     that may have been acknowledged. If no candidate can, or two have diverged, nobody is chosen. Where GTIDs do not
-//     tell, the position in the master's binary log does.
+//     tell, the position in the master's binary log does. Under Durability::wait, no replica is chosen without proof
+//     that it gets every acknowledged commit, unless the loss is accepted.
 //  3. Plain candidates come before second choices (downtimed, delayed, filtered, no log_replica_updates), those before
 //     replicas that most others cannot follow, and those before replicas with transactions, sources or binary log
 //     filters of their own. Then: not farther behind than catch_up_limit, not blocked, the promotion rule, fewer

@@ -68,6 +68,10 @@ struct RejoinOptions {
   OlderReplicas older_replicas = OlderReplicas::refused;
   // With which a former master becomes a replica; used unless credentials_query gives an account.
   std::optional<mysql::Credentials> replication_account{};
+  // Gives each operation the function that it asks before every change; after a "no" it changes nothing more. A
+  // Supervisor sets it, so that nothing runs with its options and without a lease. May be empty.
+  using MayAct = std::function<boost::asio::awaitable<bool>()>;
+  std::function<MayAct()> new_lease{};
 
   [[nodiscard]] bool has_account() const noexcept { return replication_account || !credentials_query.empty(); }
 };

@@ -48,6 +48,11 @@ struct SupervisorPolicy {
   bool co_master_must_promote_other_co_master = true;
   bool injects_pseudo_gtid = false;  // AutoPseudoGTID
   bool has_other_nodes = false;      // that take over when this one's store fails
+  // The declaration of each cluster (Durability in Clusters).
+  std::function<Durability(const Cluster&)> durability = [](const Cluster&) { return Durability::undeclared; };
+  // Call OperationStore::yield_leadership() when only this program has lost a master. Off for a program that chooses
+  // the next leader itself.
+  bool yields_leadership = true;
 };
 
 }  // namespace topology::supervisor

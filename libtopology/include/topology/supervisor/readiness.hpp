@@ -94,7 +94,7 @@ struct ReadinessPoint {
     not_receiving,        // the replica gets no transactions from its source
     login_refused,        // a recovery could not log in
     galera,               // the master is a Galera node
-    errant,               // the successor has transactions that the master lacks
+    errant,               // the replica has transactions that the master lacks
     replication_account,  // a former master would have none
     takeover,             // another reason why a graceful takeover would be refused
     unknown_input,        // a safety setting lacks the value that it compares
@@ -102,6 +102,10 @@ struct ReadinessPoint {
     locked,               // the applier of a replica that a failover needs waits for a lock
     store_settings,       // see StoreHealth::advice
     stopped_applier,      // the successor must first apply what its stopped applier has left
+    durability,           // Durability::wait: a failover would wait for proof
+    single_failure,       // Durability::wait: the loss of one server or data center would make the cluster wait
+    lost_history,         // the read-only master lacks transactions that it once had
+    only_copy,            // a failover would need an operator if this replica alone had the last transaction
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

@@ -388,8 +388,10 @@ asio::awaitable<void> MasterRecovery::settle_successor() {
     context_.failed(Step::promote, begun, succession_.successor().key(),
                     "may be read-only after a restart: " + persisted.error().message());
   }
-  co_await wait_on(repointed_);
-  co_await succession_.match_semi_sync_to_followers();
+  if (failure_.lost.durability != Durability::wait) {  // there, commits wait for a replica that is only slow
+    co_await wait_on(repointed_);
+    co_await succession_.match_semi_sync_to_followers();
+  }
 }
 
 asio::awaitable<void> MasterRecovery::hand_over() {

@@ -55,8 +55,7 @@ asio::awaitable<Succession::Attempt> Succession::open() {
 void Succession::report_risks(std::span<const Contender> replicas) {
   const auto& successor =
       *std::ranges::find(replicas, successor_->key(), [](const Contender& each) { return each.state.key; });
-  const auto readable = readable_among(replicas);
-  if (const auto doubt = doubt_about_filters(successor, lost_, readable);
+  if (const auto doubt = doubt_about_filters(successor, lost_);
       !doubt.empty() && !policy_.overrides().allows(Refusal::replication_filters)) {
     context_.failed(Step::choose, steady_clock::now(), successor_->key(), doubt + "; check the data of the cluster");
   }
@@ -113,6 +112,9 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
   const auto count = static_cast<std::uint32_t>(ackers);
   ackers_.reset();
   co_await set_semi_sync(count);
+  if (const auto is_protected = check_semi_sync(); !is_protected) {
+    co_return is_protected;
+  }
   if (start_.empty()) {
     start_ = co_await successor_->log_position();
   }
@@ -124,6 +126,15 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
     co_await confirm_read_only(*successor_);
   }
   co_return done;
+}
+
+// Only a sole survivor may open without semi-sync in a cluster that waits.
+Result<void> Succession::check_semi_sync() const {
+  const bool is_required =
+      lost_.holders.wait_count > 0 && ackers_ > 0U && !policy_.overrides().allows(Refusal::semi_sync);
+  return !is_required || successor_->server().state.semi_sync.master_enabled
+             ? Result<void>()
+             : safety::refused(Refusal::semi_sync, "semi-sync cannot be enabled, and Durability is \"wait\"");
 }
 
 // The server itself tells whether it takes writes, also when the answer is lost.

@@ -106,7 +106,7 @@ asio::awaitable<RecoveryContext::Consent> RecoveryContext::ask_hooks(Step step) 
   co_return Consent::given_after_a_while;
 }
 
-asio::awaitable<bool> RecoveryContext::is_still_dead() {
+asio::awaitable<bool> RecoveryContext::is_still_dead(WhyUnfit why_unfit) {
   const auto begun = Clock::now();
   const auto deadline = begun + look_timeout_;
   const auto running = show_running(Step::look_again, report.failed, "checking that it is still dead");
@@ -116,6 +116,13 @@ asio::awaitable<bool> RecoveryContext::is_still_dead() {
   if (judgement.verdict == FailureVerdict::dead) {
     done(Step::look_again, begun, report.failed, judgement.reason);
     co_return true;
+  }
+  if (why_unfit && judgement.verdict == FailureVerdict::alive) {
+    const auto reason = co_await why_unfit();
+    if (!reason.empty()) {
+      done(Step::look_again, begun, report.failed, "is back, but " + reason);
+      co_return true;
+    }
   }
   failed(Step::look_again, begun, report.failed, judgement.reason);
   report.end = RecoveryEnd::master_is_alive;

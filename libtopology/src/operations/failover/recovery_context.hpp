@@ -50,7 +50,10 @@ class RecoveryContext {
   };
   [[nodiscard]] boost::asio::awaitable<Consent> ask_hooks(Step step);
   // Whether the failed server is still dead; otherwise the report says that it lives.
-  [[nodiscard]] boost::asio::awaitable<bool> is_still_dead();
+  [[nodiscard]] boost::asio::awaitable<bool> is_still_dead() { return is_still_dead(nullptr); }
+  // The same, but a server that answers counts as dead if the function gives a reason.
+  using WhyUnfit = std::function<boost::asio::awaitable<std::string>()>;
+  [[nodiscard]] boost::asio::awaitable<bool> is_still_dead(WhyUnfit why_unfit);
   // Whether the replica answered the detector during the latest of these checks.
   [[nodiscard]] bool is_answering(const InstanceKey& replica) const noexcept;
   // Whether the failed server's host refused connections in the latest of them.

@@ -167,6 +167,7 @@ class ReplicaSession {
   // A replica that is a semi-sync source, too, waits for acknowledgements of what it applies, and has nobody to give
   // them: its applier then stands still, and cannot be stopped, until the wait times out.
   [[nodiscard]] Done suspend_semi_sync();
+  [[nodiscard]] Done keep_relay_log();
   [[nodiscard]] Done stop_receiver(std::chrono::milliseconds timeout);
   void take_state();
   // After a call of the engine that has read the server, or tried to since that time.

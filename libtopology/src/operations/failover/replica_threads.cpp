@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "engine/guards.hpp"
 #include "engine/waits.hpp"
 #include "operations/failover/replica_session.hpp"
 
@@ -48,10 +49,41 @@ boost::asio::awaitable<void> ReplicaSession::freeze(std::function<bool()> is_nee
   }
 }
 
+// A MariaDB applier that fails after the freeze leaves both threads stopped. With GTID positioning, an operator's
+// START SLAVE would then delete what may be the only copy of acknowledged commits.
+ReplicaSession::Done ReplicaSession::keep_relay_log() {
+  const mysql::Change start = mysql::StartThreads{before_.channel};
+  const auto* const now = server_.is_read() ? discarded_relay_log(start, server_.state) : nullptr;
+  if (now == nullptr || now->last_sql_errno == 0 || !touched_.receiver || touched_.source) {
+    co_return Result<void>();
+  }
+  const auto is_elsewhere = co_await check_relay_log(context_.engine, server_, start);
+  if (is_elsewhere) {
+    co_return is_elsewhere;
+  }
+  const auto begun = std::chrono::steady_clock::now();
+  auto by_position = operations::change_of_source(before_, before_.source);
+  by_position.positioning = mysql::Positioning::coordinates;
+  by_position.keeps_relay_log = true;
+  const auto earlier = touched_;
+  const auto kept = co_await change(std::move(by_position));
+  if (kept) {
+    // CHANGE MASTER clears the error, which the operator needs to see.
+    auto starting = change(mysql::StartThreads{before_.channel, mysql::ReplicationThreads::applier});
+    [[maybe_unused]] const auto started = co_await std::move(starting);
+    context_.failed(Step::thaw, begun, key(),
+                    "now replicates by file and position, which keeps its relay log; correct the applier's error and "
+                    "start it, then use enable-gtid if it is still a replica");
+  }
+  touched_ = earlier;
+  co_return kept;
+}
+
 // A STOP that waits for a lock takes effect when the lock is released, although the threads seem to run until then.
 // A START queues behind it on the server (tried on MariaDB 10.11 and MySQL 8.4.2).
 ReplicaSession::Done ReplicaSession::thaw() {
   using Threads = mysql::ReplicationThreads;
+  [[maybe_unused]] const auto kept = co_await keep_relay_log();  // or else the undo is refused, and says what to do
   auto done = co_await context_.engine.restore(server_);
   if (may_stop_late_ && server_.is_read() && before_.sql_thread == ThreadState::running &&
       (done || done.error().code == Errc::timeout)) {

@@ -9,6 +9,7 @@
 
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
+#include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "recovery/transactions.hpp"
@@ -37,8 +38,7 @@ const TransactionSet& applied_by(const ReplicaSession& replica, const LostMaster
 }  // namespace
 
 safety::Objections Succession::lasting_risks(const Contender& candidate, std::span<const Contender> replicas) const {
-  const auto servers = readable_among(replicas);
-  const auto errant = MasterHistory::make(lost_, servers)->errant(candidate).transactions;
+  const auto errant = errant_in(candidate, lost_, replicas);
   auto objections = safety::may_take_writes(
       candidate, {.master = &lost_, .errant = errant.empty() ? "" : "has errant transactions: " + brief(errant)});
   std::erase_if(objections, [](const safety::Objection& each) {
@@ -49,8 +49,26 @@ safety::Objections Succession::lasting_risks(const Contender& candidate, std::sp
   return objections;
 }
 
+// A master that returns read-only without transactions that its replicas have can never take writes again.
+asio::awaitable<std::string> Succession::why_master_is_unfit() {
+  auto& master = context_.engine.server(lost_.key);
+  const auto read = co_await master.read();
+  if (!read || !master.state.read_only) {
+    co_return std::string();
+  }
+  std::vector<const ServerState*> states;
+  for (const auto& replica : replicas_.all()) {
+    if (replica->is_usable()) {
+      [[maybe_unused]] const auto fresh = co_await replica->server().read();
+      states.push_back(&replica->server().state);
+    }
+  }
+  co_return describe_lost_history(master.state, states, {});
+}
+
 asio::awaitable<void> Succession::look_again() {
-  is_dead_ = co_await context_.is_still_dead();
+  auto looking = context_.is_still_dead([this] { return why_master_is_unfit(); });
+  is_dead_ = co_await std::move(looking);
   looked_at_ = steady_clock::now();
 }
 
@@ -83,7 +101,9 @@ Choice Succession::choose_before_fence() const {
   }
   auto policy = policy_;
   policy.fail_if_applier_behind = false;
-  return choose_successor(lost_, known, policy);
+  auto living = lost_;
+  living.durability = Durability::undeclared;
+  return choose_successor(living, known, policy);
 }
 
 // A replica that stalls gives way once, as it would after the fence. If it is chosen again, it gets the whole timeout.
@@ -182,6 +202,7 @@ asio::awaitable<bool> Succession::check_before_fence() {
 
 void Succession::keep_all(TransactionSet transactions) {
   lost_.last_seen = std::move(transactions);
+  lost_.durability = Durability::undeclared;  // the master itself is the proof
   policy_.acceptable_loss = 0;
   master_lives_ = true;
 }
@@ -379,7 +400,8 @@ asio::awaitable<bool> Succession::run() {
   // A replica that has restarted has lost its relay log, so the others may hold what only it had acknowledged.
   auto& pings = lost_.pings.answered;
   for (const auto& replica : replicas_.all()) {
-    if (!pings.empty() && replica->is_usable() && replica->server_start() + std::chrono::seconds(1) > pings.back().at) {
+    if (lost_.durability != Durability::wait && !pings.empty() && replica->is_usable() &&
+        replica->server_start() + std::chrono::seconds(1) > pings.back().at) {
       pings.back().semi_sync.master_status = false;
     }
   }

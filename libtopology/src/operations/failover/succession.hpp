@@ -61,6 +61,7 @@ class Succession {
   using Change = boost::asio::awaitable<Result<void>>;
   enum class Attempt { succeeded, try_another, give_up };
 
+  [[nodiscard]] boost::asio::awaitable<std::string> why_master_is_unfit();
   Task look_again();
   Task keep_looking();
   Task apply(ReplicaSession& replica);
@@ -85,6 +86,7 @@ class Succession {
   [[nodiscard]] Change stop_and_open(Attempt& attempt);
   [[nodiscard]] Change make_writable();
   Task set_semi_sync(std::uint32_t ackers);
+  [[nodiscard]] Result<void> check_semi_sync() const;
   Task keep_semi_sync(std::uint32_t ackers);
   Task confirm_read_only(ReplicaSession& server);
   Task wait_for(ReplicaSession& server);

@@ -10,6 +10,7 @@
 
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::recovery {
 
@@ -135,7 +136,7 @@ bool refuses_writes(const ServerState& state) noexcept {
 }
 
 EndedMaster ended_master(const ServerState& state, SystemTime at) {
-  return {at, state.binlog_state.empty() ? state.executed : TransactionSet(state.binlog_state)};
+  return {at, logged_by(state)};
 }
 
 asio::awaitable<Result<FenceReport>> detail::fence(mysql::ServerControl& control, mysql::ConnectOptions connect,

@@ -1,0 +1,47 @@
+// What a cluster promises for its acknowledged commits.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <vector>
+
+#include "topology/instance_key.hpp"
+#include "topology/semi_sync.hpp"
+#include "topology/transaction_set.hpp"
+
+namespace topology {
+
+// The numbers are stored.
+enum class Durability {
+  undeclared,
+  wait,  // no server is made writable automatically unless it provably has every acknowledged commit
+  lose,  // semi-sync is kept on, but a failover prefers a writer to waiting for proof
+};
+
+// The largest semi-sync timeout that MySQL accepts, about 49 days.
+inline constexpr std::chrono::milliseconds endless_semi_sync_timeout{4'294'967'295};
+
+// Whether a master with these settings waits for a replica throughout any failover.
+[[nodiscard]] inline bool waits_indefinitely(const SemiSync& master) noexcept {
+  return master.master_enabled && master.master_status && master.master_timeout >= std::chrono::hours(1);
+}
+
+// One run of a replica's server. A restart may delete the relay log.
+struct ReplicaProcess {
+  InstanceKey key{};
+  std::chrono::sys_seconds started{};  // see Instance::started
+
+  friend bool operator==(const ReplicaProcess&, const ReplicaProcess&) = default;
+};
+
+// Where the acknowledged commits of a master are. If `wait_count` is not zero, each of them is in `baseline`, or was
+// received by that many of `replicas`.
+struct CommitHolders {
+  std::uint32_t wait_count = 0;
+  TransactionSet baseline{};
+  std::vector<ReplicaProcess> replicas{};
+
+  friend bool operator==(const CommitHolders&, const CommitHolders&) = default;
+};
+
+}  // namespace topology

@@ -1,0 +1,163 @@
+// Asks the functions that a failover asks, with the latest probes in place of its readings.
+#include "policy/readiness_data.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "core/format.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "recovery/assessment.hpp"
+#include "recovery/durability_proof.hpp"
+#include "recovery/following.hpp"
+#include "topology/text.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+class DataPoints {
+ public:
+  DataPoints(const Node& master, const recovery::MasterFailure& failure, const recovery::Choice& choice)
+      : master_(*master.instance()),
+        answers_(master.observation->check.last_check_valid),
+        lost_(failure.lost),
+        replicas_(failure.replicas),
+        choice_(choice) {}
+
+  std::vector<ReadinessPoint> run() && {
+    if (answers_ && master_.read_only && !master_.is_replica()) {
+      add_lost_history();
+    }
+    if (lost_.durability == Durability::wait && choice_.successor) {
+      add_missing_proof();
+    }
+    for (const auto& replica : replicas_) {
+      add_only_copy(replica);
+    }
+    return std::move(points_);
+  }
+
+ private:
+  using Kind = ReadinessPoint::Kind;
+  using Severity = ReadinessPoint::Severity;
+
+  static std::string command(std::string_view name, const InstanceKey& server) {
+    return format("orchestrator-client -c {} -i {}", name, shell_word(server.to_string()));
+  }
+
+  // A replica that was probed later may have what the master wrote just before it became read-only; the next probe
+  // corrects that.
+  void add_lost_history() {
+    std::vector<const ServerState*> states;
+    for (const auto* replica : recovery::readable_among(replicas_)) {
+      states.push_back(&replica->state);
+    }
+    if (const auto lost = recovery::describe_lost_history(observed_state(master_), states, {lost_.holders.baseline});
+        !lost.empty()) {
+      points_.push_back({Severity::weakens, Kind::lost_history, master_.key, "it " + lost,
+                         command("force-master-failover", master_.key)});
+    }
+  }
+
+  void add_missing_proof() {
+    const auto& successor =
+        *std::ranges::find(replicas_, *choice_.successor, [](const auto& each) { return each.state.key; });
+    // While the master lives, a replica that receives is about to have the baseline.
+    auto has = answers_ ? lost_.holders.baseline : TransactionSet();
+    for (const auto* replica : recovery::readable_among(replicas_)) {
+      has = has.united(replica->state.received);
+    }
+    const auto doubt = doubt_about_durability(lost_, replicas_, successor, has);
+    if (doubt.empty()) {
+      add_single_failures();
+      return;
+    }
+    points_.push_back({Severity::prevents, Kind::durability, master_.key,
+                       "a failover needs --accept-data-loss, because Durability is \"wait\" and " + doubt,
+                       answers_ ? remedy_for_proof() : "start the servers that are down"});
+  }
+
+  [[nodiscard]] std::string remedy_for_proof() const {
+    const auto& role = master_.semi_sync;
+    if (!role.master_enabled) {
+      return std::ranges::any_of(replicas_, is_connected) ? command("enable-semi-sync-master", master_.key)
+                                                          : "start or attach a semi-sync replica";
+    }
+    if (role.master_status && !waits_indefinitely(role)) {
+      return format("SET GLOBAL rpl_semi_sync_{}_timeout = {}", role.master_plugin_new_words ? "source" : "master",
+                    endless_semi_sync_timeout.count());
+    }
+    return "start and discover all of its semi-sync replicas";
+  }
+
+  static bool is_connected(const recovery::Contender& replica) {
+    return replica.trouble.empty() && replica.state.semi_sync.replica_status &&
+           std::ranges::count(replica.state.channels, ThreadState::running, &ReplicationChannel::io_thread) > 0;
+  }
+
+  void add_single_failures() {
+    const auto& home = master_.attributes.data_center;
+    std::map<std::string, std::size_t> ackers;  // by what fails together
+    auto survivors = replicas_;
+    std::size_t total = 0;
+    for (auto& replica : survivors) {
+      const auto& place = replica.instance->attributes.data_center;
+      if (is_connected(replica)) {
+        ++total;
+        ++ackers[place.empty() || place == home ? replica.state.key.to_string() : "data center " + place];
+      }
+      replica.trouble += !home.empty() && place == home ? "its data center is lost" : "";
+    }
+    std::vector<std::string> problems;
+    for (const auto& [name, count] : ackers) {
+      if (total - count < lost_.holders.wait_count) {
+        problems.push_back(format("commits would wait if {} failed", name));
+      }
+    }
+    if (!doubt_about_holders(lost_, survivors).empty()) {
+      problems.push_back(
+          format("a failover would wait if data center {} failed, because a semi-sync replica is there too", home));
+    }
+    if (!problems.empty()) {
+      points_.push_back({Severity::weakens, Kind::single_failure, master_.key, join(problems, "; "),
+                         "keep one more semi-sync replica than the wait count, each in a data center of its own"});
+    }
+  }
+
+  // A failover discards nothing that a living replica holds and that a client may have been told of.
+  void add_only_copy(const recovery::Contender& replica) {
+    const auto& key = replica.state.key;
+    const auto reason = recovery::why_cannot_pass_on(*replica.instance, master_);
+    const auto* const channel = source_channel(replica.state, lost_);
+    const auto verdict = std::ranges::find(choice_.verdicts, key, &recovery::InstanceVerdict::key);
+    if (reason.empty() || channel == nullptr ||
+        (channel->sql_delay.count() == 0 && verdict->verdict != recovery::Verdict::excluded)) {
+      return;
+    }
+    const auto problem = format("{}: if only it has the last transaction, a failover {}", reason,
+                                channel->sql_delay.count() > 0 ? "waits for the delay" : "needs --accept-data-loss");
+    if (master_.semi_sync.master_enabled && replica.state.semi_sync.replica_status) {
+      points_.push_back({Severity::weakens, Kind::semi_sync_replicas, key, "it acknowledges and " + problem,
+                         command("disable-semi-sync-replica", key)});
+    } else if (!master_.semi_sync.master_enabled && choice_.successor.value_or(key) != key && replica.trouble.empty() &&
+               is_started(channel->io_thread)) {
+      points_.push_back({Severity::weakens, Kind::only_copy, key, "it " + problem,
+                         "use semi-sync with the other replicas, or move it below one of them"});
+    }
+  }
+
+  const Instance& master_;
+  bool answers_;
+  const recovery::LostMaster& lost_;
+  const std::vector<recovery::Contender>& replicas_;
+  const recovery::Choice& choice_;
+  std::vector<ReadinessPoint> points_;
+};
+
+}  // namespace
+
+std::vector<ReadinessPoint> judge_data(const Node& master, const recovery::MasterFailure& failure,
+                                       const recovery::Choice& choice) {
+  return master.instance() == nullptr ? std::vector<ReadinessPoint>() : DataPoints(master, failure, choice).run();
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,17 @@
+// The points of readiness that concern where the cluster's transactions are.
+#pragma once
+
+#include <vector>
+
+#include "topology/recovery/master_recovery.hpp"
+#include "topology/supervisor/readiness.hpp"
+#include "topology/topology.hpp"
+
+namespace topology::supervisor {
+
+// `failure` is the master's death as the latest probes show it, and `choice` its outcome apart from the proof of
+// durability. Pure.
+[[nodiscard]] std::vector<ReadinessPoint> judge_data(const Node& master, const recovery::MasterFailure& failure,
+                                                     const recovery::Choice& choice);
+
+}  // namespace topology::supervisor

@@ -1,0 +1,62 @@
+// The definitions that need no comparison of histories; see lost_history.cpp and master_history.hpp for those.
+#include "recovery/assessment.hpp"
+
+#include <algorithm>
+
+#include "recovery/following.hpp"
+#include "recovery/master_history.hpp"
+
+namespace topology::recovery {
+
+TransactionSet logged_by(const ServerState& master) {
+  return master.binlog_state.empty() ? master.executed : TransactionSet(master.binlog_state);
+}
+
+bool acts_as_master(const ServerState& server) {
+  return !server.read_only && std::ranges::none_of(server.channels, is_started, &ReplicationChannel::io_thread);
+}
+
+std::vector<InstanceKey> promoted_elsewhere(const Topology& topology, const InstanceKey& master) {
+  std::vector<InstanceKey> found;
+  const auto index = topology.find(master);
+  for (const auto& cluster : index ? topology.clusters() : std::span<const Cluster>()) {
+    const auto& root = topology.node(cluster.root);
+    const auto& left = root.observation->left_master;
+    if (left.is_valid() && root.cluster != topology.node(*index).cluster && topology.find(left) == index &&
+        root.instance() != nullptr && !root.instance()->read_only) {
+      found.push_back(root.key());
+    }
+  }
+  return found;
+}
+
+TransactionSet errant_in(const Contender& replica, const LostMaster& master, std::span<const Contender> replicas) {
+  const auto readable = readable_among(replicas);
+  return MasterHistory::make(master, readable)->errant(replica).transactions;
+}
+
+std::string why_cannot_pass_on(const Instance& replica, const Instance& master) {
+  const auto* const channel = replica.primary_channel();
+  if (channel == nullptr) {
+    return "";
+  }
+  if (channel->sql_delay.count() > 0) {
+    return "is delayed";
+  }
+  const bool is_shared = channel->filters == master.replication_filters ||
+                         (master.is_replica() && channel->filters == master.primary_channel()->filters);
+  return channel->has_filters && !is_shared ? "has replication filters" : "";
+}
+
+bool is_acknowledging(const Node& replica) {
+  const auto* const channel = replica.instance() == nullptr ? nullptr : replica.instance()->primary_channel();
+  return replica.observation->check.last_check_valid && channel != nullptr &&
+         channel->io_thread == ThreadState::running && replica.instance()->semi_sync.replica_status;
+}
+
+bool may_have_acknowledged(const Contender& replica) {
+  return (replica.instance != nullptr && replica.instance->semi_sync.replica_status) ||
+         (replica.trouble.empty() && replica.state.semi_sync.replica_status);
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,56 @@
+// The facts about a cluster that the safety rules decide on, each with its only definition. All functions are pure.
+//
+// Failovers, planned operations, readiness, repairs and setup differ in how fresh their readings are, not in what the
+// readings mean.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "topology/recovery/choice.hpp"
+#include "topology/topology.hpp"
+
+namespace topology::recovery {
+
+// What a master has written to its binary log.
+[[nodiscard]] TransactionSet logged_by(const ServerState& master);
+
+// ---- Other writers -------------------------------------------------------------------------------------------------
+
+// It is writable and does not replicate.
+[[nodiscard]] bool acts_as_master(const ServerState& server);
+
+// The writable servers that have left the master's cluster by a promotion and now head a cluster of their own.
+[[nodiscard]] std::vector<InstanceKey> promoted_elsewhere(const Topology& topology, const InstanceKey& master);
+
+// ---- Errant transactions -------------------------------------------------------------------------------------------
+
+// What the replica has that did not come from the master's history. `replicas` are all replicas of that master.
+[[nodiscard]] TransactionSet errant_in(const Contender& replica, const LostMaster& master,
+                                       std::span<const Contender> replicas);
+
+// ---- Lost history --------------------------------------------------------------------------------------------------
+
+struct SeenHistory {
+  TransactionSet last_seen{};      // the most that the master was seen to have
+  bool was_seen_writable = false;  // so last_seen is its whole history, and the replicas' extras are errant
+};
+
+// What a read-only master lacks of its own past, in words that follow its name; "" if nothing.
+[[nodiscard]] std::string describe_lost_history(const ServerState& master, std::span<const ServerState* const> replicas,
+                                                const SeenHistory& seen);
+
+// ---- Acknowledgements ----------------------------------------------------------------------------------------------
+
+// Why a failover could not get a transaction that only this replica has received ("is delayed"); "" if it could. Such
+// a replica should not acknowledge.
+[[nodiscard]] std::string why_cannot_pass_on(const Instance& replica, const Instance& master);
+
+// It is connected as a semi-sync replica, by its latest probe.
+[[nodiscard]] bool is_acknowledging(const Node& replica);
+
+// Now or at its last probe: stopping a receiver turns the status off.
+[[nodiscard]] bool may_have_acknowledged(const Contender& replica);
+
+}  // namespace topology::recovery

@@ -1,0 +1,174 @@
+// Acknowledgements are cumulative, so the proof needs one intact replica among those that acknowledged the last commit.
+#include "recovery/durability_proof.hpp"
+
+#include <algorithm>
+
+#include "core/format.hpp"
+#include "core/server_start.hpp"
+#include "recovery/assessment.hpp"
+#include "recovery/following.hpp"
+#include "recovery/transactions.hpp"
+
+namespace topology::recovery {
+namespace {
+
+// A master that has restarted read-only acknowledges nothing, whatever its settings are.
+const MasterLastSeen* last_writable_ping(const LostMaster& lost) {
+  const auto& pings = lost.pings.answered;
+  const auto found = std::find_if(pings.rbegin(), pings.rend(), [](const auto& ping) { return !ping.read_only; });
+  return found == pings.rend() ? nullptr : &*found;
+}
+
+std::vector<const SemiSync*> last_readings(const LostMaster& lost) {
+  std::vector<const SemiSync*> readings;
+  if (const auto* ping = last_writable_ping(lost)) {
+    readings.push_back(&ping->semi_sync);
+  }
+  if (lost.instance != nullptr && !lost.instance->read_only && !lost.instance->is_replica()) {
+    readings.push_back(&lost.instance->semi_sync);
+  }
+  return readings;
+}
+
+// A restarted replica shows no server id of its source until it connects. A deleted relay log begins again with file 1,
+// and the first connection rotates it. A replica without source coordinates has been moved, which orchestrator does
+// only if another server has the transactions. (Tried on MariaDB 10.11 and MySQL 8.4.)
+bool has_new_relay_log(const ServerState& replica, const LostMaster& lost) {
+  const auto* const channel = source_channel(replica, lost);
+  if (channel == nullptr || !is_from(*channel, lost) || channel->read_coordinates.file.empty() ||
+      channel->io_thread == ThreadState::running) {
+    return false;
+  }
+  const bool is_empty =
+      replica.version.is_mariadb() ? replica.executed.contains(replica.received) : channel->retrieved_gtid_set.empty();
+  return channel->source_server_id == 0 || (is_empty && channel->relay_coordinates.file.ends_with(".000001"));
+}
+
+TransactionSet pinged_set(const MasterLastSeen& ping) {
+  const auto set = ping.gtid_binlog_state.empty() ? TransactionSet::parse(Flavour::mysql, ping.gtid)
+                                                  : TransactionSet::parse(Flavour::mariadb, ping.gtid_binlog_state);
+  return set ? *set : TransactionSet();
+}
+
+// The undo of a takeover also begins a new relay log, after it has checked that the old one is applied.
+bool has_applied_last_ping(const ServerState& replica, const LostMaster& lost) {
+  const auto logged = lost.pings.answered.empty() ? TransactionSet() : pinged_set(lost.pings.answered.back());
+  return !logged.empty() && replica.executed.united(logged_by(replica)).contains(logged);
+}
+
+// `holder` is null for a replica that is not on record.
+std::string why_not_intact(const Contender& replica, const ReplicaProcess* holder, const LostMaster& lost) {
+  if (!replica.trouble.empty()) {
+    return "cannot be read";
+  }
+  if (holder != nullptr && !is_same_start(holder->started, replica.state.started)) {
+    return "has restarted";
+  }
+  const bool is_covered = std::ranges::count(lost.restarted_holders, replica.state.key) > 0 ||
+                          (holder != nullptr && has_applied_last_ping(replica.state, lost));
+  return !is_covered && has_new_relay_log(replica.state, lost) ? "has lost its relay log" : "";
+}
+
+// MariaDB's set includes the commits that still wait, of at most two commit groups. A set is therefore known to be
+// acknowledged once the master has made progress three more times.
+TransactionSet known_to_be_acknowledged(const std::vector<MasterLastSeen>& pings) {
+  int steps = 0;
+  for (auto at = pings.size(); at > 1; --at) {
+    const auto& later = pings[at - 1];
+    const auto& earlier = pings[at - 2];
+    if (later.acknowledged > earlier.acknowledged && later.gtid != earlier.gtid && ++steps == 3) {
+      return pinged_set(earlier);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+void note_restart(LostMaster& lost, const ReplicaProcess& process, SystemTime running_at) {
+  const auto holder = std::ranges::find(lost.holders.replicas, process.key, &ReplicaProcess::key);
+  if (holder == lost.holders.replicas.end() || is_same_start(holder->started, process.started)) {
+    return;
+  }
+  for (const auto& ping : lost.pings.answered) {
+    const auto logged = pinged_set(ping);
+    if (ping.at > running_at && !logged.empty() && logged.contains(lost.holders.baseline)) {
+      lost.holders.baseline = logged;
+      lost.restarted_holders.push_back(process.key);
+      *holder = process;
+      return;
+    }
+  }
+}
+
+std::string doubt_about_semi_sync(const LostMaster& lost) {
+  const auto* const ping = last_writable_ping(lost);
+  if (ping != nullptr && ping->semi_sync.master_enabled && !ping->waits_without_replicas) {
+    return format("{} does not wait while it has no semi-sync replica (rpl_semi_sync_*_wait_no_*)", lost.key);
+  }
+  for (const auto* reading : last_readings(lost)) {
+    if (!waits_indefinitely(*reading)) {
+      return reading->master_status
+                 ? format("the semi-sync timeout of {} is only {} ms", lost.key, reading->master_timeout.count())
+                 : format("semi-sync is not in effect on {}", lost.key);
+    }
+  }
+  return lost.holders.wait_count == 0 ? format("{} has not been seen to wait for semi-sync replicas", lost.key) : "";
+}
+
+std::string doubt_about_holders(const LostMaster& lost, std::span<const Contender> replicas) {
+  const auto& holders = lost.holders.replicas;
+  std::vector<std::string> doubts;
+  for (const auto& holder : holders) {
+    if (std::ranges::count(replicas, holder.key, [](const Contender& each) { return each.state.key; }) == 0) {
+      doubts.push_back(format("{} is no longer a replica", holder.key));
+    }
+  }
+  std::vector<std::string> unrecorded;
+  for (const auto& replica : replicas) {
+    const auto holder = std::ranges::find(holders, replica.state.key, &ReplicaProcess::key);
+    const bool is_holder = holder != holders.end();
+    const auto reason = why_not_intact(replica, is_holder ? &*holder : nullptr, lost);
+    if (!reason.empty() && (is_holder || replica.instance->semi_sync.replica_enabled)) {
+      (is_holder ? doubts : unrecorded).push_back(format("{} {}", replica.state.key, reason));
+    }
+  }
+  std::size_t clients = 0;
+  std::size_t needed = std::max(1U, lost.holders.wait_count);
+  for (const auto* reading : last_readings(lost)) {
+    clients = std::max<std::size_t>(clients, reading->master_clients);
+    needed = std::min<std::size_t>(needed, std::max(1U, reading->master_wait_for_replica_count));
+  }
+  // A client beyond those on record has connected since. It may be any other replica, or a server that is not known.
+  const auto is_new_client = [&](const Contender& each) {
+    return (may_have_acknowledged(each) || each.instance->semi_sync.replica_enabled) &&
+           std::ranges::count(holders, each.state.key, &ReplicaProcess::key) == 0;
+  };
+  const auto recorded = holders.size() + lost.moved_holders;
+  if (clients > recorded) {
+    std::ranges::move(unrecorded, std::back_inserter(doubts));
+    const auto known = recorded + static_cast<std::size_t>(std::ranges::count_if(replicas, is_new_client));
+    doubts.insert(doubts.end(), clients - std::min(clients, known), "a semi-sync replica is not discovered");
+  }
+  return doubts.size() < needed
+             ? ""
+             : format("{}, and may have had the only copy of an acknowledged commit", join(doubts, " and "));
+}
+
+std::string doubt_about_durability(const LostMaster& lost, std::span<const Contender> replicas,
+                                   const Contender& successor, const TransactionSet& transactions) {
+  auto doubt = doubt_about_semi_sync(lost);
+  doubt = doubt.empty() ? doubt_about_holders(lost, replicas) : doubt;
+  if (!doubt.empty()) {
+    return doubt;
+  }
+  const auto wanted = lost.holders.baseline.united(known_to_be_acknowledged(lost.pings.answered));
+  const auto missing = wanted.subtracted(transactions.united(successor.state.executed));
+  if (!missing.empty()) {
+    return format("{} lacks commits that may have been acknowledged ({})", successor.state.key, brief(missing));
+  }
+  doubt = doubt_about_filters(successor, lost);
+  return doubt.empty() ? "" : format("{} {}", successor.state.key, doubt);
+}
+
+}  // namespace topology::recovery

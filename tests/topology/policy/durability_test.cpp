@@ -1,0 +1,171 @@
+// From probes to the cluster's record, and from the record to the choice of a successor under Durability::wait.
+#include "catch.hpp"
+#include "fleet.hpp"
+#include "policy/planning.hpp"
+#include "policy/recovery_history.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+using namespace std::chrono_literals;
+using Catch::Contains;
+using topology_test::key;
+
+std::string up_to(int last) {
+  return "00000000-0000-0000-0000-000000000001:1-" + std::to_string(last);
+}
+
+void run_for(Instance& server, std::chrono::seconds uptime) {
+  server.uptime = uptime;
+  server.started = std::chrono::floor<std::chrono::seconds>(topology_test::now) - uptime;
+}
+
+void as_set_up(Instance& server) {
+  run_for(server, 1000s);
+  server.server_uuid = "00000000-0000-0000-0000-00000000000" + server.key.hostname.substr(2);
+  server.gtid_mode = "ON";
+  server.executed_gtid_set = up_to(10);
+  auto& role = server.semi_sync;
+  role.available = role.replica_enabled = true;
+  role.replica_status = server.is_replica();
+  role.master_enabled = role.master_status = !server.is_replica();
+  role.master_clients = server.is_replica() ? 0 : 2;
+  role.master_timeout = endless_semi_sync_timeout;
+  role.master_wait_for_replica_count = 1;
+  role.wait_point = "AFTER_SYNC";
+  for (auto& channel : server.channels) {
+    channel.auto_position = true;
+    channel.source_server_id = 1;
+    channel.read_coordinates = channel.exec_coordinates = {"log.000001", 900};
+    channel.relay_coordinates = {"relay.000002", 900};
+  }
+}
+
+// db1 waits for db2 or db3.
+struct Declared {
+  Declared() {
+    fleet.add("db1", "", as_set_up).add("db2", "db1", as_set_up).add("db3", "db1", as_set_up);
+    policy.durability = [this](const Cluster&) { return durability; };
+    record.master = key("db1");
+    poll();
+  }
+
+  // The record is stored each time, as if the leader changed.
+  void poll() {
+    const auto topology = fleet.build();
+    record = updated(declared(record, durability), topology, topology_test::node(topology, "db1"), nullptr);
+    record = decode_cluster_record(encode(record)).value();
+  }
+
+  void ping(SystemTime at, int last) {
+    pings.answered.push_back(
+        {.at = at, .gtid = up_to(last), .semi_sync = fleet["db1"].semi_sync, .waits_without_replicas = true});
+  }
+
+  // The successor's host, or the refusal.
+  std::string fail_over(const RecoveryOrder& order = {}) {
+    const auto topology = std::make_shared<const Topology>(fleet.build());
+    Finding finding;
+    finding.key = key("db1");
+    finding.code = AnalysisCode::dead_master;
+    finding.cluster.id = topology_test::cluster(*topology, "db1").id;
+    const FleetView view{topology, std::make_shared<const Annotations>(), topology_test::now,
+                         std::make_shared<const ClusterRecords>(ClusterRecords{{finding.cluster.id, record}})};
+    const auto failure = observed_master_failure(view, {finding, policy, std::nullopt, pings}, order);
+    const auto choice = recovery::choose_successor(failure.lost, failure.replicas, failure.policy);
+    return choice.successor ? choice.successor->hostname : choice.refusal;
+  }
+
+  topology_test::Fleet fleet;
+  Durability durability = Durability::wait;
+  SupervisorPolicy policy;
+  ClusterRecord record;
+  MasterPings pings;
+};
+
+TEST_CASE_METHOD(Declared, "Only wait makes a failover wait for an unread semi-sync replica") {
+  CHECK(fail_over() == "db2");
+  fleet.check("db3").last_check_valid = false;
+  poll();
+  CHECK_THAT(fail_over(), Contains("db3:3306 cannot be read"));
+  CHECK(fail_over({.command = "recover", .accept_data_loss = true}) == "db2");
+  CHECK_THAT(fail_over({.command = "recover", .force = true}), Contains("the failover waits"));
+  durability = GENERATE(Durability::lose, Durability::undeclared);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A dead replica is not needed once another has all that it could have acknowledged") {
+  fleet.check("db3").last_check_valid = false;
+  fleet["db1"].semi_sync.master_clients = 1;
+  fleet["db1"].executed_gtid_set = up_to(12);
+  poll();
+  CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
+  fleet["db2"].executed_gtid_set = up_to(12);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A wait count of two tolerates one unread replica") {
+  fleet["db1"].semi_sync.master_wait_for_replica_count = 2;
+  poll();
+  fleet.check("db3").last_check_valid = false;
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A restarted replica proves nothing until the master has been read again") {
+  ping(topology_test::now - 8s, 10);
+  run_for(fleet["db3"], 5s);
+  CHECK_THAT(fail_over(), Contains("db3:3306 has restarted"));
+  SECTION("by a ping") {
+    ping(topology_test::now, 11);
+  }
+  SECTION("by a probe") {
+    fleet["db1"].executed_gtid_set = up_to(11);
+    poll();
+  }
+  CHECK_THAT(fail_over(), Contains("lacks commits"));
+  fleet["db2"].executed_gtid_set = up_to(11);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A deleted relay log counts unless the replica had caught up") {
+  ping(topology_test::now, 11);
+  auto& channel = fleet["db3"].channels[0];
+  channel.io_thread = ThreadState::connecting;
+  channel.relay_coordinates = {"relay.000001", 4};
+  CHECK_THAT(fail_over(), Contains("db3:3306 has lost its relay log"));
+  fleet["db2"].executed_gtid_set = fleet["db3"].executed_gtid_set = up_to(11);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "There is no proof without semi-sync, or with an unknown semi-sync replica") {
+  auto& role = fleet["db1"].semi_sync;
+  role.master_clients = 3;
+  CHECK_THAT(fail_over(), Contains("is not discovered"));
+  role.master_timeout = 10s;
+  CHECK_THAT(fail_over(), Contains("is only 10000 ms"));
+  role.master_enabled = role.master_status = false;
+  poll();
+  poll();
+  CHECK_THAT(fail_over(), Contains("semi-sync is not in effect"));
+  CHECK_FALSE(record.wait_count.is_lowered());  // the operator's choice is not repaired
+}
+
+TEST_CASE_METHOD(Declared, "Commits do not change the stored record") {
+  const auto before = record;
+  fleet["db1"].executed_gtid_set = up_to(500);
+  fleet.look_again();
+  poll();
+  CHECK(record == before);
+}
+
+TEST_CASE("The recovery of an intermediate master blocks only its own kind") {
+  Recovery earlier;
+  earlier.type = "IntermediateMasterRecovery";
+  CHECK(can_block(earlier, RecoveredKind::intermediate_master));
+  CHECK_FALSE(can_block(earlier, RecoveredKind::master));
+  earlier.type = "MasterRecovery";
+  CHECK(can_block(earlier, RecoveredKind::master));
+}
+
+}  // namespace
+}  // namespace topology::supervisor
