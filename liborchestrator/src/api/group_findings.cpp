@@ -78,6 +78,7 @@ class Examination {
       check_contact(member);
       check_forwarding(member);
       check_listed(member);
+      check_space(member);
     }
     check_configured_nodes();
     std::ranges::stable_sort(report_.findings, std::greater(), &GroupFinding::severity);
@@ -170,6 +171,15 @@ class Examination {
         forwarding_remedy(member, error));
   }
 
+  void check_space(const MemberStatus& member) {
+    if (!member.is_low_on_space) return;
+    const bool leads = member.address == group_.leader;
+    add(Kind::low_space, leads ? Severity::error : Severity::warning, member.address,
+        fmt::format("{} is low on disk space, so {}", title_of(member),
+                    leads ? "nothing is recovered while it leads" : "it cannot lead or count toward a quorum"),
+        "free space on the file system of its RaftDataDir");
+  }
+
   void check_listed(const MemberStatus& member) {
     const auto& listed = group_.configured_nodes;
     if (!member.is_voter || listed.empty() || std::ranges::count(listed, member.address) > 0) return;
@@ -208,6 +218,8 @@ std::string_view to_string(Kind kind) noexcept {
       return "forwarding";
     case Kind::unlisted_voter:
       return "unlisted-voter";
+    case Kind::low_space:
+      return "low-space";
     case Kind::not_a_member:
       return "not-a-member";
   }

@@ -21,6 +21,7 @@ struct GroupFinding {
     forwarding,      // a member does not answer at its HTTP address
     unlisted_voter,  // a voter that RaftNodes does not list
     not_a_member,    // an address in RaftNodes that is no member's
+    low_space,       // a member has no room for its log
   };
   enum class Severity { warning, error };
 

@@ -29,7 +29,9 @@ void write_members(JsonWriter& out, const GroupStatus& group) {
     write_optional(out.key("SilentSeconds"),
                    member.silent_for ? std::optional(member.silent_for->count()) : std::nullopt);
     write_optional(out.key("Lag"), member.lag);
-    out.key("URI").text(member.uri).key("HTTPError").text(member.http_error).end_object();
+    out.key("URI").text(member.uri).key("HTTPError").text(member.http_error);
+    if (member.is_low_on_space) out.key("IsLowOnSpace").boolean(true);
+    out.end_object();
   }
   out.end_array();
 }
@@ -62,6 +64,7 @@ MemberStatus member_from(const json::value& entry) {
   if (const auto* lag = field(entry, "Lag").if_int64()) member.lag = static_cast<std::uint64_t>(*lag);
   if (const auto* seconds = field(entry, "SilentSeconds").if_int64())
     member.silent_for = std::chrono::seconds(*seconds);
+  member.is_low_on_space = field(entry, "IsLowOnSpace") == true;
   member.uri = text_field(entry, "URI");
   member.http_error = text_field(entry, "HTTPError");
   return member;

@@ -38,6 +38,7 @@ struct MemberStatus {
   std::optional<std::chrono::seconds> silent_for{};  // while it is not heard
   std::string uri{};                                 // where it says that it serves HTTP; "" until it has
   std::string http_error{};  // why it does not answer there; "" when it does, or has not been asked
+  bool is_low_on_space = false;
 };
 
 // A node at a configured address that belongs to another group.

@@ -70,6 +70,7 @@ struct GroupMember {
   std::optional<std::uint64_t> lag{};  // committed entries that it lacks; only the leader knows
   // Time since its last message, at most since this node became the leader. Only the leader knows.
   std::optional<milliseconds> silent_for{};
+  bool is_low_on_space = false;  // for its log; only the leader knows
 
   friend bool operator==(const GroupMember&, const GroupMember&) = default;
 };

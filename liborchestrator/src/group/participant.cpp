@@ -365,6 +365,7 @@ std::vector<GroupMember> Participant::members(const CoreStatus& core) const {
     const auto peer = std::ranges::find(core.peers, member.id, &PeerStatus::id);
     if (peer == core.peers.end()) return;
     all.back().heard = all.back().heard || peer->in_contact;
+    all.back().is_low_on_space = peer->space == consensus::Space::low;
     // The log of a refounded group begins at a very high index.
     all.back().lag = distance(peer->match.is_zero() ? core.first.index : peer->match, core.commit);
     const TimePoint now = runtime_.now();

@@ -47,11 +47,6 @@ class StateClient {
   // See Group::still_leads().
   [[nodiscard]] boost::asio::awaitable<bool> still_leads() { return group_.still_leads(patience_for_majority); }
 
-  // Hands leadership to the member that is best for it.
-  [[nodiscard]] boost::asio::awaitable<group::Result<void>> yield_leadership() {
-    return group_.yield({}, patience_for_majority);
-  }
-
   // Calls query(State&), which returns a Result, on the state's thread.
   template <class Query>
   [[nodiscard]] auto ask(Query query) {

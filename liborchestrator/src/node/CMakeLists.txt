@@ -10,6 +10,8 @@ add_library(orchestrator_node STATIC
   go_state.cpp
   go_tables.cpp
   graphite_sender.cpp
+  fitness.cpp
+  fitness_watch.cpp
   group_watch.cpp
   hook_examiner.cpp
   housekeeping.cpp

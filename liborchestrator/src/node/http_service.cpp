@@ -42,6 +42,8 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       load_tick_(logged_tasks(executor_), "sampling the load", Load::sample_pause, [this] { return sample_load(); }),
       backend_(executor_, parts.state, parts.metrics),
       group_watch_(executor_, parts.configuration, parts.health),
+      fitness_(executor_,
+               {parts.configuration, parts.group, parts.controller, parts.health, parts.monitor, parts.voters}),
       recovery_watch_(
           executor_, [this] { return parts_.controller.leader_services(); }, parts.operators),
       problem_watch_(
@@ -124,6 +126,7 @@ http::Result<void> HttpService::start() {
   graphite_.start();
   if (configuration.raft.enabled) {
     group_watch_.start();
+    fitness_.start();
   }
   return {};
 }
@@ -133,6 +136,7 @@ http::Router HttpService::make_router() {
   api::add_master_view_route(router, parts_.configuration.http.url_prefix, [this](const topology::InstanceKey& master) {
     return parts_.monitor.detector().sees(master);
   });
+  fitness_.add_routes(router);
   api::add_reload_route(router, services_, parts_.configuration.http.url_prefix, parts_.reload);
   add_monitoring(router);
   api::add_missing_routes(router, services_, parts_.configuration.http.url_prefix);
@@ -223,6 +227,7 @@ asio::awaitable<void> HttpService::stop() {
   load_tick_.stop();
   backend_.stop();
   group_watch_.stop();
+  fitness_.stop();
   recovery_watch_.stop();
   problem_watch_.stop();
   graphite_.stop();

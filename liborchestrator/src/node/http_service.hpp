@@ -20,6 +20,7 @@
 #include "http/server.hpp"
 #include "node/api_ports.hpp"
 #include "node/backend_watch.hpp"
+#include "node/fitness_watch.hpp"
 #include "node/graphite_sender.hpp"
 #include "node/group_watch.hpp"
 #include "node/leadership_controller.hpp"
@@ -48,6 +49,7 @@ class HttpService {
     GroupOperatorStore& operators;
     NodeHealth& health;
     const MasterMonitor& monitor;
+    VoterViews& voters;
     api::Reload reload;
     StateClient& state;
     Metrics& metrics;
@@ -103,6 +105,7 @@ class HttpService {
   net::PeriodicTask load_tick_;
   BackendWatch backend_;
   GroupWatch group_watch_;
+  FitnessWatch fitness_;
   RecoveryWatch recovery_watch_;
   ProblemWatch problem_watch_;
   NodeMetrics node_;

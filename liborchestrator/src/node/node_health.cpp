@@ -56,6 +56,7 @@ api::GroupStatus to_api(const group::GroupStatus& status, const Configuration& c
   for (const auto& member : status.members) {
     const bool is_voter = member.kind == group::GroupMember::Kind::voter;
     group.members.push_back({member.name, member.address, is_voter, member.heard, member.lag});
+    group.members.back().is_low_on_space = member.is_low_on_space;
     if (member.silent_for && !member.heard) {
       group.members.back().silent_for = std::chrono::duration_cast<std::chrono::seconds>(*member.silent_for);
     }
@@ -82,6 +83,7 @@ void adopt_leader_view(api::GroupStatus& group, const api::GroupStatus& leader) 
     const auto& seen = *member_named(leader, member.name);
     member.is_heard = seen.is_heard;
     member.lag = seen.lag;
+    member.is_low_on_space = seen.is_low_on_space;
     member.silent_for = seen.silent_for;
   }
 }

@@ -44,6 +44,7 @@ class NodeHealth {
   void forget_contact(const std::string& member) { contacts_.erase(member); }
   // Why the state waits for its database; "": it does not any more.
   void backend_is(std::string trouble) { backend_trouble_ = std::move(trouble); }
+  [[nodiscard]] bool can_write_state() const { return backend_trouble_.empty(); }
   // Why the group cannot go on here, which is final.
   void has_failed(std::string failure) { failure_ = std::move(failure); }
   [[nodiscard]] const std::string& failure() const { return failure_; }

@@ -344,11 +344,12 @@ asio::awaitable<bool> Run::serve() {
   } else {
     co_await controller_->look_at_state();
   }
-  http_.emplace(context_.get_executor(),
-                HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
-                                   [this](const std::string& file) { return reloader_.reload_as_asked(file); },
-                                   *state_client_, metrics_, [this] { return reloader_.restart_keys(); },
-                                   [this] { step_down(); }, options_.control_socket});
+  http_.emplace(
+      context_.get_executor(),
+      HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
+                         *voter_views_, [this](const std::string& file) { return reloader_.reload_as_asked(file); },
+                         *state_client_, metrics_, [this] { return reloader_.restart_keys(); }, [this] { step_down(); },
+                         options_.control_socket});
   const auto serves = http_->start();
   if (!serves) {
     fail(serves.error().message());

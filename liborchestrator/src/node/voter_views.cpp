@@ -21,17 +21,6 @@ namespace {
 
 constexpr std::chrono::milliseconds recheck_interval{20};
 
-asio::awaitable<VoterView> ask_voter(VoterView view, std::shared_ptr<http::LeaderClient> client, http::NodeAddress node,
-                                     http::Question question, std::string prefix) {
-  auto& connection = *client;
-  const auto asked =
-      co_await http::ask_below_prefix(connection, std::move(node), std::move(question), std::move(prefix));
-  if (const auto* response = std::get_if<http::Response>(&asked.answer)) {
-    view.word = api::parse_master_view(response->body);
-  }
-  co_return view;
-}
-
 }  // namespace
 
 std::shared_ptr<http::LeaderClient> VoterViews::client_of(const std::string& voter) {
@@ -47,6 +36,28 @@ std::shared_ptr<http::LeaderClient> VoterViews::client_of(const std::string& vot
   return client;
 }
 
+asio::awaitable<std::optional<std::string>> VoterViews::get(std::string voter, std::string target,
+                                                            topology::mysql::Deadline deadline) {
+  auto node = http::parse_node_address(nodes_.uri_of(voter));
+  const auto client = client_of(voter);
+  if (!node || !client) co_return std::nullopt;
+  auto question = member_question(configuration_, std::move(target), deadline);
+  auto prefix = configuration_.http.url_prefix;
+  auto address = std::move(*node);
+  auto& connection = *client;
+  const auto asked =
+      co_await http::ask_below_prefix(connection, std::move(address), std::move(question), std::move(prefix));
+  const auto* const response = std::get_if<http::Response>(&asked.answer);
+  co_return response == nullptr ? std::nullopt : std::optional<std::string>(response->body);
+}
+
+asio::awaitable<VoterView> VoterViews::ask_one(std::string voter, topology::InstanceKey server,
+                                               topology::mysql::Deadline deadline) {
+  auto target = api::master_view_target(server);
+  const auto body = co_await get(voter, std::move(target), deadline);
+  co_return VoterView{std::move(voter), api::parse_master_view(body.value_or(""))};
+}
+
 asio::awaitable<std::vector<VoterView>> VoterViews::ask(topology::InstanceKey master,
                                                         topology::mysql::Deadline deadline) {
   const auto status = group_.status();
@@ -57,12 +68,7 @@ asio::awaitable<std::vector<VoterView>> VoterViews::ask(topology::InstanceKey ma
       continue;
     }
     views.emplace_back().voter = member.name;
-    const auto node = http::parse_node_address(nodes_.uri_of(member.name));
-    const auto client = client_of(member.name);
-    if (node && client) {
-      auto question = member_question(configuration_, api::master_view_target(master), deadline);
-      calls.push_back(ask_voter(views.back(), client, *node, std::move(question), configuration_.http.url_prefix));
-    }
+    calls.push_back(ask_one(member.name, master, deadline));
   }
   const auto tasks = logged_tasks(executor_);
   const net::GatherLimits<VoterView> limits{.deadline = deadline};

@@ -5,6 +5,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,11 @@ class VoterViews {
   // One view for each other voter; unknown for who does not answer by the deadline.
   [[nodiscard]] boost::asio::awaitable<std::vector<topology::VoterView>> ask(topology::InstanceKey master,
                                                                              topology::mysql::Deadline deadline);
+  [[nodiscard]] boost::asio::awaitable<topology::VoterView> ask_one(std::string voter, topology::InstanceKey server,
+                                                                    topology::mysql::Deadline deadline);
+  // The body of one voter's answer, whatever its status; nothing if it does not answer.
+  [[nodiscard]] boost::asio::awaitable<std::optional<std::string>> get(std::string voter, std::string target,
+                                                                       topology::mysql::Deadline deadline);
 
  private:
   [[nodiscard]] std::shared_ptr<http::LeaderClient> client_of(const std::string& voter);

@@ -86,12 +86,4 @@ asio::awaitable<state::Result<void>> ReplicatedStore::read(std::function<void(su
   });
 }
 
-asio::awaitable<state::Result<void>> ReplicatedStore::yield_leadership() {
-  const auto yielded = co_await state_.yield_leadership();
-  if (!yielded) {
-    co_return state::Error{yielded.error().code, yielded.error().context};
-  }
-  co_return state::Result<void>();
-}
-
 }  // namespace orchestrator

@@ -20,7 +20,6 @@ class ReplicatedStore final : public topology::supervisor::OperationStore {
   [[nodiscard]] bool leads() const override { return state_.leads(); }
   [[nodiscard]] std::uint64_t term() const override { return state_.term(); }
   boost::asio::awaitable<bool> still_leads() override { return state_.still_leads(); }
-  boost::asio::awaitable<state::Result<void>> yield_leadership() override;
 
  private:
   StateClient& state_;
