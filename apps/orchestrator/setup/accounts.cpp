@@ -89,6 +89,13 @@ Result<Steps> plan_account(Cluster& cluster, const Options& options, const Accou
     steps.push_back(
         statement_step(cluster, master.key, fmt::format("GRANT {} ON *.* TO {}", fmt::join(privileges, ", "), name)));
   }
+  // Only this table shows that a MySQL master has the same filters as its replicas, so that they lack nothing.
+  constexpr std::string_view filters = "replication_applier_global_filters";
+  if (which == &Accounts::topology && !master.version.is_mariadb() &&
+      !master.replication_filters.value_or("").empty() && grants.find(filters) == std::string::npos) {
+    steps.push_back(
+        statement_step(cluster, master.key, fmt::format("GRANT SELECT ON performance_schema.{} TO {}", filters, name)));
+  }
   return steps;
 }
 

@@ -174,9 +174,14 @@ Result<Accounts> find_accounts(const Options& options) {
   return accounts;
 }
 
-FilesPlan plan_files(const Cluster& cluster, const Options& options, const Accounts& accounts) {
+FilesPlan plan_files(const Cluster& cluster, const Options& options, const Accounts& accounts,
+                     const std::string& durability) {
   FilesPlan plan;
-  const auto keys = cluster_keys(cluster, options, accounts);
+  auto keys = cluster_keys(cluster, options, accounts);
+  if (!durability.empty()) {
+    const json::object entry{{"Match", "alias=" + options.alias}, {"Durability", durability}};
+    keys["Clusters"].emplace_array().emplace_back(entry);
+  }
   const auto& output = options.output;
   if (options.nodes.empty()) {
     add_configuration(plan, output, keys);

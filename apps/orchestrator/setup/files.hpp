@@ -13,6 +13,7 @@ struct FilesPlan {
   std::string configuration;      // of the first node, without passwords
   std::vector<std::string> kept;  // configurations that exist and differ from the plan
 };
-[[nodiscard]] FilesPlan plan_files(const Cluster& cluster, const Options& options, const Accounts& accounts);
+[[nodiscard]] FilesPlan plan_files(const Cluster& cluster, const Options& options, const Accounts& accounts,
+                                   const std::string& durability);
 
 }  // namespace orchestrator::setup

@@ -24,7 +24,8 @@ struct Accounts {
 [[nodiscard]] Steps plan_gtids(Cluster& cluster);
 
 struct SettingsPlan {
-  std::string semi_sync;  // what was chosen, for people
+  std::string semi_sync;   // what was chosen, for people
+  std::string durability;  // for the Clusters entry; "" without one
   Steps steps;
   std::map<InstanceKey, std::vector<topology::supervisor::ServerSetting>> option_lines;
 };

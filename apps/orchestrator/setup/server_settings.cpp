@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "setup/plan.hpp"
+#include "topology/durability.hpp"
 #include "topology/supervisor/recommendations.hpp"
 
 namespace orchestrator::setup {
@@ -10,18 +11,14 @@ namespace {
 using topology::Instance;
 using topology::supervisor::ServerSetting;
 
-// The largest that MySQL takes, about 49 days.
-constexpr std::chrono::milliseconds endless_timeout{4'294'967'295};
-constexpr std::chrono::milliseconds usual_timeout{10'000};
+using topology::supervisor::should_acknowledge;
 
-// It keeps up with its master, so its acknowledgements are worth having.
-bool may_acknowledge(const Instance& server) {
-  return !server.is_replica() || server.primary_channel()->sql_delay.count() == 0;
-}
+constexpr auto endless_timeout = topology::endless_semi_sync_timeout;
+constexpr std::chrono::milliseconds usual_timeout{10'000};
 
 std::ptrdiff_t count_ackers(const Cluster& cluster) {
   return std::ranges::count_if(cluster.servers(), [&](const Instance& each) {
-    return each.master_key() == cluster.master().key && may_acknowledge(each) &&
+    return each.master_key() == cluster.master().key && should_acknowledge(each, cluster.master()) &&
            each.primary_channel()->is_replicating();
   });
 }
@@ -53,7 +50,7 @@ class SettingsPlanner {
 
   Result<SettingsPlan> run() {
     if (timeout_ && count_ackers(cluster_) == 0) {
-      return failure("no replica of {} is replicating without a delay; start one, or use --semi-sync off",
+      return failure("no replica of {} is replicating without a delay or filters; start one, or use --semi-sync off",
                      cluster_.master().key.to_string());
     }
     for (const auto& server : cluster_.servers()) {
@@ -65,6 +62,7 @@ class SettingsPlanner {
       add_roles();
     }
     plan_.semi_sync = describe_choice();
+    plan_.durability = !timeout_ ? "" : *timeout_ >= endless_timeout ? "wait" : "lose";
     return std::move(plan_);
   }
 
@@ -74,8 +72,10 @@ class SettingsPlanner {
       return "unchanged; without it, a failover may lose the last commits";
     }
     return *timeout_ >= endless_timeout
-               ? "wait. No acknowledged commit is lost, and writes stop while no replica acknowledges. The "
-                 "alternative is --semi-sync lose"
+               ? "wait. orchestrator promotes a replica only with proof that it has every acknowledged commit; "
+                 "otherwise the cluster waits for the missing servers or for --accept-data-loss. Writes also stop "
+                 "while no replica acknowledges. A sole survivor of a failover runs without semi-sync until it has a "
+                 "replica. The alternative is --semi-sync lose"
                : fmt::format(
                      "lose. After {} ms without a replica the master goes on, and a failover may then lose "
                      "commits. The alternative is --semi-sync wait, which needs a spare replica",
@@ -145,7 +145,7 @@ class SettingsPlanner {
       add_setting(server, {fmt::format("rpl_semi_sync_{}_timeout", role.master_plugin_new_words ? "source" : "master"),
                            std::to_string(timeout_->count())});
     }
-    if (timeout_ && !role.replica_enabled && may_acknowledge(server)) {
+    if (timeout_ && !role.replica_enabled && should_acknowledge(server, cluster_.master())) {
       add_setting(server,
                   {fmt::format("rpl_semi_sync_{}_enabled", role.replica_plugin_new_words ? "replica" : "slave"), "ON"});
     }
@@ -156,7 +156,7 @@ class SettingsPlanner {
   void add_roles() {
     const auto& master = cluster_.master();
     for (const auto& server : cluster_.servers()) {
-      if (server.master_key() == master.key && may_acknowledge(server) && !server.semi_sync.replica_status &&
+      if (server.master_key() == master.key && should_acknowledge(server, master) && !server.semi_sync.replica_status &&
           server.primary_channel()->is_replicating()) {
         plan_.steps.push_back(operation_step(cluster_, server.key, "enable-semi-sync-replica"));
       }

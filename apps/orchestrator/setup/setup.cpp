@@ -128,7 +128,7 @@ Result<void> set_up(Cluster& cluster, const Options& options, const Accounts& ac
   if (!settings) {
     return settings.error();
   }
-  const auto files = plan_files(cluster, options, accounts);
+  const auto files = plan_files(cluster, options, accounts, settings->durability);
   print(describe_servers(cluster, options) + "\nSemi-sync: " + settings->semi_sync + ".\n");
   print("\nConfiguration:\n" + files.configuration);
   for (const auto& path : files.kept) {
