@@ -24,7 +24,8 @@ set(orchestrator_test_environment "UBSAN_OPTIONS=halt_on_error=1:print_stacktrac
 set(orchestrator_mariadb_versions 10.5 11.8)
 set(orchestrator_mysql_versions 5.7.20 8.0.33 8.4.2)
 
-# The tests of failover and the supervisor, which have the label "recovery"; .ci/run builds them with sanitizers.
+# The tests of failover and the supervisor, which have the label "recovery", except those on MySQL. .ci/run builds them
+# with sanitizers; the long test recovery_with_sanitizers does that for MySQL.
 add_custom_target(recovery_tests)
 
 # The command that runs the cases of a test, whichever program they end up in; it needs COMMAND_EXPAND_LISTS.
@@ -107,7 +108,7 @@ foreach(part IN ITEMS net sandbox
     topology/operations topology/operations/failover topology/operations/rejoin topology/policy topology/supervisor
     kvstore consensus conformance mutants long
     orchestrator client web
-    e2e e2e/detection e2e/publishing e2e/fencing e2e/groups e2e/health e2e/routine e2e/routing
+    e2e e2e/detection e2e/publishing e2e/fencing e2e/groups e2e/health e2e/routine e2e/routing e2e/sites
     package fuzz consumer docs lint)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
@@ -121,8 +122,12 @@ if(TARGET consensus_bench)
 endif()
 
 orchestrator_finish_test_programs()
+orchestrator_compile_support_together(e2e_drivers failover_harness raft-conformance consensus_bench
+  consensus_bench_node)
 get_property(tests GLOBAL PROPERTY orchestrator_recovery_tests)
 foreach(test IN LISTS tests)
   get_target_property(program ${test} orchestrator_program)
-  add_dependencies(recovery_tests ${program})
+  if(NOT test MATCHES "_mysql_test$")
+    add_dependencies(recovery_tests ${program})
+  endif()
 endforeach()

@@ -13,7 +13,7 @@ set(orchestrator_waiting_tests
   "e2e_(ed25519|mariadb_versions|mixed_versions|access_token|awkward_values|existing_setups)_test.*")
 
 # These start first, so that none of them runs alone at the end. The others are ordered by their timeouts.
-set(orchestrator_longest_tests "web_.*_test" "e2e_(failover_chaos|leader_dies|group_nemesis)_test" "consumer_.*")
+set(orchestrator_longest_tests "web_.*_test" "e2e_(sites|failover_chaos|leader_dies|group_nemesis)_test" "consumer_.*")
 
 function(orchestrator_schedule_tests)
   get_directory_property(tests TESTS)

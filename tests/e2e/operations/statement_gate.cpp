@@ -25,7 +25,10 @@ bool is_change(std::string_view statement) {
 
 void step(const std::string& gate, const std::string& description) {
   static int count = 0;
-  if (int wanted = 0; std::ifstream(gate) >> wanted && ++count == wanted) {
+  int wanted = 0;
+  count = std::ifstream(gate) >> wanted ? count + 1 : 0;
+  if (wanted > 0 && count >= wanted) {
+    count = 0;
     std::ofstream(gate + ".reached") << description << '\n';
     static_cast<void>(support::wait_until([&] { return !std::filesystem::exists(gate); }, std::chrono::minutes(1),
                                           std::chrono::milliseconds(1)));

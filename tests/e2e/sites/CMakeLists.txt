@@ -1,0 +1,13 @@
+# The deployment that `orchestrator setup --nodes` makes, on three sites and under faults.
+add_library(clock_shift MODULE clock_shift.cpp)
+orchestrator_configure_target(clock_shift)
+orchestrator_add_test(e2e_sites_test LABELS e2e TIMEOUT 600 OWN_PROGRAM DEPENDS failover_harness
+  SOURCES sites_test.cpp deployment.cpp faults.cpp rounds.cpp)
+add_dependencies(e2e_sites_test clock_shift statement_gate)
+target_compile_definitions(e2e_sites_test PRIVATE
+  SITES_PRELOAD="$<TARGET_FILE:clock_shift>:$<TARGET_FILE:statement_gate>")
+
+foreach(vendor IN ITEMS mariadb mysql)
+  orchestrator_add_long_test(e2e_long_sites_${vendor}
+    env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2 CHAOS_DATABASE=${vendor} $<TARGET_FILE:e2e_sites_test> "[chaos]")
+endforeach()

@@ -1,0 +1,102 @@
+// Three sites, each with a database server, a node and a client, as `orchestrator setup --nodes` configures them.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "failover/client.hpp"
+#include "program_run.hpp"
+#include "sandbox/consul.hpp"
+#include "sandbox/hosts.hpp"
+#include "sandbox/server.hpp"
+
+namespace e2e::sites {
+
+// Every program has a host of its own. The test is on a further one, from which no packet is ever lost.
+using Site = std::size_t;
+using Hosts = sandbox::Hosts::Side;
+inline constexpr std::array<Site, 3> all_sites{0, 1, 2};
+inline constexpr std::size_t store_host = 6;
+
+[[nodiscard]] constexpr std::size_t node_host(Site site) {
+  return site;
+}
+[[nodiscard]] constexpr std::size_t database_host(Site site) {
+  return all_sites.size() + site;
+}
+[[nodiscard]] inline Hosts hosts_of(Site site) {
+  return {node_host(site), database_host(site)};
+}
+[[nodiscard]] Hosts all_but(const Hosts& these);
+
+// Prints a line with the time, in the form of the nodes' logs.
+void say(const std::string& text);
+
+// Whether the condition comes true in time. An SQL error counts as "not yet".
+[[nodiscard]] bool within(std::chrono::milliseconds limit, const std::function<bool()>& condition);
+
+// The accounts, certificates, configurations and option lines are those of setup; only ConsulAddress is added. One for
+// each test program. Failures are exceptions.
+class Deployment {
+ public:
+  explicit Deployment(sandbox::Flavour flavour);
+  Deployment(const Deployment&) = delete;
+  Deployment& operator=(const Deployment&) = delete;
+  ~Deployment();
+
+  [[nodiscard]] sandbox::Server& server(Site site) { return servers_.at(site); }
+  [[nodiscard]] std::string pick(const char* mariadb, const char* mysql) const {
+    return servers_.front().flavour() == sandbox::Flavour::mysql ? mysql : mariadb;
+  }
+  // On a new connection of the administrator, with a short timeout.
+  sandbox::ResultSet sql(Site site, const std::string& statement);
+  // Runs orchestrator-client with these arguments. May be called from any thread.
+  [[nodiscard]] ProgramRun ask(const std::string& arguments) const;
+  // The same, and prints the answer.
+  ProgramRun order(const std::string& arguments) const;
+  [[nodiscard]] std::optional<Site> leader() const;
+  void make_leader(Site site) const;
+  [[nodiscard]] std::optional<Site> published() const;
+  // Whether a client that follows Consul gets rows acknowledged.
+  [[nodiscard]] bool takes_writes(std::chrono::milliseconds limit) const;
+  [[nodiscard]] const std::deque<Client>& clients() const { return clients_; }
+  [[nodiscard]] std::filesystem::path node_directory(Site site) const;
+
+  void start(const Hosts& hosts);
+  void kill(const Hosts& hosts);
+  void freeze(const Hosts& hosts);
+  void signal_node(Site site, int number);
+  void stop_node(Site site);
+  void cut(const Hosts& these, const Hosts& those);
+  void lose(const Hosts& from, const Hosts& to);
+  void reconnect();
+  void fill_disk(Site site) const;
+  void shift_clock(Site site, std::chrono::seconds shift) const;
+  // Ends all of these faults.
+  void heal();
+  // Lets a fault last. Throws if a node ends by itself.
+  void hold(std::chrono::milliseconds time);
+
+  // Replaces the data of a server with a snapshot of a replica's files, as an operator's backup tool does.
+  void restore(Site site, Site donor);
+
+ private:
+  void start_replication();
+  void set_up();
+  void start_node(Site site);
+
+  sandbox::Hosts network_;
+  sandbox::Hosts::Visit outside_;
+  sandbox::TemporaryDirectory directory_;
+  std::optional<sandbox::ConsulAgent> consul_;
+  std::deque<sandbox::Server> servers_;
+  std::array<std::optional<sandbox::Process>, all_sites.size()> nodes_;
+  std::deque<Client> clients_;  // the first one follows Consul; the others write to the server of their site
+};
+
+}  // namespace e2e::sites

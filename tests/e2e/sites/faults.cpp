@@ -1,0 +1,367 @@
+// A function for each fault that takes more than a line, and the table of all.
+#include "faults.hpp"
+
+#include <algorithm>
+#include <csignal>
+#include <fstream>
+#include <stdexcept>
+
+#include "sandbox/accounts.hpp"
+#include "sandbox/replication.hpp"
+#include "wait_until.hpp"
+
+namespace e2e::sites {
+namespace {
+
+using namespace std::chrono_literals;
+
+const Hosts all_nodes{node_host(0), node_host(1), node_host(2)};
+
+void demand(bool holds, const char* violation) {
+  if (!holds) throw std::runtime_error(violation);
+}
+
+void isolate(Scene& scene, const Hosts& hosts) {
+  scene.sites.cut(hosts, all_but(hosts));
+}
+
+void power_off(Scene& scene, const Hosts& hosts) {
+  isolate(scene, hosts);
+  scene.sites.kill(hosts);
+}
+
+void take_down(Scene& scene, const Hosts& hosts) {
+  switch (scene.below(4)) {
+    case 0:
+      return scene.sites.kill(hosts);
+    case 1:
+      return scene.sites.freeze(hosts);
+    case 2:
+      return isolate(scene, hosts);
+    default:
+      return power_off(scene, hosts);
+  }
+}
+
+void crash_master(Scene& scene) {
+  scene.sites.kill({database_host(scene.master)});
+}
+
+void in_background(Scene& scene, const std::string& command) {
+  scene.commands.push_back(std::async(std::launch::async, [&sites = scene.sites, command] { sites.order(command); }));
+}
+
+// Holds the leader at that point among its statements that change a server.
+void at_statement(Scene& scene, std::size_t point, const std::function<void()>& begin,
+                  const std::function<void()>& strike) {
+  const auto gate = scene.sites.node_directory(scene.leader) / "gate";
+  const auto reached = gate.string() + ".reached";
+  std::filesystem::remove(reached);
+  std::ofstream(gate) << point;
+  begin();
+  const bool is_held = support::wait_until([&] { return std::filesystem::exists(reached); }, 4s, 2ms);
+  strike();
+  say(is_held ? "that was " + sandbox::last_lines(reached, 1).substr(0, 60) : "the leader had no further statement");
+  std::filesystem::remove(gate);
+}
+
+void interrupt(Scene& scene, std::size_t points, const std::function<void()>& begin, const Hosts& hosts) {
+  at_statement(scene, 1 + scene.below(points), begin, [&] { take_down(scene, hosts); });
+}
+
+void interrupt_takeover(Scene& scene, const Hosts& hosts) {
+  const auto command = "switchover shop " + scene.sites.server(scene.replica).endpoint();
+  interrupt(scene, 14, [&] { in_background(scene, command); }, hosts);
+}
+
+void interrupt_drain(Scene& scene) {
+  const auto master = scene.sites.server(scene.master).endpoint();
+  interrupt(scene, 14, [&] { in_background(scene, "drain " + master); }, {node_host(scene.leader)});
+  scene.follow_ups.emplace_back([&sites = scene.sites, master] {
+    static_cast<void>(within(10s, [&] { return sites.ask("undrain " + master).exit_status == 0; }));
+  });
+}
+
+void fail_over(Scene& scene) {
+  crash_master(scene);
+  demand(scene.sites.takes_writes(40s), "the master was not replaced");
+}
+
+void interrupt_rejoin(Scene& scene) {
+  fail_over(scene);
+  interrupt(scene, 3, [&] { scene.sites.start({database_host(scene.master)}); }, {node_host(scene.leader)});
+}
+
+void second_failure(Scene& scene) {
+  fail_over(scene);
+  scene.sites.start({database_host(scene.master)});
+  scene.sites.order("ack-cluster-recoveries -alias shop -r seen");
+  scene.hold_up_to(4);
+  take_down(scene, hosts_of(scene.sites.published().value()));
+}
+
+void flap(Scene& scene) {
+  for (int turn = 0; turn < 4; ++turn) {
+    isolate(scene, hosts_of(scene.master));
+    scene.hold_up_to(4);
+    scene.sites.reconnect();
+    scene.hold_up_to(2);
+  }
+}
+
+void wandering_cut(Scene& scene) {
+  for (const auto site : {scene.replica, scene.master, scene.other}) {
+    isolate(scene, hosts_of(site));
+    scene.hold_up_to(6);
+    scene.sites.reconnect();
+  }
+}
+
+void blackout(Scene& scene) {
+  auto hosts = all_but({store_host});
+  scene.sites.kill(hosts);
+  std::ranges::shuffle(hosts, scene.random);
+  for (const auto host : hosts) {
+    scene.sites.start({host});
+    scene.hold_up_to(3);
+  }
+}
+
+// Afterwards the last acknowledged rows are only on the master and in the relay logs.
+void hold_appliers(Scene& scene) {
+  for (const auto site : {scene.replica, scene.other}) {
+    scene.sessions.emplace_back(scene.sites.server(site).connect(sandbox::root_account()))
+        .execute("LOCK TABLES app.written READ");
+  }
+  demand(scene.sites.takes_writes(10s), "no writes");
+}
+
+void demand_wait(Scene& scene) {
+  const auto waits = [&] {
+    return scene.sites.ask("audit-recovery | head -n 4 | grep -q 'the failover waits'").exit_status == 0;
+  };
+  demand(!scene.sites.takes_writes(3s) && within(30s, waits), "the failover does not wait for proof");
+}
+
+void master_starts_last(Scene& scene) {
+  hold_appliers(scene);
+  scene.sites.kill(all_but({store_host}));
+  scene.sites.start(all_but({store_host, database_host(scene.master)}));
+  demand_wait(scene);
+}
+
+void cut_after_reopening(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.kill(all_but({store_host}));
+  sites.start({database_host(0), database_host(1), database_host(2)});
+  sites.start(all_nodes);
+  auto master = sites.server(scene.master).connect(sandbox::root_account());
+  const auto question =
+      "SELECT CONCAT(@@read_only + 0, @@rpl_semi_sync_" + sites.pick("master", "source") + "_enabled + 0)";
+  std::string flags;
+  demand(support::wait_until([&] { return (flags = master.query(question).scalar()).starts_with('0'); }, 40s, 2ms),
+         "the master stays read-only");
+  isolate(scene, hosts_of(scene.master));
+  demand(flags == "01", "the master takes writes without semi-sync");
+}
+
+void crash_loop(Scene& scene) {
+  for (int turn = 0; turn < 4; ++turn) {
+    const Hosts master{database_host(scene.sites.published().value())};
+    scene.sites.kill(master);
+    scene.sites.start(master);
+    scene.hold_up_to(2);
+  }
+}
+
+// The leader reaches only the replica that lacks the last rows.
+void hidden_acknowledger(Scene& scene) {
+  scene.sites.make_leader(scene.replica);
+  scene.sites.cut(hosts_of(scene.replica), hosts_of(scene.other));
+  scene.sites.cut({database_host(scene.master)}, {database_host(scene.replica)});
+  demand(scene.sites.takes_writes(10s), "no writes");
+  crash_master(scene);
+}
+
+void long_dead_replica(Scene& scene) {
+  power_off(scene, {database_host(scene.replica)});
+  const auto is_excused = [&] {
+    return scene.sites.ask("failover-readiness shop | grep -q 'commits would wait if'").exit_status == 0;
+  };
+  demand(within(40s, is_excused), "a failover still needs the dead replica");
+  crash_master(scene);
+}
+
+// The replicas get a commit, and restart before their acknowledgements arrive.
+void lost_acknowledgement(Scene& scene) {
+  const Hosts replicas{database_host(scene.replica), database_host(scene.other)};
+  scene.sites.lose(replicas, {database_host(scene.master)});
+  scene.sites.hold(1s);
+  scene.sites.kill(replicas);
+  scene.sites.reconnect();
+  scene.sites.start(replicas);
+}
+
+// The leader's statement is lost in a partition, and must not arrive after the command has failed.
+void late_statement(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto stops = [&] {
+    return sites.sql(scene.other, "SHOW GLOBAL STATUS LIKE 'Com_" + sites.pick("stop_slave'", "replica_stop'"))
+        .text("Value");
+  };
+  const auto before = stops();
+  const auto begin = [&] { in_background(scene, "restart-replica " + sites.server(scene.other).endpoint()); };
+  constexpr std::size_t before_stop = 2;  // the first statement is a check
+  at_statement(scene, before_stop, begin, [&] { sites.cut(all_nodes, {database_host(scene.other)}); });
+  scene.commands.clear();
+  sites.reconnect();
+  demand(!within(15s, [&] { return stops() != before; }), "a statement has arrived after its operation ended");
+}
+
+void reloads(Scene& scene) {
+  scene.below(2) == 0 ? in_background(scene, "switchover shop") : crash_master(scene);
+  for (std::size_t turn = 0; turn < 30; ++turn) {
+    scene.sites.signal_node(turn % all_sites.size(), SIGHUP);
+    scene.sites.hold(60ms);
+  }
+}
+
+// ---- An operator's own SQL -----------------------------------------------------------------------------------------
+
+void by_hand(Scene& scene, Site site, const std::string& statement) {
+  say("the operator runs on db" + std::to_string(site) + ": " + statement);
+  scene.sites.sql(site, statement);
+}
+
+void stop_thread(Scene& scene) {
+  const std::string thread = scene.below(2) == 0 ? "IO_THREAD" : "SQL_THREAD";
+  by_hand(scene, scene.other, "STOP REPLICA " + thread);
+  scene.follow_ups.emplace_back([&scene, thread] {
+    if (!scene.sites.sql(scene.other, "SHOW REPLICA STATUS").empty())
+      by_hand(scene, scene.other, "START REPLICA " + thread);
+  });
+}
+
+void switch_semi_sync_off(Scene& scene) {
+  const auto variable = "rpl_semi_sync_" + scene.sites.pick("master", "source") + "_enabled";
+  const auto has_settled = [&] {
+    return std::stoi(scene.sites.sql(scene.master, "SHOW GLOBAL STATUS LIKE 'Uptime'").text("Value")) > 5;
+  };
+  demand(within(10s, has_settled), "the master does not run");
+  by_hand(scene, scene.master, "SET GLOBAL " + variable + " = 0");
+  demand(within(15s,
+                [&] { return scene.sites.ask("status").output.find("enable-semi-sync-master") != std::string::npos; }),
+         "status does not say that semi-sync is off");
+  demand(!within(3s, [&] { return scene.sites.sql(scene.master, "SELECT @@" + variable).scalar() == "1"; }),
+         "the operator's choice was undone");
+  by_hand(scene, scene.master, "SET GLOBAL " + variable + " = 1");
+}
+
+// The master is dead, and the replicas lose what they have acknowledged without being restarted.
+void delete_relay_logs(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.order("disable-global-recoveries");
+  for (const auto site : {scene.replica, scene.other}) by_hand(scene, site, "STOP REPLICA SQL_THREAD");
+  demand(sites.takes_writes(10s), "no writes");
+  crash_master(scene);
+  for (const auto site : {scene.replica, scene.other}) {
+    by_hand(scene, site, "STOP REPLICA");
+    by_hand(scene, site, sites.pick("DO 0", "CHANGE REPLICATION SOURCE TO SOURCE_CONNECT_RETRY = 5"));
+    by_hand(scene, site, "START REPLICA");
+  }
+  sites.order("enable-global-recoveries");
+  demand_wait(scene);
+}
+
+void promote_by_hand(Scene& scene) {
+  auto& sites = scene.sites;
+  // The operator's server is then the only one that has acknowledged the last rows.
+  sites.kill(all_nodes);
+  sites.cut({database_host(scene.master)}, {database_host(scene.other)});
+  demand(sites.takes_writes(10s), "no writes");
+  crash_master(scene);
+  sites.reconnect();
+  const auto has_applied = [&] {
+    const auto status = sites.sql(scene.replica, "SHOW REPLICA STATUS");
+    return status.text(sites.pick("Exec_Master_Log_Pos", "Exec_Source_Log_Pos")) ==
+           status.text(sites.pick("Read_Master_Log_Pos", "Read_Source_Log_Pos"));
+  };
+  demand(within(20s, has_applied), "the relay log is not applied");
+  by_hand(scene, scene.replica, "STOP REPLICA");
+  by_hand(scene, scene.replica, "SET GLOBAL read_only = 0");
+  sites.start(all_nodes);
+  demand(sites.takes_writes(40s) && sites.published() == scene.replica, "the operator's master was not adopted");
+}
+
+}  // namespace
+
+const std::vector<Fault>& faults() {
+  using enum Fault::Demand;
+  using enum Fault::Pairing;
+  // clang-format off
+  static const std::vector<Fault> table{
+      {"replica-site", same_master, first, [](Scene& s) { take_down(s, hosts_of(s.other)); }},
+      {"one-link", same_master, first, [](Scene& s) { s.sites.cut(hosts_of(s.master), hosts_of(s.other)); }},
+      {"replica-link", same_master, first, [](Scene& s) { s.sites.cut(hosts_of(s.replica), hosts_of(s.other)); }},
+      {"stop-leader", same_master, first, [](Scene& s) { s.sites.stop_node(s.leader); }},
+      {"stop-thread", same_master, first, stop_thread},
+      {"full-disk", same_master, first, [](Scene& s) { s.sites.fill_disk(s.leader); }},
+      {"lost-store", same_master, first, [](Scene& s) { s.sites.cut({node_host(s.leader)}, {store_host}); }},
+      {"clock", same_master, first, [](Scene& s) {
+         s.sites.shift_clock(s.leader, std::array{-30s, -5s, 30s, 7200s}.at(s.below(4)));
+       }},
+
+      {"crash", writes, second, crash_master},
+      {"site-power", writes, second, [](Scene& s) { power_off(s, hosts_of(s.master)); }},
+      {"site-kill", writes, second, [](Scene& s) { s.sites.kill(hosts_of(s.master)); }},
+      {"site-freeze", writes, second, [](Scene& s) { s.sites.freeze(hosts_of(s.master)); }},
+      {"site-cut", writes, second, [](Scene& s) { isolate(s, hosts_of(s.master)); }},
+      {"one-way", writes, second, [](Scene& s) {
+         const auto site = hosts_of(s.master);
+         s.below(2) == 0 ? s.sites.lose(site, all_but(site)) : s.sites.lose(all_but(site), site);
+       }},
+      {"only-own-site", writes, second, [](Scene& s) {
+         s.sites.cut({database_host(s.master)}, all_but(hosts_of(s.master)));
+       }},
+      {"in-takeover", writes, second, [](Scene& s) { interrupt_takeover(s, {node_host(s.leader)}); }},
+      {"site-in-takeover", writes, second, [](Scene& s) { interrupt_takeover(s, hosts_of(s.leader)); }},
+      {"in-failover", writes, second, [](Scene& s) { interrupt(s, 8, [&] { crash_master(s); }, {node_host(s.leader)}); }},
+      {"reloads", writes, second, reloads},
+      {"successor-dies", nothing, second, [](Scene& s) {
+         interrupt(s, 8, [&] { crash_master(s); }, {database_host(std::min(s.replica, s.other))});
+       }},
+      {"all-apart", nothing, second, [](Scene& s) {
+         isolate(s, hosts_of(s.master));
+         isolate(s, hosts_of(s.replica));
+       }},
+      {"flap", nothing, second, flap},
+      {"wandering-cut", nothing, second, wandering_cut},
+      {"crash-loop", writes, second, crash_loop},
+
+      {"blackout", writes, alone, blackout},
+      {"master-starts-last", nothing, alone, master_starts_last},
+      {"cut-after-reopening", nothing, alone, cut_after_reopening},
+      {"hidden-acknowledger", writes, alone, hidden_acknowledger},
+      {"long-dead-replica", writes, alone, long_dead_replica},
+      {"lost-acknowledgement", writes, alone, lost_acknowledgement},
+      {"late-statement", same_master, alone, late_statement},
+      {"in-drain", writes, alone, interrupt_drain},
+      {"in-rejoin", writes, alone, interrupt_rejoin},
+      {"second-failure", nothing, alone, second_failure},
+      {"crash-with-full-disk", writes, alone, [](Scene& s) {
+         s.sites.fill_disk(s.leader);
+         crash_master(s);
+       }},
+      {"crash-with-lost-store", writes, alone, [](Scene& s) {
+         s.sites.cut({node_host(s.leader)}, {store_host});
+         crash_master(s);
+       }},
+      {"semi-sync-off", same_master, alone, switch_semi_sync_off},
+      {"delete-relay-logs", nothing, alone, delete_relay_logs},
+      {"promote-by-hand", writes, alone, promote_by_hand},
+  };
+  // clang-format on
+  return table;
+}
+
+}  // namespace e2e::sites

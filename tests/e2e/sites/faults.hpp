@@ -1,0 +1,44 @@
+// The kinds of fault that the three sites go through.
+#pragma once
+
+#include <future>
+#include <list>
+#include <random>
+#include <string_view>
+#include <vector>
+
+#include "deployment.hpp"
+
+namespace e2e::sites {
+
+// What a fault works with. The roles are those at the start of the round.
+struct Scene {
+  Deployment& sites;
+  std::mt19937_64& random;
+  Site master = 0;
+  Site replica = 0;
+  Site other = 0;  // the second replica
+  Site leader = 0;
+  std::list<sandbox::SqlConnection> sessions{};     // closed when the faults end
+  std::list<std::future<void>> commands{};          // awaited after that
+  std::vector<std::function<void()>> follow_ups{};  // the rest of an operator's own procedure
+
+  [[nodiscard]] std::size_t below(std::size_t limit) const { return random() % limit; }
+  void hold_up_to(std::size_t seconds) const { sites.hold(std::chrono::milliseconds(below(1000 * seconds))); }
+};
+
+struct Fault {
+  // What must hold while it lasts, if it is the only one.
+  enum class Demand { nothing, writes, same_master };
+  // How it takes part in a round with two faults.
+  enum class Pairing { first, second, alone };
+
+  std::string_view name;
+  Demand demand;
+  Pairing pairing;
+  void (*strike)(Scene&);  // throws if it sees something wrong
+};
+
+[[nodiscard]] const std::vector<Fault>& faults();
+
+}  // namespace e2e::sites

@@ -1,0 +1,188 @@
+// Judges by the servers, the store and the clients; what the nodes say is compared with them.
+#include "rounds.hpp"
+
+#include <algorithm>
+#include <regex>
+#include <stdexcept>
+
+#include "failover/cluster_state.hpp"
+
+namespace e2e::sites {
+
+using namespace std::chrono_literals;
+
+Rounds::Rounds(Deployment& sites, std::uint64_t seed) : sites_(sites), random_(seed) {
+  if (!within(60s, [this] { return defect().empty(); })) throw std::runtime_error("at the start " + defect());
+  check_status();
+}
+
+std::vector<const Fault*> Rounds::draw() {
+  if (deck_.empty()) {
+    for (const auto& fault : faults()) deck_.push_back(&fault);
+    std::ranges::shuffle(deck_, random_);
+  }
+  std::vector<const Fault*> drawn{deck_.back()};
+  deck_.pop_back();
+  const auto own = drawn.front()->pairing;
+  for (const bool is_pair = own != Fault::Pairing::alone && random_() % 2 == 0; is_pair && drawn.size() == 1;) {
+    const auto& partner = faults().at(random_() % faults().size());
+    if (partner.pairing != own && partner.pairing != Fault::Pairing::alone) drawn.push_back(&partner);
+  }
+  std::ranges::sort(drawn, {}, &Fault::pairing);
+  return drawn;
+}
+
+void Rounds::play(const std::vector<const Fault*>& faults) {
+  Scene scene{sites_, random_, sites_.published().value()};
+  const auto step = 1 + scene.below(2);
+  scene.replica = (scene.master + step) % all_sites.size();
+  scene.other = (scene.replica + step) % all_sites.size();
+  scene.leader = std::array{scene.master, scene.master, scene.replica, scene.other}.at(scene.below(4));
+  sites_.make_leader(scene.leader);
+  ++tally_["rounds"];
+  for (const auto* fault : faults) {
+    say("ROUND " + std::to_string(tally_["rounds"]) + ": " + std::string(fault->name) + "; master db" +
+        std::to_string(scene.master) + ", leader node" + std::to_string(scene.leader));
+    fault->strike(scene);
+    scene.hold_up_to(3);
+  }
+  const auto demand = faults.size() == 1 ? faults.front()->demand : Fault::Demand::nothing;
+  if (!sites_.takes_writes(demand == Fault::Demand::nothing ? 5s : 60s) && demand != Fault::Demand::nothing) {
+    throw std::runtime_error("no writes for a minute while the fault lasts");
+  }
+  if (demand == Fault::Demand::same_master && within(4s, [&] { return sites_.published() != scene.master; })) {
+    throw std::runtime_error("a working master was replaced");
+  }
+  scene.sessions.clear();
+  sites_.heal();
+  scene.commands.clear();
+  for (const auto& follow_up : scene.follow_ups) follow_up();
+  const auto how = make_whole();
+  say(how);
+  ++tally_[how];
+  check_acknowledged();
+  check_replicas();
+  check_status();
+}
+
+// ---- Whole again ---------------------------------------------------------------------------------------------------
+
+bool Rounds::follows(Site replica, Site master) {
+  const auto status = sites_.sql(replica, "SHOW REPLICA STATUS");
+  const auto runs = [&](const char* thread) {
+    return status.text(sites_.pick("Slave_", "Replica_") + thread) == "Yes";
+  };
+  return !status.empty() && status.text(sites_.pick("Master_Host", "Source_Host")) == sites_.server(master).host() &&
+         runs("IO_Running") && runs("SQL_Running");
+}
+
+std::string Rounds::defect() {
+  const auto master = sites_.published();
+  if (!master || !sites_.takes_writes(2s)) return "the published master takes no writes";
+  for (const auto site : all_sites) {
+    const auto name = sites_.server(site).name();
+    if ((sites_.sql(site, "SELECT @@read_only + 0").scalar() == "0") != (site == *master))
+      return name + " has the wrong read_only";
+    if (site == *master ? !sites_.sql(site, "SHOW REPLICA STATUS").empty() : !follows(site, *master))
+      return name + " has the wrong source, or does not replicate";
+  }
+  const auto status = [&](const std::string& name) {
+    return sites_
+        .sql(*master, "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_" + sites_.pick("master_", "source_") + name + "'")
+        .text("Value");
+  };
+  return status("status") == "ON" && std::stoi(status("clients")) >= 2
+             ? ""
+             : "semi-sync is not in effect with both replicas";
+}
+
+// Under semi-sync an old master may have logged commits that waited for an acknowledgement.
+bool Rounds::restore_diverged() {
+  const auto master = sites_.published();
+  if (!master || !sites_.takes_writes(2s)) return false;
+  for (const auto site : all_sites) {
+    if (site == *master || follows(site, *master)) continue;
+    const auto own = rows_of(sites_.server(site));
+    if (sites_.sql(site, "SELECT @@read_only + 0").scalar() == "0" ||
+        std::ranges::includes(rows_of(sites_.server(*master)), own))
+      continue;
+    check_acknowledged();
+    say("the operator restores " + sites_.server(site).name() + ", which has unacknowledged rows");
+    const auto other = all_sites.size() - site - *master;
+    const auto donor = follows(other, *master) ? other : *master;
+    sites_.restore(site, donor);
+    if (donor == *master) {
+      sites_.order("attach-replica -i " + sites_.server(site).endpoint() + " -d " + sites_.server(donor).endpoint());
+    }
+    return true;
+  }
+  return false;
+}
+
+void Rounds::follow_status() const {
+  const auto status = sites_.order("status shop");
+  if (status.exit_status == 0 && !sites_.takes_writes(3s)) throw std::runtime_error("status says ok without writes");
+  const std::regex command(R"(orchestrator-client (-c [a-z-]+(?: -(?:i|d|alias|r) [\w.:]*\w)*))");
+  std::set<std::string> seen;
+  for (std::sregex_iterator each(status.output.begin(), status.output.end(), command), end; each != end; ++each) {
+    if (seen.insert((*each)[1]).second) sites_.order((*each)[1]);
+  }
+}
+
+std::string Rounds::make_whole() {
+  bool has_restored = false;
+  const auto is_whole = [&] {
+    if (defect().empty()) return true;
+    has_restored = restore_diverged() || has_restored;
+    return false;
+  };
+  if (within(35s, is_whole)) return has_restored ? "whole after a restore" : "whole by itself";
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    follow_status();
+    if (within(25s, is_whole)) return "whole after the commands of status";
+  }
+  throw std::runtime_error("the cluster does not become whole: " + defect());
+}
+
+// ---- Judging -------------------------------------------------------------------------------------------------------
+
+// A second writer shows here too, because each site has a client that writes wherever it may.
+void Rounds::check_acknowledged() {
+  std::vector<Acknowledgement> rows;
+  for (const auto& client : sites_.clients()) std::ranges::move(client.acknowledged(), std::back_inserter(rows));
+  tally_["acknowledged rows"] = rows.size();
+  const auto present = rows_of(sites_.server(sites_.published().value()));
+  std::erase_if(rows, [&](const Acknowledgement& row) { return present.contains(row.number); });
+  if (!rows.empty())
+    throw std::runtime_error(std::to_string(rows.size()) + " acknowledged rows are lost; the first was written to " +
+                             rows.front().server);
+}
+
+void Rounds::check_replicas() {
+  auto& master = sites_.server(sites_.published().value());
+  const auto earlier = rows_of(master);
+  for (const auto site : all_sites) {
+    const auto agrees = [&] {
+      const auto rows = rows_of(sites_.server(site));
+      return std::ranges::includes(rows, earlier) && std::ranges::includes(rows_of(master), rows);
+    };
+    if (&sites_.server(site) != &master && !within(30s, agrees))
+      throw std::runtime_error(sites_.server(site).name() + " has other rows than its master");
+  }
+}
+
+void Rounds::check_status() const {
+  const auto is_ok = [this] {
+    static_cast<void>(sites_.ask("ack-cluster-recoveries -alias shop -r seen"));
+    return sites_.ask("status").exit_status == 0;
+  };
+  if (!within(40s, is_ok)) throw std::runtime_error("the cluster is whole, and status does not say so");
+}
+
+std::string Rounds::summary() const {
+  std::string text;
+  for (const auto& [what, count] : tally_) text += (text.empty() ? "" : ", ") + std::to_string(count) + " " + what;
+  return text;
+}
+
+}  // namespace e2e::sites

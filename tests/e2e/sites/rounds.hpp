@@ -1,0 +1,41 @@
+// A round: faults strike and end, the cluster becomes whole, and the servers are judged.
+#pragma once
+
+#include <map>
+#include <random>
+#include <string>
+#include <vector>
+
+#include "faults.hpp"
+
+namespace e2e::sites {
+
+// The test repairs nothing but what it prints and counts: it acknowledges recoveries, runs the commands that `status`
+// names, and restores a server that has rows which no client was told of.
+class Rounds {
+ public:
+  Rounds(Deployment& sites, std::uint64_t seed);
+
+  // From a shuffled deck, so that every kind comes once before any comes twice. About one in three is a pair.
+  [[nodiscard]] std::vector<const Fault*> draw();
+  // Throws at the first violation.
+  void play(const std::vector<const Fault*>& faults);
+  [[nodiscard]] std::string summary() const;
+
+ private:
+  [[nodiscard]] std::string defect();
+  [[nodiscard]] bool follows(Site replica, Site master);
+  [[nodiscard]] bool restore_diverged();
+  void follow_status() const;
+  [[nodiscard]] std::string make_whole();
+  void check_acknowledged();
+  void check_replicas();
+  void check_status() const;
+
+  Deployment& sites_;
+  std::mt19937_64 random_;
+  std::vector<const Fault*> deck_;
+  std::map<std::string, std::size_t> tally_;
+};
+
+}  // namespace e2e::sites

@@ -1,0 +1,69 @@
+// The recommended deployment loses no acknowledged commit, and writes come back; see docs/develop/contribute.md.
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <sstream>
+
+#include "catch.hpp"
+#include "rounds.hpp"
+
+namespace {
+
+using namespace e2e::sites;
+
+std::string variable(const char* name, const char* otherwise) {
+  const char* const value = std::getenv(name);
+  return value != nullptr ? value : otherwise;
+}
+
+// "clock+crash"
+std::vector<const Fault*> named_faults(const std::string& round) {
+  std::vector<const Fault*> found;
+  std::istringstream names(round);
+  for (std::string name; std::getline(names, name, '+');) {
+    const auto fault = std::ranges::find(faults(), name, &Fault::name);
+    if (fault == faults().end()) throw std::invalid_argument("no fault is named " + name);
+    found.push_back(&*fault);
+  }
+  return found;
+}
+
+void on_three_sites(const std::function<void(Rounds&)>& play) {
+  const auto vendor = variable("CHAOS_DATABASE", "mariadb");
+  const auto seed = std::stoull(variable("CHAOS_SEED", "1"));
+  Deployment sites(vendor == "mysql" ? sandbox::Flavour::mysql : sandbox::Flavour::mariadb);
+  std::string violation;
+  try {
+    Rounds rounds(sites, seed);
+    play(rounds);
+    std::printf("ran three sites on %s with seed %llu: %s\n", vendor.c_str(), seed, rounds.summary().c_str());
+  } catch (const std::exception& error) {
+    violation = error.what();
+    say("VIOLATION: " + violation);
+    for (const auto* command : {"status", "topology shop"}) sites.order(command);
+    for (const auto site : all_sites) {
+      say("node" + std::to_string(site) + ":\n" + sandbox::last_lines(sites.node_directory(site) / "log", 150));
+      say("db" + std::to_string(site) + ":\n" + sandbox::last_lines(sites.server(site).log_file(), 60));
+    }
+  }
+  CHECK(violation == "");
+}
+
+}  // namespace
+
+TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
+  on_three_sites([](Rounds& rounds) {
+    std::istringstream chosen(variable(
+        "CHAOS_FAULTS",
+        "master-starts-last crash-with-full-disk hidden-acknowledger site-power promote-by-hand cut-after-reopening"));
+    for (std::string round; chosen >> round;) rounds.play(named_faults(round));
+  });
+}
+
+TEST_CASE("Three sites lose no acknowledged commit in random faults", "[.][chaos]") {
+  on_three_sites([](Rounds& rounds) {
+    const auto end =
+        std::chrono::steady_clock::now() + std::chrono::seconds(std::stol(variable("CHAOS_SECONDS", "1800")));
+    while (std::chrono::steady_clock::now() < end) rounds.play(rounds.draw());
+  });
+}
