@@ -62,7 +62,7 @@ class SocketGuard {
 };
 
 // The kernel retransmits after close(), so a statement that has timed out could run when a partition ends, long after
-// its operation was undone. A linger time of zero discards it (tried on Linux; see e2e_sites_test, late-statement).
+// its operation was undone. A linger time of zero discards it (tried on Linux; see mysql_partition_test).
 void discard_undelivered(int socket) noexcept {
   int undelivered = 0;
   if (::ioctl(socket, TIOCOUTQ, &undelivered) == 0 && undelivered > 0) {

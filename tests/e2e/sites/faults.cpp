@@ -51,22 +51,17 @@ void in_background(Scene& scene, const std::string& command) {
   scene.commands.push_back(std::async(std::launch::async, [&sites = scene.sites, command] { sites.order(command); }));
 }
 
-// Holds the leader at that point among its statements that change a server.
-void at_statement(Scene& scene, std::size_t point, const std::function<void()>& begin,
-                  const std::function<void()>& strike) {
+// Takes the hosts down at one of the leader's first statements that change a server.
+void interrupt(Scene& scene, std::size_t points, const std::function<void()>& begin, const Hosts& hosts) {
   const auto gate = scene.sites.node_directory(scene.leader) / "gate";
   const auto reached = gate.string() + ".reached";
   std::filesystem::remove(reached);
-  std::ofstream(gate) << point;
+  std::ofstream(gate) << 1 + scene.below(points);
   begin();
   const bool is_held = support::wait_until([&] { return std::filesystem::exists(reached); }, 4s, 2ms);
-  strike();
+  take_down(scene, hosts);
   say(is_held ? "that was " + sandbox::last_lines(reached, 1).substr(0, 60) : "the leader had no further statement");
   std::filesystem::remove(gate);
-}
-
-void interrupt(Scene& scene, std::size_t points, const std::function<void()>& begin, const Hosts& hosts) {
-  at_statement(scene, 1 + scene.below(points), begin, [&] { take_down(scene, hosts); });
 }
 
 void interrupt_takeover(Scene& scene, const Hosts& hosts) {
@@ -202,22 +197,6 @@ void lost_acknowledgement(Scene& scene) {
   scene.sites.start(replicas);
 }
 
-// The leader's statement is lost in a partition, and must not arrive after the command has failed.
-void late_statement(Scene& scene) {
-  auto& sites = scene.sites;
-  const auto stops = [&] {
-    return sites.sql(scene.other, "SHOW GLOBAL STATUS LIKE 'Com_" + sites.pick("stop_slave'", "replica_stop'"))
-        .text("Value");
-  };
-  const auto before = stops();
-  const auto begin = [&] { in_background(scene, "restart-replica " + sites.server(scene.other).endpoint()); };
-  constexpr std::size_t before_stop = 2;  // the first statement is a check
-  at_statement(scene, before_stop, begin, [&] { sites.cut(all_nodes, {database_host(scene.other)}); });
-  scene.commands.clear();
-  sites.reconnect();
-  demand(!within(15s, [&] { return stops() != before; }), "a statement has arrived after its operation ended");
-}
-
 void reloads(Scene& scene) {
   scene.below(2) == 0 ? in_background(scene, "switchover shop") : crash_master(scene);
   for (std::size_t turn = 0; turn < 30; ++turn) {
@@ -344,7 +323,6 @@ const std::vector<Fault>& faults() {
       {"hidden-acknowledger", writes, alone, hidden_acknowledger},
       {"long-dead-replica", writes, alone, long_dead_replica},
       {"lost-acknowledgement", writes, alone, lost_acknowledgement},
-      {"late-statement", same_master, alone, late_statement},
       {"in-drain", writes, alone, interrupt_drain},
       {"in-rejoin", writes, alone, interrupt_rejoin},
       {"second-failure", nothing, alone, second_failure},

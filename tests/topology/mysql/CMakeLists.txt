@@ -26,6 +26,8 @@ add_mysql_integration_test(mysql_tls SOURCES tls_test.cpp)
 add_mysql_integration_test(mysql_probe SOURCES probe_test.cpp)
 add_mysql_integration_test(mysql_probe_trouble SOURCES probe_trouble_test.cpp)
 orchestrator_add_test(mysql_distance_test LABELS integration SOURCES distance_test.cpp DEPENDS topology::mysql sandbox)
+orchestrator_add_test(mysql_partition_test LABELS integration OWN_PROGRAM SOURCES partition_test.cpp
+  DEPENDS topology::mysql sandbox)
 orchestrator_add_test(mysql_maxscale_test LABELS unit SOURCES maxscale_test.cpp DEPENDS topology::mysql sandbox)
 orchestrator_add_test(mysql_plugin_test LABELS integration SOURCES plugin_test.cpp DEPENDS topology::mysql sandbox)
 target_compile_definitions(mysql_plugin_test PRIVATE TEST_WITH_MYSQL)
