@@ -130,7 +130,7 @@ TEST_CASE_METHOD(Declared, "A restarted replica proves nothing until the master 
 TEST_CASE_METHOD(Declared, "A deleted relay log counts unless the replica had caught up") {
   ping(topology_test::now, 11);
   auto& channel = fleet["db3"].channels[0];
-  channel.io_thread = ThreadState::connecting;
+  channel.io_thread = ThreadState::stopped;
   channel.relay_coordinates = {"relay.000001", 4};
   CHECK_THAT(fail_over(), Contains("db3:3306 has lost its relay log"));
   fleet["db2"].executed_gtid_set = fleet["db3"].executed_gtid_set = up_to(11);

@@ -340,12 +340,12 @@ TEST_CASE("A persisted read_only is named, since the option file cannot override
   CHECK(world.readiness().points.at(0).remedy == "SET PERSIST_ONLY read_only = ON");
 }
 
-TEST_CASE("Errant transactions are named when a failover would spread them") {
+TEST_CASE("Errant transactions are named for each replica that has some") {
   World world;
   world.fleet["db2"].executed_gtid_set += ",eeeeeeee-0000-0000-0000-000000000002:1";
-  CHECK(summary(world.readiness()) == "ready db3");
+  CHECK(summary(world.readiness()) == "ready db3; weakens errant db2");
   world.fleet["db3"].executed_gtid_set += ",eeeeeeee-0000-0000-0000-000000000003:1";
-  CHECK(summary(world.readiness()) == "ready db2; weakens errant db2");
+  CHECK(summary(world.readiness()) == "ready db2; weakens errant db2; weakens errant db3");
 }
 
 TEST_CASE("A cluster stays ready while only the master has been probed after its first transaction") {
@@ -373,14 +373,14 @@ TEST_CASE("A cluster is not ready when no replica could confirm the death of its
   CHECK_THAT(summary(world.readiness()), Catch::StartsWith("not ready db2; prevents not-receiving db1"));
 }
 
-TEST_CASE("The filters of an only replica are doubted, and those that all replicas share are not") {
+TEST_CASE("Filters that the master is not known to have are doubted, even if all replicas share them") {
   World world;
   for (const auto* name : {"db2", "db3"}) {
     auto& channel = world.fleet[name].channels.front();
     channel.has_filters = true;
     channel.filters = "replicate_ignore_db=side";
   }
-  CHECK_THAT(summary(world.readiness()), !Catch::Contains("unknown-input"));
+  CHECK_THAT(summary(world.readiness()), Catch::Contains("unknown unknown-input db2"));
   world.fleet["db3"].channels.front().source = key("db2");
   CHECK_THAT(summary(world.readiness()), Catch::Contains("unknown unknown-input db2"));
 }

@@ -333,10 +333,8 @@ TEST_CASE("GTIDs prove nothing for a successor whose filters the master may not 
   filter(filtered.before.front());
   CHECK(certify(filtered).verdict == CertificateVerdict::unknown);
   CHECK_THAT(certify(filtered).reason, Catch::Contains(filters));
-  SECTION("unless several replicas share them") {
+  SECTION("also if several replicas share them") {
     std::ranges::for_each(filtered.before, filter);
-    CHECK(certify(filtered).verdict == CertificateVerdict::lossless);
-    filtered.before.resize(1);
     CHECK(certify(filtered).verdict == CertificateVerdict::unknown);
   }
   SECTION("unless the master has shown them") {
