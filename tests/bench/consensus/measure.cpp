@@ -23,7 +23,7 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::milliseconds;
 
-constexpr auto patience = 60s;
+constexpr auto measurement_timeout = 60s;
 
 std::string load_command(LoadShape shape, milliseconds time) {
   std::array<char, 32> seconds{};
@@ -53,7 +53,7 @@ double seconds_between(std::int64_t begin, std::int64_t end) {
 
 // What the leader's state machine has, as "await" wants it.
 std::string await_command(Group& group, const std::string& leader) {
-  const Reply state = group.member(leader).ask("state", "state", patience);
+  const Reply state = group.member(leader).ask("state", "state", measurement_timeout);
   const auto number = [&](const char* name) {
     return " " + std::to_string(static_cast<std::uint64_t>(state.number(name)));
   };
@@ -72,21 +72,21 @@ double provision(Group& group, const std::string& leader, const std::string& id)
   group.member(id).tell(await);
   const auto begin = now_ns();
   group.begin_to_add(leader, id, JoinAs::learner);
-  const Reply reached = group.member(id).expect("reached", patience);
+  const Reply reached = group.member(id).expect("reached", measurement_timeout);
   return seconds_between(begin, reached.time());
 }
 
 void finish_adding(Group& group, const std::string& leader, const std::string& id) {
-  group.member(leader).expect("added", patience);
-  group.member(id).expect("joined", patience);
+  group.member(leader).expect("added", measurement_timeout);
+  group.member(id).expect("joined", measurement_timeout);
 }
 
 }  // namespace
 
 LoadFigures measure_load(Group& group, LoadShape shape, milliseconds time) {
   MemberProcess& leader = group.member(group.leader());
-  leader.ask(load_command(shape, time / 3), "done", patience);  // files grow to their usual size
-  return figures_of(leader.ask(load_command(shape, time), "done", patience + time));
+  leader.ask(load_command(shape, time / 3), "done", measurement_timeout);  // files grow to their usual size
+  return figures_of(leader.ask(load_command(shape, time), "done", measurement_timeout + time));
 }
 
 double measure_failover(Group& group, Loss loss) {
@@ -109,7 +109,7 @@ double measure_failover(Group& group, Loss loss) {
         }
         return first.has_value();
       },
-      patience, 2ms);
+      measurement_timeout, 2ms);
   if (!found) throw std::runtime_error("no new leader: " + group.side().name);
   if (loss == Loss::killed) {
     group.start(old);
@@ -119,7 +119,7 @@ double measure_failover(Group& group, Loss loss) {
   std::string leader = group.leader();
   if (leader == old) throw std::runtime_error("the lost leader leads again: " + group.side().name);
   // The one that was lost has caught up before the next loss.
-  group.member(old).ask(await_command(group, leader), "reached", patience);
+  group.member(old).ask(await_command(group, leader), "reached", measurement_timeout);
   return seconds_between(begin, *first);
 }
 
@@ -129,9 +129,10 @@ ProvisionFigures measure_provisioning(Group& group, std::size_t megabytes, milli
   ProvisionFigures figures;
   const std::string leader = group.leader();
   MemberProcess& leading = group.member(leader);
-  leading.ask("fill " + std::to_string(megabytes), "filled", patience);
-  for (const auto& [id, process] : group.members()) process->ask(await_command(group, leader), "reached", patience);
-  figures.taking_seconds = leading.ask("snapshot", "snapshot", patience).number("seconds");
+  leading.ask("fill " + std::to_string(megabytes), "filled", measurement_timeout);
+  for (const auto& [id, process] : group.members())
+    process->ask(await_command(group, leader), "reached", measurement_timeout);
+  figures.taking_seconds = leading.ask("snapshot", "snapshot", measurement_timeout).number("seconds");
 
   group.start("d");
   let_rest(group);
@@ -142,9 +143,9 @@ ProvisionFigures measure_provisioning(Group& group, std::size_t megabytes, milli
 
   leading.tell(load_command(background, 600s));
   group.start("e");
-  leading.ask("mark", "marked", patience);
+  leading.ask("mark", "marked", measurement_timeout);
   figures.loaded_seconds = provision(group, leader, "e");
-  const Reply during = leading.ask("mark", "marked", patience);
+  const Reply during = leading.ask("mark", "marked", measurement_timeout);
   figures.provisioning_p99 = during.number("p99_us");
   figures.provisioning_ops = during.number("ops");
   return figures;
