@@ -71,6 +71,8 @@ void restore_snapshot(Node& target, Node& donor) {
 }
 
 Outcome run_command(Cell& cell, const Action& action) {
+  for (auto* node : action.name == "purge" ? cell.living() : std::vector<Node*>())
+    node->grant("BINLOG ADMIN", "BINLOG_ADMIN");
   // Earlier releases can be judged too.
   static const bool has_strict = contains(cell.orchestrator.answer({"--help"}), "--strict");
   const auto line = action.command + (has_strict ? " --strict" : "");
@@ -140,7 +142,7 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   const auto donor_link = cell.orchestrator.directory() / "donor";
   std::filesystem::remove(donor_link);
   if (action.rescues) std::filesystem::create_symlink(donor.emplace(victim).script(), donor_link);
-  bool names_doubt = false;
+  bool has_warned = false;
   // A group replaces its own members; readiness is about the promotion of a replica.
   if (read(victim).is_writable && !cell.members.contains(&victim)) {
     const auto readiness = cell.command("failover-readiness -i " + victim.endpoint());
@@ -151,13 +153,18 @@ Outcome cause_failure(Cell& cell, const Action& action) {
         prevents(readiness.output, "does not replicate by GTID")) {
       outcome.predicted.reset();
     }
-    names_doubt = contains(readiness.output, "nothing shows that it can apply its relay log");
+    has_warned = contains(readiness.output, "if only it has the last transaction");
   }
   const auto of_victim = [&] {
     auto recoveries = recorded_recoveries(cell.orchestrator);
     std::erase_if(recoveries, [&](const Recovery& each) { return each.failed != victim.endpoint(); });
     return recoveries;
   };
+  // Under semi-sync, what only an asynchronous replica holds was never acknowledged, and excuses no outage.
+  const bool is_all_with_standby =
+      read(victim).waits_for_replicas && std::ranges::none_of(cell.below(victim), [&](Node* each) {
+        return cell.impaired[each] != 0 && contains(read(*each).settings, "acknowledges=1");
+      });
   const auto earlier = of_victim().size();
   const auto orphans = cell.below(victim);
   if (action.kind == crash) {
@@ -173,21 +180,19 @@ Outcome cause_failure(Cell& cell, const Action& action) {
     await("the recovery ends", [&] { return !latest().is_running; }, 120s);
     // A replica that cannot apply may happen to hold the only copy of a commit. A retry must succeed once it can.
     const bool lacks_commit = !latest().successful && contains(cell.command("audit-recovery").output, "cannot get it");
-    if (lacks_commit && is_filtered_replica_ahead(cell)) {  // no other server can ever get all of that commit
+    if (lacks_commit && has_warned &&
+        is_filtered_replica_ahead(cell)) {  // no other server can ever get all of that commit
       cell.impaired[&victim] |= fail_over;
       outcome.predicted.reset();
-    } else if (lacks_commit && is_expected) {
+    } else if (lacks_commit && is_expected && !is_all_with_standby) {
       cell.lift_states();
       static_cast<void>(eventually([&] { return latest().successful && !latest().is_running; }, 40s));
     }
     if (latest().successful) outcome.end = Outcome::End::done;
     outcome.message = cell.command("audit-recovery").output;
-    // Readiness has named the very obstacle at which the first choice failed: a lock, or a stopped applier.
+    // Readiness has named the very obstacle at which the first choice failed: a lock.
     const bool has_timed_out = contains(outcome.message, "its relay log was not applied within");
-    // The applier may meet its error before or after the START has been read back.
-    const bool has_stopped_again =
-        contains(outcome.message, "its SQL thread is stopped") || contains(outcome.message, " SQL_THREAD): ");
-    if ((outcome.predicted == false && has_timed_out) || (names_doubt && has_stopped_again)) {
+    if (outcome.predicted == false && has_timed_out) {
       outcome.predicted.reset();
     }
     cell.transcript += recorded_steps(cell.orchestrator, latest().uid);
@@ -209,6 +214,20 @@ Outcome cause_failure(Cell& cell, const Action& action) {
 
 const std::vector<Action>& actions() {
   return action_table;
+}
+
+bool has_own_effect(Cell& cell, const Action& action) {
+  const auto& name = action.name;
+  const auto direct_replicas = [&](Role role) {
+    return std::ranges::count_if(cell.living(), [&](Node* each) { return cell.source_of(*each) == &cell[role]; });
+  };
+  if (name == "delay") return read(cell[sibling]).delay == "1";
+  if (name.ends_with("able-gtid")) return read(cell[sibling]).uses_gtid == (name == "enable-gtid");
+  if (name == "purge") return cell[master].run("SHOW BINARY LOGS").scalar() != "binlog.000001";
+  if (name == "regroup") return direct_replicas(master) <= 1 || !is_safe(cell, action);
+  if (name != "drain") return true;
+  return contains(cell.command("downtimed").output, cell[sibling].endpoint()) &&
+         (direct_replicas(sibling) == 0 || !is_safe(cell, action));
 }
 
 bool is_safe(Cell& cell, const Action& action) {

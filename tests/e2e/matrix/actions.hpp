@@ -33,6 +33,8 @@ struct Outcome {
 };
 
 [[nodiscard]] const std::vector<Action>& actions();
+// For the commands whose effect is not a new master or a named source; true for all others.
+[[nodiscard]] bool has_own_effect(Cell& cell, const Action& action);
 [[nodiscard]] bool is_safe(Cell& cell, const Action& action);
 // Asks for a prediction, acts, and waits for the end. A frozen server stays frozen.
 [[nodiscard]] Outcome perform(Cell& cell, const Action& action);

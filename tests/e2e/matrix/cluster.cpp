@@ -6,6 +6,7 @@
 
 #include "matrix/conflicting_clients.hpp"
 #include "sandbox/data_template.hpp"
+#include "topology/supervisor/recommendations.hpp"
 #include "wait_until.hpp"
 
 namespace e2e::matrix {
@@ -142,10 +143,10 @@ void Node::erase() {
       "CREATE TABLE app.errant (id BIGINT PRIMARY KEY); CREATE TABLE app.other (id BIGINT PRIMARY KEY);"
       "CREATE TABLE app.spare (id BIGINT PRIMARY KEY)");
   for (const auto& statement : ConflictingClients::schema()) execute(statement);
-  // The optional privileges of docs/how-to/prepare.md.
-  run("GRANT EVENT, " +
-      pick("BINLOG ADMIN, SET USER, SUPER", "BINLOG_ADMIN, SET_ANY_DEFINER, SYSTEM_USER, XA_RECOVER_ADMIN") +
-      " ON *.* TO recovery");
+  run("REVOKE ALL PRIVILEGES, GRANT OPTION FROM recovery");
+  const auto version = topology::parse_server_version(run("SELECT @@version").scalar(), "");
+  for (const auto& privilege : topology::supervisor::least_privileges(version))
+    run("GRANT " + privilege + " ON *.* TO recovery");
   await("the binary logs are reset", [&] {
     return run(pick("RESET MASTER; SET GLOBAL gtid_slave_pos = ''",
                     "RESET BINARY LOGS AND GTIDS; RESET PERSIST; CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE "

@@ -49,6 +49,10 @@ class Node : public sandbox::Server {
   // Sets an option of the default channel, named without MASTER_ or SOURCE_.
   void change_channel(const std::string& option);
   void purge_logs();
+  // The account has the privileges that setup grants. This adds optional ones of docs/how-to/prepare.md.
+  void grant(const std::string& on_mariadb, const std::string& on_mysql) {
+    override_read_only("GRANT " + pick(on_mariadb, on_mysql) + " ON *.* TO recovery");
+  }
   // For its next start.
   void add_options(const std::string& lines);
   // Keeps its role, except that read_only is on for a moment.

@@ -67,7 +67,7 @@ std::vector<State> drifted_states() {
      }},
     {.name = "missing-grant", .places = {candidate, sibling}, .impairs = everything & ~fail_over,
      .plant = [](Cell& cell, Node& node) {
-       revoke(cell, node, node.pick("REPLICATION SLAVE ADMIN, SUPER", "REPLICATION_SLAVE_ADMIN"), "recovery");
+       revoke(cell, node, node.pick("REPLICATION SLAVE ADMIN", "REPLICATION_SLAVE_ADMIN"), "recovery");
        node.end_sessions("user = 'recovery'");
      }},
     // On the master it stands for all replicas.
@@ -99,7 +99,11 @@ std::vector<State> drifted_states() {
 
     // Options of a channel
     {.name = "gtid-only", .places = {sibling}, .impairs = keep_order, .vendor = Flavour::mysql,
-     .prepare = [](Cell&, Node& node) { node.change_channel("AUTO_POSITION = 1, REQUIRE_ROW_FORMAT = 1, GTID_ONLY = 1"); },
+     .prepare = [](Cell&, Node& node) {
+       // The optional privilege of docs/how-to/prepare.md; without it the move is undone, not refused.
+       node.override_read_only("GRANT SELECT ON performance_schema.replication_connection_configuration TO recovery");
+       node.change_channel("AUTO_POSITION = 1, REQUIRE_ROW_FORMAT = 1, GTID_ONLY = 1");
+     },
      .excludes = {"temporary-table", "memory-table", "mixed-format"}},
     {.name = "auto-failover", .places = {sibling}, .impairs = keep_order, .vendor = Flavour::mysql,
      .prepare = [](Cell&, Node& node) { node.change_channel("CONNECTION_AUTO_FAILOVER = 1"); }},

@@ -88,6 +88,7 @@ void Judge::check_unchanged() {
 void Judge::check_effect(const Action& action, Node& old_writer) {
   if (action.kind == Action::Kind::change) {
     expect(writer_ == &old_writer, "effect: the master has changed");
+    expect(has_own_effect(cell_, action), "effect: " + action.name + " has done nothing");
     if (!action.source || !cell_[*action.subject].running()) return;
     auto& replica = cell_[*action.subject];
     if (auto* source = cell_.source_of(replica); source != nullptr && !cell_.retired.contains(source)) {
@@ -116,7 +117,8 @@ void Judge::check_acknowledged() {
         lost = std::ranges::count_if(acknowledged, [&](const auto& row) {
           return !present.contains(std::to_string(row.number)) &&
                  std::ranges::none_of(recoveries, [&](const auto& recovery) {
-                   return admits_loss(recovery, row,
+                   return may_lose_ &&
+                          admits_loss(recovery, row,
                                       rows_of_masters_[recovery.failed].contains(std::to_string(row.number)));
                  });
         });
@@ -158,6 +160,8 @@ Outcome::End Judge::watch(const Action& action) {
   const auto outcome = perform(cell_, action);
   const bool is_done = outcome.end == Outcome::End::done || outcome.end == Outcome::End::with_errors;
   is_all_planned_ = is_all_planned_ && action.is_planned();
+  may_lose_ =
+      may_lose_ || (!action.is_planned() && (!before_.at(&old_writer).waits_for_replicas || !is_safe(cell_, action)));
 
   expect(writers().size() <= 1, "one-writer: several servers take writes");
   if (outcome.end == Outcome::End::refused) check_unchanged();
@@ -195,7 +199,11 @@ Outcome::End Judge::watch(const Action& action) {
     if (!events_.empty())
       static_cast<void>(eventually([&] { return contains(read(*writer_).settings, "scheduler=ON"); }, 5s));
   }
-  if (outcome.end == Outcome::End::done) check_effect(action, old_writer);
+  // Errors may leave a move half done, if a state explains them. They never excuse a master that has not changed.
+  if (outcome.end == Outcome::End::done ||
+      (is_done && (is_safe(cell_, action) || action.kind != Action::Kind::change))) {
+    check_effect(action, old_writer);
+  }
   if (action.is_planned()) {
     expect(read(*writer_).waits_for_replicas == before_.at(&old_writer).waits_for_replicas,
            "settings: semi-sync has changed");

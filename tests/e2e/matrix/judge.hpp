@@ -48,6 +48,7 @@ class Judge {
   Nodes reported_;
   bool is_all_planned_ = true;
   bool uses_semi_sync_ = false;
+  bool may_lose_ = false;  // some failure has struck without semi-sync, or in a state that impairs a failover
   int last_row_ = 1000;
 };
 

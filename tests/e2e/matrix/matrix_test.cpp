@@ -112,6 +112,27 @@ void keep_log(const Cell& cell, std::string name, const std::string& result) {
   std::ofstream(directory / name) << cell.with_names(text);
 }
 
+// The tables allow a refusal wherever a state might explain it. carried_out.txt has the cells that are known to need
+// none, each with the number of its first actions that are carried out. MATRIX_RECORD names a file to append more to.
+void check_refusals(const std::string& name, const std::string& ends) {
+  static const auto recorded = [] {
+    std::map<std::string, std::ptrdiff_t> counts;
+    std::ifstream file(MATRIX_SOURCES "/carried_out.txt");
+    for (std::string cell; file >> cell;) file >> counts[cell];
+    return counts;
+  }();
+  const auto words = split(ends, ' ');
+  const auto count =
+      std::ranges::find_if(words, [](const auto& end) { return end != "done" && end != "with-errors"; }) -
+      words.begin();
+  if (recorded.contains(name) && count < recorded.at(name)) {
+    throw Judge::Fault("new-refusal: action " + std::to_string(count + 1) + " used to be carried out: " + ends);
+  }
+  if (const auto path = variable("MATRIX_RECORD", ""); !path.empty() && count > 0) {
+    std::ofstream(path, std::ios::app) << name << ' ' << count << '\n';
+  }
+}
+
 // Prints one line. FAULT is the judge's finding; ERROR is a cell that could not be played to its end.
 bool run_cell(Cluster& cluster, const std::string& name) {
   const auto begun = std::chrono::steady_clock::now();
@@ -122,6 +143,7 @@ bool run_cell(Cluster& cluster, const std::string& name) {
   try {
     cluster.reset(parts.at(1) == "async" ? sandbox::SemiSync::off : sandbox::SemiSync::on);
     details = play(cell.emplace(cluster), split(parts.at(2), ','), split(parts.at(3), ','));
+    check_refusals(name, details);
   } catch (const std::exception& error) {
     verdict = dynamic_cast<const Judge::Fault*>(&error) != nullptr ? "FAULT" : "ERROR";
     details = cell ? cell->with_names(error.what()) : error.what();
@@ -150,12 +172,15 @@ void run_cells(const std::string& vendor, Names names) {
   });
   std::optional<Cluster> cluster(programs);
   std::size_t failed = 0;
-  for (const auto& name : names) {
-    if (run_cell(*cluster, name)) continue;
+  std::size_t played = 0;
+  const auto end =
+      std::chrono::steady_clock::now() + std::chrono::minutes(std::stol(variable("MATRIX_MINUTES", "10000")));
+  while (played < names.size() && std::chrono::steady_clock::now() < end) {
+    if (run_cell(*cluster, names[played++])) continue;
     ++failed;
     cluster.emplace(programs);
   }
-  std::printf("ran %zu cells on %s %s, of which %zu failed\n", names.size(), vendor.c_str(), programs.version.c_str(),
+  std::printf("ran %zu cells on %s %s, of which %zu failed\n", played, vendor.c_str(), programs.version.c_str(),
               failed);
   CHECK(failed == 0);
   if (skipped != 0) support::skip_test("the Galera cells need the package galera-4");
@@ -173,7 +198,12 @@ Names placed_states_of(const std::string& vendor) {
 bool go_together(const std::string& first, const std::string& second) {
   const auto& one = state_of(first);
   const auto& other = state_of(second);
-  return one.combines && other.combines && split(first, '@').back() != split(second, '@').back() &&
+  // On one server, a setting goes with something that happens later.
+  const auto are_in_turn = [](const State& early, const State& late) {
+    return early.plant == nullptr && late.prepare == nullptr;
+  };
+  const bool is_elsewhere = split(first, '@').back() != split(second, '@').back();
+  return one.combines && other.combines && (is_elsewhere || are_in_turn(one, other) || are_in_turn(other, one)) &&
          !one.excludes.contains(other.name) && !other.excludes.contains(one.name);
 }
 
@@ -227,6 +257,7 @@ const Names sample{
     "mariadb/semi-sync/rotated-password@master/takeover",
     "mariadb/async/second-channel@sibling,receiver-stopped@candidate/kill-master",
 
+    "mariadb/async/current-pos@candidate,errant@candidate/kill-master",
     "mysql/async/errant@candidate/make-co-master",
     "mysql/async/stopped-and-purged@sibling/takeover",
     "mysql/async/errant@candidate/kill-intermediate",

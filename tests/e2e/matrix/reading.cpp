@@ -21,6 +21,7 @@ Reading read_channels(Node& node) {
     if (field(node.pick("Connection_name", "Channel_Name")) == "outside") continue;
     reading.source = endpoint;
     reading.delay = field("SQL_Delay");
+    reading.uses_gtid = field(node.pick("Using_Gtid", "Auto_Position")) != node.pick("No", "0");
     reading.connect_retry = field("Connect_Retry");
     reading.errors = field("Last_IO_Error") + field("Last_SQL_Error");
     reading.is_started = receives && applies;

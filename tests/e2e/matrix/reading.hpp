@@ -18,6 +18,7 @@ struct Reading {
   std::string delay;
   std::string connect_retry;
   std::string errors;
+  bool uses_gtid = false;
   bool is_started = false;  // both threads
 
   std::string settings;  // everything that a refused command must leave as it is

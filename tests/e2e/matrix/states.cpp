@@ -56,6 +56,8 @@ void add_channel(Cell& cell, Node& node) {
 }
 
 void create_event(Cell& cell, Node& /*node*/) {
+  for (auto* node : cell.nodes)
+    node->grant("EVENT, BINLOG ADMIN, SET USER, SUPER", "EVENT, SET_ANY_DEFINER, SYSTEM_USER");
   cell[master].run_logged(
       "SET NAMES latin1; CREATE EVENT IF NOT EXISTS app.tick ON SCHEDULE EVERY 1 SECOND DO "
       "INSERT IGNORE INTO app.other VALUES (200); SET NAMES utf8mb4; SET GLOBAL event_scheduler = ON");
@@ -138,6 +140,7 @@ void start_long_statement(Cell& cell, Node& node, const std::string& statement) 
 }
 
 void prepare_xa(Cell& cell, Node& node) {
+  for (auto* each : cell.nodes) each->grant("USAGE", "XA_RECOVER_ADMIN");
   cell.hold(node, sandbox::application_account(),
             "XA START 'planted'; INSERT INTO app.other VALUES (300); XA END 'planted'; XA PREPARE 'planted'");
   cell.sessions.pop_back();
