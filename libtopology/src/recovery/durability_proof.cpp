@@ -56,10 +56,21 @@ bool has_applied_last_ping(const ServerState& replica, const LostMaster& lost) {
   return !logged.empty() && replica.executed.united(logged_by(replica)).contains(logged);
 }
 
+// A master that is only silent could go on committing with this replica. One whose port is closed has ended; both
+// vendors show ECONNREFUSED as "(111" (seen on MariaDB 10.11 and MySQL 8.4).
+bool may_acknowledge_more(const Contender& replica, const LostMaster& lost) {
+  const auto* const channel = source_channel(replica.state, lost);
+  return !replica.failure.empty() && channel != nullptr && is_from(*channel, lost) && is_started(channel->io_thread) &&
+         is_started(channel->sql_thread) && channel->last_io_error.find("(111") == std::string::npos;
+}
+
 // `holder` is null for a replica that is not on record.
 std::string why_not_intact(const Contender& replica, const ReplicaProcess* holder, const LostMaster& lost) {
   if (!replica.trouble.empty()) {
     return "cannot be read";
+  }
+  if (may_acknowledge_more(replica, lost)) {
+    return "cannot stop its receiver";
   }
   if (holder != nullptr && !is_same_start(holder->started, replica.state.started)) {
     return "has restarted";

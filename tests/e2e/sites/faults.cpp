@@ -236,6 +236,26 @@ void switch_semi_sync_off(Scene& scene) {
   by_hand(scene, scene.master, "SET GLOBAL " + variable + " = 1");
 }
 
+// One replica would acknowledge for the master when that wakes up.
+void revoke_and_freeze(Scene& scene) {
+  const auto change = [&scene](const std::string& verb, const std::string& direction) {
+    auto& sites = scene.sites;
+    auto session = sites.server(scene.other).connect(sandbox::root_account());
+    session.execute("SET sql_log_bin = 0" + sites.pick("", ", GLOBAL super_read_only = 0"));
+    session.execute(verb + sites.pick(" REPLICATION SLAVE ADMIN", " REPLICATION_SLAVE_ADMIN") + " ON *.* " + direction +
+                    " guard");
+    session.execute(sites.pick("KILL USER guard", "SET GLOBAL super_read_only = 1"));
+  };
+  change("REVOKE", "FROM");
+  scene.sites.freeze({database_host(scene.master)});
+  // Otherwise it would vouch for the master for a minute.
+  auto session = scene.sites.server(scene.other).connect(sandbox::root_account());
+  session.execute("STOP REPLICA IO_THREAD");
+  session.execute("START REPLICA IO_THREAD");
+  demand_wait(scene);
+  scene.follow_ups.emplace_back([change] { change("GRANT", "TO"); });
+}
+
 // The master is dead, and the replicas lose what they have acknowledged without being restarted.
 void delete_relay_logs(Scene& scene) {
   auto& sites = scene.sites;
@@ -335,6 +355,7 @@ const std::vector<Fault>& faults() {
          crash_master(s);
        }},
       {"semi-sync-off", same_master, alone, switch_semi_sync_off},
+      {"revoke-and-freeze", nothing, alone, revoke_and_freeze},
       {"delete-relay-logs", nothing, alone, delete_relay_logs},
       {"promote-by-hand", writes, alone, promote_by_hand},
   };

@@ -71,7 +71,11 @@ struct Declared {
     finding.cluster.id = topology_test::cluster(*topology, "db1").id;
     const FleetView view{topology, std::make_shared<const Annotations>(), topology_test::now,
                          std::make_shared<const ClusterRecords>(ClusterRecords{{finding.cluster.id, record}})};
-    const auto failure = observed_master_failure(view, {finding, policy, std::nullopt, pings}, order);
+    auto failure = observed_master_failure(view, {finding, policy, std::nullopt, pings}, order);
+    if (db3_keeps_receiving) {
+      failure.replicas.back().failure = "STOP REPLICA: access denied";
+      failure.replicas.back().state.channels = fleet["db3"].channels;
+    }
     const auto choice = recovery::choose_successor(failure.lost, failure.replicas, failure.policy);
     return choice.successor ? choice.successor->hostname : choice.refusal;
   }
@@ -81,6 +85,7 @@ struct Declared {
   SupervisorPolicy policy;
   ClusterRecord record;
   MasterPings pings;
+  bool db3_keeps_receiving = false;
 };
 
 TEST_CASE_METHOD(Declared, "Only wait makes a failover wait for an unread semi-sync replica") {
@@ -101,6 +106,13 @@ TEST_CASE_METHOD(Declared, "A dead replica is not needed once another has all th
   poll();
   CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
   fleet["db2"].executed_gtid_set = up_to(12);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A receiver that cannot be stopped could acknowledge for a master that is only silent") {
+  db3_keeps_receiving = true;
+  CHECK_THAT(fail_over(), Contains("db3:3306 cannot stop its receiver"));
+  fleet["db3"].channels[0].last_io_error = "Can't connect to MySQL server on 'db1:3306' (111)";
   CHECK(fail_over() == "db2");
 }
 
