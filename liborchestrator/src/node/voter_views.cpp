@@ -41,7 +41,7 @@ asio::awaitable<std::optional<std::string>> VoterViews::get(std::string voter, s
   auto node = http::parse_node_address(nodes_.uri_of(voter));
   const auto client = client_of(voter);
   if (!node || !client) co_return std::nullopt;
-  auto question = member_question(configuration_, std::move(target), deadline);
+  auto question = member_question(configuration_, target, deadline);
   auto prefix = configuration_.http.url_prefix;
   auto address = std::move(*node);
   auto& connection = *client;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "topology/mysql/change.hpp"
 #include "topology/recovery/master_recovery.hpp"
 
 namespace topology::recovery {
