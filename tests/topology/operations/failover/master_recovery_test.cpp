@@ -132,11 +132,12 @@ TEST_CASE("A relay log stays usable when its applier stops on an error during a 
   INFO(timeline(report));
   REQUIRE(release.get());
   REQUIRE_FALSE(report.successor);
-  if (was_running && !is_mysql) {  // both threads are stopped now, and the report says how to keep the relay log
-    const auto remedy = report.errors.back().find("CHANGE MASTER");
-    REQUIRE(remedy != std::string::npos);
-    unlogged.execute(report.errors.back().substr(remedy));
-  }
+  REQUIRE(support::wait_until(
+      [&] {
+        const auto channel = recovery.measure(replica)->channels.at(0);
+        return channel.sql_thread == topology::ThreadState::stopped && channel.last_sql_errno == 1062;
+      },
+      20s));
   unlogged.execute("DELETE FROM kept.t WHERE id = 2");
   unlogged.execute("START REPLICA SQL_THREAD");
   CHECK(support::wait_until([&] { return replica.query("SELECT id FROM kept.t").rows.size() == 2; }, 20s));
