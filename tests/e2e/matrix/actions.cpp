@@ -71,8 +71,6 @@ void restore_snapshot(Node& target, Node& donor) {
 }
 
 Outcome run_command(Cell& cell, const Action& action) {
-  for (auto* node : action.name == "purge" ? cell.living() : std::vector<Node*>())
-    node->grant("BINLOG ADMIN", "BINLOG_ADMIN");
   // Earlier releases can be judged too.
   static const bool has_strict = contains(cell.orchestrator.answer({"--help"}), "--strict");
   const auto line = action.command + (has_strict ? " --strict" : "");

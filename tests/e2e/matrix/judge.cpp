@@ -160,8 +160,11 @@ Outcome::End Judge::watch(const Action& action) {
   const auto outcome = perform(cell_, action);
   const bool is_done = outcome.end == Outcome::End::done || outcome.end == Outcome::End::with_errors;
   is_all_planned_ = is_all_planned_ && action.is_planned();
+  // Without a declared durability, a failover goes on beside a receiver that it is not allowed to stop.
+  const auto is_unstoppable = [&](Node* node) { return cell_.impaired[node] == (everything & ~fail_over); };
   may_lose_ =
-      may_lose_ || (!action.is_planned() && (!before_.at(&old_writer).waits_for_replicas || !is_safe(cell_, action)));
+      may_lose_ || (!action.is_planned() && (!before_.at(&old_writer).waits_for_replicas || !is_safe(cell_, action) ||
+                                             std::ranges::any_of(cell_.nodes, is_unstoppable)));
 
   expect(writers().size() <= 1, "one-writer: several servers take writes");
   if (outcome.end == Outcome::End::refused) check_unchanged();

@@ -83,6 +83,9 @@ Outcome::End act(Cell& cell, Judge& judge, const Action& action) {
 
 // Returns how the actions ended.
 std::string play(Cell& cell, const Names& placed_states, const Names& action_names) {
+  if (std::ranges::count(action_names, "purge") > 0) {  // before a state's lock can block the GRANT
+    for (auto* node : cell.nodes) node->grant("BINLOG ADMIN", "BINLOG_ADMIN");
+  }
   plant(cell, placed_states);
   if (placed_states.size() > 1) allow_refusals(cell);
   Judge judge(cell);
