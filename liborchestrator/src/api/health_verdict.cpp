@@ -331,10 +331,11 @@ class HealthAssessment {
     }
   }
 
-  // A recovery that could not reach a replica again may have left its receiver stopped.
+  // A recovery that could not reach a replica again may have left its receiver stopped. One with errant
+  // transactions must be examined before it is started.
   [[nodiscard]] std::string member_remedy(const std::string& problem) const {
     for (const auto& point : verdict_.readiness.points) {
-      if (point.kind == Point::Kind::not_receiving && !point.remedy.empty() &&
+      if (point.kind == Point::Kind::not_receiving && !point.remedy.empty() && !has(Point::Kind::errant) &&
           problem.starts_with(point.instance.to_string() + " does not replicate")) {
         return point.remedy;
       }
