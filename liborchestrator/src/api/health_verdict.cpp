@@ -96,7 +96,8 @@ class HealthAssessment {
     } else if (code == Code::master_cannot_commit) {
       add_outage(topology::to_string(code), "its master cannot commit",
                  "check its disk and its semi-sync replicas, or run: " + stuck_master_command(finding->facts));
-    } else if (code == Code::locked_semi_sync_master) {
+    } else if (code == Code::locked_semi_sync_master ||
+               (code == Code::locked_semi_sync_master_hypothesis && finding->facts.cannot_commit)) {
       add_outage(topology::to_string(code), "its master waits for semi-sync replicas",
                  "start a semi-sync replica, or accept asynchronous commits: " +
                      command_for(master_, "disable-semi-sync-master"));

@@ -99,10 +99,9 @@ constexpr AnalysisCodeInfo table[] = {
      RecoveryKind::detection_only, Severity::warning},
     {Code::locked_semi_sync_master, "LockedSemiSyncMaster",
      "Semi-sync master is blocked because too few replicas acknowledge its transactions",
-     "master; semi-sync is on, with fewer clients than its wait count; commits wait, or its binary log stands still",
-     [](const Facts& f) {
-       return master(f) && waits_for_acknowledgements(f) && (f.has_stale_coordinates || f.cannot_commit);
-     },
+     "master; semi-sync is on, with fewer clients than its wait count; its binary log has stood still for "
+     "ReasonableLockedSemiSyncMasterSeconds",
+     [](const Facts& f) { return master(f) && waits_for_acknowledgements(f) && f.has_stale_coordinates; },
      RecoveryKind::locked_semi_sync_master, Severity::critical},
     {Code::locked_semi_sync_master_hypothesis, "LockedSemiSyncMasterHypothesis",
      "Semi-sync master may be blocked because too few replicas acknowledge its transactions",
