@@ -15,27 +15,6 @@ namespace {
 
 using mysql::ReplicationThreads;
 
-// After a switch by hand the old master heads a cluster of its own. If the switch was not observed, its
-// successor is guessed by its alias or its transactions, which is enough to refuse planned work but not a failover.
-std::vector<InstanceKey> successors_by_hand(const Topology& topology, const Server& master) {
-  auto found = recovery::promoted_elsewhere(topology, master.key());
-  const auto index = found.empty() ? topology.find(master.key()) : std::nullopt;
-  for (const auto& cluster : index ? topology.clusters() : std::span<const Cluster>()) {
-    const auto& own = topology.cluster_of(topology.node(*index));
-    const auto writer = topology.writable_master(cluster);
-    if (!writer || &cluster == &own) {
-      continue;
-    }
-    const auto& node = topology.node(*writer);
-    const auto& uuid = master.state.server_uuid;
-    if ((!own.claimed_alias.empty() && own.claimed_alias == cluster.alias) ||
-        (!uuid.empty() && node.instance()->executed_gtid_set.find(uuid) != std::string::npos)) {
-      found.push_back(node.key());
-    }
-  }
-  return found;
-}
-
 bool was_read_only(const Server& server) {
   return server.is_read() ? server.state.read_only : server.instance != nullptr && server.instance->read_only;
 }
@@ -252,7 +231,8 @@ safety::WriteFacts writers_beside(Operation& operation, const Server& server, co
     }
   }
   if (!is_serving && !facts.replaced_by) {
-    std::ranges::copy(successors_by_hand(*operation.topology, top), std::back_inserter(facts.other_writers));
+    std::ranges::copy(recovery::suspected_successors(*operation.topology, top.state),
+                      std::back_inserter(facts.other_writers));
   }
   return facts;
 }

@@ -9,6 +9,7 @@
 #include "operations/events.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::operations {
 
@@ -219,17 +220,19 @@ Done change_replication(Operation& operation, Server& replica) {
   co_return done;
 }
 
-// A replica may take writes on purpose, and the engine warns of other writers.
+// A master passes the same checks as in a recovery. A replica may take writes on purpose, so the engine only warns of
+// the other writers there.
 Done prepare_reopening(Operation& operation, Server& master) {
   const auto replicas = operation.replicas_of(master.key());
-  if (!master.state.read_only || replicas.empty() ||
+  if (!master.state.read_only || (replicas.empty() && !master.state.channels.empty()) ||
       std::ranges::any_of(master.state.channels, is_started, &ReplicationChannel::io_thread)) {
     co_return Result<void>();
   }
   co_await operation.read_all(replicas);
   const auto known = operation.options.recall(master.key());
   auto reopening = co_await assess_reopening(master, replicas, known);
-  reopening.facts.other_writers.clear();
+  std::ranges::copy(recovery::promoted_elsewhere(*operation.topology, master.key()),
+                    std::back_inserter(reopening.facts.other_writers));
   auto done = enforce(safety::may_any_take_writes(reopening.facts), operation.request.overrides());
   if (done) {
     done = co_await operation.apply(master, std::move(reopening.first));

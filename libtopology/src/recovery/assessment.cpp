@@ -30,6 +30,25 @@ std::vector<InstanceKey> promoted_elsewhere(const Topology& topology, const Inst
   return found;
 }
 
+std::vector<InstanceKey> suspected_successors(const Topology& topology, const ServerState& master) {
+  auto found = promoted_elsewhere(topology, master.key);
+  const auto index = found.empty() ? topology.find(master.key) : std::nullopt;
+  for (const auto& cluster : index ? topology.clusters() : std::span<const Cluster>()) {
+    const auto& own = topology.cluster_of(topology.node(*index));
+    const auto writer = topology.writable_master(cluster);
+    if (!writer || &cluster == &own) {
+      continue;
+    }
+    const auto& node = topology.node(*writer);
+    const auto& uuid = master.server_uuid;
+    if ((!own.claimed_alias.empty() && own.claimed_alias == cluster.alias) ||
+        (!uuid.empty() && node.instance()->executed_gtid_set.find(uuid) != std::string::npos)) {
+      found.push_back(node.key());
+    }
+  }
+  return found;
+}
+
 TransactionSet errant_in(const Contender& replica, const LostMaster& master, std::span<const Contender> replicas) {
   const auto readable = readable_among(replicas);
   return MasterHistory::make(master, readable)->errant(replica).transactions;
