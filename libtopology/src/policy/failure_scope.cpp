@@ -89,6 +89,9 @@ class Scope {
     });
     for (const auto& replica : replicas) {
       const auto& server = *replica.instance;
+      if (!lost.pings.answered.empty() && view_.was_operated_since(server.key, lost.pings.answered.back().at)) {
+        lost.operated_replicas.push_back(server.key);
+      }
       const auto seen = topology_.node(*topology_.find(server.key)).observation->check.last_seen;
       // Uptime is a difference of whole seconds, so it may be up to a second too large.
       note_restart(lost, {server.key, server.started},

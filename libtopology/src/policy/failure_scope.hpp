@@ -15,12 +15,20 @@
 
 namespace topology::supervisor {
 
+// When a planned operation last had each server to itself, by this node's clock; the maximum while it still has.
+using OperationTimes = std::map<InstanceKey, SystemTime>;
+
 // One moment of the fleet. Topology and annotations are not null.
 struct FleetView {
   std::shared_ptr<const Topology> topology;
   AnnotationsPtr annotations;
   SystemTime now{};
-  std::shared_ptr<const ClusterRecords> records{};  // the present ones; may be null
+  std::shared_ptr<const ClusterRecords> records{};      // the present ones; may be null
+  std::shared_ptr<const OperationTimes> operated_at{};  // likewise
+
+  [[nodiscard]] bool was_operated_since(const InstanceKey& server, SystemTime time) const {
+    return operated_at && operated_at->contains(server) && operated_at->at(server) >= time;
+  }
 
   // An empty one if the cluster has none.
   [[nodiscard]] const ClusterRecord& record_of(const ClusterId& cluster) const {

@@ -76,7 +76,8 @@ std::string why_not_intact(const Contender& replica, const ReplicaProcess* holde
     return "has restarted";
   }
   const bool is_covered = std::ranges::count(lost.restarted_holders, replica.state.key) > 0 ||
-                          (holder != nullptr && has_applied_last_ping(replica.state, lost));
+                          (holder != nullptr && std::ranges::count(lost.operated_replicas, replica.state.key) > 0 &&
+                           has_applied_last_ping(replica.state, lost));
   return !is_covered && has_new_relay_log(replica.state, lost) ? "has lost its relay log" : "";
 }
 

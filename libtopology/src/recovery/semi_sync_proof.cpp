@@ -100,7 +100,9 @@ std::string gap_in_replicas(const CertificateEvidence& evidence) {
   std::string names;
   for (const auto& replica : evidence.before) {
     const auto& key = replica.instance->key;
-    if (!may_have_acknowledged(replica)) {
+    // An unread replica may have been started since its last probe, on the master's side of a partition.
+    const bool may_have_returned = !replica.trouble.empty() && replica.instance->semi_sync.replica_enabled;
+    if (!may_have_acknowledged(replica) && !may_have_returned) {
       continue;
     }
     const auto* const after = find_readable(evidence.after, key);

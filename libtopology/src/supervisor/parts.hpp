@@ -18,7 +18,7 @@ struct RecoveryParts : SupervisorPorts {
       : SupervisorPorts(std::move(ports)), discovery(fleet), monitor(masters), log(events.on_log), tasks(executor) {}
 
   [[nodiscard]] FleetView view() const {
-    return {discovery.topology(), store.annotations(), std::chrono::system_clock::now(), records};
+    return {discovery.topology(), store.annotations(), std::chrono::system_clock::now(), records, operated_at};
   }
 
   Discovery& discovery;
@@ -34,7 +34,8 @@ struct RecoveryParts : SupervisorPorts {
   RepairPoints repair_points;
   // Runs a planned operation with its locks, journal and lease.
   std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate;
-  std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();  // kept by Repairs
+  std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // kept by Repairs
+  std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // kept by PlannedOperations
 };
 
 }  // namespace topology::supervisor

@@ -237,6 +237,12 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   admit_during_hooks(job, ports);
   auto& report = job.result.report;
   const bool is_resumed = !job.stored.journal.empty();
+  const auto note_time = [&](SystemTime time) {
+    for (const auto& server : job.locks.exclusive) {
+      (*tools_.parts.operated_at)[server] = time;
+    }
+  };
+  note_time(SystemTime::max());
   if (!is_resumed) {
     report = co_await perform(job, std::move(options), std::move(ports));
   } else {
@@ -245,6 +251,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
                              job.request.operation, job.request.instance, to_string(report.end), report.message);
   }
   job.has_returned = true;
+  note_time(std::chrono::system_clock::now());
   active_->end_reservation(job.uid);
   for (const auto& statement : report.statements) {
     changed_at_[statement.server] = std::chrono::system_clock::now();

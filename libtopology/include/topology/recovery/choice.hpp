@@ -42,6 +42,8 @@ struct LostMaster {
   std::uint32_t moved_holders = 0;
   // Holders that restarted before one of its last pings. The baseline covers the relay logs that they have lost.
   std::vector<InstanceKey> restarted_holders = {};
+  // Replicas that a planned operation has changed since the last ping. It deletes no relay log that is still needed.
+  std::vector<InstanceKey> operated_replicas = {};
 };
 
 // One server that might take its place, as it is after its receiver was stopped.
