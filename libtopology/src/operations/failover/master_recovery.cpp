@@ -368,6 +368,11 @@ asio::awaitable<void> MasterRecovery::forget_source() {
 }
 
 void MasterRecovery::draw_certificate() {
+  for (const auto& late : succession_.frozen_late()) {
+    certified_.frozen.push_back(late.instance->key);
+    std::ranges::replace_if(
+        certified_.after, [&](const Contender& each) { return each.instance->key == late.instance->key; }, late);
+  }
   certified_.lost = failure_.lost;
   certified_.successor = succession_.successor().key();
   certified_.successor_set = succession_.transactions();

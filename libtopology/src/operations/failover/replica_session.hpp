@@ -89,6 +89,10 @@ class ReplicaSession {
   // is stopped or delayed is left alone: on MariaDB its receiver could not be started again without losing the relay
   // logs. A stop that hangs is tried again while `is_needed` says so.
   boost::asio::awaitable<void> freeze(std::function<bool()> is_needed);
+  // freeze() has left it alone, so it would acknowledge commits if the lost master reappeared.
+  [[nodiscard]] bool is_left_acknowledging() const;
+  // Stops that receiver. Another server must have all that it has received.
+  boost::asio::awaitable<void> stop_acknowledging();
   // Undoes all of this: source and threads are as they were, unless that would delete what is not applied yet.
   [[nodiscard]] Done thaw();
 

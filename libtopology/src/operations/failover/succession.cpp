@@ -395,6 +395,33 @@ asio::awaitable<bool> Succession::choose() {
   co_return true;
 }
 
+// A replica whose applier is stopped or delayed still acknowledges. Its receiver is stopped last, when its relay log
+// is no longer needed, so that the old master cannot complete a commit beside the new one.
+asio::awaitable<bool> Succession::freeze_remaining() {
+  if (lost_.durability != Durability::wait || master_lives_) {
+    co_return true;
+  }
+  const auto is_covered = [this](const ReplicaSession& replica) {
+    return replica.is_usable() && missing_from(replica.contender().state.received, replica).empty();
+  };
+  for (const auto& replica : replicas_.all()) {
+    if (!replica->is_left_acknowledging() || !is_covered(*replica)) {
+      continue;
+    }
+    co_await replica->refresh();
+    if (is_covered(*replica)) {
+      co_await replica->stop_acknowledging();
+    }
+    if (replica->is_frozen()) {
+      frozen_late_.push_back(replica->contender());
+    }
+    if (!is_covered(*replica) && !policy_.accept_any_loss) {
+      co_return false;
+    }
+  }
+  co_return true;
+}
+
 // Ends, because a round that leads nowhere either rules a replica out or brings one closer to its deadline.
 asio::awaitable<bool> Succession::run() {
   // A replica that has restarted has lost its relay log, so the others may hold what only it had acknowledged.
@@ -441,7 +468,10 @@ asio::awaitable<bool> Succession::run() {
     auto attempt = Attempt::try_another;
     const auto is_unread = [this](const auto& replica) { return is_slow(*replica) || may_hold_more(*replica); };
     if (ready && std::ranges::none_of(replicas_.all(), is_unread)) {
-      attempt = co_await open();
+      const bool is_final = co_await freeze_remaining();
+      if (is_final) {
+        attempt = co_await open();
+      }
     }
     if (attempt != Attempt::try_another) {
       co_return attempt == Attempt::succeeded;

@@ -43,6 +43,8 @@ class Succession {
   [[nodiscard]] const TransactionSet& transactions() const noexcept { return has_; }
   // The part of that which came from a donor.
   [[nodiscard]] TransactionSet rescued() const { return has_.contains(rescued_) ? rescued_ : TransactionSet(); }
+  // The replicas whose receivers were stopped just before the promotion, as they were read then.
+  [[nodiscard]] const std::vector<Contender>& frozen_late() const noexcept { return frozen_late_; }
   // Whether its binary log still has what follows the position.
   [[nodiscard]] bool can_continue(const TransactionSet& position) const;
   // Why the replica cannot follow it without losing something; "" when it can.
@@ -77,6 +79,8 @@ class Succession {
   [[nodiscard]] TransactionSet missing_from(const TransactionSet& set, const ReplicaSession& replica) const;
   [[nodiscard]] Done catch_up(ReplicaSession& source);
   [[nodiscard]] Done bring_up_to_date();
+  // False if the successor must be chosen again.
+  [[nodiscard]] Done freeze_remaining();
   // The successor is up to date. Afterwards it is chosen again.
   Task rescue();
   Task rescue_from_donor();
@@ -112,6 +116,7 @@ class Succession {
   bool is_resumed_ = false;
   bool has_tried_rescue_ = false;
   TransactionSet rescued_;
+  std::vector<Contender> frozen_late_;
   TransactionSet has_;                   // what the successor had when it was opened
   bool master_lives_ = false;            // and is fenced
   std::vector<InstanceKey> checked_;     // for locks
