@@ -60,6 +60,8 @@ orchestrator_add_component(topology core
     topology/server_state.hpp
     topology/server_version.hpp
     topology/supervisor/commands.hpp
+    topology/supervisor/drain.hpp
+    topology/supervisor/members.hpp
     topology/supervisor/readiness.hpp
     topology/supervisor/records.hpp
     topology/text.hpp
@@ -82,6 +84,7 @@ orchestrator_add_component(topology mysql
     src/mysql/dialect.cpp
     src/mysql/host_book.cpp
     src/mysql/instance_prober.cpp
+    src/mysql/log_reader.cpp
     src/mysql/${ORCHESTRATOR_MYSQL_CLIENT}_client.cpp
     src/mysql/part_schedule.cpp
     src/mysql/probe_batch.cpp

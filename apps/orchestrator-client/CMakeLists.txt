@@ -6,7 +6,6 @@ add_library(orchestrator_shell STATIC
   src/client/commands.cpp
   src/client/connection.cpp
   src/client/drain.cpp
-  src/client/drain_members.cpp
   src/client/explanation.cpp
   src/client/group.cpp
   src/client/help.cpp
@@ -30,8 +29,7 @@ add_library(orchestrator_shell STATIC
   src/client/server_program.cpp
   src/client/shell_reader.cpp
   src/client/shell_values.cpp
-  src/client/stores.cpp
-  src/client/undrain.cpp)
+  src/client/stores.cpp)
 orchestrator_configure_target(orchestrator_shell)
 target_include_directories(orchestrator_shell PUBLIC src)
 # For the table of operations, which is header-only: the client does not link the MySQL library.

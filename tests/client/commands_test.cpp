@@ -117,6 +117,9 @@ TEST_CASE("each command requests its path", "[client]") {
       {"instance-status", "instance/db1/3307"},
       {"active-nodes", "health"},
       {"ack-all-recoveries", "ack-all-recoveries?comment=new%20disk"},
+      {"ack-errant-transactions", "ack-errant-transactions/db1/3307?comment=new%20disk"},
+      {"drain", "drain?instances=db1:3307&owner=me"},
+      {"undrain", "undrain?instances=db1:3307"},
       {"ack-lost-protection", "ack-lost-protection/db1:3307?comment=new%20disk"},
       {"set-cluster-alias", "set-cluster-alias/db1:3307?alias=ci"},
       {"ack-cluster-recoveries", "ack-recovery/cluster/db1:3307?comment=new%20disk"},
@@ -146,9 +149,9 @@ TEST_CASE("each command requests its path", "[client]") {
     CAPTURE(name);
     CHECK(path_of(name, options) == path);
   }
-  // help and which-api request nothing; drain and undrain make several requests.
+  // help and which-api request nothing.
   const auto others = std::ranges::count_if(commands(), [](const Command& each) { return each.operation == nullptr; });
-  CHECK(static_cast<std::size_t>(others) == expected.size() + 4);
+  CHECK(static_cast<std::size_t>(others) == expected.size() + 2);
 }
 
 TEST_CASE("an operation's path follows from its row", "[client]") {

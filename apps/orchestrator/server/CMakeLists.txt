@@ -20,5 +20,10 @@ add_executable(orchestrator ../main.cpp)
 orchestrator_configure_target(orchestrator)
 target_link_libraries(orchestrator PRIVATE orchestrator_doctor orchestrator_server orchestrator_setup fmt::fmt)
 install(TARGETS orchestrator RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT server)
+if(CMAKE_RUNTIME_OUTPUT_DIRECTORY)
+  configure_file(../orchestrator-rebuild-mariadb.sh "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/orchestrator-rebuild-mariadb" COPYONLY)
+endif()
+install(PROGRAMS ../orchestrator-rebuild-mariadb.sh DESTINATION "${CMAKE_INSTALL_BINDIR}" RENAME orchestrator-rebuild-mariadb
+  COMPONENT server)
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/examples/hooks" DESTINATION "${CMAKE_INSTALL_DATADIR}/orchestrator"
   USE_SOURCE_PERMISSIONS COMPONENT server)

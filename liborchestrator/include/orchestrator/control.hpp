@@ -47,6 +47,8 @@ class Control {
   Pending<std::vector<InstanceSummary>> topology(std::string_view cluster = {});
   // Of the instances that have tags, pools or maintenance.
   Pending<std::vector<AnnotationSummary>> annotations();
+  // Of one cluster or of all. Errors: not_found.
+  Pending<std::vector<ClusterHealth>> health(std::string_view cluster = {});
   // What is wrong now.
   Pending<std::vector<FindingSummary>> findings();
   // Of one cluster or of all. Errors: not_found.
@@ -64,6 +66,12 @@ class Control {
   // The same on a model; changes nothing.
   Pending<topology::operations::Report> dry_run(const topology::operations::Request& request);
 
+  // Returns when the servers can be stopped: the master role, replicas and published clients have moved away. After an
+  // error the finished steps remain, and the call can be repeated. Errors: not_found, refused, failed.
+  Pending<DrainReport> drain(const std::vector<topology::InstanceKey>& servers, const DrainOptions& options = {});
+  // Returns when they have their earlier state and have caught up. Errors: the same.
+  Pending<DrainReport> undrain(const std::vector<topology::InstanceKey>& servers, const DrainOptions& options = {});
+
   // Recovers a failed instance, regardless of filters, downtimes and earlier recoveries.
   // Errors: not_found, refused (also if it needs no recovery), failed.
   Pending<RecoverResult> recover(Key failed, const RecoverOptions& options = {});
@@ -80,6 +88,8 @@ class Control {
 
   // Errors of all that follow: not_found.
   Pending<void> forget(Key instance);
+  // Health stops reporting the errant transactions that the replica has now.
+  Pending<void> acknowledge_errant(Key replica, std::string_view comment);
   // The duration must be positive.
   Pending<void> begin_downtime(Key instance, std::string_view owner, std::string_view reason,
                                std::chrono::seconds duration);

@@ -6,10 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/health.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/operations/request.hpp"
 #include "topology/promotion_rule.hpp"
+#include "topology/recovery/certificate.hpp"
+#include "topology/supervisor/drain.hpp"
 
 // Codes and kinds are texts, since a group of a later release may have more of them. ClusterInfo::id is not filled in.
 namespace orchestrator {
@@ -29,6 +32,8 @@ struct InstanceSummary {
   std::optional<std::chrono::seconds> lag{};
   topology::PromotionRule promotion_rule = topology::PromotionRule::neutral;
   std::vector<std::string> problems{};  // "not_replicating", "replication_lag" …
+  bool is_semi_sync_source = false;     // these two are in effect, not only enabled
+  bool is_semi_sync_replica = false;
 };
 
 struct AnnotationSummary {
@@ -92,6 +97,18 @@ struct RecoverySummary {
   bool is_successful = false;
   bool is_acknowledged = false;
   std::vector<std::string> errors{};
+  std::string kind{};  // "Takeover", "MasterRecovery", "IntermediateMasterRecovery" …
+  std::string cluster_alias{};
+  std::chrono::sys_seconds started_at{};
+  std::optional<std::chrono::sys_seconds> ended_at{};
+  std::optional<topology::recovery::CertificateVerdict> verdict{};  // of a master's failover
+  bool is_provisional = false;  // the verdict holds only if the old master is fenced in time
+
+  // is_successful says nothing until then.
+  [[nodiscard]] bool has_ended() const noexcept { return ended_at.has_value(); }
 };
+
+using topology::supervisor::DrainOptions;
+using topology::supervisor::DrainReport;
 
 }  // namespace orchestrator

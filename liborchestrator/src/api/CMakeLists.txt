@@ -26,6 +26,7 @@ add_library(orchestrator_api STATIC
   cluster_health.cpp
   control/acknowledgements.cpp
   control/annotations.cpp
+  control/drains.cpp
   control/execute.cpp
   control/fleet.cpp
   control/group.cpp

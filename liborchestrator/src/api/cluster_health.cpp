@@ -15,43 +15,6 @@ std::string_view fence_state(const topology::Node& node) {
   return node.instance()->read_only ? "fenced" : "writable";
 }
 
-std::string replication_problem(const topology::Topology& topology, const topology::Node& node) {
-  const auto& channels = node.instance()->channels;
-  for (const auto& channel : channels) {
-    if (channel.last_sql_errno != 0) {
-      return "does not replicate: SQL error " + std::to_string(channel.last_sql_errno) + ": " + channel.last_sql_error;
-    }
-  }
-  if (node.master && !topology.node(*node.master).observation->check.last_check_valid) {
-    return {};
-  }
-  for (const auto& channel : channels) {
-    if (channel.last_io_errno != 0) {
-      return "does not replicate: IO error " + std::to_string(channel.last_io_errno) + ": " + channel.last_io_error;
-    }
-  }
-  return "does not replicate: a replication thread is stopped";
-}
-
-std::string problem_text(const topology::Topology& topology, const topology::Node& node, topology::Problem problem) {
-  using topology::Problem;
-  switch (problem) {
-    case Problem::last_check_invalid:
-      return "is unreachable: " + node.observation->check.error;
-    case Problem::not_recently_checked:
-      return "has not been checked recently";
-    case Problem::not_replicating:
-      return replication_problem(topology, node);
-    case Problem::replication_lag:
-      return node.instance()->lag ? "lags by " + std::to_string(node.instance()->lag->count()) + " s" : "lags";
-    case Problem::errant_gtid:
-      return "has errant transactions: " + node.errant_gtid_set;
-    case Problem::group_replication_member_not_online:
-      return "is not online in its replication group";
-  }
-  return {};
-}
-
 }  // namespace
 
 topology::ClusterInfo described_cluster(const Call& call, const topology::Cluster& cluster) {
@@ -103,7 +66,7 @@ std::vector<std::string> member_problems(const Call& call, const topology::Clust
       continue;
     }
     for (const auto problem : topology::problems(node, call.view.now, call.view.policy)) {
-      if (const auto text = problem_text(*call.topology, node, problem); !text.empty()) {
+      if (const auto text = describe(problem, node, *call.topology); !text.empty()) {
         sentences.push_back(node.key().to_string() + " " + text);
       }
     }

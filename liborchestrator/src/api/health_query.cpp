@@ -121,7 +121,14 @@ std::vector<HealthVerdict> judge_clusters(const Call& call, FailoverReadiness::C
     own.recorded = recorded_protection(records, cluster.id);
     own.expects_writes = expects_writes(call, cluster, own.recorded);
     own.is_replaced = is_replaced_cluster(call, cluster, own.recorded);
-    own.member_problems = member_problems(call, cluster);
+    for (auto& member : readiness.members) {
+      const auto node = member.problem.empty() ? std::nullopt : fleet.find(member.key);
+      if (node && (own.is_replaced || fleet.node(*node).matches([&](const auto& name) {
+            return call.settings->ignores_problems_of(name.hostname);
+          }))) {
+        member.problem.clear();
+      }
+    }
     own.max_lag = greatest_lag(call, cluster);
     verdicts.push_back(judge_health(fleet, cluster, std::move(readiness), own));
   }

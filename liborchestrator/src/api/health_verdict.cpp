@@ -31,6 +31,7 @@ class HealthAssessment {
     judge_durability();
     judge_endpoints();
     add_findings();
+    add_members();
     std::ranges::stable_sort(verdict_.problems, std::greater(), &HealthProblem::severity);
     return std::move(verdict_);
   }
@@ -40,6 +41,7 @@ class HealthAssessment {
   using Aspect = HealthProblem::Aspect;
   using Code = topology::AnalysisCode;
   using Level = topology::Severity;
+  using Member = topology::supervisor::MemberStatus;
   using Point = topology::supervisor::ReadinessPoint;
 
   static std::string command_for(const topology::Node& server, const std::string& command) {
@@ -57,6 +59,17 @@ class HealthAssessment {
     return node.instance() != nullptr && node.observation->check.last_checked == topology::SystemTime{};
   }
   static bool prevents(const Point& point) { return point.severity == Point::Severity::prevents; }
+  // The other points that weaken one are advice about settings, or are reported with their members.
+  static bool spoils_failover(const Point& point) {
+    using enum Point::Kind;
+    constexpr std::array kinds{missing_grants, binary_log, no_gtid, cannot_follow, login_refused, hook, single_failure};
+    return point.severity == Point::Severity::weakens && std::ranges::count(kinds, point.kind) > 0;
+  }
+  [[nodiscard]] bool has_drained_member() const {
+    return std::ranges::any_of(verdict_.readiness.members, [](const Member& each) {
+      return each.state == Member::State::drained && each.problem.empty();
+    });
+  }
   static bool suspends(const Point& point) {
     return point.kind == Point::Kind::downtime || point.kind == Point::Kind::global_switch ||
            point.kind == Point::Kind::recent_recovery || point.kind == Point::Kind::durability;
@@ -203,7 +216,7 @@ class HealthAssessment {
     const auto fault =
         std::ranges::find_if(points, [](const Point& each) { return prevents(each) && !suspends(each); });
     const auto suspension = std::ranges::find_if(points, suspends);
-    const bool is_excused = has(Point::Kind::downtime) || has(Point::Kind::recent_recovery);
+    const bool is_excused = has(Point::Kind::downtime) || has_drained_member() || has(Point::Kind::recent_recovery);
     const bool takes_writes = verdict_.takes_writes == Answer::yes;
     auto& protection = verdict_.protection;
     const bool was_protected = protection == Protection::active || protection == Protection::suspended;
@@ -237,7 +250,7 @@ class HealthAssessment {
     const auto& cluster = verdict_.readiness.cluster;
     const bool is_named = cluster.has_automated_master_recovery || cluster.has_automated_intermediate_master_recovery;
     const bool is_exempt = !is_named || facts_.is_replaced || !is_probed() || has(Point::Kind::downtime) ||
-                           verdict_.protection == Protection::acknowledged;
+                           has_drained_member() || verdict_.protection == Protection::acknowledged;
     return is_exempt || std::ranges::none_of(verdict_.readiness.points, is_fault) ? State::exempt : State::not_ready;
   }
 
@@ -250,9 +263,10 @@ class HealthAssessment {
         add(Aspect::settings, Level::warning, point);
       } else if (point.kind == Point::Kind::only_copy && verdict_.readiness.cluster.has_automated_master_recovery) {
         add(Aspect::failover, Level::warning, point);
-      } else if (point.kind == Point::Kind::errant && is_writable(master_) &&
-                 master_.instance()->version.is_mariadb()) {
-        add(Aspect::replication, Level::warning, point);  // MySQL's are among the members' problems
+      } else if (point.kind == Point::Kind::semi_sync_lowered || point.kind == Point::Kind::events) {
+        add(point.kind == Point::Kind::events ? Aspect::replication : Aspect::durability, Level::warning, point);
+      } else if (spoils_failover(point) && verdict_.readiness.cluster.has_automated_master_recovery) {
+        add(Aspect::failover, Level::notice, point);
       } else if (point.kind == Point::Kind::filter || point.kind == Point::Kind::no_replica) {
         add(Aspect::failover, Level::notice, point);
       } else if (prevents(point) && !is_listed(point)) {
@@ -274,7 +288,9 @@ class HealthAssessment {
     }
     const bool is_possible =
         verdict_.takes_writes == Answer::yes && readiness.successor && readiness.takeover_blockers.empty();
-    verdict_.can_switch_over = is_possible ? Answer::yes : Answer::no;
+    verdict_.can_switch_over = !is_possible                    ? Answer::no
+                               : readiness.is_takeover_checked ? Answer::yes
+                                                               : Answer::unknown;
     for (const auto& point : readiness.takeover_blockers) {
       if (verdict_.takes_writes == Answer::yes && !is_listed(point)) {
         add(Aspect::switchover, Level::notice, point);
@@ -327,21 +343,19 @@ class HealthAssessment {
              cluster_command("explain")});
       }
     }
-    for (const auto& problem : facts_.member_problems) {
-      add({Aspect::replication, Level::warning, "instance", {}, problem, member_remedy(problem)});
-    }
   }
 
-  // A recovery that could not reach a replica again may have left its receiver stopped. One with errant
-  // transactions must be examined before it is started.
-  [[nodiscard]] std::string member_remedy(const std::string& problem) const {
-    for (const auto& point : verdict_.readiness.points) {
-      if (point.kind == Point::Kind::not_receiving && !point.remedy.empty() && !has(Point::Kind::errant) &&
-          problem.starts_with(point.instance.to_string() + " does not replicate")) {
-        return point.remedy;
+  void add_members() {
+    for (const auto& member : verdict_.readiness.members) {
+      if (!member.problem.empty()) {
+        add({Aspect::replication, Level::warning, "instance", member.key, "it " + member.problem,
+             member.remedy.empty() && member.state != Member::State::rebuilding ? cluster_command("explain")
+                                                                                : member.remedy});
+      } else if (member.state == Member::State::drained) {
+        add({Aspect::replication, Level::notice, "drained", member.key, "it is drained",
+             "use undrain when the work is done"});
       }
     }
-    return cluster_command("explain");
   }
 
   const topology::Topology& topology_;

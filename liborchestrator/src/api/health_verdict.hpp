@@ -58,7 +58,6 @@ struct HealthFacts {
   bool is_replaced = false;                // its root is a former master of another cluster
   Protection recorded = Protection::none;  // in the state
   std::vector<const topology::Finding*> findings{};
-  std::vector<std::string> member_problems{};
   std::vector<const topology::Node*> former_masters{};
   std::vector<PublishedEndpoint> endpoints{};
   std::optional<std::chrono::seconds> max_lag{};

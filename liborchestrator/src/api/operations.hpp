@@ -24,6 +24,12 @@ class Operations {
   // See topology::Supervisor::what_if(). Errors: this node does not lead.
   using WhatIf = topology::Result<std::vector<topology::supervisor::WhatIf>>;
   virtual boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead) = 0;
+
+  // Likewise.
+  virtual boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> drain(
+      topology::supervisor::DrainRequest request) = 0;
+  virtual boost::asio::awaitable<topology::Result<topology::TransactionSet>> acknowledge_errant(
+      topology::InstanceKey replica) = 0;
 };
 
 }  // namespace orchestrator::api

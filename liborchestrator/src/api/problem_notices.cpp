@@ -22,13 +22,12 @@ std::vector<HealthProblem> serious_problems(const HealthVerdict& verdict) {
   return problems;
 }
 
-// Without the texts, in which numbers such as the lag keep changing. Some texts only begin with their instance.
+// Without the texts, in which numbers such as the lag keep changing.
 std::string fingerprint_of(const std::vector<HealthProblem>& problems) {
   std::set<std::string> parts;
   for (const auto& each : problems) {
-    const auto instance =
-        each.code == "instance" ? each.problem.substr(0, each.problem.find(' ')) : each.instance.to_string();
-    parts.insert(fmt::format("{} {} {}", level_name(each.severity), each.code, topology::log_text(instance)));
+    parts.insert(
+        fmt::format("{} {} {}", level_name(each.severity), each.code, topology::log_text(each.instance.to_string())));
   }
   return fmt::format("{}", fmt::join(parts, ","));
 }

@@ -30,6 +30,15 @@ std::string verdict_json(const HealthVerdict& verdict) {
     write_optional_key(out.key("Code").text(each.code).key("Key"), each.instance);
     out.key("Problem").text(each.problem).key("Remedy").text(each.remedy).end_object();
   }
+  out.end_array().key("Members").begin_array();
+  for (const auto& each : verdict.readiness.members) {
+    write_key(out.begin_object().key("Key"), each.key);
+    out.key("Role").text(to_string(each.role)).key("State").text(to_string(each.state));
+    write_optional_key(out.key("SemiSync").text(to_string(each.semi_sync)).key("MasterKey"),
+                       each.source.value_or(topology::InstanceKey()));
+    each.lag ? out.key("LagSeconds").number(each.lag->count()) : out.key("LagSeconds").null();
+    out.key("Problem").text(each.problem).key("Remedy").text(each.remedy).end_object();
+  }
   return out.end_array().end_object().take();
 }
 

@@ -16,6 +16,7 @@ enum class RuleKind {
   usual,           // the role operator, in the clusters that the path names
   fleet_wide,      // the role operator, without a cluster pattern: it affects other clusters than the path names
   recovery,        // as usual; the handler implements dry-run and HEAD
+  server_list,     // as usual; the handler implements dry-run, and checks the clusters of the servers in its arguments
   administration,  // the role admin
   session,         // logs in or out
 };
@@ -33,6 +34,7 @@ constexpr std::string_view not_audited;
 constexpr auto route_rules = std::to_array<RouteRule>({
     {"access-token", RuleKind::administration, "access-token"},
     {"ack-all-recoveries", RuleKind::usual, "ack-recovery"},
+    {"ack-errant-transactions", RuleKind::usual, "ack-errant-transactions"},
     {"ack-lost-protection", RuleKind::usual, "ack-lost-protection"},
     {"ack-recovery", RuleKind::usual, "ack-recovery"},
     {"api-tokens", RuleKind::administration, not_audited},
@@ -43,6 +45,7 @@ constexpr auto route_rules = std::to_array<RouteRule>({
     {"deregister-hostname-unresolve", RuleKind::fleet_wide, not_audited},
     {"disable-global-recoveries", RuleKind::usual, "disable-global-recoveries"},
     {"discover", RuleKind::usual, not_audited},
+    {"drain", RuleKind::server_list, "drain"},
     {"enable-global-recoveries", RuleKind::usual, "enable-global-recoveries"},
     {"end-downtime", RuleKind::usual, "end-downtime"},
     {"end-maintenance", RuleKind::usual, "end-maintenance"},
@@ -78,6 +81,7 @@ constexpr auto route_rules = std::to_array<RouteRule>({
     {"submit-masters-to-kv-stores", RuleKind::usual, not_audited},
     {"submit-pool-instances", RuleKind::usual, not_audited},
     {"tag", RuleKind::usual, "put-instance-tag"},
+    {"undrain", RuleKind::server_list, "undrain"},
     {"untag", RuleKind::usual, "delete-instance-tag"},
     {"untag-all", RuleKind::usual, "delete-instance-tag"},
 });
@@ -183,12 +187,15 @@ http::Route RouteTable::checked(std::string_view signature, http::Route route) c
   route.handles_head = rule.kind == RuleKind::recovery;
   // A tag that is too long can still be removed.
   const RequestChecks checks{.acts = route.acts(),
-                             .refuses_dry_run = route.acts() && is_listed && rule.kind != RuleKind::recovery,
+                             .refuses_dry_run = route.acts() && is_listed && rule.kind != RuleKind::recovery &&
+                                                rule.kind != RuleKind::server_list,
                              .limits_texts = route.acts() && !name.starts_with("untag"),
                              .is_v3 = base_.ends_with("/api/v3/")};
   auto handler = with_checks(services_, checks, std::move(route.handler));
   if (route.scope == http::Scope::cluster) {
     handler = within_token_scope(services_, std::move(handler));
+  } else if (rule.kind == RuleKind::server_list) {
+    route.scope = http::Scope::cluster;
   }
   route.handler = after_look_up(signature, std::move(handler));
   return route;

@@ -11,11 +11,6 @@
 namespace orchestrator::api {
 namespace {
 
-bool covers_cluster(const Call& call, topology::ClusterIndex index, const std::string& pattern) {
-  return is_among_clusters(call.topology->cluster(index), pattern) ||
-         is_among_clusters(call.topology->cluster(owning_cluster(call, index)), pattern);
-}
-
 // Every instance and cluster of the path must be known by a name that is not guessed, and match the pattern.
 bool is_within_clusters(const Call& call, const http::PathParameters& parameters, const std::string& pattern) {
   const auto& known = *call.topology;
@@ -73,6 +68,11 @@ boost::asio::awaitable<Response> answer_if_covered(const ApiServices& services, 
 }
 
 }  // namespace
+
+bool covers_cluster(const Call& call, topology::ClusterIndex index, const std::string& pattern) {
+  return is_among_clusters(call.topology->cluster(index), pattern) ||
+         is_among_clusters(call.topology->cluster(owning_cluster(call, index)), pattern);
+}
 
 bool names_cluster(std::string_view pattern) {
   const auto has = [pattern](std::string_view part) { return pattern.find(part) != std::string_view::npos; };

@@ -72,6 +72,17 @@ ControlRequest long_action(std::string path, json::object body, const Options& o
   return {.path = std::move(path), .body = json::serialize(body), .changes = !is_dry_run, .takes_long = true};
 }
 
+Prepared drain_request(std::string path, const std::vector<InstanceKey>& servers, const DrainOptions& options) {
+  std::string names;
+  for (const auto& key : servers) names += (names.empty() ? "" : ",") + key.to_string();
+  json::object body{{"instances", names},
+                    {"owner", options.owner},
+                    {"tag", options.tag},
+                    {"duration", std::to_string(options.duration.count()) + "s"},
+                    {"timeout", std::to_string(options.timeout.count()) + "s"}};
+  return long_action(std::move(path), std::move(body), options, options.dry_run);
+}
+
 Prepared operation_request(const operations::Request& request, bool is_dry_run) {
   const auto* const row = operations::find_operation(request.operation);
   if (row == nullptr) return bad_argument("there is no operation '" + request.operation + "'");
@@ -148,6 +159,22 @@ Control::Pending<void> Control::acknowledge(std::string_view recovery_uid, std::
   const auto path = "recoveries/" + percent_encode(recovery_uid);
   return one_then_other(perform<void>(*this, reading(path + "/candidates")),
                         perform<void>(*this, action(path + "/acknowledge", {{"comment", comment}})));
+}
+
+Control::Pending<std::vector<ClusterHealth>> Control::health(std::string_view cluster) {
+  return perform<std::vector<ClusterHealth>>(*this, reading("readiness", cluster));
+}
+
+Control::Pending<DrainReport> Control::drain(const std::vector<InstanceKey>& servers, const DrainOptions& options) {
+  return perform<DrainReport>(*this, drain_request("drain", servers, options));
+}
+
+Control::Pending<DrainReport> Control::undrain(const std::vector<InstanceKey>& servers, const DrainOptions& options) {
+  return perform<DrainReport>(*this, drain_request("undrain", servers, options));
+}
+
+Control::Pending<void> Control::acknowledge_errant(Key replica, std::string_view comment) {
+  return perform<void>(*this, action_on(replica, "acknowledge-errant", {{"comment", comment}}));
 }
 
 Control::Pending<void> Control::disable_recoveries() {

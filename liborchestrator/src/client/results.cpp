@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <boost/json/parse.hpp>
+#include <ctime>
+
+#include "client/fields.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -10,53 +13,13 @@ namespace {
 namespace json = boost::json;
 using topology::InstanceKey;
 
-// Null if there is none.
-const json::value& field(const json::value& from, std::string_view name) {
-  static const json::value none;
-  const auto* const found = from.is_object() ? from.get_object().if_contains(name) : nullptr;
-  return found == nullptr ? none : *found;
-}
-
-std::string text_at(const json::value& from, std::string_view name) {
-  const auto* const text = field(from, name).if_string();
-  return text == nullptr ? std::string() : std::string(*text);
-}
-
-bool flag_at(const json::value& from, std::string_view name) {
-  return field(from, name) == true;
-}
-
-template <class Convert>
-auto list_at(const json::value& from, std::string_view name, Convert convert) {
-  std::vector<decltype(convert(from))> list;
-  if (const auto* const elements = field(from, name).if_array()) {
-    for (const auto& element : *elements) list.push_back(convert(element));
-  }
-  return list;
-}
-
-std::vector<std::string> texts_at(const json::value& from, std::string_view name) {
-  return list_at(from, name, [](const json::value& text) { return std::string(text.as_string()); });
-}
-
-InstanceKey key_from(const json::value& key) {
-  return {text_at(key, "Hostname"), key.at("Port").to_number<std::uint16_t>()};
-}
-
-std::optional<InstanceKey> key_at(const json::value& from, std::string_view name) {
-  if (text_at(field(from, name), "Hostname").empty()) return std::nullopt;
-  return key_from(from.at(name));
-}
-
-topology::ClusterInfo cluster_from(const json::value& from) {
-  return {.id = {},
-          .name = text_at(from, "ClusterName"),
-          .alias = text_at(from, "ClusterAlias"),
-          .domain = text_at(from, "ClusterDomain"),
-          .count_instances = from.at("CountInstances").to_number<std::size_t>(),
-          .heuristic_lag = std::chrono::seconds(from.at("HeuristicLag").as_int64()),
-          .has_automated_master_recovery = flag_at(from, "HasAutomatedMasterRecovery"),
-          .has_automated_intermediate_master_recovery = flag_at(from, "HasAutomatedIntermediateMasterRecovery")};
+// In UTC, with a blank or a T between date and time.
+std::optional<std::chrono::sys_seconds> time_at(const json::value& from, std::string_view name) {
+  auto text = text_at(from, name);
+  std::ranges::replace(text, 'T', ' ');
+  std::tm parts{};
+  if (::strptime(text.c_str(), "%Y-%m-%d %H:%M:%S", &parts) == nullptr) return std::nullopt;
+  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&parts)));
 }
 
 topology::operations::Statement statement_from(const json::value& from) {
@@ -127,7 +90,9 @@ void decode(const json::value& from, InstanceSummary& instance) {
       .is_downtimed = flag_at(from, "IsDowntimed"),
       .promotion_rule =
           topology::parse_promotion_rule(text_at(from, "PromotionRule")).value_or(topology::PromotionRule::neutral),
-      .problems = texts_at(from, "Problems")};
+      .problems = texts_at(from, "Problems"),
+      .is_semi_sync_source = flag_at(from, "SemiSyncMasterStatus"),
+      .is_semi_sync_replica = flag_at(from, "SemiSyncReplicaStatus")};
   if (const auto& lag = from.at("ReplicationLagSeconds"); flag_at(lag, "Valid")) {
     instance.lag = std::chrono::seconds(lag.at("Int64").as_int64());
   }
@@ -179,6 +144,19 @@ void decode(const json::value& from, RecoverySummary& recovery) {
               .is_acknowledged = flag_at(from, "Acknowledged"),
               .errors = texts_at(from, "AllErrors")};
   std::erase(recovery.errors, "");
+  const auto& analysis = from.at("AnalysisEntry");
+  const auto& certificate = field(from, "Certificate");
+  recovery.kind = text_at(analysis, "CommandHint") == "graceful-master-takeover" ? "Takeover" : text_at(from, "Type");
+  recovery.cluster_alias = text_at(field(analysis, "ClusterDetails"), "ClusterAlias");
+  recovery.started_at = time_at(from, "RecoveryStartTimestamp").value_or(std::chrono::sys_seconds());
+  recovery.ended_at = time_at(from, "RecoveryEndTimestamp");
+  recovery.verdict = topology::recovery::parse_certificate_verdict(text_at(certificate, "Verdict"));
+  recovery.is_provisional = !text_at(certificate, "ProvisionalUntil").empty();
+}
+
+void decode(const json::value& from, DrainReport& report) {
+  const auto& details = from.at("report");
+  report = {list_at(details, "Servers", key_from), texts_at(details, "Steps"), texts_at(details, "Warnings")};
 }
 
 void decode(const json::value& from, RecoverResult& result) {

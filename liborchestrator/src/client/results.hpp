@@ -4,6 +4,7 @@
 #include <boost/json/value.hpp>
 
 #include "client/exchange.hpp"
+#include "client/health.hpp"
 
 namespace orchestrator::client {
 
@@ -22,6 +23,7 @@ void decode(const boost::json::value& from, ReadinessSummary& readiness);
 void decode(const boost::json::value& from, topology::supervisor::WhatIf& prediction);
 void decode(const boost::json::value& from, RecoverySummary& recovery);
 void decode(const boost::json::value& from, RecoverResult& result);
+void decode(const boost::json::value& from, DrainReport& report);
 void decode(const boost::json::value& from, topology::operations::Report& report);
 
 template <class T>

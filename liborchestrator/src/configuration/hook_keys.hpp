@@ -37,6 +37,7 @@ inline constexpr auto hook_keys = [] {
       {post_unsuccessful_takeover, &H::post_unsuccessful_takeover, &H::post_unsuccessful_takeover_timeout},
       {post_take_master, &H::post_take_master, &H::post_take_master_timeout},
       {rebuild, &H::rebuild, &H::rebuild_timeout, true},
+      {rebuild_check, &H::rebuild_check, &H::rebuild_check_timeout, true},
       {rescue, &H::rescue, &H::rescue_timeout, true},
   });
 }();

@@ -10,7 +10,7 @@ namespace orchestrator {
 template <>
 struct Codec<std::vector<ClusterEntry>> {
   using Durability = topology::Durability;
-  static constexpr std::string_view type = "list of {Match, Durability}";
+  static constexpr std::string_view type = "list of {Match, Durability, AutoRebuild}";
   static constexpr Limits limits{};
 
   // A misspelled entry must not leave a cluster without its declaration, so nothing is ignored.
@@ -19,8 +19,11 @@ struct Codec<std::vector<ClusterEntry>> {
     for (const auto& [name, member] : value.get_object()) {
       if (name == "Match") {
         entry.match = member.is_string() ? std::string(member.get_string()) : "";
+      } else if (name == "AutoRebuild") {
+        if (!member.is_bool()) return "AutoRebuild must be true or false";
+        entry.auto_rebuild = member.get_bool();
       } else if (name != "Durability") {
-        return fmt::format("unknown key {}; expected Match or Durability", boost::json::serialize(name));
+        return fmt::format("unknown key {}; expected Match, Durability or AutoRebuild", boost::json::serialize(name));
       } else if (member == "wait" || member == "lose") {
         entry.durability = member == "wait" ? Durability::wait : Durability::lose;
       } else {
@@ -50,6 +53,7 @@ struct Codec<std::vector<ClusterEntry>> {
       if (entry.durability != Durability::undeclared) {
         object["Durability"] = entry.durability == Durability::wait ? "wait" : "lose";
       }
+      if (entry.auto_rebuild) object["AutoRebuild"] = true;
     }
     json += boost::json::serialize(list);
   }
@@ -135,7 +139,11 @@ constexpr Key recovery_keys[] = {
     recovery<&R::clusters>("Clusters",
                            "Settings by cluster; the first entry that matches counts. Match is written like an element "
                            "of RecoverMasterClusterFilters. Durability is wait (a failover needs proof that no "
-                           "acknowledged commit is lost) or lose (it prefers a writer)."),
+                           "acknowledged commit is lost) or lose (it prefers a writer). With AutoRebuild true, an old "
+                           "master is rebuilt if no client was told of its extra transactions."),
+    recovery<&R::rebuild_save_directory>("RebuildSaveDirectory",
+                                         "Where the leader saves the transactions that a rebuild destroys, as binary "
+                                         "log files. If it is empty, they are not saved."),
     recovery<&R::stuck_master_cluster_filters>("RecoverStuckMasterClusterFilters",
                                                "Clusters, among those of RecoverMasterClusterFilters, whose master is "
                                                "fenced and replaced when it answers but cannot commit."),
@@ -263,6 +271,11 @@ constexpr Key hook_section_keys[] = {
     limit<&H::post_take_master_timeout>("PostTakeMasterProcessesTimeoutSeconds"),
     hook<&H::rebuild_timeout>("RebuildProcessesTimeoutSeconds",
                               "How long each command of RebuildProcesses may take; 0 is no limit."),
+    hook<&H::rebuild_check>("RebuildCheckProcesses",
+                            "Run before a rebuild, in its dry run, and before health suggests one: fail if "
+                            "RebuildProcesses would, and change nothing."),
+    hook<&H::rebuild_check_timeout>("RebuildCheckProcessesTimeoutSeconds",
+                                    "How long each command of RebuildCheckProcesses may take; 0 is no limit."),
     hook<&H::rescue>("RescueProcesses",
                      "Run before a promotion when the dead master's host is up: serve its binary logs from a donor, "
                      "and print the donor's host:port."),

@@ -21,12 +21,14 @@ using ClusterDurations = std::vector<std::pair<Pattern, std::chrono::millisecond
 struct ClusterEntry {
   std::string match;  // like an element of RecoverMasterClusterFilters
   topology::Durability durability = topology::Durability::undeclared;
+  bool auto_rebuild = false;
 
   friend bool operator==(const ClusterEntry&, const ClusterEntry&) = default;
 };
 
 struct RecoverySettings {
   std::vector<ClusterEntry> clusters;
+  std::string rebuild_save_directory;
   std::chrono::milliseconds master_ping_interval{250};
   std::chrono::milliseconds master_ping_timeout{1000};
   std::chrono::milliseconds master_failover_patience{0};  // of the clusters that the next one does not name
@@ -107,6 +109,8 @@ struct HookSettings {
   std::chrono::seconds post_take_master_timeout{0};
   std::vector<std::string> rebuild;
   std::chrono::seconds rebuild_timeout{0};
+  std::vector<std::string> rebuild_check;
+  std::chrono::seconds rebuild_check_timeout{60};
   std::vector<std::string> rescue;
   std::chrono::seconds rescue_timeout{30};  // of the whole rescue
   std::vector<std::string> publish_master;

@@ -198,6 +198,10 @@ class Rules {
     if (recovery.fail_promotion_on_lag.count() > 0 && values_.attributes.replication_lag_query.empty()) {
       error("FailMasterPromotionOnLagMinutes", "needs ReplicationLagQuery");
     }
+    if (recovery.rebuild_save_directory.empty() &&
+        std::ranges::any_of(recovery.clusters, &ClusterEntry::auto_rebuild)) {
+      error("Clusters", "has AutoRebuild, which needs RebuildSaveDirectory");
+    }
     if (recovery.reasonable_locked_semi_sync_master.count() == 0) {
       recovery.reasonable_locked_semi_sync_master = values_.maintenance.reasonable_replication_lag;
     }
@@ -215,8 +219,9 @@ class Rules {
           fmt::format("{} is not known as a POSIX shell; it has to understand -c COMMAND and ${{NAME}}", hooks.shell));
     }
     for (const auto& list : hook_keys) {
-      // A copy of the data takes longer than any other hook, and a rescue always has a limit.
+      // A copy of the data takes longer than any other hook, and its check and a rescue always have a limit.
       if (list.moment != topology::HookMoment::rebuild && list.moment != topology::HookMoment::rescue &&
+          list.moment != topology::HookMoment::rebuild_check &&
           !given(fmt::format("{}TimeoutSeconds", to_string(list.moment)))) {
         hooks.*list.time_limit = hooks.timeout;
       }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ struct HookList {
   std::vector<std::string> arguments{};  // the commands' $1, $2 …
   bool shares_time_limit = false;        // the limit is for all commands together
   bool dies_with_server = false;         // a command that is waited for ends even if the server is killed
+  std::function<void(std::string line)> on_progress{};  // see HookProcessTerms
 };
 
 [[nodiscard]] HookList hook_list(const HookSettings& settings, HookMoment moment);

@@ -14,12 +14,12 @@ namespace asio = boost::asio;
 using boost::system::error_code;
 
 HookProcess::HookProcess(const asio::any_io_executor& executor, HookProcessTerms terms)
-    : terms_(terms),
+    : terms_(std::move(terms)),
       output_(executor),
       exit_notice_(executor),
       deadline_(executor),
       finished_(executor, asio::steady_timer::time_point::max()),
-      tail_(terms.output_limit) {}
+      tail_(terms_.output_limit) {}
 
 void HookProcess::start(const ShellCommand& command) {
   started_at_ = std::chrono::steady_clock::now();
@@ -54,6 +54,7 @@ void HookProcess::wait_for_output() {
   output_.async_wait(asio::posix::stream_descriptor::wait_read, [self = shared_from_this()](error_code error) {
     if (error || self->done_) return;
     self->read_output();
+    self->report_progress();
     if (!self->output_closed_) return self->wait_for_output();
     if (self->exited_) self->finish();
   });
@@ -71,6 +72,16 @@ void HookProcess::read_output() {
     }
     tail_.append({buffer_.data(), static_cast<std::size_t>(count)});
   }
+}
+
+void HookProcess::report_progress() {
+  constexpr std::size_t longest_line = 500;
+  const auto now = std::chrono::steady_clock::now();
+  if (!terms_.on_progress || output_closed_ || now < next_progress_ || !tail_.text().ends_with('\n')) return;
+  const auto lines = std::string_view(tail_.text()).substr(0, tail_.text().size() - 1);
+  const auto line = lines.substr(lines.rfind('\n') + 1);
+  next_progress_ = now + std::chrono::milliseconds(100) + (now - started_at_) / 200;
+  if (line.size() <= longest_line) terms_.on_progress(std::string(line));
 }
 
 void HookProcess::wait_for_exit() {

@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -21,6 +22,8 @@ struct HookProcessTerms {
   std::chrono::milliseconds time_limit{0};  // 0: none
   std::chrono::milliseconds termination_grace{5000};
   std::size_t output_limit = 64 * 1024;
+  // Gets the latest complete line of output; less often, the longer the command runs. May be empty.
+  std::function<void(std::string line)> on_progress{};
 };
 
 // A command has ended when its shell has. What the shell left behind in the background is neither waited for nor ended,
@@ -47,6 +50,7 @@ class HookProcess : public std::enable_shared_from_this<HookProcess> {
  private:
   void wait_for_output();
   void read_output();
+  void report_progress();
   void wait_for_exit();
   void on_exit();
   void kill_group();
@@ -60,6 +64,7 @@ class HookProcess : public std::enable_shared_from_this<HookProcess> {
   boost::asio::steady_timer deadline_;  // of the command, then of its group's death
   boost::asio::steady_timer finished_;  // cancelled when it is
   std::chrono::steady_clock::time_point started_at_{};
+  std::chrono::steady_clock::time_point next_progress_{};
   std::array<char, 16 * 1024> buffer_{};
   OutputTail tail_;
   HookResult result_{};

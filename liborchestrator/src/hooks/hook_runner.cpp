@@ -91,7 +91,7 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
       } else if (prepared.in_background) {
         result = self->start_in_background(shell, label);
       } else {
-        result = co_await self->run_one(shell, list.time_limit);
+        result = co_await self->run_one(shell, list);
         hide_command(result.output, shell.text);
         if (list.shares_time_limit) list.time_limit = std::max(list.time_limit - result.duration, shortest_limit);
       }
@@ -132,19 +132,24 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
   }
 
   std::shared_ptr<HookProcess> start(const ShellCommand& shell, std::chrono::milliseconds time_limit,
-                                     Processes& processes) {
+                                     Processes& processes, std::function<void(std::string)> on_progress = {}) {
     auto process =
         std::make_shared<HookProcess>(executor_, HookProcessTerms{.time_limit = time_limit,
                                                                   .termination_grace = options_.termination_grace,
-                                                                  .output_limit = options_.output_limit});
+                                                                  .output_limit = options_.output_limit,
+                                                                  .on_progress = std::move(on_progress)});
     process->start(shell);
     std::erase_if(processes, [](const auto& other) { return other.expired(); });
     processes.push_back(process);
     return process;
   }
 
-  asio::awaitable<HookResult> run_one(const ShellCommand& shell, std::chrono::milliseconds time_limit) {
-    const auto process = start(shell, time_limit, awaited_);
+  asio::awaitable<HookResult> run_one(const ShellCommand& shell, const HookList& list) {
+    const auto on_progress = [show = list.on_progress, command = shell.text](std::string line) {
+      hide_command(line, command);
+      if (show) show(topology::log_text(line));
+    };
+    const auto process = start(shell, list.time_limit, awaited_, on_progress);
     const Waiting waiting(process);
     co_await process->wait();
     co_return process->result();

@@ -100,8 +100,9 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
        .grant_claimed_alias = [self](const auto& cluster) { self->discovery_->grant_claimed_alias(cluster); },
        .apply = [&state = ports.state](auto commands) { return apply_as_leader(state, std::move(commands)); },
        .is_downtimed =
-           [&operators = ports.operators](const auto& instance) {
-             return state::downtime_of(*operators.annotations(), instance, std::chrono::system_clock::now()) != nullptr;
+           [self, &operators = ports.operators](const auto& instance) {
+             return self->supervisor_->is_out_of_service(instance) ||
+                    state::downtime_of(*operators.annotations(), instance, std::chrono::system_clock::now()) != nullptr;
            },
        .poll_interval = configuration.discovery.poll_interval,
        .proxysql = configuration.proxysql,

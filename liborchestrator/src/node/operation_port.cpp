@@ -25,6 +25,26 @@ boost::asio::awaitable<api::Operations::WhatIf> LeaderOperations::what_if(std::s
   co_return clusters;
 }
 
+boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> LeaderOperations::drain(
+    topology::supervisor::DrainRequest request) {
+  const auto services = leader_services_();
+  if (!services) {
+    co_return not_leading();
+  }
+  auto result = co_await services->supervisor().drain(std::move(request));
+  co_return result;
+}
+
+boost::asio::awaitable<topology::Result<topology::TransactionSet>> LeaderOperations::acknowledge_errant(
+    topology::InstanceKey replica) {
+  const auto services = leader_services_();
+  if (!services) {
+    co_return not_leading();
+  }
+  auto errant = co_await services->supervisor().acknowledge_errant(std::move(replica));
+  co_return errant;
+}
+
 std::vector<topology::supervisor::RunningOperation> LeaderOperations::running() const {
   const auto services = leader_services_();
   return services ? services->supervisor().running() : std::vector<topology::supervisor::RunningOperation>();

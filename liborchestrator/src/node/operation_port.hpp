@@ -14,6 +14,10 @@ class LeaderOperations final : public api::Operations {
       topology::operations::Request request, api::RunMode mode) override;
   [[nodiscard]] std::vector<topology::supervisor::RunningOperation> running() const override;
   boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead) override;
+  boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> drain(
+      topology::supervisor::DrainRequest request) override;
+  boost::asio::awaitable<topology::Result<topology::TransactionSet>> acknowledge_errant(
+      topology::InstanceKey replica) override;
 
  private:
   LeaderServicesNow leader_services_;

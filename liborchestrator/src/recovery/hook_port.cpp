@@ -42,6 +42,11 @@ supervisor::HookPort hook_port(HookRunner& runner, const HookSettings& settings)
     auto call = moment == HookMoment::post_take_master && values.successor
                     ? take_master_hooks(settings, values.successor->key, values.failed)
                     : HookCall{hook_list(settings, moment), std::move(values)};
+    if (moment == HookMoment::rebuild) {
+      call.list.on_progress = [show](std::string line) {
+        show({{.phase = supervisor::output_phase, .message = std::move(line)}});
+      };
+    }
     return run_call(runner, std::move(call), std::move(show));
   };
   return port;

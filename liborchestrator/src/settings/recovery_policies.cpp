@@ -37,12 +37,14 @@ ClusterFilter one_filter(const std::string& filter) {
   };
 }
 
-auto declared_durability(const std::vector<ClusterEntry>& entries) {
-  std::vector<std::pair<ClusterFilter, topology::Durability>> rules;
-  for (const auto& entry : entries) rules.emplace_back(one_filter(entry.match), entry.durability);
+// A setting from the first entry that matches the cluster.
+template <class Value>
+auto by_cluster(const std::vector<ClusterEntry>& entries, Value ClusterEntry::* setting) {
+  std::vector<std::pair<ClusterFilter, Value>> rules;
+  for (const auto& entry : entries) rules.emplace_back(one_filter(entry.match), entry.*setting);
   return [rules = std::move(rules)](const topology::Cluster& cluster) {
     const auto found = std::ranges::find_if(rules, [&](const auto& rule) { return rule.first(cluster); });
-    return found == rules.end() ? topology::Durability::undeclared : found->second;
+    return found == rules.end() ? Value() : found->second;
   };
 }
 
@@ -177,7 +179,9 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.co_master_must_promote_other_co_master = from.co_master_must_promote_other_co_master;
   policy.injects_pseudo_gtid = configuration.pseudo_gtid.automatic;
   policy.has_other_nodes = configuration.raft.enabled;
-  policy.durability = declared_durability(from.clusters);
+  policy.durability = by_cluster(from.clusters, &ClusterEntry::durability);
+  policy.rebuilds = by_cluster(from.clusters, &ClusterEntry::auto_rebuild);
+  policy.operations.save_directory = from.rebuild_save_directory;
   policy.yields_leadership = false;  // FitnessWatch chooses the next leader
   return policy;
 }

@@ -27,6 +27,7 @@ enum class HookMoment {
   rebuild,                     // replaces the data of HookValues::failed with that of the successor
   post_unsuccessful_takeover,  // a takeover has failed after its checks and before a promotion
   rescue,                      // serves the binary logs of a dead master from a donor, and prints its address
+  rebuild_check,               // tests whether a rebuild would work, and changes nothing; also in a dry run
 };
 
 // The configuration key, by which histories name the commands of a moment.
@@ -44,7 +45,8 @@ enum class HookMoment {
                              "PostTakeMasterProcesses",
                              "RebuildProcesses",
                              "PostUnsuccessfulGracefulTakeoverProcesses",
-                             "RescueProcesses"};
+                             "RescueProcesses",
+                             "RebuildCheckProcesses"};
   return names.at(static_cast<std::size_t>(moment));
 }
 

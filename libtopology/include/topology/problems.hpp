@@ -54,4 +54,7 @@ enum class Problem {
 // At most one of the first four, in that order, then the others.
 [[nodiscard]] std::vector<Problem> problems(const Node& node, SystemTime now, const ViewPolicy& policy);
 
+// In words that follow the server's name; "" for a replica whose only problem is an unreachable source.
+[[nodiscard]] std::string describe(Problem problem, const Node& node, const Topology& topology);
+
 }  // namespace topology

@@ -75,6 +75,16 @@ class Supervisor {
   [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request);
   [[nodiscard]] boost::asio::awaitable<OperationResult> dry_run(operations::Request request);
 
+  // A drain moves the master role and replicas away from the servers, downtimes them, and stores their state. All
+  // clusters are checked before the first is changed. An undrain restores that state, and waits until they have caught
+  // up.
+  [[nodiscard]] boost::asio::awaitable<DrainResult> drain(DrainRequest request);
+  // Also after its downtime has ended. It should get no clients; neither should a server whose rebuild has not ended.
+  [[nodiscard]] bool is_out_of_service(const InstanceKey& instance) const;
+  // Its present errant transactions, which are returned, no longer count as a problem of the member. The safety rules
+  // still see them. Errors: the store cannot be written.
+  [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> acknowledge_errant(InstanceKey replica);
+
   // Of one cluster, or of all. Errors: the store cannot be read.
   using Readiness = Result<std::vector<ClusterReadiness>>;
   [[nodiscard]] boost::asio::awaitable<Readiness> readiness(std::optional<ClusterId> cluster, SettingsAge settings);

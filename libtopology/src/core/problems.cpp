@@ -20,6 +20,24 @@ bool has_source(const ReplicationChannel& channel) noexcept {
   return channel.source.is_valid() || channel.source.is_detached();
 }
 
+std::string describe_stopped_replication(const Node& node, const Topology& topology) {
+  const auto& channels = node.instance()->channels;
+  for (const auto& channel : channels) {
+    if (channel.last_sql_errno != 0) {
+      return "does not replicate: SQL error " + std::to_string(channel.last_sql_errno) + ": " + channel.last_sql_error;
+    }
+  }
+  if (node.master && !topology.node(*node.master).observation->check.last_check_valid) {
+    return {};
+  }
+  for (const auto& channel : channels) {
+    if (channel.last_io_errno != 0) {
+      return "does not replicate: IO error " + std::to_string(channel.last_io_errno) + ": " + channel.last_io_error;
+    }
+  }
+  return "does not replicate: a replication thread is stopped";
+}
+
 std::optional<Problem> health_problem(const Node& node, const Freshness& fresh, const ViewPolicy& policy) noexcept {
   if (!fresh.last_check_valid) {
     return Problem::last_check_invalid;
@@ -94,6 +112,24 @@ std::string_view to_string(Problem problem) noexcept {
       return "group_replication_member_not_online";
   }
   return "";
+}
+
+std::string describe(Problem problem, const Node& node, const Topology& topology) {
+  switch (problem) {
+    case Problem::last_check_invalid:
+      return "is unreachable: " + node.observation->check.error;
+    case Problem::not_recently_checked:
+      return "has not been checked recently";
+    case Problem::not_replicating:
+      return describe_stopped_replication(node, topology);
+    case Problem::replication_lag:
+      return node.instance()->lag ? "lags by " + std::to_string(node.instance()->lag->count()) + " s" : "lags";
+    case Problem::errant_gtid:
+      return "has errant transactions: " + node.errant_gtid_set;
+    case Problem::group_replication_member_not_online:
+      return "is not online in its replication group";
+  }
+  return {};
 }
 
 std::vector<Problem> problems(const Node& node, SystemTime now, const ViewPolicy& policy) {

@@ -56,7 +56,8 @@ boost::asio::awaitable<AccountTrial> try_login(mysql::ConnectOptions server, mys
                                                mysql::Deadline deadline) {
   AccountTrial trial;
   if (const auto model = std::exchange(server.model, nullptr);
-      model && model->servers.contains(server.server) && !model->servers.at(server.server).is_real) {
+      model && (!model->tries_accounts ||
+                (model->servers.contains(server.server) && !model->servers.at(server.server).is_real))) {
     co_return trial;
   }
   server.credentials = std::move(account);

@@ -285,6 +285,10 @@ void ServerModel::replicate() {
 // What a replica has retrieved, its sources have by now, although they were read earlier.
 void ServerModel::add(Server server) {
   const auto key = server.state.key;
+  if (auto& channels = server.state.channels;
+      applier_errors.contains(key) && channels.size() == 1 && !is_started(channels.front().sql_thread)) {
+    channels.front().last_sql_errno = applier_errors.at(key);
+  }
   for (const auto& channel : server.is_real ? server.state.channels : std::vector<ReplicationChannel>()) {
     constexpr std::array<std::uint32_t, 2> position_refused{1236, 13114};
     if ((channel.io_thread == ThreadState::other && channel.last_io_errno != 0) ||

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -52,6 +53,11 @@ class ClientConnection {
   [[nodiscard]] virtual WaitFor start_ping() = 0;
   [[nodiscard]] virtual WaitFor start_close() = 0;
   [[nodiscard]] virtual WaitFor resume(WaitFor ready) = 0;
+  // These two block, and leave the connection unfit for anything else. An event is valid until the next call; it is
+  // empty after the last one, and there is none after an error.
+  [[nodiscard]] virtual bool open_binary_log(const std::string& file) = 0;
+  [[nodiscard]] virtual std::optional<std::string_view> read_event() = 0;
+
   // Makes the connection useless and ends the suspended operation, if there is one, without waiting.
   virtual void abandon() noexcept = 0;
 

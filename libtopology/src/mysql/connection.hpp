@@ -36,6 +36,12 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
 
   // Ends everything now; nobody is told.
   void shut() noexcept;
+  // The same, but leaves the client connected, for blocking calls.
+  [[nodiscard]] std::shared_ptr<ClientConnection> release() noexcept {
+    std::shared_ptr<ClientConnection> client = std::exchange(client_, nullptr);
+    shut();
+    return client;
+  }
   void set_lost_handler(std::function<void()> handler) { lost_handler_ = std::move(handler); }
   void set_liveness_interval(std::chrono::milliseconds interval) noexcept { liveness_interval_ = interval; }
 

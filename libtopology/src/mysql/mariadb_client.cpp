@@ -124,6 +124,25 @@ class MariadbConnection final : public ClientConnection {
 
   WaitFor resume(WaitFor ready) override { return resume_with(to_status(ready)); }
 
+  // mariadb_rpl_fetch() would parse the events, and does not know all of MySQL's.
+  bool open_binary_log(const std::string& file) override {
+    ::fcntl(socket(), F_SETFL, ::fcntl(socket(), F_GETFL) & ~O_NONBLOCK);
+    forget_tls_errors(attempt_.tls);
+    // Position 4, the flag BINLOG_DUMP_NON_BLOCK, and server id 0, which displaces no replica.
+    const auto request = std::string("\4\0\0\0\1\0\0\0\0\0", 10) + file;
+    return handle_.methods->db_command(&handle_, COM_BINLOG_DUMP, request.data(), request.size(), 1, nullptr) == 0;
+  }
+
+  std::optional<std::string_view> read_event() override {
+    forget_tls_errors(attempt_.tls);
+    const auto size = mysql_net_read_packet(&handle_);
+    if (size == packet_error || size == 0) {
+      return std::nullopt;
+    }
+    const std::string_view packet(reinterpret_cast<const char*>(handle_.net.read_pos), size);
+    return packet.front() == '\0' ? packet.substr(1) : std::string_view();
+  }
+
   void abandon() noexcept override {
     if (const int open_socket = socket(); open_socket >= 0) {
       ::shutdown(open_socket, SHUT_RDWR);  // from here every read and write fails at once

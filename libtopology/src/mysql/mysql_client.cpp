@@ -142,6 +142,22 @@ class MysqlConnection final : public ClientConnection {
     return {};
   }
 
+  bool open_binary_log(const std::string& file) override {
+    constexpr unsigned ends_at_last_event = 1;  // BINLOG_DUMP_NON_BLOCK
+    log_.file_name = file.c_str();
+    log_.start_position = 4;
+    log_.flags = ends_at_last_event;
+    return keep_error(mysql_binlog_open(&handle_, &log_));
+  }
+
+  std::optional<std::string_view> read_event() override {
+    if (!keep_error(mysql_binlog_fetch(&handle_, &log_))) {
+      return std::nullopt;
+    }
+    return log_.size == 0 ? std::string_view()
+                          : std::string_view(reinterpret_cast<const char*>(log_.buffer), log_.size).substr(1);
+  }
+
   void abandon() noexcept override {
     if (const int open_socket = socket(); open_socket >= 0) {
       ::shutdown(open_socket, SHUT_RDWR);
@@ -195,6 +211,12 @@ class MysqlConnection final : public ClientConnection {
   bool is_writable() const noexcept {
     pollfd request{.fd = socket(), .events = POLLOUT, .revents = 0};
     return ::poll(&request, 1, 0) > 0;
+  }
+
+  bool keep_error(int status) {
+    error_number_ = mysql_errno(&handle_);
+    error_text_ = as_utf8(mysql_error(&handle_));
+    return status == 0;
   }
 
   WaitFor begin(Operation operation) {
@@ -292,6 +314,7 @@ class MysqlConnection final : public ClientConnection {
 
   MYSQL handle_{};
   MYSQL_RES* result_ = nullptr;
+  MYSQL_RPL log_{};
   Operation operation_ = Operation::none;
   std::string statements_;  // a copy, because abandon() may repeat the call after the caller has gone
   std::size_t writes_left_ = 0;

@@ -5,7 +5,9 @@
 
 #include "core/error_numbers.hpp"
 #include "operations/functions.hpp"
+#include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
+#include "operations/takeover.hpp"
 #include "topology/mysql/server_model.hpp"
 
 namespace topology::operations {
@@ -195,6 +197,21 @@ Done perform(Operation& operation) {
   co_return done;
 }
 
+std::shared_ptr<mysql::ServerModel> use_model(Options& options) {
+  auto model = std::make_shared<mysql::ServerModel>();
+  options.connect_options = [model, real = std::move(options.connect_options)](const InstanceKey& key) {
+    auto connect = real(key);
+    connect.model = model;
+    return connect;
+  };
+  model->awaits_backlogs = true;
+  model->tries_accounts = options.tries_accounts;
+  options.new_lease = nullptr;
+  // In the model, a receiver that has not connected at once never will.
+  options.start_timeout = std::min(options.start_timeout, std::chrono::milliseconds(500));
+  return model;
+}
+
 void add_branch(const std::multimap<InstanceKey, std::pair<InstanceKey, std::string>>& below, const InstanceKey& source,
                 std::size_t depth, std::set<InstanceKey>& shown, std::string& text) {
   const auto [first, last] = below.equal_range(source);
@@ -246,21 +263,26 @@ asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology>
   if (const auto checked = check_call(request, topology.get(), options); !checked) {
     co_return refused_report(checked.error());
   }
-  const auto model = std::make_shared<mysql::ServerModel>();
+  const auto model = use_model(options);
   const auto member = request.instance;
-  options.connect_options = [model, real = std::move(options.connect_options)](const InstanceKey& key) {
-    auto connect = real(key);
-    connect.model = model;
-    return connect;
-  };
-  model->awaits_backlogs = true;
-  options.new_lease = nullptr;
-  // In the model, a receiver that has not connected at once never will.
-  options.start_timeout = std::min(options.start_timeout, std::chrono::milliseconds(500));
   Ports none;
   auto report = co_await run(std::move(request), topology, std::move(options), std::move(none));
   report.tree = modeled_tree(*topology, member, *model);
   co_return report;
+}
+
+asio::awaitable<Report> predict_takeover(Request request, std::shared_ptr<const Topology> topology, Options options) {
+  const auto model = use_model(options);
+  const auto index = topology->find(request.instance);
+  for (const auto member : index ? topology->cluster_of(topology->node(*index)).members : std::vector<NodeIndex>()) {
+    if (const auto& node = topology->node(member); !node.observation->check.last_check_valid) {
+      model->servers[node.key()].is_dead = true;
+    }
+  }
+  const auto executor = co_await asio::this_coro::executor;
+  Operation operation(executor, std::move(request), std::move(topology), std::move(options), Ports());
+  const auto setup = co_await check_takeover(operation, operation.server(operation.request.instance));
+  co_return setup ? Report{.end = End::done} : refused_report(setup.error());
 }
 
 asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topology> topology, Options options,

@@ -30,8 +30,11 @@ Result<std::vector<Server*>> find_candidates(Operation& operation, const Server&
       const auto* const back = channel_from(operation, master, *each);
       return back != nullptr && back->is_replicating();
     });
-    return rank_candidates(operation, partner == replicas.end() ? replicas : std::vector{*partner}, master,
-                           SourceRole::future_master);
+    auto candidates = partner == replicas.end() ? replicas : std::vector{*partner};
+    if (const auto& selects = operation.request.selects) {
+      std::erase_if(candidates, [&](const Server* each) { return !selects(each->key()); });
+    }
+    return rank_candidates(operation, candidates, master, SourceRole::future_master);
   }
   auto& candidate = operation.server(*named);
   if (&candidate == &master || (candidate.is_read() && candidate.state.server_id == master.state.server_id)) {

@@ -222,6 +222,7 @@ Handover::Task Handover::move_events() {
 Done Handover::run() {
   auto& report = operation_.report;
   report.is_promoted = true;
+  operation_.ports.handle->steps.push_back({.step = Step::publish, .instance = new_.key(), .message = "is the master"});
   report.coordinates = plan_.start_position;
   report.tls = plan_.tls;
   report.is_co_master = plan_.keeps_ring && !is_old_master_lost_;

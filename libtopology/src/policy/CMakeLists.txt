@@ -5,8 +5,10 @@ target_sources(topology_supervisor PRIVATE
   contenders.cpp
   deposed_master.cpp
   deposed_rival.cpp
+  drain_plan.cpp
   failure_scope.cpp
   fleet_evidence.cpp
+  members.cpp
   obstacles.cpp
   operation_locks.cpp
   planning.cpp
@@ -16,7 +18,6 @@ target_sources(topology_supervisor PRIVATE
   readiness_inputs.cpp
   readiness_log.cpp
   readiness_rules.cpp
-  readiness_takeover.cpp
   recommendations.cpp
   recovery_history.cpp
   readiness_data.cpp

@@ -16,11 +16,13 @@ BOOST_DESCRIBE_STRUCT(CommitHolders, (), (wait_count, baseline, replicas))
 
 namespace topology::supervisor {
 
+BOOST_DESCRIBE_STRUCT(DrainedState, (), (was_writable, was_stopped, was_semi_sync_replica, master_wait_count))
+BOOST_DESCRIBE_STRUCT(MemberNote, (), (key, cluster, drain, harmless, applier_error, copies))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
-                       missing_events, durability, holders))
+                       missing_events, durability, holders, members, notes))
 
 namespace {
 
@@ -143,6 +145,10 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
   const auto& role = master.instance()->semi_sync;
   const auto process = follow_start(record.started, master);
   follow_value(record.wait_count, role.master_enabled ? std::max(1U, role.master_wait_for_replica_count) : 0, process);
+  for (const auto& note : record.notes) {
+    record.wait_count.wanted =
+        std::max<std::uint64_t>(record.wait_count.wanted, note.drain ? note.drain->master_wait_count : 0);
+  }
   if (record.wait_count.wanted == 0) {
     record.timeout_ms = record.waits_after_sync = {};
   } else {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "policy/member_note.hpp"
 #include "topology/durability.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/supervisor/records.hpp"
@@ -42,10 +43,15 @@ struct ClusterRecord {
   std::vector<mysql::ScheduledEvent> missing_events{};  // that ran on its predecessor, and have not been enabled here
   Durability durability = Durability::undeclared;       // the declaration that the wanted values follow
   CommitHolders holders{};                              // kept under Durability::wait
+  std::vector<InstanceKey> members{};                   // sorted; see follow_members()
+  std::vector<MemberNote> notes{};
 
   // It has something that a successor must get.
-  [[nodiscard]] bool is_worth_storing() const noexcept {
+  [[nodiscard]] bool has_settings() const noexcept {
     return durability != Durability::undeclared || wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
+  }
+  [[nodiscard]] bool is_worth_storing() const noexcept {
+    return has_settings() || members.size() > 1 || !notes.empty();
   }
   friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
 };

@@ -25,9 +25,13 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
     contender.veto = "PromotionIgnoreHostnameFilters matches its name";
   } else if (maintenance_of(*view.annotations, node.key(), view.now) != nullptr) {
     contender.veto = "it is in maintenance";
+  } else if (view.note_on(node.key()).copies > 0) {
+    contender.veto = "its rebuild has not ended";
   }
   if (downtime_of(*view.annotations, node.key(), view.now) != nullptr) {
     contender.second_choice = "it is downtimed";
+  } else if (view.note_on(node.key()).drain) {
+    contender.second_choice = "it is drained";
   }
   for (const auto index : node.replicas) {
     const auto& replica = view.topology->node(index);

@@ -140,6 +140,7 @@ std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveri
       }
       server.is_settled = is_settled(steps, server);
       server.is_demoted = server.was_master && read_order(steps).is_takeover();
+      server.stays_stopped = server.is_demoted && !read_order(steps).command.ends_with("-auto");
       if (decided.insert(server.key).second) {
         masters.push_back(std::move(server));
       }

@@ -50,8 +50,9 @@ struct DeposedMaster {
   bool was_master = true;   // else a candidate
   bool is_replaced = true;  // else the recovery failed, and `successor` is the master that it was to replace
   bool is_settled = false;
-  bool had_source = true;   // when it failed, as a co-master has; also when the journal does not tell
-  bool is_demoted = false;  // by a takeover, which has left its replication stopped on purpose
+  bool had_source = true;      // when it failed, as a co-master has; also when the journal does not tell
+  bool is_demoted = false;     // by a takeover
+  bool stays_stopped = false;  // which was asked not to start its replication
   // When it was replaced; empty once it cannot be mistaken for the master. An old master that comes back takes writes
   // until it is fenced, and a replica that the recovery could not reach follows it: the two look like a healthy
   // cluster.

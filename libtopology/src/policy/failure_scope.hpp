@@ -25,6 +25,11 @@ struct FleetView {
   SystemTime now{};
   std::shared_ptr<const ClusterRecords> records{};      // the present ones; may be null
   std::shared_ptr<const OperationTimes> operated_at{};  // likewise
+  std::shared_ptr<const MemberNotes> notes = std::make_shared<const MemberNotes>();
+
+  [[nodiscard]] const MemberNote& note_on(const InstanceKey& server) const {
+    return supervisor::note_on(*notes, server);
+  }
 
   [[nodiscard]] bool was_operated_since(const InstanceKey& server, SystemTime time) const {
     return operated_at && operated_at->contains(server) && operated_at->at(server) >= time;

@@ -19,6 +19,12 @@ bool makes_writable(const operations::OperationRow& row) noexcept {
   return row.kind == operations::Kind::read_only && row.variant != operations::Variant::on;
 }
 
+bool keeps_cluster_running(const operations::OperationRow& row) noexcept {
+  using enum operations::Kind;
+  return row.kind == repair || row.kind == start || row.kind == semi_sync_source || row.kind == semi_sync_replica ||
+         row.kind == read_only;
+}
+
 bool RunningHook::admits(const operations::Request& request, std::chrono::steady_clock::time_point asked_at) const {
   const auto& row = *operations::find_operation(request.operation);
   return asked_at >= since && row.kind != operations::Kind::takeover && row.kind != operations::Kind::rebuild &&
@@ -44,6 +50,7 @@ OperationLocks locks_of(const operations::Request& request, const Topology& topo
     }
   };
   share_from(request.destination ? topology.find(*request.destination) : std::nullopt);
+  share_from(request.donor ? topology.find(*request.donor) : std::nullopt);
   const auto index = topology.find(request.instance);
   if (!index) {
     return locks;

@@ -32,6 +32,8 @@ struct RunningHook {
 };
 
 [[nodiscard]] bool makes_writable(const operations::OperationRow& row) noexcept;
+// It moves no server, and deletes no log.
+[[nodiscard]] bool keeps_cluster_running(const operations::OperationRow& row) noexcept;
 
 // The operation exists. Pure.
 [[nodiscard]] OperationLocks locks_of(const operations::Request& request, const Topology& topology);

@@ -13,7 +13,6 @@
 #include "policy/readiness_data.hpp"
 #include "policy/readiness_inputs.hpp"
 #include "policy/readiness_rules.hpp"
-#include "policy/readiness_takeover.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
@@ -294,6 +293,7 @@ class Assessment {
     auto failure = observed_master_failure(facts_.view, details, RecoveryOrder());
     for (auto& contender : failure.replicas) {
       const auto* settings = settings_of(contender.instance->key);
+      facts_.view.note_on(contender.instance->key).show_applier_error(contender.state);
       contender.blocked_by = is_locked(*contender.instance) ? "its applier waits for a lock" : "";
       // A failover does not wait for an applier with UNTIL. One that keeps up has ended its work by then.
       if (const auto* const channel = source_channel(contender.state, failure.lost);
@@ -309,11 +309,28 @@ class Assessment {
     auto choice = choose_successor(failure.lost, failure.replicas, failure.policy);
     failure.lost.durability = durability;  // a missing proof is a point of its own
     std::ranges::move(judge_data(master_, failure, choice), std::back_inserter(result_.points));
+    find_marker_followers(failure, choice);
     add_errant(failure.lost, failure.replicas, choice);
     add_locks(failure.replicas, choice);
     add_stopped_applier(failure.lost, failure.replicas, choice);
     add_successor_doubts(failure.lost, failure.replicas, choice);
     return choice;
+  }
+
+  // The choice knows only GTIDs.
+  void find_marker_followers(const recovery::MasterFailure& failure, const Choice& choice) {
+    const auto successor = std::ranges::find(failure.replicas, choice.successor,
+                                             [](const auto& each) { return std::optional(each.state.key); });
+    for (const auto& replica : failure.replicas) {
+      if (successor != failure.replicas.end() && replica.trouble.empty() &&
+          follows_by_markers(topology_.node(*topology_.find(replica.instance->key))) &&
+          first_veto(
+              safety::may_replicate(replica, *successor,
+                                    {.role = safety::SourceRole::future_master, .former_source = master_.instance()}))
+              .empty()) {
+        marker_followers_.push_back(replica.instance->key);
+      }
+    }
   }
 
   // They only lower a rank, so a failover spreads them when no better replica is left.
@@ -423,7 +440,7 @@ class Assessment {
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
         std::ranges::count(points, Kind::no_gtid, &Point::kind) == 0 &&
-        !(follows_by_markers(node) && lost->reason.find("Pseudo-GTID") != std::string::npos)) {
+        std::ranges::count(marker_followers_, node.key()) == 0) {
       add(Severity::weakens, Kind::cannot_follow, node.key(),
           "it could not replicate from " + choice_.successor->to_string() + " and would be lost: " + lost->reason);
     }
@@ -455,7 +472,6 @@ class Assessment {
     }
     add(unstable_filters(cluster_, candidates, facts_.policy));
     add(missing_account(master_, candidates, facts_.policy));
-    result_.takeover_blockers = takeover_blockers(master_, candidates, result_.points, facts_);
   }
 
   void add_repairs() {
@@ -485,6 +501,7 @@ class Assessment {
   const Topology& topology_;
   const Node& master_;
   Choice choice_;
+  std::vector<InstanceKey> marker_followers_;
   ClusterReadiness result_;
 };
 

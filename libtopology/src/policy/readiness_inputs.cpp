@@ -76,4 +76,18 @@ std::optional<ReadinessPoint> unstable_filters(const Cluster& cluster, const std
   return std::nullopt;
 }
 
+std::optional<ReadinessPoint> missing_account(const Node& master, const std::vector<const Node*>& candidates,
+                                              const SupervisorPolicy& policy) {
+  const auto shows_account = [](const Node* each) { return each->instance()->replication_credentials_available; };
+  if (policy.operations.has_account() || master.instance()->has_replication_credentials ||
+      std::ranges::all_of(candidates, shows_account)) {
+    return std::nullopt;
+  }
+  return ReadinessPoint{
+      ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::replication_account, master.key(),
+      "it has no replication account, so it could not follow its successor after a takeover, or rejoin after "
+      "a failover",
+      "set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery"};
+}
+
 }  // namespace topology::supervisor

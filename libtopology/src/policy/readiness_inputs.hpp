@@ -16,4 +16,9 @@ namespace topology::supervisor {
                                                              const std::vector<const Node*>& candidates,
                                                              const SupervisorPolicy& policy);
 
+// A point if the master, which has been probed, would have no account for replicating from a candidate. Pure.
+[[nodiscard]] std::optional<ReadinessPoint> missing_account(const Node& master,
+                                                            const std::vector<const Node*>& candidates,
+                                                            const SupervisorPolicy& policy);
+
 }  // namespace topology::supervisor

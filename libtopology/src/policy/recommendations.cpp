@@ -17,6 +17,11 @@ std::vector<std::string> least_privileges(const ServerVersion& version) {
   return {names.begin(), names.end()};
 }
 
+std::vector<std::string> event_privileges(const ServerVersion& version) {
+  const std::string both(mysql::privilege_for(mysql::Need::events, version));
+  return {both.substr(0, both.find(", ")), both.substr(both.find(", ") + 2)};
+}
+
 // One rule names one setting at a time, so the server is judged again as it will be.
 bool should_acknowledge(const Instance& replica, const Instance& master) {
   return recovery::why_cannot_pass_on(replica, master).empty();

@@ -74,7 +74,7 @@ class RepairRules {
     return node.instance() != nullptr && node.observation->check.last_check_valid &&
            downtime_of(*view_.annotations, node.key(), view_.now) == nullptr &&
            maintenance_of(*view_.annotations, node.key(), view_.now) == nullptr &&
-           !node.matches(policy_.analysis.ignore);
+           !node.matches(policy_.analysis.ignore) && (&node == &master_ || !view_.note_on(node.key()).drain);
   }
 
   [[nodiscard]] bool restores(const ClusterRecord& record) const {

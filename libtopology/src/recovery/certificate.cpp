@@ -135,6 +135,14 @@ class Examination {
                             certificate_.successor.to_string() + " has all that it had";
       return;
     }
+    examine_pings();
+    if (certificate_.verdict != CertificateVerdict::lossless) {
+      examine_record();
+    }
+  }
+
+ private:
+  void examine_pings() {
     const auto survivor = find_survivor();
     if (!survivor) {
       certificate_.reason = why_unknown();
@@ -150,13 +158,34 @@ class Examination {
     }
     // What the master had acknowledged up to its last ping is in the set that was read then, and all later ones needed
     // a replica that is frozen now.
+    conclude_lossless(proof.holds_until);
+  }
+
+  void examine_record() {
+    if (!behind_.empty() || !is_proven_by_record(evidence_)) {
+      return;
+    }
+    // Only MariaDB's pings show commits that still wait; what MySQL shows has been acknowledged.
+    const auto& master = *evidence_.lost.instance;
+    if (!master.version.is_mariadb() && !certificate_.missing.empty()) {
+      return;
+    }
+    certificate_.rule = {.semi_sync = true,
+                         .wait_point = master.semi_sync.wait_point,
+                         .wait_for_replica_count = evidence_.lost.holders.wait_count,
+                         .timeout = master.semi_sync.master_timeout,
+                         .waits_without_replicas = true};
+    certificate_.survived_before = certificate_.survived_before.value_or(evidence_.judged_at);
+    conclude_lossless(evidence_.judged_at + endless_semi_sync_timeout / 2);  // the oldest wait began earlier
+  }
+
+  void conclude_lossless(SystemTime provisional_until) {
     certificate_.verdict = CertificateVerdict::lossless;
-    certificate_.provisional_until = proof.holds_until;
+    certificate_.provisional_until = provisional_until;
     certificate_.reason = "a replica had to receive every transaction before a client was told of it, and " +
                           certificate_.successor.to_string() + " has all that was received";
   }
 
- private:
   // A master that loses the end of its binary log assigns the same GTIDs again, so that equal sets prove nothing.
   [[nodiscard]] std::string why_gtids_are_ambiguous() const {
     const auto master = certificate_.master.to_string();
@@ -288,14 +317,20 @@ Certificate settle(Certificate certificate, const EndedMaster& master) {
     return certificate;
   }
   certificate.missing = certificate.missing.united(own);
-  if (master.restart == Restart::unobserved) {
+  // The process that logged the successor's last transaction has logged these too, and has crashed while they waited.
+  const bool has_crashed_waiting = is_first_reading && master.crashed_log_start && certificate.survived_before &&
+                                   certificate.rule.timeout >= std::chrono::hours(1) &&
+                                   !master.crashed_log_start->contains(certificate.successor_set) &&
+                                   std::chrono::ceil<std::chrono::milliseconds>(
+                                       master.at - *certificate.survived_before) < certificate.rule.timeout / 2;
+  if (master.restart == Restart::unobserved && !has_crashed_waiting) {
     return downgraded(std::move(certificate),
                       name + " restarted and may have acknowledged transactions that only it has: " + brief(own));
   }
   // A server that seemed down and has not restarted was behind a firewall that rejects connections. One that was out
   // of sight after it was down may have run before its latest start.
   const bool ended_in_time = was_down ? master.restart == Restart::read_only && !until : until && master.at < *until;
-  if (!ended_in_time) {
+  if ((!ended_in_time && !has_crashed_waiting) || master.has_left_semi_sync) {
     return downgraded(
         std::move(certificate),
         name + " was not fenced in time and may have acknowledged transactions that only it has: " + brief(own));

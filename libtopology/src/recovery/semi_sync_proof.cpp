@@ -7,6 +7,8 @@
 #include <optional>
 
 #include "recovery/assessment.hpp"
+#include "recovery/durability_proof.hpp"
+#include "recovery/following.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
 
@@ -141,6 +143,29 @@ const Contender* find_readable(const std::vector<Contender>& replicas, const Ins
   const auto found = std::find_if(replicas.begin(), replicas.end(),
                                   [&key](const Contender& replica) { return replica.instance->key == key; });
   return found == replicas.end() || !found->trouble.empty() ? nullptr : &*found;
+}
+
+bool is_proven_by_record(const CertificateEvidence& evidence) {
+  const auto& lost = evidence.lost;
+  const auto* const successor = find_readable(evidence.after, evidence.successor);
+  if (lost.durability != Durability::wait || lost.instance == nullptr || successor == nullptr ||
+      evidence.successor_set.empty()) {
+    return false;
+  }
+  const auto waits_before_commit = [](const SemiSync& master) {
+    return master.wait_point == "AFTER_SYNC" && master.master_timeout >= endless_semi_sync_timeout;
+  };
+  const auto may_acknowledge = [&](const Contender& replica) {
+    const auto* const channel = source_channel(replica.state, lost);
+    const bool may_receive = !replica.trouble.empty() || (channel != nullptr && is_started(channel->io_thread));
+    return may_receive && (may_have_acknowledged(replica) || replica.instance->semi_sync.replica_enabled ||
+                           replica.state.semi_sync.replica_enabled);
+  };
+  const auto& pings = lost.pings.answered;
+  return waits_before_commit(lost.instance->semi_sync) &&
+         (pings.empty() || waits_before_commit(pings.back().semi_sync)) &&
+         std::ranges::none_of(evidence.after, may_acknowledge) &&
+         doubt_about_durability(lost, evidence.after, *successor, evidence.successor_set).empty();
 }
 
 SemiSyncProof prove_semi_sync(const CertificateEvidence& evidence) {

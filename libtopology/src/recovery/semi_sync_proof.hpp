@@ -15,6 +15,10 @@ struct SemiSyncProof {
 // Precondition: there is an answered ping.
 [[nodiscard]] SemiSyncProof prove_semi_sync(const CertificateEvidence& evidence);
 
+// Under Durability::wait, the cluster's record proves the same without recent pings, provided that no replica can
+// acknowledge any more.
+[[nodiscard]] bool is_proven_by_record(const CertificateEvidence& evidence);
+
 // The replica was connected to the master and acknowledged what it received. Its own status goes on saying so when it
 // has lost the master, and also while it has none to connect to (tried on MariaDB 10.11 and MySQL 9.7).
 [[nodiscard]] bool acknowledged(const Contender& replica, const LostMaster& lost);

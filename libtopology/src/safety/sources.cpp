@@ -149,7 +149,10 @@ void add_incompatibilities(const Contender& replica, const Contender& source, co
   if (replica.instance != nullptr && replica.instance->group.member_role == "SECONDARY") {
     found.push_back({Refusal::precondition, "is a secondary of a replication group"});
   }
-  if (!can_log_format(replica, source)) {
+  const bool is_same_format = facts.former_source != nullptr && source.instance != nullptr &&
+                              facts.former_source->key != own.key &&
+                              facts.former_source->binlog_format == source.instance->binlog_format;
+  if (!can_log_format(replica, source) && !(is_same_format && replica.instance->binlog_format == "MIXED")) {
     // MySQL stops with error 1666 at a row event that it would have to log as a statement; MariaDB logs it as it came.
     const auto& logs = replica.instance->binlog_format;
     found.push_back(

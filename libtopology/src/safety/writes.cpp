@@ -119,8 +119,14 @@ Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
   }
   if (const auto filters = filters_of(server.state, *facts.master);
       !filters.empty() && !recovery::are_filters_of_master(filters, *facts.master, facts.replicas)) {
+    const auto* const master = facts.master->instance.get();
+    const bool is_hidden = master != nullptr && !master->replication_filters && !master->version.is_mariadb() &&
+                           master->version.number.major >= 8;
     found.push_back({Refusal::replication_filters,
-                     format("has replication filters ({}), so it lacks data of {}", filters, facts.master->key)});
+                     format("has replication filters ({}), so it lacks data of {}{}", filters, facts.master->key,
+                            is_hidden ? " (to show that the master has the same, grant SELECT on "
+                                        "performance_schema.replication_applier_global_filters)"
+                                      : "")});
   }
   add_forbidden_places(server, facts, found);
   add_risks(server, facts, found);

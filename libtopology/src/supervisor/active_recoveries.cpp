@@ -46,10 +46,10 @@ ActiveRecoveries::ActiveRecoveries(asio::any_io_executor executor, const Supervi
       parts_(std::move(parts)),
       on_ended_(std::move(on_ended)),
 
-      deposed_masters_(
-          std::make_shared<DeposedMasters>(FencingContext{executor_, parts_.tasks, parts_.store, parts_.discovery,
-                                                          [this](const ClusterId& cluster) { return is_busy(cluster); },
-                                                          parts_.log, parts_.is_operated, parts_.operate})) {
+      deposed_masters_(std::make_shared<DeposedMasters>(
+          FencingContext{executor_, parts_.tasks, parts_.store, parts_.discovery,
+                         [this](const ClusterId& cluster) { return is_busy(cluster); }, parts_.log, parts_.is_operated,
+                         parts_.operate, parts_.notes})) {
   reconfigure();
 }
 

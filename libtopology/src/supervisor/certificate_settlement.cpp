@@ -28,6 +28,7 @@ EndedMaster end_of(const FencedMaster& master, SystemTime last_ping) {
   // The server rounds both clock readings down, so that its uptime may be a second too long.
   const auto latest_start = master.read_at - master.state.uptime + std::chrono::seconds(1);
   if (latest_start <= last_ping) {
+    ended.has_left_semi_sync = master.had_left_semi_sync;
     return ended;
   }
   const bool was_down = master.refusals && master.read_at - master.refusals->last <= longest_unobserved_time;
@@ -36,6 +37,7 @@ EndedMaster end_of(const FencedMaster& master, SystemTime last_ping) {
     ended.at = master.refusals->first;
   } else {
     ended.restart = Restart::unobserved;
+    ended.crashed_log_start = master.crashed_log_start;
   }
   return ended;
 }

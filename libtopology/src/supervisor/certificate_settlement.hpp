@@ -29,6 +29,8 @@ struct FencedMaster {
   SystemTime read_at{};
   bool was_writable = false;  // when it was reached
   std::optional<Refusals> refusals{};
+  std::optional<TransactionSet> crashed_log_start{};  // see find_crashed_log()
+  bool had_left_semi_sync = false;                    // when it was reached, and was writable
 };
 
 // Whether it has restarted since its last ping, and what it can have acknowledged then. Pure.
@@ -53,6 +55,7 @@ class CertificateSettlement : public std::enable_shared_from_this<CertificateSet
   void fenced(FencedMaster master);
 
   [[nodiscard]] bool is_writing() const noexcept { return is_writing_; }
+  [[nodiscard]] bool is_over() const noexcept { return is_over_; }
   // The recovery has ended.
   void wake() { timer_.cancel(); }
   void stop();

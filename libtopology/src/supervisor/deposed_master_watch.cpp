@@ -7,6 +7,7 @@
 
 #include "core/pause.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "supervisor/crash_evidence.hpp"
 #include "supervisor/refusal_check.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "topology/operations/run.hpp"
@@ -165,9 +166,10 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
     co_return false;
   }
   const auto name = master_.key.to_string();
-  if (recovery::refuses_writes(*state)) {
+  if (recovery::refuses_writes(*state) || (state->read_only && is_copy())) {  // super_read_only would fail a CLONE
     context_->log.info({.instance = name}, "old master {} answers and is read-only", name);
-    settle_certificate({.state = *state, .read_at = std::chrono::system_clock::now()});
+    FencedMaster found{.state = *state, .read_at = std::chrono::system_clock::now()};
+    co_await settle_certificate(control, std::move(found));
     co_return true;
   }
   if (!state->read_only) {
@@ -200,16 +202,24 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
   context_->log.warning({.instance = name}, "old master {} answers and is read-only now; {} client sessions were ended",
                         name, fenced->ended_sessions);
   last_error_.clear();
-  settle_certificate(
-      {.state = fenced->state, .read_at = std::chrono::system_clock::now(), .was_writable = !state->read_only});
+  FencedMaster closed{.state = fenced->state,
+                      .read_at = std::chrono::system_clock::now(),
+                      .was_writable = !state->read_only,
+                      .had_left_semi_sync = !state->read_only && !state->semi_sync.master_status};
+  co_await settle_certificate(control, std::move(closed));
   co_return true;
 }
 
 // Once it replicates from its cluster, its transactions no longer tell what it had.
-void DeposedMasterWatch::settle_certificate(FencedMaster master) {
-  if (may_watch() && !follows_its_cluster(master.state.channels)) {
-    certificate_->fenced(std::move(master));
+asio::awaitable<void> DeposedMasterWatch::settle_certificate(ServerControl& control, FencedMaster master) {
+  if (!may_watch() || is_copy() || follows_its_cluster(master.state.channels)) {
+    co_return;
   }
+  if (!master.was_writable && !certificate_->is_over()) {
+    const auto deadline = steady_clock::now() + look_timeout;
+    master.crashed_log_start = co_await find_crashed_log(control, master.state, deadline);
+  }
+  certificate_->fenced(std::move(master));
 }
 
 asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& state) {
@@ -399,7 +409,7 @@ asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
   const auto kept = topology->find(master_.successor);
   const bool has_master =
       master_.is_replaced || (kept && topology->writable_master(topology->cluster_of(topology->node(*kept))) == kept);
-  const bool is_wanted = context_->rejoins && has_master && !master_.is_demoted && may_change();
+  const bool is_wanted = context_->rejoins && has_master && !master_.stays_stopped && !is_copy() && may_change();
   if (!is_wanted || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key) ||
       steady_clock::now() < next_rejoin_) {
     co_return;

@@ -12,6 +12,7 @@
 
 #include "net/tasks.hpp"
 #include "policy/deposed_master.hpp"
+#include "policy/member_note.hpp"
 #include "supervisor/certificate_settlement.hpp"
 #include "topology/discovery.hpp"
 #include "topology/mysql/server_control.hpp"
@@ -30,6 +31,7 @@ struct FencingContext {
   Log log;
   std::function<bool(const InstanceKey&)> is_operated;  // by a planned operation, such as a rebuild
   std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate{};  // see RecoveryParts
+  std::shared_ptr<const MemberNotes> notes = std::make_shared<const MemberNotes>();
   recovery::RejoinOptions options{};
   bool rejoins = false;  // AutoRejoinDeposedMaster
   bool paused = false;   // recoveries are disabled for all clusters
@@ -87,7 +89,9 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   boost::asio::awaitable<void> try_to_rejoin();
   boost::asio::awaitable<void> settle(Settlement settlement, std::string message);
   boost::asio::awaitable<void> record(RecoveryStep remark);
-  void settle_certificate(FencedMaster master);
+  boost::asio::awaitable<void> settle_certificate(mysql::ServerControl& control, FencedMaster master);
+  // A rebuild has begun, so its data is no longer its own.
+  [[nodiscard]] bool is_copy() const { return note_on(*context_->notes, master_.key).copies > 0; }
   void report_error(const std::string& message);
 
   std::shared_ptr<FencingContext> context_;

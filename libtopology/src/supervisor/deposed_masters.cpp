@@ -171,6 +171,16 @@ const DeposedMaster* DeposedMasters::find(const InstanceKey& instance) const {
   return watch == nullptr ? nullptr : &watch->master();
 }
 
+std::vector<DeposedMaster> DeposedMasters::all() const {
+  std::vector<DeposedMaster> masters;
+  for (const auto& watch : watches_) {
+    if (!watch->is_over()) {
+      masters.push_back(watch->master());
+    }
+  }
+  return masters;
+}
+
 std::optional<InstanceKey> DeposedMasters::successor_of(const InstanceKey& instance) const {
   const auto* const watch = watch_of(instance);
   const bool is_deposed = watch != nullptr && watch->master().is_replaced && !watch->has_lost_address();

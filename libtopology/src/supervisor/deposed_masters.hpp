@@ -46,6 +46,7 @@ class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
   void update_rivals(const Topology& topology);
   // Null unless it is kept from writing; valid until the next suspension.
   [[nodiscard]] const DeposedMaster* find(const InstanceKey& instance) const;
+  [[nodiscard]] std::vector<DeposedMaster> all() const;
   // Who has taken its place; nothing unless it is kept from writing.
   [[nodiscard]] std::optional<InstanceKey> successor_of(const InstanceKey& instance) const;
   // The successors of all that are kept from writing.

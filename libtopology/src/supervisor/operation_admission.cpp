@@ -32,7 +32,11 @@ Result<const PlannedOperations::Job*> PlannedOperations::find_blocker(const Job&
     const bool is_in_way = passes_interrupted ? is_running && (!other->is_revoked() || other->is_rebuild())
                                               : is_running || is_open_takeover;
     const auto& hook = other->hook;
-    if (!is_in_way || !other->locks.conflicts_with(job.locks) || (hook && hook->admits(job.request, job.asked_at))) {
+    // A copy may take hours, during which its donor and the master must keep semi-sync working.
+    const bool passes_rebuild =
+        other->is_rebuild() && !job.locks.exclusive.contains(other->request.instance) && keeps_cluster_running(job.row);
+    if (!is_in_way || passes_rebuild || !other->locks.conflicts_with(job.locks) ||
+        (hook && hook->admits(job.request, job.asked_at))) {
       continue;
     }
     if (hook && job.asked_at >= hook->since && hook->moment <= HookMoment::pre_failover) {

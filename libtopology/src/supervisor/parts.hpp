@@ -17,8 +17,9 @@ struct RecoveryParts : SupervisorPorts {
                 MasterMonitor& masters)
       : SupervisorPorts(std::move(ports)), discovery(fleet), monitor(masters), log(events.on_log), tasks(executor) {}
 
-  [[nodiscard]] FleetView view() const {
-    return {discovery.topology(), store.annotations(), std::chrono::system_clock::now(), records, operated_at};
+  [[nodiscard]] FleetView view() const { return view(discovery.topology()); }
+  [[nodiscard]] FleetView view(std::shared_ptr<const Topology> topology) const {
+    return {std::move(topology), store.annotations(), std::chrono::system_clock::now(), records, operated_at, notes};
   }
 
   Discovery& discovery;
@@ -34,7 +35,10 @@ struct RecoveryParts : SupervisorPorts {
   RepairPoints repair_points;
   // Runs a planned operation with its locks, journal and lease.
   std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate;
+  // See Repairs::amend().
+  std::function<boost::asio::awaitable<Result<void>>(InstanceKey, std::function<void(MemberNote&)>)> amend;
   std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // kept by Repairs
+  std::shared_ptr<MemberNotes> notes = std::make_shared<MemberNotes>();              // of all records
   std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // kept by PlannedOperations
 };
 

@@ -12,6 +12,11 @@ struct StoredOperation {
   Time begun_at{};
   std::string journal;
   std::string requested_by;
+  std::optional<std::uint64_t> last_recovery = std::nullopt;  // its id; unlike times, ids are ordered across nodes
+
+  [[nodiscard]] bool precedes(const Recovery& recovery) const {
+    return recovery.is_running() || (last_recovery ? recovery.id > *last_recovery : recovery.ended_at >= begun_at);
+  }
 };
 
 struct PlannedOperations::Job {

@@ -5,6 +5,7 @@
 #include "core/stored_json.hpp"
 #include "engine/operation.hpp"
 #include "engine/run_all.hpp"
+#include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
 #include "policy/contenders.hpp"
 #include "policy/read_only_masters.hpp"
@@ -18,7 +19,7 @@ using namespace std::chrono_literals;
 using operations::refusal;
 using std::chrono::steady_clock;
 
-BOOST_DESCRIBE_STRUCT(StoredOperation, (), (clusters, begun_at, journal, requested_by))
+BOOST_DESCRIBE_STRUCT(StoredOperation, (), (clusters, begun_at, journal, requested_by, last_recovery))
 
 namespace {
 
@@ -62,37 +63,13 @@ asio::awaitable<std::vector<std::string>> await_discovery(Discovery& discovery, 
   co_return warnings;
 }
 
-// Of a rebuild the server and its donor; of take-master the former master and the replica that took its place.
-HookValues operation_hook_values(const operations::Request& request, const Topology& topology) {
-  if (request.operation == "rebuild") {
-    return {.command = request.operation,
-            .failed = request.instance,
-            .successor = HookSuccessor{request.destination.value_or(InstanceKey())},
-            .requested_command = request.operation};
-  }
-  const auto index = topology.find(request.instance);
-  const auto master = index ? topology.node(*index).master : std::nullopt;
-  return {.failed = master ? topology.node(*master).key() : InstanceKey(),
-          .successor = HookSuccessor{request.instance},
-          .requested_command = request.operation};
-}
-
-asio::awaitable<Result<bool>> run_operation_hooks(HookPort port, HookMoment moment, HookValues values) {
-  if (!port.has_commands(moment)) {
-    co_return false;
-  }
-  HookPort::Show unseen = [](const std::vector<RecoveryStep>&) {};
-  const auto outcome = co_await port.run(moment, std::move(values), std::move(unseen));
-  co_return outcome.failure.empty() ? Result<bool>(true) : Result<bool>(refusal("{}", outcome.failure));
-}
-
 }  // namespace
 
 operations::Options PlannedOperations::options() const {
   auto options = tools_.policy.operations;
   options.resolve = [&discovery = tools_.parts.discovery](const InstanceKey& key) { return discovery.resolved(key); };
   options.unresolve = tools_.parts.unresolve;
-  options.rebuilds_by_hook = tools_.parts.hooks.has_commands(HookMoment::rebuild);
+  add_hook_options(options);
   options.describe = [this](recovery::Contender& contender) { renew(contender, tools_); };
   options.choice = tools_.policy.choice;
   options.recall = [this](const InstanceKey& key) {
@@ -129,6 +106,27 @@ asio::awaitable<OperationResult> PlannedOperations::dry_run(operations::Request 
   co_return with_remedy(std::move(result), request);
 }
 
+asio::awaitable<operations::Report> PlannedOperations::predict(operations::Request request) {
+  auto chosen = options();
+  chosen.tries_accounts = false;
+  auto allowed = co_await check(request, chosen);
+  const auto topology = tools_.parts.discovery.topology();
+  const bool is_takeover = allowed && operations::find_operation(request.operation)->kind == operations::Kind::takeover;
+  for (const auto& other : jobs_) {
+    if (is_takeover && other->is_rebuild() && other->stage == Job::Stage::running &&
+        other->locks.conflicts_with(locks_of(request, *topology))) {
+      allowed = refusal(Refusal::busy, "the rebuild of {} has not ended", other->request.instance);
+    }
+  }
+  if (!allowed) {
+    co_return refusal_of(allowed.error()).report;
+  }
+  auto prediction = (is_takeover ? operations::predict_takeover : operations::dry_run)(std::move(request), topology,
+                                                                                       std::move(chosen));
+  auto report = co_await std::move(prediction);
+  co_return report;
+}
+
 asio::awaitable<OperationResult> PlannedOperations::run(operations::Request request) {
   if (operations::find_operation(request.operation) == nullptr) {
     co_return refusal_of(make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation)));
@@ -161,6 +159,13 @@ asio::awaitable<bool> PlannedOperations::may_act(Job& job) {
 }
 
 asio::awaitable<Result<void>> PlannedOperations::save(Job& job, std::string journal) {
+  if (job.stored.journal.empty() && !job.stored.last_recovery) {
+    const auto question = [](StoreView& view) { return view.recoveries({.page = {0, 1}}); };
+    const auto latest = co_await tools_.parts.store.ask(question);
+    if (latest) {
+      job.stored.last_recovery = latest->empty() ? 0 : latest->front().id;
+    }
+  }
   if (job.lease.is_lost()) {
     co_return refusal("this node no longer leads, or a failover has begun");
   }
@@ -178,25 +183,6 @@ asio::awaitable<Result<void>> PlannedOperations::save(Job& job, std::string jour
   }
   job.lease.confirm(sent);
   co_return Result<void>();
-}
-
-// A rebuild keeps its server locked: its hook replaces the data.
-void PlannedOperations::admit_during_hooks(Job& job, operations::Ports& ports) {
-  ports.has_hooks = tools_.parts.hooks.has_commands;
-  ports.run_hooks = [this, &job, run = std::move(ports.run_hooks)](HookMoment moment,
-                                                                   const operations::Report& report) {
-    if (moment == HookMoment::pre_graceful_takeover && job.is_outdated) {
-      return run_operation_hooks({}, moment, {});  // they have run
-    }
-    if (job.is_rebuild() || !tools_.parts.hooks.has_commands(moment)) {
-      return run(moment, report);
-    }
-    RunningHook hook{.moment = moment, .replaces_master = job.is_takeover()};
-    hook.writer = moment == HookMoment::pre_graceful_takeover ? std::optional(job.request.instance)
-                  : report.is_promoted                        ? report.successor
-                                                              : std::nullopt;
-    return admit_during(job, std::move(hook), run(moment, report));
-  };
 }
 
 // Operations during the first hooks of a takeover may have moved replicas. It then begins again from a new snapshot,
@@ -230,9 +216,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   if (job.is_takeover()) {
     takeover.emplace(*active_, job.request, job.uid, job.stored.journal).connect(ports);
   } else {
-    ports.run_hooks = [port = tools_.parts.hooks, topology, &job](HookMoment moment, const operations::Report&) {
-      return run_operation_hooks(port, moment, operation_hook_values(job.request, *topology));
-    };
+    connect(job, ports);
   }
   admit_during_hooks(job, ports);
   auto& report = job.result.report;
@@ -249,6 +233,12 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
     report = co_await operations::resume(job.stored.journal, topology, std::move(options), std::move(ports));
     tools_.parts.log.warning({.instance = job.request.instance.to_string()}, "resumed {} of {}, now {}: {}",
                              job.request.operation, job.request.instance, to_string(report.end), report.message);
+  }
+  if (job.is_rebuild() && report.end == operations::End::done) {
+    const std::function<void(MemberNote&)> renew = [](MemberNote& note) {
+      note = {note.key, note.cluster, note.drain};
+    };
+    [[maybe_unused]] const auto stored = co_await tools_.parts.amend(job.request.instance, renew);  // else later
   }
   job.has_returned = true;
   note_time(std::chrono::system_clock::now());
@@ -385,8 +375,7 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
       continue;
     }
     std::erase_if(*later, [&](const Recovery& each) {
-      return each.uid == job->uid || !job->locks.clusters.contains(each.cluster_id) ||
-             (!each.is_running() && each.ended_at < job->stored.begun_at);
+      return each.uid == job->uid || !job->locks.clusters.contains(each.cluster_id) || !job->stored.precedes(each);
     });
     const bool is_in_use =
         std::ranges::any_of(job->locks.clusters, [this](const ClusterId& id) { return active_->is_busy(id); }) ||

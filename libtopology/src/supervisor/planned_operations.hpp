@@ -19,6 +19,8 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   // See Supervisor.
   [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request);
   [[nodiscard]] boost::asio::awaitable<OperationResult> dry_run(operations::Request request);
+  // A dry run that may be repeated unattended: it tries no replication account, and of a takeover only runs the checks.
+  [[nodiscard]] boost::asio::awaitable<operations::Report> predict(operations::Request request);
   [[nodiscard]] std::vector<RunningOperation> running() const;
 
   // Starts, in the background, what the store has as interrupted. Call it regularly: a server may have been away.
@@ -50,7 +52,13 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   Task refresh(const Job& job);
   [[nodiscard]] boost::asio::awaitable<operations::Report> perform(Job& job, operations::Options options,
                                                                    operations::Ports ports);
+
+  // operation_ports.cpp
+  void add_hook_options(operations::Options& options) const;
   void admit_during_hooks(Job& job, operations::Ports& ports);
+  // For all but takeovers.
+  void connect(Job& job, operations::Ports& ports);
+  [[nodiscard]] boost::asio::awaitable<Result<void>> record_copy(InstanceKey server, std::string saved_to);
 
   // operation_admission.cpp
   [[nodiscard]] Result<const Job*> find_blocker(const Job& job) const;

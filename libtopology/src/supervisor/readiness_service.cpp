@@ -266,7 +266,7 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(
 }
 
 std::vector<ClusterReadiness> ReadinessService::Impl::judge(const Picture& picture, const Decisions& decisions) const {
-  const FleetView view{picture.topology, parts_.store.annotations(), std::chrono::system_clock::now(), parts_.records};
+  const auto view = parts_.view(picture.topology);
   const ReadinessFacts facts{view,      policy_,       decisions.recoveries,  decisions.recent_recoveries,
                              settings_, state_server_, parts_.store_health(), parts_.repair_points};
   std::vector<ClusterReadiness> found;
@@ -281,8 +281,7 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness(std:
                                                                             Settings settings) {
   const net::Tasks::Guest guest(self->parts_.tasks);
   Picture picture{self->parts_.discovery.topology()};
-  const FleetView view{picture.topology, self->parts_.store.annotations(), std::chrono::system_clock::now(),
-                       self->parts_.records};
+  const auto view = self->parts_.view(picture.topology);
   for (const auto& each : picture.topology->clusters()) {
     if (cluster ? each.id == *cluster : !is_left_behind(each, view)) {
       picture.clusters.push_back(&each);
@@ -296,8 +295,7 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness_of_r
     std::shared_ptr<Impl> self) {
   const net::Tasks::Guest guest(self->parts_.tasks);
   auto picture = self->recovered_clusters();
-  const FleetView view{picture.topology, self->parts_.store.annotations(), std::chrono::system_clock::now(),
-                       self->parts_.records};
+  const auto view = self->parts_.view(picture.topology);
   std::erase_if(picture.clusters, [&](const Cluster* cluster) { return is_left_behind(*cluster, view); });
   auto answer = co_await self->ask_and_judge(std::move(picture), Settings::recent);
   co_return answer;

@@ -64,6 +64,11 @@ asio::awaitable<void> predict_candidate_login(const FleetView& view, operations:
 asio::awaitable<RecoveryPlan> run_on_model(const FleetView& view, const FailureDetails& details, RecoveryOrder order,
                                            std::shared_ptr<mysql::ServerModel> model) {
   RecoveryPlan plan;
+  for (const auto& [key, note] : *view.notes) {
+    if (note.applier_error != 0) {
+      model->applier_errors.emplace(key, note.applier_error);
+    }
+  }
   auto options = details.settings.recovery;
   if (!model->awaits_backlogs) {
     options.apply_timeout = std::chrono::milliseconds(500);  // what has not happened at once never will

@@ -2,6 +2,7 @@
 #include "supervisor/repairs.hpp"
 
 #include "core/server_start.hpp"
+#include "policy/members.hpp"
 #include "policy/recovery_order.hpp"
 
 namespace topology::supervisor {
@@ -45,6 +46,9 @@ asio::awaitable<bool> Repairs::load() {
   }
   for (const auto& [cluster, text] : *texts) {
     if (auto record = decode_cluster_record(text)) {
+      for (const auto& note : record->notes) {
+        notes_.emplace(note.key, note);
+      }
       stored_.emplace(cluster, std::move(*record));
     } else {
       tools_.parts.log.error({}, "the stored settings of cluster {} cannot be read: {}", cluster,
@@ -64,7 +68,7 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
     co_return;
   }
   auto record = records_[cluster.id];
-  if (record.master != master->key() && record.is_worth_storing()) {
+  if (record.master != master->key() && record.has_settings()) {
     RecoveryQuery query{.cluster_id = cluster.id, .successor = master->key(), .stage = RecoveryStage::ended};
     query.page.size = 1;
     const auto question = [query](StoreView& view) { return view.recoveries(query); };
@@ -88,7 +92,8 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
       moved = std::exchange(record.events, {});
       record = found->front().errors.empty() ? without_carried_settings(record) : record;
     }
-    record = is_promoted ? inherited(std::move(record), master->key()) : ClusterRecord();
+    record = is_promoted ? inherited(std::move(record), master->key())
+                         : ClusterRecord{.members = record.members, .notes = record.notes};
     record.events = std::move(moved);
   }
   // What a new master or a restart has lost was not changed by another tool, so no backoff applies.
@@ -99,17 +104,45 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
     record.master = master->key();
     record.since = std::chrono::time_point_cast<Time::duration>(master->observation->check.last_seen);
   }
+  follow_members(record.members, cluster, topology);
   record = declared(std::move(record), tools_.policy.durability(cluster));
   records_[cluster.id] = updated(std::move(record), topology, *master, inspection_->events_of(master->key()));
 }
 
-// After a failure the next check tries again.
-Repairs::Task Repairs::save() {
+void Repairs::file_notes() {
+  std::erase_if(notes_, [](const auto& each) { return each.second.is_empty(); });
+  for (auto& [cluster, record] : records_) {
+    record.notes.clear();
+  }
+  for (const auto& [key, note] : notes_) {
+    records_[note.cluster].notes.push_back(note);
+  }
+}
+
+asio::awaitable<Result<void>> Repairs::amend(InstanceKey server, std::function<void(MemberNote&)> change) {
+  const bool is_loaded = co_await load();
+  const auto topology = tools_.parts.discovery.topology();
+  const auto index = topology->find(server);
+  if (!is_loaded || !index) {
+    co_return make_error(Errc::busy, is_loaded ? format("{} has been forgotten", server) : "the state cannot be read");
+  }
+  const MemberNote empty{server, topology->cluster_of(topology->node(*index)).id};
+  change(notes_.try_emplace(server, empty).first->second);
+  const auto saved = co_await save();
+  co_return saved;
+}
+
+// After a failure the next check tries again. The first records of a large fleet are spread over several checks.
+asio::awaitable<Result<void>> Repairs::save() {
+  constexpr std::size_t most_first_records = 200;
+  file_notes();
   std::map<ClusterId, ClusterRecord> next;
   std::vector<Command> commands;
   for (const auto& [cluster, record] : records_) {
     const auto before = stored_.find(cluster);
-    if (record.is_worth_storing() && (before == stored_.end() || before->second != record)) {
+    const bool is_urgent = record.has_settings() || !record.notes.empty();
+    if (record.is_worth_storing() &&
+        (before == stored_.end() ? is_urgent || next.size() < most_first_records : before->second != record)) {
       next.emplace(cluster, record);
       commands.emplace_back(SaveClusterRecord{cluster, encode(record)});
     }
@@ -122,14 +155,14 @@ Repairs::Task Repairs::save() {
     }
   }
   if (commands.empty()) {
-    co_return;
+    co_return Result<void>();
   }
   const auto saved = co_await tools_.parts.store.apply(std::move(commands));
   if (saved) {
     for (const auto& [cluster, record] : next) {
       const auto before = stored_.find(cluster);
       if (const auto wanted = describe_wanted(record);
-          before == stored_.end() || describe_wanted(before->second) != wanted) {
+          record.has_settings() && (before == stored_.end() || describe_wanted(before->second) != wanted)) {
         tools_.parts.log.info({.instance = record.master.to_string()}, "a successor of {} will get {}", record.master,
                               wanted);
       }
@@ -138,6 +171,7 @@ Repairs::Task Repairs::save() {
     next.merge(stored_);
     stored_ = std::move(next);
   }
+  co_return saved ? Result<void>() : saved.error();
 }
 
 void Repairs::check_soon() {
@@ -158,6 +192,7 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
   const auto clusters = is_loaded ? view.topology->clusters() : std::span<const Cluster>();
   std::vector<std::pair<const Cluster*, Repair>> due;
   for (const auto& cluster : clusters) {
+    follow_notes(self->notes_, cluster, view);
     co_await self->follow(cluster, *view.topology);
     for (auto& repair : self->find(cluster, view)) {
       if (repair.is_automatic && repair.changes) {
@@ -170,7 +205,8 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
     std::erase_if(self->records_,
                   [&](const auto& each) { return std::ranges::count(clusters, each.first, &Cluster::id) == 0; });
   }
-  co_await self->save();
+  std::erase_if(self->notes_, [&](const auto& each) { return !clusters.empty() && !view.topology->find(each.first); });
+  [[maybe_unused]] const auto saved = co_await self->save();
   auto disabled = Result<bool>(true);
   if (!due.empty()) {
     disabled = co_await self->tools_.parts.store.ask(std::mem_fn(&StoreView::recoveries_disabled));

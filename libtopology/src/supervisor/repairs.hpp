@@ -24,6 +24,9 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   // See AnalysisEvidence.
   [[nodiscard]] std::unordered_map<InstanceKey, std::string> lowered_semi_sync() const;
 
+  // Changes the note on a server, and returns when that is stored. After an error it may still be stored later.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> amend(InstanceKey server, std::function<void(MemberNote&)> change);
+
   // Fills in the changes of a request for a repair; returns any other as it is.
   [[nodiscard]] operations::Request completed(operations::Request request) const;
   // Runs an operator's request. What it disables is no longer restored.
@@ -43,7 +46,8 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
 
   static Task check(std::shared_ptr<Repairs> self);
   Task follow(const Cluster& cluster, const Topology& topology);
-  Task save();
+  [[nodiscard]] boost::asio::awaitable<Result<void>> save();
+  void file_notes();
   void consider(const Cluster& cluster, const FleetView& view, Repair repair);
   static Task attempt(std::shared_ptr<Repairs> self, ClusterInfo cluster, Repair repair);
   void note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events);
@@ -55,6 +59,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   std::shared_ptr<MasterInspection> inspection_;
   RecoveryTools tools_;
   ClusterRecords& records_ = *tools_.parts.records;
+  MemberNotes& notes_ = *tools_.parts.notes;
   std::map<ClusterId, ClusterRecord> stored_;  // as the store has them
   std::map<Subject, Attempts> attempts_;
   std::set<ClusterId> repairing_;  // one repair at a time in each

@@ -102,6 +102,13 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   }
   add_absent_servers(*masters, *view.topology, options);
   const auto found = std::ranges::find(*masters, request.instance, &DeposedMaster::key);
+  if (row->name == "rejoin" && view.note_on(request.instance).copies > 0 && !request.force) {
+    co_return refusal("the rebuild of {} has not ended; repeat it, or use attach-replica if the copy is complete",
+                      request.instance);
+  }
+  if (request.unacknowledged && (found == masters->end() || found->is_settled)) {
+    co_return refusal("{} is no longer a fenced old master", request.instance);
+  }
   if (row->kind == operations::Kind::rebuild) {
     co_return choose_donor(request, *view.topology, found == masters->end() ? nullptr : &*found);
   }

@@ -1,4 +1,5 @@
 // Answers operators' requests.
+#include "policy/members.hpp"
 #include "policy/recovered_kind.hpp"
 #include "supervisor/recovery_model.hpp"
 #include "supervisor/server_settings.hpp"
@@ -129,6 +130,52 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Imp
   co_return plan;
 }
 
+asio::awaitable<Supervisor::Readiness> Supervisor::Impl::with_advice(std::shared_ptr<Impl> self,
+                                                                     asio::awaitable<Readiness> question,
+                                                                     Advisor::Asker asker) {
+  const net::Tasks::Guest guest(self->parts_.tasks);
+  const bool has_records = co_await self->repairs_->load();
+  auto clusters = co_await std::move(question);
+  if (clusters && !has_records) {
+    co_return make_error(Errc::busy, "the records of the clusters cannot be read");
+  }
+  if (clusters) {
+    co_await self->advisor_->complete(*clusters, asker);
+  }
+  co_return clusters;
+}
+
+asio::awaitable<DrainResult> Supervisor::Impl::drain(std::shared_ptr<Impl> self, DrainRequest request) {
+  const net::Tasks::Guest guest(self->parts_.tasks);
+  const bool has_records = co_await self->repairs_->load();
+  DrainRun run(*self->drains_, std::move(request));
+  auto done = has_records ? check_refusal_names(run.options.allow) : make_error(Errc::busy, "the state cannot be read");
+  for (const auto& server : run.request.servers) {
+    done = run.find(server) == nullptr ? make_error(Errc::invalid_argument, format("{} is not known", server)) : done;
+  }
+  if (done) {
+    auto steps = run.request.kind == DrainRequest::Kind::drain ? drain_servers(run) : undrain_servers(run);
+    done = co_await std::move(steps);
+  }
+  co_return DrainResult{std::move(run.report), done ? Error() : done.error()};
+}
+
+// No new probe: the operator acknowledges what health has shown.
+asio::awaitable<Result<TransactionSet>> Supervisor::Impl::acknowledge_errant(std::shared_ptr<Impl> self,
+                                                                             InstanceKey replica) {
+  const net::Tasks::Guest guest(self->parts_.tasks);
+  const auto topology = self->parts_.discovery.topology();
+  const auto index = topology->find(replica);
+  const auto errant =
+      index ? errant_transactions(topology->cluster_of(topology->node(*index)), *topology)[replica] : TransactionSet();
+  auto stored = Result<void>();
+  if (!errant.empty()) {
+    const std::function<void(MemberNote&)> accept = [errant](MemberNote& note) { note.harmless = errant; };
+    stored = co_await self->repairs_->amend(replica, accept);
+  }
+  co_return stored ? Result<TransactionSet>(errant) : stored.error();
+}
+
 Supervisor::Supervisor(asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy,
                        SupervisorPorts ports)
     : impl_(std::make_shared<Impl>(std::move(executor), discovery, std::move(policy), std::move(ports))) {
@@ -176,7 +223,22 @@ std::vector<RecoveryStep> Supervisor::live_steps() const {
 }
 
 std::vector<RunningOperation> Supervisor::running() const {
-  return impl_->operations_->running();
+  auto all = impl_->operations_->running();
+  std::ranges::copy(impl_->drains_->running, std::back_inserter(all));
+  return all;
+}
+
+asio::awaitable<DrainResult> Supervisor::drain(DrainRequest request) {
+  return Impl::drain(impl_, std::move(request));
+}
+
+bool Supervisor::is_out_of_service(const InstanceKey& instance) const {
+  const auto& note = note_on(*impl_->parts_.notes, instance);
+  return note.drain || note.copies > 0;
+}
+
+asio::awaitable<Result<TransactionSet>> Supervisor::acknowledge_errant(InstanceKey replica) {
+  return Impl::acknowledge_errant(impl_, std::move(replica));
 }
 
 asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::recover(InstanceKey failed, RecoveryOrder order) {
@@ -220,12 +282,14 @@ asio::awaitable<OperationResult> Supervisor::dry_run(operations::Request request
 }
 
 asio::awaitable<Supervisor::Readiness> Supervisor::readiness(std::optional<ClusterId> cluster, SettingsAge settings) {
-  return with_old_masters(impl_->readiness_->readiness(std::move(cluster), settings), impl_->active_,
-                          net::Tasks::Guest(impl_->parts_.tasks));
+  using Asker = Advisor::Asker;
+  const auto asker = settings == SettingsAge::fresh ? Asker::fresh : cluster ? Asker::cluster : Asker::fleet;
+  return with_old_masters(Impl::with_advice(impl_, impl_->readiness_->readiness(std::move(cluster), settings), asker),
+                          impl_->active_, net::Tasks::Guest(impl_->parts_.tasks));
 }
 
 asio::awaitable<Supervisor::Readiness> Supervisor::readiness_of_recovered_clusters() {
-  return impl_->readiness_->readiness_of_recovered_clusters();
+  return Impl::with_advice(impl_, impl_->readiness_->readiness_of_recovered_clusters(), Advisor::Asker::monitor);
 }
 
 }  // namespace topology::supervisor

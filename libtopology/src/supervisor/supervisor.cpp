@@ -153,6 +153,9 @@ void Supervisor::Impl::prepare() {
     return repairs_->points(cluster, view);
   };
   parts_.operate = [this](operations::Request request) { return operations_->run(std::move(request)); };
+  parts_.amend = [this](InstanceKey server, auto change) {
+    return repairs_->amend(std::move(server), std::move(change));
+  };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
   readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);
@@ -163,6 +166,9 @@ void Supervisor::Impl::prepare() {
   inspection_ = std::make_shared<MasterInspection>(executor_, active_->tools(), wake_);
   repairs_ = std::make_shared<Repairs>(active_, operations_, inspection_);
   stalled_ = std::make_shared<StalledMasters>(active_, operations_);
+  rebuilds_ = std::make_shared<Rebuilds>(active_, operations_);
+  advisor_ = std::make_shared<Advisor>(active_, operations_, rebuilds_);
+  drains_ = std::make_unique<Drains>(Drains{operations_, active_->tools()});
   lost_replicas_ = std::make_shared<LostReplicas>(policy_, parts_, is_busy);
 }
 
@@ -243,6 +249,7 @@ void Supervisor::Impl::look() {
     markers_->look_at(*now.topology);
     repairs_->check_soon();
     stalled_->look_at(now);
+    rebuilds_->look_at(now);
     look_at_findings(*now.topology);
   }
 }
@@ -479,6 +486,8 @@ void Supervisor::Impl::stop_loops() {
   readiness_->stop();
   operations_->stop();
   repairs_->stop();
+  advisor_->stop();
+  drains_->is_stopped = true;
   inspection_->stop();
   if (started_) {
     parts_.monitor.follow();
@@ -508,6 +517,7 @@ void Supervisor::Impl::reconfigure(SupervisorPolicy policy) {
   watched_ = nullptr;
   active_->reconfigure();
   readiness_->reconfigure(policy_);
+  advisor_->forget();
   if (own_monitor_) {
     own_monitor_->reconfigure(policy_);
   }

@@ -7,6 +7,8 @@
 
 #include "policy/obstacles.hpp"
 #include "supervisor/active_recoveries.hpp"
+#include "supervisor/advisor.hpp"
+#include "supervisor/drains.hpp"
 #include "supervisor/lost_replicas.hpp"
 #include "supervisor/marker_injection.hpp"
 #include "supervisor/planned_operations.hpp"
@@ -37,6 +39,12 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
                                                                           InstanceKey failed, RecoveryOrder order);
   static boost::asio::awaitable<Result<RecoveryPlan>> plan(std::shared_ptr<Impl> self, Result<Finding> failure,
                                                            RecoveryOrder order);
+  static boost::asio::awaitable<Readiness> with_advice(std::shared_ptr<Impl> self,
+                                                       boost::asio::awaitable<Readiness> question,
+                                                       Advisor::Asker asker);
+  static boost::asio::awaitable<DrainResult> drain(std::shared_ptr<Impl> self, DrainRequest request);
+  static boost::asio::awaitable<Result<TransactionSet>> acknowledge_errant(std::shared_ptr<Impl> self,
+                                                                           InstanceKey replica);
   // what_if.cpp
   static boost::asio::awaitable<std::vector<WhatIf>> what_if(std::shared_ptr<Impl> self, std::set<InstanceKey> dead);
 
@@ -78,6 +86,9 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<MasterInspection> inspection_;
   std::shared_ptr<Repairs> repairs_;
   std::shared_ptr<StalledMasters> stalled_;
+  std::shared_ptr<Rebuilds> rebuilds_;
+  std::shared_ptr<Advisor> advisor_;
+  std::unique_ptr<Drains> drains_;
   std::unique_ptr<ReadinessService> readiness_;
   std::shared_ptr<const Topology> watched_;        // the picture that the monitor got last
   std::set<InstanceKey> considered_;               // failures that are being responded to

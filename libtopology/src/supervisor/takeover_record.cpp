@@ -219,6 +219,7 @@ asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& r
   auto fenced = deposed_by(journal_.recovery(), result.may_be_writable, journal_.entries());
   for (auto& server : fenced) {
     server.is_demoted = server.was_master;
+    server.stays_stopped = server.is_demoted && !run_.order.command.ends_with("-auto");
   }
   active_.deposed().add(fenced);
   if (has_rejoined) {

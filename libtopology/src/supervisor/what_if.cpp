@@ -52,6 +52,7 @@ std::shared_ptr<mysql::ServerModel> model_of(const Topology& topology, const Ass
     }
     auto state = observed_state(*node.instance());
     state.uptime = node.instance()->uptime;
+    given.view.note_on(node.key()).show_applier_error(state);
     if (const auto ping = given.detector.last_seen(node.key())) {
       const auto latest = TransactionSet::parse(state.version.flavour, ping->gtid);
       state.executed = latest ? state.executed.united(*latest) : state.executed;
@@ -129,7 +130,8 @@ void check_semi_sync(WhatIf& result, const Topology& topology, const mysql::Serv
 }
 
 asio::awaitable<void> play(WhatIf& result, const Cluster& cluster, const Assumptions& given) {
-  const FleetView view{with_deaths(cluster, given), given.view.annotations, given.view.now, given.view.records};
+  auto view = given.view;
+  view.topology = with_deaths(cluster, given);
   const auto model = model_of(*view.topology, given);
   const auto findings = failures_of(view, given);
   const bool loses_master = model->servers.at(result.master).is_dead;

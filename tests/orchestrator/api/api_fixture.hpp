@@ -235,6 +235,14 @@ class NoOperations : public orchestrator::api::Operations {
     co_return topology::make_error(topology::Errc::unsupported, "this server changes no replication");
   }
   [[nodiscard]] std::vector<topology::supervisor::RunningOperation> running() const override { return {}; }
+  boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> drain(
+      topology::supervisor::DrainRequest) override {
+    co_return topology::make_error(topology::Errc::unsupported, "this server changes no replication");
+  }
+  boost::asio::awaitable<topology::Result<topology::TransactionSet>> acknowledge_errant(
+      topology::InstanceKey) override {
+    co_return topology::TransactionSet();
+  }
   boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey>) override {
     co_return topology::make_error(topology::Errc::unsupported, "this server recovers nothing");
   }

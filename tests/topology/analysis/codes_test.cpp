@@ -306,7 +306,8 @@ TEST_CASE("A master that cannot commit is replaced only where the policy says so
   blocked_semi_sync_master(fleet);
   fleet.policy.stuck_master_timeout = std::chrono::seconds(16);
   fleet.evidence.commit_stalls[key("db1")].waits_for_replicas = true;
-  CHECK(fleet.code("db1") == "LockedSemiSyncMaster");
+  CHECK(fleet.code("db1") == "LockedSemiSyncMasterHypothesis");  // until its configured time is over
+  CHECK(fleet.finding("db1").facts.cannot_commit);
 }
 
 TEST_CASE("Every analysis code has a name of its own that leads back to it") {

@@ -4,6 +4,7 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   deposed_rival_test.cpp
   durability_test.cpp
   failure_scope_test.cpp
+  members_test.cpp
   obstacles_test.cpp
   read_only_masters_test.cpp
   readiness_log_test.cpp

@@ -70,7 +70,8 @@ struct Declared {
     finding.code = AnalysisCode::dead_master;
     finding.cluster.id = topology_test::cluster(*topology, "db1").id;
     const FleetView view{topology, std::make_shared<const Annotations>(), topology_test::now,
-                         std::make_shared<const ClusterRecords>(ClusterRecords{{finding.cluster.id, record}})};
+                         std::make_shared<const ClusterRecords>(ClusterRecords{{finding.cluster.id, record}}),
+                         std::make_shared<const OperationTimes>(operated_at)};
     auto failure = observed_master_failure(view, {finding, policy, std::nullopt, pings}, order);
     if (db3_keeps_receiving) {
       failure.replicas.back().failure = "STOP REPLICA: access denied";
@@ -84,6 +85,7 @@ struct Declared {
   Durability durability = Durability::wait;
   SupervisorPolicy policy;
   ClusterRecord record;
+  OperationTimes operated_at;
   MasterPings pings;
   bool db3_keeps_receiving = false;
 };
@@ -139,13 +141,17 @@ TEST_CASE_METHOD(Declared, "A restarted replica proves nothing until the master 
   CHECK(fail_over() == "db2");
 }
 
-TEST_CASE_METHOD(Declared, "A deleted relay log counts unless the replica had caught up") {
+TEST_CASE_METHOD(Declared,
+                 "A deleted relay log counts unless an operation has deleted it after the replica had caught up") {
   ping(topology_test::now, 11);
   auto& channel = fleet["db3"].channels[0];
   channel.io_thread = ThreadState::stopped;
   channel.relay_coordinates = {"relay.000001", 4};
   CHECK_THAT(fail_over(), Contains("db3:3306 has lost its relay log"));
   fleet["db2"].executed_gtid_set = fleet["db3"].executed_gtid_set = up_to(11);
+  operated_at[key("db3")] = topology_test::now - 1s;
+  CHECK_THAT(fail_over(), Contains("db3:3306 has lost its relay log"));  // it may have had transaction 12
+  operated_at[key("db3")] = topology_test::now + 1s;
   CHECK(fail_over() == "db2");
 }
 

@@ -500,29 +500,12 @@ TEST_CASE("A safety setting without its input is reported") {
   });
 }
 
-TEST_CASE("What would refuse a takeover is named") {
+TEST_CASE("A master that could not follow its successor is named") {
   World world;
-  const auto blockers = [&] { return summary({.points = world.readiness().takeover_blockers}); };
-  CHECK(blockers() == "ready");
-  SECTION("no account") {
-    world.fleet["db2"].replication_credentials_available = false;
-    CHECK(blockers() == "ready; weakens replication-account db1");
-    CHECK(summary(world.readiness()) == "ready db2; weakens replication-account db1");
-    world.fleet["db1"].has_replication_credentials = true;
-    CHECK(blockers() == "ready");
-  }
-  SECTION("no candidate applies") {
-    world.fleet["db2"].channels.front().sql_thread = topology::ThreadState::stopped;
-    CHECK(blockers() == "ready");
-    world.fleet["db3"].channels.front().sql_thread = topology::ThreadState::stopped;
-    CHECK(blockers() == "ready; weakens takeover db2; weakens takeover db3");
-  }
-  SECTION("a replica is down") {
-    world.fleet.check("db3").last_check_valid = false;
-    CHECK(blockers() == "ready; weakens takeover db3");
-    world.downtime("db3");
-    CHECK(blockers() == "ready");
-  }
+  world.fleet["db2"].replication_credentials_available = false;
+  CHECK(summary(world.readiness()) == "ready db2; weakens replication-account db1");
+  world.fleet["db1"].has_replication_credentials = true;
+  CHECK(summary(world.readiness()) == "ready db2");
 }
 
 }  // namespace topology::supervisor

@@ -5,6 +5,7 @@
 
 #include "catch.hpp"
 #include "replicas.hpp"
+#include "topology/durability.hpp"
 
 using namespace topology_test;
 using namespace std::chrono_literals;
@@ -343,4 +344,61 @@ TEST_CASE("GTIDs prove nothing for a successor whose filters the master may not 
     filtered.lost.instance = std::make_shared<const topology::Instance>(master);
     CHECK(certify(filtered).verdict == CertificateVerdict::lossless);
   }
+}
+
+TEST_CASE("An unread replica with the semi-sync role may have returned beside the master") {
+  auto given = evidence();
+  given.before[2].trouble = given.after[2].trouble = "timed out";
+  given.frozen.pop_back();
+  CHECK(certify(given).verdict == CertificateVerdict::lossless);
+  remeasure(given.before[2], [](auto& instance) { instance.semi_sync.replica_enabled = true; });
+  CHECK(certify(given).verdict == CertificateVerdict::bounded);
+}
+
+TEST_CASE("A master that has crashed while its extra commits waited has acknowledged none of them") {
+  auto given = evidence();
+  last(given).semi_sync.master_timeout = topology::endless_semi_sync_timeout;
+  EndedMaster master{last_ping + 1h, mysql(own(105)), topology::recovery::Restart::unobserved, mysql(own(50))};
+  CHECK(settle(certify(given), master).verdict == CertificateVerdict::lossless);
+  SECTION("unless a later process has written them") {
+    master.crashed_log_start = mysql(own(103));
+  }
+  SECTION("unless it was shut down") {
+    master.crashed_log_start.reset();
+  }
+  SECTION("unless they could time out") {
+    last(given).semi_sync.master_timeout = 1h;
+  }
+  CHECK(settle(certify(given), master).verdict == CertificateVerdict::bounded);
+}
+
+TEST_CASE("under Durability wait, the cluster's record stands in for pings that a new leader does not have") {
+  auto given = evidence();
+  auto master = *given.lost.instance;
+  master.semi_sync = last(given).semi_sync;
+  master.semi_sync.master_timeout = topology::endless_semi_sync_timeout;
+  given.lost.pings = {};
+  given.lost.durability = topology::Durability::wait;
+  given.lost.holders = {.wait_count = 1, .baseline = mysql(own(90)), .replicas = {{key("db2")}, {key("db3")}}};
+  for (auto& replica : given.after) {
+    replica.state.channels.front().io_thread = topology::ThreadState::stopped;
+    replica.state.channels.front().source_server_id = master.server_id;
+  }
+  const auto verdict = [&] {
+    given.lost.instance = std::make_shared<const topology::Instance>(master);
+    return certify(given).verdict;
+  };
+  REQUIRE(verdict() == CertificateVerdict::lossless);
+  CHECK(certify(given).provisional_until);
+
+  SECTION("a replica can still acknowledge") { given.after[1].state.channels.front().io_thread = topology::ThreadState::connecting; }
+  SECTION("a replica is not read") { given.after[1].trouble = "timeout"; }
+  SECTION("a replica has more") { given.after[1].state.received = mysql(own(104)); }
+  SECTION("the master has shown more") {
+    given.lost.pings.answered.push_back(ping(8));
+    last(given).semi_sync = master.semi_sync;
+  }
+  SECTION("clients read before the acknowledgement") { master.semi_sync.wait_point = "AFTER_COMMIT"; }
+  SECTION("the record is empty") { given.lost.holders = {}; }
+  CHECK(verdict() != CertificateVerdict::lossless);
 }

@@ -85,8 +85,8 @@ constexpr std::array table{
   Command{"retire-kv-key", key_value, Effect::changes, "retire-kv-key?key={key}", Output::message, "", "Stop updating a former key of a cluster (--key), or all keys below a former prefix"},
   Command{"retire-kv-store", key_value, Effect::changes, "retire-kv-store?store={store}", Output::message, "", "Stop publishing to a Consul data center, or to a store that is no longer configured (--store dc2, consul, etcd or zookeeper)"},
 
-  Command{"drain", downtime, Effect::recovers, "{servers}{owner}{&duration}{&recovery}", Output::drained, "", "Prepare servers to be stopped: move the master role and replicas away, and downtime them (default: 24h)"},
-  Command{"undrain", downtime, Effect::recovers, "{servers}{&recovery}", Output::undrained, "", "Wait until drained servers have started and caught up, and end their downtime"},
+  Command{"drain", downtime, Effect::recovers, "drain?{servers}&owner={owner}{&duration}{&recovery}", Output::drained, "", "Prepare servers to be stopped: move the master role and replicas away, and downtime them (default: 24h)"},
+  Command{"undrain", downtime, Effect::recovers, "undrain?{servers}{&recovery}", Output::undrained, "", "Wait until drained servers have started and caught up, and end their downtime"},
   Command{"downtimed", downtime, Effect::reads, "downtimed{/cluster}", Output::keys, "", "List the downtimed instances of one cluster or all"},
   Command{"which-downtimed-instances", downtime, Effect::reads, "downtimed{/cluster}", Output::keys, "", "A synonym of downtimed"},
   Command{"begin-downtime", downtime, Effect::changes, "begin-downtime/{instance}/{owner}/{reason}/{duration}", Output::details_key, "", "Downtime an instance: its failures start no automatic recovery"},
@@ -122,6 +122,7 @@ constexpr std::array table{
   Command{"audit-recovery-steps", recovery, Effect::reads, "v3/recoveries/{uid}/steps", Output::recovery_steps, "", "Show the steps of a recovery, also while it runs"},
   Command{"ack-all-recoveries", recovery, Effect::changes, "ack-all-recoveries?comment={reason}", Output::details_line, "", "Acknowledge all recoveries, so that they no longer block the next automatic one"},
   Command{"ack-cluster-recoveries", recovery, Effect::changes, "ack-recovery/cluster/{cluster}?comment={reason}", Output::details_line, "", "Acknowledge the recoveries of a cluster"},
+  Command{"ack-errant-transactions", recovery, Effect::changes, "ack-errant-transactions/{instance}?comment={reason}", Output::message, "", "Declare the present errant transactions of a replica harmless, which ends the warning"},
   Command{"ack-lost-protection", recovery, Effect::changes, "ack-lost-protection/{cluster}?comment={reason}", Output::message, "", "Accept that a cluster has lost automatic failover, which ends the alert"},
   Command{"ack-instance-recoveries", recovery, Effect::changes, "ack-recovery/instance/{instance}?comment={reason}", Output::details_key, "", "Acknowledge the recoveries of a failed instance"},
   Command{"which-lost-in-recovery", recovery, Effect::reads, "downtimed{/cluster}", Output::keys_lost, "", "List the instances that a recovery left behind, in one cluster or all"},

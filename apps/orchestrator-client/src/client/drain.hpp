@@ -1,4 +1,4 @@
-// The commands `drain` and `undrain`. They are made of other commands, and keep no state but the downtime.
+// The commands `drain` and `undrain`.
 #pragma once
 
 #include <string>
@@ -7,12 +7,8 @@
 
 namespace orchestrator::client {
 
-// Both stop (client/json_access.hpp) at the first failure, and can be repeated. `options.owner` is set.
-
-// Success means that the servers can be stopped. Every cluster is checked before any is changed.
-std::string drain(const Options& options, const Warn& warn);
-
-// Success means that the servers have caught up and are in service.
-std::string undrain(const Options& options, const Warn& warn);
+// Asks the leader, and gives its steps and warnings to `warn`. Returns a line for each server, which ends with
+// `outcome`, or the steps of a dry run. Stops (client/json_access.hpp) after a failure.
+std::string ask_to_drain(const Options& options, const std::string& path, const std::string& outcome, const Warn& warn);
 
 }  // namespace orchestrator::client

@@ -6,6 +6,8 @@
 #include <boost/json/serialize.hpp>
 
 #include "client/api_session.hpp"
+#include "client/health.hpp"
+#include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
 
 namespace orchestrator::client {
@@ -21,37 +23,51 @@ Level level_of(const json::value& severity) {
   return severity == "warning" ? warning : ok;
 }
 
-Level cluster_level(const json::value& cluster) {
-  return level_of(member(member(cluster, "Health"), "Level"));
+Level cluster_level(const ClusterHealth& cluster) {
+  return level_of(json::value(name_of(cluster.level)));
 }
 
-std::string problem_lines(const std::string& subject, const json::value& problem, std::string_view text_field) {
-  const json::value& key = member_or_null(problem, "Key");
-  const std::string remedy = text_member(problem, "Remedy");
-  return text_member(problem, "Severity") + ": " + subject + ": " + (key.is_null() ? "" : key_text(key) + ": ") +
-         text_member(problem, text_field) + "\n" + (remedy.empty() ? "" : "  -> " + remedy + "\n");
+std::string shown_key(const std::optional<topology::InstanceKey>& key, const char* otherwise) {
+  return key ? display_key(escaped(key->hostname), std::to_string(key->port)) : otherwise;
 }
 
-using StatusRow = std::array<std::string, 8>;
+std::string shown_lag(std::optional<std::chrono::seconds> lag) {
+  return lag ? std::to_string(lag->count()) + " s" : "-";
+}
 
-StatusRow row_of(const json::value& cluster) {
-  const auto key_or_none = [&](const char* name) {
-    return member(cluster, name).is_null() ? "none" : key_text(member(cluster, name));
-  };
-  const json::value& health = member(cluster, "Health");
-  const json::value& lag = member_or_null(health, "MaxLagSeconds");
-  return {text_member(member(cluster, "Cluster"), "ClusterAlias"),
-          text_member(health, "Level"),
-          key_or_none("MasterKey"),
-          text_member(member(cluster, "Cluster"), "CountInstances"),
-          lag.is_null() ? "-" : text_of(lag) + " s",
-          text_member(health, "Durability"),
-          text_member(health, "CanFailOver"),
-          key_or_none("SuccessorKey")};
+std::string problem_lines(std::string_view level, const std::string& subject, const std::string& problem,
+                          const std::string& remedy) {
+  return std::string(level) + ": " + subject + ": " + problem + "\n" + (remedy.empty() ? "" : "  -> " + remedy + "\n");
+}
+
+std::vector<ClusterHealth> read_clusters(const json::array& list) try {
+  std::vector<ClusterHealth> clusters;
+  for (const auto& each : list) decode(each, clusters.emplace_back());
+  return clusters;
+} catch (const std::exception&) {
+  throw Stop{Failure{"the health of a cluster has an unexpected form"}};
+}
+
+using StatusRow = std::vector<std::string>;
+
+StatusRow row_of(const ClusterHealth& health) {
+  return {escaped(health.cluster.alias),
+          std::string(name_of(health.level)),
+          shown_key(health.master, "none"),
+          std::to_string(health.cluster.count_instances),
+          shown_lag(health.max_lag),
+          escaped(health.durability),
+          std::string(name_of(health.can_fail_over)),
+          shown_key(health.successor, "none")};
+}
+
+StatusRow row_of(const topology::supervisor::MemberStatus& server) {
+  return {shown_key(server.key, ""), std::string(to_string(server.role)),      shown_key(server.source, "-"),
+          shown_lag(server.lag),     std::string(to_string(server.semi_sync)), std::string(to_string(server.state))};
 }
 
 std::string aligned(const std::vector<StatusRow>& rows) {
-  std::array<std::size_t, std::tuple_size_v<StatusRow>> widths{};
+  std::vector<std::size_t> widths(rows.front().size());
   for (const StatusRow& row : rows) {
     std::ranges::transform(row, widths, widths.begin(),
                            [](const std::string& cell, std::size_t width) { return std::max(width, cell.size()); });
@@ -78,12 +94,19 @@ struct Screen {
     }
     text += "orchestrator: " + text_member(group, "Summary") + "\n";
     for (const auto& finding : list_of(member(group, "Findings"))) {
-      problems += problem_lines("orchestrator", finding, "Message");
+      problems += problem_lines(text_member(finding, "Severity"), "orchestrator", text_member(finding, "Message"),
+                                text_member(finding, "Remedy"));
       level = std::max(level, level_of(member(finding, "Severity")));
     }
   }
 
-  void add_clusters(json::array clusters) {
+  void add_members(const ClusterHealth& cluster) {
+    std::vector<StatusRow> rows{{"SERVER", "ROLE", "SOURCE", "LAG", "SEMI-SYNC", "STATE"}};
+    for (const auto& server : cluster.members) rows.push_back(row_of(server));
+    if (rows.size() > 1) text += "\n" + aligned(rows);
+  }
+
+  void add_clusters(std::vector<ClusterHealth> clusters) {
     constexpr std::size_t most_rows = 30;  // beyond which clusters without a warning are only counted
     if (clusters.empty()) {
       problems += "warning: no cluster is known\n  -> orchestrator-client discover HOST:PORT\n";
@@ -96,8 +119,9 @@ struct Screen {
     for (const auto& cluster : clusters) {
       if (rows.size() > most_rows && cluster_level(cluster) == ok) break;
       rows.push_back(row_of(cluster));
-      for (const auto& problem : list_of(member(member(cluster, "Health"), "Problems"))) {
-        problems += problem_lines(rows.back().front(), problem, "Problem");
+      for (const auto& each : cluster.problems) {
+        const auto subject = rows.back().front() + (each.instance ? ": " : "") + shown_key(each.instance, "");
+        problems += problem_lines(name_of(each.level), subject, escaped(each.problem), escaped(each.remedy));
       }
     }
     text += "\n" + aligned(rows);
@@ -118,13 +142,15 @@ struct Screen {
 
 }  // namespace
 
-Result<std::string> render_status(json::object facts, bool as_json) {
+Result<std::string> render_status(json::object facts, bool as_json, StatusDetail detail) {
   Screen screen;
   screen.add_group(facts["Group"]);
   if (facts.contains("Error")) {
     screen.add_last_known(facts.at("Error"), list_of(facts.at("LastKnownMasters")));
   } else {
-    screen.add_clusters(list_of(facts["Clusters"]));
+    const auto clusters = read_clusters(list_of(facts["Clusters"]));
+    screen.add_clusters(clusters);
+    if (detail == StatusDetail::servers && clusters.size() == 1) screen.add_members(clusters.front());
   }
   facts["Level"] = level_names.at(screen.level);
   std::string output =
@@ -147,7 +173,8 @@ Result<std::string> show_status(const Options& options, const std::string& path)
   } else {
     facts["Clusters"] = member(api.get(path), "Details");
   }
-  return render_status(std::move(facts), options.json);
+  return render_status(std::move(facts), options.json,
+                       path.find('/') == std::string::npos ? StatusDetail::clusters : StatusDetail::servers);
 } catch (const Stop& stop) {
   Failure failure = stop.failure;
   failure.exit_status = unknown;

@@ -144,9 +144,10 @@ Result<std::string> expand(std::string_view placeholder, const Options& options)
   }
   if (placeholder == "{instances}") return instance_list(options);
   if (placeholder == "{servers}") {
-    if (!options.data_center.empty()) return percent_encode(options.data_center);
+    if (!options.data_center.empty()) return "dc=" + percent_encode(options.data_center);
     if (options.instance.empty()) return Failure{"servers must be provided (-i HOST[:PORT],... or --dc NAME)"};
-    return instance_list(options);
+    const auto list = instance_list(options);
+    return list ? Result<std::string>("instances=" + *list) : list;
   }
   if (placeholder == "{/instance/}") {
     if (options.instance.empty()) return std::string();

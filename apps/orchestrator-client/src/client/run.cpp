@@ -184,8 +184,8 @@ Result<std::string> run(const Options& options, const Warn& warn) try {
     if (auto failure = check_membership(*command, options)) return *std::move(failure);
   }
   if (command->output == Output::overview) return show_status(options, *path);
-  if (command->output == Output::drained) return drain(complete, warn);
-  if (command->output == Output::undrained) return undrain(complete, warn);
+  if (command->output == Output::drained) return ask_to_drain(options, *path, "can be stopped", warn);
+  if (command->output == Output::undrained) return ask_to_drain(options, *path, "is in service", warn);
   auto result = send(*command, options, *path, warn);
   if (result && command->output == Output::status) result = status_of(trimmed(*result), options);
   return result && options.json && !prints_whole_answer(command->output) ? lines_as_json(*result) : result;

@@ -4,6 +4,7 @@
 #include "api/addressing.hpp"
 #include "api/audit_line.hpp"
 #include "api/control/commands.hpp"
+#include "api/control/operation_order.hpp"
 #include "api/health_query.hpp"
 #include "api/recorded_cluster.hpp"
 #include "api/request_values.hpp"
@@ -157,6 +158,25 @@ asio::awaitable<Reply> ack_lost_protection(const ApiServices& services, RequestC
   co_return Reply::done(
       is_lost ? "Acknowledged that cluster " + cluster.alias + " has no automatic failover" : "Nothing to acknowledge",
       json_text(cluster.alias));
+}
+
+asio::awaitable<Reply> ack_errant_transactions(const ApiServices& services, RequestContext context) {
+  const Call call(services, context.user);
+  const auto key = known_instance(call, context, "host", "port");
+  const std::string comment(without_blanks_around(query_value(context, "comment")));
+  if (!key || comment.empty()) {
+    co_return key ? Reply::invalid("No acknowledge comment given: say why with ?comment=")
+                  : Reply::rejected(key.error());
+  }
+  const auto errant = co_await services.operations.acknowledge_errant(*key);
+  if (!errant) {
+    co_return Reply::unconfirmed(errant.error());
+  }
+  const auto message =
+      errant->empty() ? "Nothing to acknowledge" : "Acknowledged " + errant->to_string() + " on " + key->to_string();
+  auto line = audit_line(call, "ack-errant-transactions", *key, message + ": " + comment);
+  co_await record_audit(services, std::move(line));
+  co_return Reply::done(message, json_text(errant->to_string()));
 }
 
 }  // namespace orchestrator::api::control

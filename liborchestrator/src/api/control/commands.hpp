@@ -30,6 +30,7 @@ AsyncCommand ack_instance;
 AsyncCommand ack_one;
 AsyncCommand ack_all;
 AsyncCommand ack_lost_protection;
+AsyncCommand ack_errant_transactions;
 
 // recoveries.cpp
 [[nodiscard]] Command recovery(RecoveryCommand command);
@@ -37,6 +38,10 @@ AsyncCommand make_master;
 AsyncCommand check_recoveries;
 ImmediateCommand disable_recoveries;
 ImmediateCommand enable_recoveries;
+
+// drains.cpp
+AsyncCommand drain;
+AsyncCommand undrain;
 
 // fleet.cpp
 AsyncCommand discover;

@@ -57,7 +57,15 @@ Response masters(const Call& call, const RequestContext&) {
 // The writable master, else the one that the cluster hangs on, if it was ever measured.
 Response master(const Call& call, const RequestContext&, ClusterIndex cluster) {
   const auto& found = call.topology->cluster(cluster);
-  const auto index = call.topology->writable_master(found).value_or(found.root);
+  auto index = call.topology->writable_master(found).value_or(found.root);
+  // The probes show a takeover only when it has ended.
+  for (const auto& each : call.services.operations.running()) {
+    const auto published =
+        std::ranges::find(each.steps, topology::recovery::Step::publish, &topology::recovery::StepReport::step);
+    if (published != each.steps.end() && each.request.instance == call.topology->node(index).key()) {
+      index = call.topology->find(published->instance).value_or(index);
+    }
+  }
   if (call.topology->node(index).instance() == nullptr) {
     return call.envelope.error("No masters found for " + found.name);
   }

@@ -1,6 +1,7 @@
 // The routes of planned operations, made from their table, with the legacy answers.
 #include "api/api_token.hpp"
 #include "api/cluster_health.hpp"
+#include "api/control/commands.hpp"
 #include "api/control/operation_order.hpp"
 #include "api/objects.hpp"
 #include "api/operation_names.hpp"
@@ -168,6 +169,8 @@ void add_operation_routes(RouteTable& routes) {
       }
     }
   }
+  routes.alter("drain", control::drain);
+  routes.alter("undrain", control::undrain);
   routes.read("running-operations", running_operations);
   add_schema_change_routes(routes);
 }

@@ -9,6 +9,7 @@ void add_readiness_routes(RouteTable& routes) {
     routes.query(pattern, control::readiness);
   }
   routes.alter("ack-lost-protection/:clusterHint", control::ack_lost_protection);
+  routes.alter("ack-errant-transactions/:host/:port", control::ack_errant_transactions);
   routes.query("what-if", control::what_if);
 }
 

@@ -34,8 +34,11 @@ struct CommandRoute {
   api::Command command;
   std::vector<std::string> parameters{};
   std::vector<std::string> options{};
-  std::vector<std::string> flags{};  // booleans, and the text "allow"
+  std::vector<std::string> flags{};  // booleans, and the texts of optional_texts
 };
+
+constexpr auto optional_texts =
+    std::to_array<std::string_view>({"allow", "instances", "dc", "owner", "duration", "timeout", "tag"});
 
 std::vector<CommandRoute> reading_routes() {
   return {
@@ -56,6 +59,8 @@ std::vector<CommandRoute> reading_routes() {
 std::vector<CommandRoute> action_routes() {
   using enum api::RecoveryCommand;
   const std::vector<std::string> recovery_flags{"dryRun", "acceptDataLoss", "force", "allow"};
+  const std::vector<std::string> drain_flags{"dryRun", "acceptDataLoss", "force",    "allow",   "instances",
+                                             "dc",     "owner",          "duration", "timeout", "tag"};
   return {
       {"automation/disable", "disable-global-recoveries", control::disable_recoveries},
       {"automation/enable", "enable-global-recoveries", control::enable_recoveries},
@@ -78,8 +83,14 @@ std::vector<CommandRoute> action_routes() {
        recovery_flags},
       {"clusters/:clusterName/set-alias", "set-cluster-alias", control::set_cluster_alias, {}, {"alias"}},
       {"discover", "discover", control::discover, {"host", "port"}},
+      {"drain", "drain", control::drain, {}, {}, drain_flags},
       {"group/members/:addr/remove", "raft-remove-peer", control::raft_remove_peer},
       {"group/members/:node/lead", "raft-yield", control::raft_yield},
+      {"instances/:host/:port/acknowledge-errant",
+       "ack-errant-transactions",
+       control::ack_errant_transactions,
+       {},
+       {"comment"}},
       {"instances/:host/:port/begin-downtime",
        "begin-downtime",
        control::begin_downtime,
@@ -104,6 +115,7 @@ std::vector<CommandRoute> action_routes() {
       {"instances/:host/:port/untag", "untag", control::untag, {"tagName"}},
       {"recoveries/:uid/acknowledge", "ack-recovery", control::ack_one, {}, {"comment"}},
       {"stores/publish", "submit-masters-to-kv-stores", control::submit_masters},
+      {"undrain", "undrain", control::undrain, {}, {}, drain_flags},
   };
 }
 
@@ -154,7 +166,7 @@ asio::awaitable<Response> with_body_fields(const CommandRoute& action, const htt
   }
   for (const auto& name : action.flags) {
     if (const auto* const flag = body.as_object().if_contains(name)) {
-      const bool is_text = name == "allow";
+      const bool is_text = std::ranges::count(optional_texts, name) > 0;
       if (is_text ? !flag->is_string() : !flag->is_bool()) {
         co_return problem(400, name + (is_text ? " must be a text" : " must be true or false"));
       }

@@ -46,6 +46,9 @@ class ServerModel {
   bool awaits_backlogs = false;        // see Server::backlog; else every running applier catches up at once
   // Asked before each change. May be empty.
   std::function<Fault(const InstanceKey&, const Change&)> before_change;
+  // The errors that have stopped appliers. A change of the source clears them on the real server.
+  std::map<InstanceKey, std::uint32_t> applier_errors;
+  bool tries_accounts = true;  // see operations::Options
 
   void apply(Server& server, const Change& change);
   // Lets every running thread catch up.

@@ -67,6 +67,11 @@ class Session {
   // One statement; the server's refusal is an error too (query_failed, access_denied …), and the session lives on.
   [[nodiscard]] boost::asio::awaitable<Result<ResultSet>> execute(std::string statement, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<void>> ping(Deadline deadline);
+  // Passes each event of the binary logs, from the start of this file to the end of the last one, to `take`, and ends
+  // the session. `take` runs on another thread, may block, and must own what it uses. Needs REPLICATION SLAVE.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> read_binary_logs(std::string file,
+                                                                      std::function<void(std::string_view event)> take);
+
   // Takes leave of the server and closes. Does nothing on a dead session.
   [[nodiscard]] boost::asio::awaitable<void> close(Deadline deadline);
 

@@ -31,7 +31,7 @@ struct Request {
   bool force = false;                  // overrides refusals that lose no transaction
   bool accept_data_loss = false;       // a relay log may be deleted although no other server has its transactions
   std::string tag;                     // the caller's name for it in Supervisor::running()
-  // Restricts an operation on the replicas of a server. May be empty.
+  // Restricts an operation on the replicas of a server, or the candidates of a takeover. May be empty.
   std::function<bool(const InstanceKey&)> selects;
   // Of a rejoin, which Supervisor fills in: see recovery::RejoinRequest.
   std::vector<InstanceKey> siblings;
@@ -43,6 +43,10 @@ struct Request {
   std::string requested_by;               // for the history of takeovers
   // Asked by Supervisor while the request waits for another operation; after a "no" it is refused. May be empty.
   std::function<bool()> is_wanted;
+  // Of a rebuild: the replica of the destination to copy from, instead of the destination itself.
+  std::optional<InstanceKey> donor;
+  // Of a rebuild: transactions that it may destroy without accept_data_loss, once it has saved them.
+  std::optional<TransactionSet> unacknowledged;
 
   [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }
   [[nodiscard]] bool allows(Refusal refusal) const noexcept { return overrides().allows(refusal); }
@@ -148,6 +152,7 @@ struct Report {
   std::uint32_t semi_sync_wait_count = 0;  // of the successor; 0 without semi-sync
 
   RefusalKind refusal_kind = RefusalKind::none;  // set with End::refused
+  std::string saved_to{};                        // of a rebuild: the file with the transactions that it destroys
 };
 
 }  // namespace topology::operations

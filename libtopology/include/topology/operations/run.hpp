@@ -46,6 +46,12 @@ struct Options : recovery::RejoinOptions {
   std::function<recovery::ReadOnlyMaster(const InstanceKey&)> recall = [](const InstanceKey&) {
     return recovery::ReadOnlyMaster();
   };
+  // Where a rebuild saves the transactions that it destroys (RebuildSaveDirectory); "" for nowhere.
+  std::string save_directory{};
+  // Asked by a rebuild before its first change, also in a dry run (RebuildCheckProcesses). May be empty.
+  std::function<boost::asio::awaitable<Result<bool>>(const Request&)> check_rebuild{};
+  // False keeps a dry run from logging in with replication accounts, which repeated failures could lock.
+  bool tries_accounts = true;
 };
 
 // Shared between an operation and whoever started it, on one executor.
@@ -64,7 +70,8 @@ struct Ports {
   // True when commands ran. An error of a hook before the promotion refuses the takeover.
   std::function<boost::asio::awaitable<Result<bool>>(HookMoment, const Report&)> run_hooks{};
   std::function<boost::asio::awaitable<Result<void>>(InstanceKey master)> publish{};
-  // A takeover has replaced the master, or gives up a candidate that may be writable. Returns when that is stored.
+  // A takeover has replaced the master, or gives up a candidate that may be writable; or a rebuild is about to
+  // replace the data. Returns when that is stored.
   std::function<boost::asio::awaitable<Result<void>>(const Report&)> record{};
   std::shared_ptr<Handle> handle = std::make_shared<Handle>();
   // Whether run_hooks would run commands. If it is empty, a takeover prepares for them, which lengthens its window.

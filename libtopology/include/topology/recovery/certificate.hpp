@@ -78,6 +78,9 @@ struct EndedMaster {
   SystemTime at{};              // since when: it was fenced, or its process ended and it came back read-only
   TransactionSet transactions;  // that it has; on MariaDB its @@gtid_binlog_state
   Restart restart = Restart::none;
+  // If its last transaction ends the binary log of a process that has crashed: what was logged before that file.
+  std::optional<TransactionSet> crashed_log_start{};
+  bool has_left_semi_sync = false;  // it was found taking writes without waiting for replicas
 };
 
 // Every contender must have its instance.

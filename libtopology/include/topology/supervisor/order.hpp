@@ -8,6 +8,7 @@
 #include "topology/cluster_info.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/operations/request.hpp"
+#include "topology/supervisor/drain.hpp"
 
 namespace topology::supervisor {
 
@@ -45,6 +46,23 @@ inline constexpr std::string_view forced_evidence = "presumed dead for this reco
 struct RunningOperation {
   operations::Request request;
   std::vector<recovery::StepReport> steps;
+};
+
+struct DrainRequest {
+  enum class Kind { drain, undrain };
+
+  DrainRequest() = default;
+
+  Kind kind = Kind::drain;
+  std::vector<InstanceKey> servers;
+  DrainOptions options;
+  std::string requested_by;         // see operations::Request
+  std::function<bool()> is_wanted;  // after a "no" it stops waiting; may be empty
+};
+
+struct DrainResult {
+  DrainReport report{};
+  Error error{};  // empty after a success. Finished steps remain, and the request can be repeated
 };
 
 struct OperationResult {

@@ -53,6 +53,8 @@ struct SupervisorPolicy {
   // Call OperationStore::yield_leadership() when only this program has lost a master. Off for a program that chooses
   // the next leader itself.
   bool yields_leadership = true;
+  // Clusters whose diverged old masters are rebuilt (AutoRebuild in Clusters). Needs operations.save_directory.
+  std::function<bool(const Cluster&)> rebuilds = [](const Cluster&) { return false; };
 };
 
 }  // namespace topology::supervisor

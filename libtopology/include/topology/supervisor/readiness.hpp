@@ -10,6 +10,7 @@
 #include "topology/cluster_info.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/observation.hpp"
+#include "topology/supervisor/members.hpp"
 
 namespace topology::supervisor {
 
@@ -131,8 +132,10 @@ struct ClusterReadiness {
   InstanceKey master{};                    // whose failure this is about
   std::optional<InstanceKey> successor{};  // who would take its place now
   std::vector<ReadinessPoint> points{};    // the worst first
-  // Why graceful-master-takeover-auto would be refused, as far as the probes show. Some are also in `points`.
+  // Why graceful-master-takeover-auto would be refused, by its own checks.
   std::vector<ReadinessPoint> takeover_blockers{};
+  bool is_takeover_checked = false;     // else an empty list means nothing
+  std::vector<MemberStatus> members{};  // the master first
 
   // If the master failed now, it would be replaced without anybody's help.
   [[nodiscard]] bool is_ready() const noexcept;

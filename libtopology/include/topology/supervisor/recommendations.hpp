@@ -12,6 +12,8 @@ namespace topology::supervisor {
 
 // The global privileges with which an account can probe and recover this version, and no others.
 [[nodiscard]] std::vector<std::string> least_privileges(const ServerVersion& version);
+// Those that it needs as well if scheduled events are to follow the master.
+[[nodiscard]] std::vector<std::string> event_privileges(const ServerVersion& version);
 
 // Whether a failover could get a transaction that only this replica has received, so that it should be a semi-sync
 // replica. Pure.

@@ -134,6 +134,8 @@ struct RecoveryStep {
 
 // The phase of a step that a recovery waits for; never recorded.
 inline constexpr const char* running_phase = "running";
+// Likewise, of a line that a running rebuild hook has printed.
+inline constexpr const char* output_phase = "output";
 
 // What operators have said of instances. Expired entries may still be in it: the lookups below take the time.
 struct Annotations {

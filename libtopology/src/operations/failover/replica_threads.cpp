@@ -6,8 +6,21 @@
 #include "engine/guards.hpp"
 #include "engine/waits.hpp"
 #include "operations/failover/replica_session.hpp"
+#include "recovery/following.hpp"
 
 namespace topology::recovery {
+
+bool ReplicaSession::is_left_acknowledging() const {
+  return is_usable() && !frozen_ && is_receiving() && is_from(*channel(), lost_) &&
+         (contender_.state.semi_sync.replica_enabled || contender_.state.semi_sync.replica_status);
+}
+
+boost::asio::awaitable<void> ReplicaSession::stop_acknowledging() {
+  const auto stopped = co_await stop_receiver(options_.statement_timeout);
+  if (!stopped) {
+    exclude("its receiver cannot be stopped: " + stopped.error().message());
+  }
+}
 
 ReplicaSession::Done ReplicaSession::stop_receiver(std::chrono::milliseconds timeout) {
   frozen_ = will_receive();  // also when the answer does not come: the server may have stopped it

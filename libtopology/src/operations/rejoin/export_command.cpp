@@ -6,10 +6,6 @@
 #include "topology/text.hpp"
 
 namespace topology::operations {
-
-namespace {
-
-// What the server had before its first extra transaction.
 TransactionSet shared_transactions(const ServerState& server, const ServerState& master) {
   if (!server.version.is_mariadb()) {
     return server.executed.subtracted(server.executed.subtracted(master.executed));
@@ -32,30 +28,30 @@ TransactionSet shared_transactions(const ServerState& server, const ServerState&
   return TransactionSet(std::move(shared));
 }
 
-}  // namespace
+boost::asio::awaitable<FirstLog> find_first_log(Server& server, TransactionSet shared) {
+  constexpr std::size_t most_files = 20;  // beyond these, it goes to the oldest one
+  const auto files = co_await server.ask(&mysql::ServerControl::read_binary_logs);
+  FirstLog first;
+  for (std::size_t back = 1; files && !first.is_complete && back <= std::min(files->size(), most_files); ++back) {
+    first.file = back == most_files ? files->front() : (*files)[files->size() - back];
+    const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, first.file);
+    first.is_complete = before && shared.contains(*before);
+  }
+  co_return first;
+}
 
 boost::asio::awaitable<std::string> export_advice(Server& server, const Server& master) {
-  constexpr std::size_t most_files = 20;  // beyond these, the command starts at the oldest one
   const auto shared = shared_transactions(server.state, master.state);
-  const auto files = co_await server.ask(&mysql::ServerControl::read_binary_logs);
-  if (!files || files->empty()) {
+  const auto first = co_await find_first_log(server, shared);
+  if (first.file.empty()) {
     co_return std::string();
-  }
-  auto file = files->front();
-  for (std::size_t back = 1; back < files->size() && back <= most_files; ++back) {
-    const auto name = (*files)[files->size() - back];
-    const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, name);
-    if (before && shared.contains(*before)) {
-      file = name;
-      break;
-    }
   }
   const bool is_mariadb = server.state.version.is_mariadb();
   const std::string selection = is_mariadb ? " --start-position=" : " --exclude-gtids=";
   co_return format(
       ". To export them, run: {} -R -h {} -P {} -u USER -p{} -vv --base64-output=DECODE-ROWS --to-last-log {}",
       is_mariadb ? "mariadb-binlog" : "mysqlbinlog", shell_word(server.key().hostname), server.key().port,
-      shared.empty() ? "" : selection + shell_word(shared.to_string()), shell_word(file));
+      shared.empty() ? "" : selection + shell_word(shared.to_string()), shell_word(first.file));
 }
 
 }  // namespace topology::operations

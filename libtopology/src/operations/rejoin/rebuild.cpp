@@ -1,6 +1,8 @@
 // Replaces a server's data with a copy of its master's. All that can be checked is checked before the data is
 // destroyed.
+#include "control/privileges.hpp"
 #include "core/pause.hpp"
+#include "engine/acknowledgements.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
@@ -8,6 +10,8 @@
 #include "operations/rejoin/attachment.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "operations/rejoin/export_command.hpp"
+#include "operations/rejoin/saved_transactions.hpp"
+#include "recovery/transactions.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace topology::operations {
@@ -18,8 +22,8 @@ namespace {
 
 using mysql::ServerControl;
 
-Done check_roles(Operation& operation, Server& server, Server& donor) {
-  if (&server == &donor || server.state.server_id == donor.state.server_id) {
+Done check_roles(Operation& operation, Server& server, Server& master) {
+  if (&server == &master || server.state.server_id == master.state.server_id) {
     co_return refusal("{} cannot be rebuilt from itself", server.key());
   }
   if (!server.state.read_only && server.state.channels.empty()) {
@@ -39,10 +43,12 @@ Done check_roles(Operation& operation, Server& server, Server& donor) {
   co_return Result<void>();
 }
 
-Done check_clone(Server& server) {
+Done check_clone(Server& server, std::string_view privilege) {
   if (server.state.version.is_mariadb() || server.state.version.number < VersionNumber{8, 0, 17}) {
-    co_return refusal("{} has no CLONE statement; set RebuildProcesses to a command that restores a backup",
-                      server.key());
+    co_return refusal(
+        "{} has no CLONE statement; set RebuildProcesses to a command that restores a backup, such as "
+        "orchestrator-rebuild-mariadb",
+        server.key());
   }
   const auto plugin = co_await server.ask(&ServerControl::read_variable, "clone_max_concurrency");
   if (!plugin && is_from_server(plugin.error())) {
@@ -51,27 +57,52 @@ Done check_clone(Server& server) {
         "RebuildProcesses",
         server.key());
   }
-  co_return plugin ? Result<void>() : Result<void>(plugin.error());
+  const std::string question = "SHOW GRANTS";
+  const auto grants = co_await server.ask(&ServerControl::select, question, question);
+  if (!plugin || !grants) {
+    co_return plugin ? grants.error() : plugin.error();
+  }
+  co_return grants->empty() || mysql::has_privilege(*grants, privilege) ||
+          mysql::has_privilege(*grants, "ALL PRIVILEGES")
+      ? Result<void>()
+      : refusal("the topology account lacks {} on {}", privilege, server.key());
 }
 
-// The donor is read last, so that what the server has from it does not look like its own. A relay log may hold
+// By the rules of a rejoin, as if the master had the transactions that may be destroyed.
+bool has_only_unacknowledged(const Operation& operation, const Server& server, const Server& master) {
+  const auto& allowed = operation.request.unacknowledged;
+  if (!allowed) {
+    return false;
+  }
+  auto with_them = master.state;
+  with_them.executed = with_them.executed.united(*allowed);
+  for (const auto& gtid : recovery::gtids_of(recovery::mariadb_position(*allowed))) {
+    with_them.binlog_state.add(gtid);
+  }
+  return recovery::find_extra_transactions(server.state, with_them).empty();
+}
+
+// The master is read last, so that what the server has from it does not look like its own. A relay log may hold
 // transactions of a former master.
-Done list_losses(Operation& operation, Server& server, Server& donor) {
+Done list_losses(Operation& operation, Server& server, Server& master) {
   auto done = co_await server.read();
   if (done) {
-    done = co_await donor.read();
+    done = co_await master.read();
   }
   if (!done) {
     co_return done;
   }
   auto copy = server.state;  // as it will be
-  copy.executed = donor.state.executed;
-  copy.binlog_state = donor.state.binlog_state;
-  if (auto obstacle = recovery::find_obstacle(copy, donor.state)) {
+  copy.executed = master.state.executed;
+  copy.binlog_state = master.state.binlog_state;
+  if (auto obstacle = recovery::find_obstacle(copy, master.state)) {
     co_return std::move(*obstacle);
   }
-  auto extra = recovery::find_extra_transactions(server.state, donor.state);
-  const auto unapplied = server.state.received.subtracted(server.state.executed).subtracted(transactions_of(donor));
+  auto extra = recovery::find_extra_transactions(server.state, master.state);
+  const auto overtaken = overtaken_errant(operation, server, master);
+  std::ranges::transform(overtaken, std::back_inserter(extra.ranges), &MariadbGtid::to_string);
+  extra.count += overtaken.size();
+  const auto unapplied = server.state.received.subtracted(server.state.executed).subtracted(transactions_of(master));
   if (!unapplied.empty()) {
     extra.ranges.push_back(unapplied.to_string() + " in its relay log");
   }
@@ -80,15 +111,16 @@ Done list_losses(Operation& operation, Server& server, Server& donor) {
   }
   operation.report.lines = extra.ranges;
   operation.report.extra_transactions = extra.count;
-  if (!extra.empty() && !operation.request.accept_data_loss) {
+  if (!extra.empty() && !operation.request.accept_data_loss &&
+      !(unapplied.empty() && overtaken.empty() && has_only_unacknowledged(operation, server, master))) {
     std::string advice;
-    if (extra.count > 0) {
-      advice = co_await export_advice(server, donor);
+    if (extra.count > 0 && overtaken.empty()) {
+      advice = co_await export_advice(server, master);
     }
     co_return refusal(
         Refusal::data_loss,
         "a rebuild would destroy transactions of {} that {} lacks: {}. Save what you need from its binary logs{}",
-        server.key(), donor.key(), join(extra.ranges, ", "), advice);
+        server.key(), master.key(), join(extra.ranges, ", "), advice);
   }
   co_return done;
 }
@@ -147,35 +179,72 @@ Done await_restart(Operation& operation, Server& server) {
   }
 }
 
-Done check_rebuild(Operation& operation, Server& server, Server& donor) {
+Done check_rebuild(Operation& operation, Server& server, Server& master, Server& donor) {
   auto done = co_await donor.read();
   if (done) {
-    done = co_await check_roles(operation, server, donor);
+    done = co_await master.read();
   }
-  for (auto* each : {&server, &donor}) {
-    if (done && !operation.options.rebuilds_by_hook) {
-      done = co_await check_clone(*each);
-    }
+  if (done) {
+    done = co_await check_roles(operation, server, master);
+  }
+  if (done && &donor != &master && (&donor == &server || channel_from(operation, donor, master) == nullptr)) {
+    done = refusal("the donor {} is not another replica of {}", donor.key(), master.key());
+  }
+  if (done && !operation.options.rebuilds_by_hook) {
+    done = co_await check_clone(server, "CLONE_ADMIN");
+  }
+  if (done && !operation.options.rebuilds_by_hook) {
+    done = co_await check_clone(donor, "BACKUP_ADMIN");
   }
   if (done) {
     SourceUse use{.by_gtid = false, .is_compared = true};
-    done = co_await check_source(operation, server, donor, std::move(use));
-    done = done ? done : explained(done.error(), "{} could not replicate from {}", server.key(), donor.key());
+    done = co_await check_source(operation, server, master, std::move(use));
+    done = done ? done : explained(done.error(), "{} could not replicate from {}", server.key(), master.key());
   }
   if (done) {
-    done = co_await list_losses(operation, server, donor);
+    done = co_await list_losses(operation, server, master);
+  }
+  if (done && operation.options.check_rebuild) {
+    const auto checked = co_await operation.options.check_rebuild(operation.request);
+    done = checked ? done : checked.error();
   }
   co_return done;
 }
 
+// With --accept-data-loss an operator may have exported them already, so there a failure is overridden by --force.
+Done save_losses(Operation& operation, Server& server, const Server& master, mysql::Credentials account) {
+  auto& report = operation.report;
+  const bool is_required = !operation.request.accept_data_loss;
+  if (report.extra_transactions == 0 || operation.options.save_directory.empty()) {
+    co_return report.extra_transactions > 0 && is_required ? refusal("RebuildSaveDirectory is not set")
+                                                           : Result<void>();
+  }
+  if (server.connect_options().model) {
+    co_return Result<void>();
+  }
+  const auto begun = Clock::now();
+  const auto saved = co_await save_extra_transactions(operation, server, master, std::move(account));
+  if (saved) {
+    report.saved_to = *saved;
+    operation.step(recovery::Step::save_evidence, begun, server.key(), "its extra transactions are saved in " + *saved);
+    co_return Result<void>();
+  }
+  const auto problem = format("the extra transactions of {} cannot be saved: {}", server.key(), text_of(saved.error()));
+  if (is_required || !operation.request.force) {
+    co_return refusal("{}{}", problem, is_required ? "" : "; --force destroys them regardless");
+  }
+  report.warnings.push_back(problem);
+  co_return Result<void>();
+}
+
 // The server's own account is lost with its data. ReplicationUser may be meant for other clusters, so it is tried.
-Done use_configured_account(Operation& operation, const Server& server, const Server& donor,
+Done use_configured_account(Operation& operation, const Server& server, const Server& master,
                             mysql::SourceChange& change) {
   change.credentials = operation.options.replication_account;
   Result<void> done = refusal("ReplicationUser is not set");
   if (change.credentials) {
     const auto login = login_of(change);
-    done = co_await try_account(operation, donor, login);
+    done = co_await try_account(operation, master, login);
   }
   co_return done ? done
                  : refusal(
@@ -186,7 +255,7 @@ Done use_configured_account(Operation& operation, const Server& server, const Se
 
 // Nothing may be written or received between the list of losses and the copy. Without a source the server is in no
 // cluster, so that no failover promotes a half-made copy.
-Done isolate(Operation& operation, Server& server, Server& donor) {
+Done isolate(Operation& operation, Server& server, Server& master, mysql::Credentials account) {
   Changes stop;
   for (const auto& channel : server.state.channels) {
     stop.emplace_back(mysql::StopThreads{channel.name});
@@ -196,7 +265,13 @@ Done isolate(Operation& operation, Server& server, Server& donor) {
     done = co_await operation.fence(server);
   }
   if (done) {
-    done = co_await list_losses(operation, server, donor);
+    done = co_await list_losses(operation, server, master);
+  }
+  if (done) {
+    done = co_await save_losses(operation, server, master, std::move(account));
+  }
+  if (done && operation.ports.record) {
+    done = co_await operation.ports.record(operation.report);
   }
   if (done && !server.state.channels.empty()) {
     const auto& channel = server.state.channels.front();
@@ -211,16 +286,26 @@ Done isolate(Operation& operation, Server& server, Server& donor) {
 }
 
 // It may have come back writable, and the comparison shows whether its own transactions are gone.
-Done attach_copy(Operation& operation, Server& server, Server& donor, Attachment attachment) {
+Done attach_copy(Operation& operation, Server& server, Server& master, Attachment attachment) {
   auto done = co_await operation.fence(server);
   if (done) {
     done = co_await server.read();
   }
+  // The clone of a replica has its channel, but not its relay logs.
+  if (done && operation.request.donor && !server.state.channels.empty() &&
+      !is_started(server.state.channels.front().sql_thread)) {
+    Changes forget{mysql::StopThreads{server.state.channels.front().name},
+                   mysql::ForgetSource{server.state.channels.front().name}};
+    done = co_await operation.commit(server, std::move(forget));
+  }
   if (done) {
-    done = co_await compare_masters(operation, server, donor);
+    done = co_await compare_masters(operation, server, master);
   }
   if (done) {
     done = co_await attach(operation, server, std::move(attachment));
+  }
+  if (done) {
+    co_await release_source(operation, server, master);
   }
   co_return done;
 }
@@ -228,19 +313,20 @@ Done attach_copy(Operation& operation, Server& server, Server& donor, Attachment
 }  // namespace
 
 Done rebuild(Operation& operation, Server& server) {
-  auto& donor = operation.server(*operation.request.destination);
+  auto& master = operation.server(*operation.request.destination);
+  auto& donor = operation.server(operation.request.donor.value_or(master.key()));
   auto& report = operation.report;
-  report.successor = donor.key();
-  auto done = co_await check_rebuild(operation, server, donor);
+  report.successor = master.key();
+  auto done = co_await check_rebuild(operation, server, master, donor);
   if (!done) {
     co_return done;
   }
-  auto attachment = co_await plan_attachment(operation, server, donor);
+  auto attachment = co_await plan_attachment(operation, server, master);
   if (!attachment) {
     co_return attachment.error();
   }
   if (!attachment->change.credentials) {
-    done = co_await use_configured_account(operation, server, donor, attachment->change);
+    done = co_await use_configured_account(operation, server, master, attachment->change);
     if (!done) {
       co_return done;
     }
@@ -250,11 +336,13 @@ Done rebuild(Operation& operation, Server& server) {
     const auto options = co_await server.ask(&ServerControl::read_channel_options, own->name);
     attachment->change.options = options ? *options : mysql::ChannelOptions();
   }
-  done = co_await isolate(operation, server, donor);
+  done = co_await isolate(operation, server, master, *attachment->change.credentials);
   if (!done) {
     co_return done;
   }
-  const auto losses = report.lines.empty() ? std::string() : "; destroyed: " + join(report.lines, ", ");
+  const auto losses = report.lines.empty() ? std::string()
+                                           : "; destroyed: " + join(report.lines, ", ") +
+                                                 (report.saved_to.empty() ? "" : "; saved in " + report.saved_to);
   if (operation.options.rebuilds_by_hook && server.connect_options().model) {
     report.message = format("RebuildProcesses would copy {} to {}{}", donor.key(), server.key(), losses);
     co_return done;
@@ -271,16 +359,18 @@ Done rebuild(Operation& operation, Server& server) {
     done = co_await await_restart(operation, server);
   }
   if (done) {
-    done = co_await attach_copy(operation, server, donor, std::move(*attachment));
+    done = co_await attach_copy(operation, server, master, std::move(*attachment));
   }
-  report.message = format(operation.row->done, server.key(), donor.key()) + losses;
+  report.message = format(&donor == &master ? operation.row->done : "{} was rebuilt from {} and replicates from {}",
+                          server.key(), donor.key(), master.key()) +
+                   losses;
   co_return done
       ? done
       : refusal(
             "{}; {} is left without a source; {}to try again run rebuild -i {} -d {} --force", text_of(done.error()),
             server.key(),
-            is_copied ? format("to keep the copy run attach-replica -i {} -d {}, or ", server.key(), donor.key()) : "",
-            server.key(), donor.key());
+            is_copied ? format("to keep the copy run attach-replica -i {} -d {}, or ", server.key(), master.key()) : "",
+            server.key(), master.key());
 }
 
 }  // namespace topology::operations

@@ -218,4 +218,34 @@ TEST_CASE("What semi-sync replicas had acknowledged and not applied is gone when
   CHECK(certificate.reason.find("has restarted") != std::string::npos);
 }
 
+TEST_CASE("Under Durability wait, a replica with a stopped applier acknowledges nothing once the successor is open") {
+  Scene scene(Scene::Alone::waits);
+  auto& servers = scene.servers();
+  set_semi_sync(servers.master(), "timeout", "4294967295");
+  servers[2].execute(is_mysql ? "STOP REPLICA SQL_THREAD" : "STOP SLAVE SQL_THREAD");
+  scene.write();
+  REQUIRE(support::wait_until([&] { return written_by(servers[1]) == written_by(servers.master()); }, patience));
+  Recovery recovery;
+  auto failure = recovery.failure(servers);
+  failure.lost.durability = topology::Durability::wait;
+  failure.lost.holders.wait_count = 1;
+  for (const auto& replica : failure.replicas) {
+    failure.lost.holders.replicas.push_back({replica.instance->key, replica.instance->started});
+  }
+  const auto receiver = [&] {
+    return replication_status(servers[2]).text(is_mysql ? "Replica_IO_Running" : "Slave_IO_Running");
+  };
+  std::string at_promotion;
+  auto options = recovery_options();
+  options.on_promoted = [&](const auto&) { at_promotion = receiver(); };
+  servers.master().kill();
+  const auto report = recovery.loop.run(topology::recovery::recover_master(
+      std::move(failure), options, {recovery.journal, recovery.publication, recovery.hooks, recovery.witness}));
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(servers[1]));
+  CHECK(at_promotion == "No");
+  CHECK(receiver() == "Yes");
+  CHECK(report.certificate.value_or(Certificate()).verdict == CertificateVerdict::lossless);
+}
+
 }  // namespace test

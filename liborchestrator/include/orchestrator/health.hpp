@@ -1,0 +1,55 @@
+// The health of a cluster, as `orchestrator-client status` prints it.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "topology/cluster_info.hpp"
+#include "topology/supervisor/members.hpp"
+
+namespace orchestrator {
+
+struct ClusterHealth {
+  enum class Level { ok, notice, warning, critical };
+  enum class Answer { unknown, yes, no, not_applicable };
+
+  // Aspects and codes are texts, since a group of a later release may have more of them.
+  struct Problem {
+    Level level = Level::warning;
+    std::string aspect{};  // "writes", "endpoints", "replication" …
+    std::string code{};
+    std::optional<topology::InstanceKey> instance{};
+    std::string problem{};
+    std::string remedy{};
+  };
+
+  topology::ClusterInfo cluster{};  // without its id
+  Level level = Level::warning;     // of the worst problem
+  std::optional<topology::InstanceKey> master{};
+  std::optional<topology::InstanceKey> successor{};  // if the master failed now
+  Answer takes_writes = Answer::unknown;
+  Answer can_fail_over = Answer::unknown;
+  Answer can_switch_over = Answer::unknown;
+  Answer endpoints_lead_to_master = Answer::unknown;
+  std::string durability{};  // "semi-sync", "degraded", "asynchronous" or "unknown"
+  std::optional<std::chrono::seconds> max_lag{};
+  std::vector<Problem> problems{};                            // the worst first
+  std::vector<topology::supervisor::MemberStatus> members{};  // the master first; none from a leader of release 0.4
+};
+
+// In the order of the enumerators.
+inline constexpr auto health_level_names = std::to_array<std::string_view>({"ok", "notice", "warning", "critical"});
+inline constexpr auto health_answer_names = std::to_array<std::string_view>({"unknown", "yes", "no", "not-applicable"});
+
+[[nodiscard]] constexpr std::string_view name_of(ClusterHealth::Level level) {
+  return health_level_names.at(static_cast<std::size_t>(level));
+}
+[[nodiscard]] constexpr std::string_view name_of(ClusterHealth::Answer answer) {
+  return health_answer_names.at(static_cast<std::size_t>(answer));
+}
+
+}  // namespace orchestrator

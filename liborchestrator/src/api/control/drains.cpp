@@ -1,0 +1,200 @@
+// The commands drain and undrain. The supervisor changes the servers; the publishing targets are checked here.
+#include <fmt/format.h>
+
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include "api/audit_line.hpp"
+#include "api/control/commands.hpp"
+#include "api/control/operation_order.hpp"
+#include "api/request_values.hpp"
+#include "api/simple_duration.hpp"
+#include "api/token_scope.hpp"
+#include "shared/text.hpp"
+#include "topology/text.hpp"
+#include "views/key_json.hpp"
+
+namespace orchestrator::api::control {
+
+namespace asio = boost::asio;
+using topology::supervisor::DrainRequest;
+
+namespace {
+
+// Of a data center, a token for some clusters gets only their servers.
+std::optional<Reply> read_drained_servers(const Call& call, const RequestContext& context, DrainRequest& request) {
+  const auto& fleet = *call.topology;
+  const auto& data_center = query_value(context, "dc");
+  const auto names = words_of(query_value(context, "instances"), ", ");
+  const auto is_covered = [&](const topology::Node& node) {
+    return context.clusters.empty() || covers_cluster(call, node.cluster, context.clusters);
+  };
+  if (names.empty() == data_center.empty()) {
+    return Reply::invalid("name either servers (instances) or a data center (dc); nothing was done");
+  }
+  for (const auto name : names) {
+    const auto key = topology::parse_instance_key(name, call.settings->default_port);
+    const auto index = key ? fleet.find(known_key(*key, call.services.fleet, fleet)) : std::nullopt;
+    if (!context.clusters.empty() && !(index && is_covered(fleet.node(*index)))) {
+      return Reply::failure(
+          ControlErrc::access_denied,
+          "Unauthorized: the API token is limited to known instances of the clusters " + context.clusters);
+    }
+    if (!index) {
+      return Reply::failure(ControlErrc::not_found, "Cannot read instance: " + std::string(name));
+    }
+    request.servers.push_back(fleet.node(*index).key());
+  }
+  for (const auto& node : fleet.nodes()) {
+    if (names.empty() && node.instance() != nullptr && node.instance()->attributes.data_center == data_center &&
+        is_covered(node)) {
+      request.servers.push_back(node.key());
+    }
+  }
+  if (request.servers.empty()) {
+    return Reply::failure(ControlErrc::not_found, "No server is in data center '" + data_center +
+                                                      "'; see DataCenterPattern and DetectDataCenterQuery");
+  }
+  return std::nullopt;
+}
+
+std::optional<Reply> read_drain_options(const RequestContext& context, topology::supervisor::DrainOptions& options) {
+  constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss"});
+  constexpr auto texts =
+      std::to_array<std::string_view>({"allow", "instances", "dc", "owner", "duration", "timeout", "tag"});
+  if (auto error = unknown_parameter(context.request.query, flags, texts); !error.empty()) {
+    return Reply::invalid(std::move(error));
+  }
+  for (const auto& [name, flag] : {std::pair("dry-run", &options.dry_run), std::pair("force", &options.force),
+                                   std::pair("accept-data-loss", &options.accept_data_loss)}) {
+    const auto given = is_set(context.request.query, name);
+    if (!given) {
+      return Reply::rejected(given.error());
+    }
+    *flag = *given;
+  }
+  for (const auto& [name, length] :
+       {std::pair("duration", &options.duration), std::pair("timeout", &options.timeout)}) {
+    const auto& text = query_value(context, name);
+    const auto given = text.empty() ? *length : parse_simple_duration(text);
+    if (!given) {
+      return Reply::rejected(given.error());
+    }
+    *length = given->count() > 0 ? *given : *length;
+  }
+  const auto allowed = allowed_refusals(context);
+  if (!allowed) {
+    return Reply::rejected(allowed.error());
+  }
+  const auto& owner = query_value(context, "owner");
+  options.allow = *allowed;
+  options.owner = !owner.empty() ? owner : !context.user.empty() ? context.user : "drain";
+  options.tag = query_value(context, "tag").substr(0, 100);
+  return std::nullopt;
+}
+
+// Which store or proxy may still send clients to the server; "" if none does.
+asio::awaitable<std::string> find_stale_route(const ApiServices& services, topology::InstanceKey server) {
+  const auto fleet = services.fleet.topology();
+  const auto index = fleet->find(server);
+  if (!index) {
+    co_return std::string();
+  }
+  const std::optional cluster = fleet->node(*index).cluster;
+  const auto stores = co_await services.masters.status(fleet, cluster);
+  if (!stores) {
+    co_return stores.error().message();
+  }
+  const auto lists_it = [name = server.to_string()](const StoredReplicas& each) {
+    return !each.is_in_step || std::ranges::count(words_of(each.healthy, ","), name) > 0;
+  };
+  for (const auto& store : *stores) {
+    if (!store.error.empty() || !std::ranges::all_of(store.clusters, &StoredMaster::is_in_step) ||
+        std::ranges::any_of(store.replicas, lists_it)) {
+      co_return store.store + " is not up to date";
+    }
+  }
+  co_return std::string();
+}
+
+asio::awaitable<std::string> await_routes(const ApiServices& services, std::vector<topology::InstanceKey> servers) {
+  const auto executor = co_await asio::this_coro::executor;
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  while (!servers.empty()) {
+    const auto stale = co_await find_stale_route(services, servers.back());
+    if (stale.empty()) {
+      servers.pop_back();
+    } else if (std::chrono::steady_clock::now() >= deadline) {
+      co_return "Clients may still reach the drained servers: " + stale +
+          "; see orchestrator-client kv-status, then repeat the command";
+    } else {
+      asio::steady_timer timer(executor, std::chrono::milliseconds(200));
+      co_await timer.async_wait(asio::use_awaitable);
+    }
+  }
+  co_return std::string();
+}
+
+asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext context, DrainRequest::Kind kind) {
+  const Call call(services, context.user);
+  const bool drains = kind == DrainRequest::Kind::drain;
+  const std::string name = drains ? "drain" : "undrain";
+  DrainRequest request;
+  request.kind = kind;
+  request.requested_by = context.user;
+  request.is_wanted = context.request.peer.is_there;
+  for (const auto& rejected :
+       {read_drain_options(context, request.options), read_drained_servers(call, context, request)}) {
+    if (rejected) {
+      co_return *rejected;
+    }
+  }
+  const auto result = co_await services.operations.drain(request);
+  if (!result) {
+    co_return Reply::unavailable(result.error());
+  }
+  const auto& report = result->report;
+  const auto& options = request.options;
+  auto failure = result->error.code ? fmt::format("Cannot {}: {}", name, result->error.context) : "";
+  if (failure.empty() && drains && !options.dry_run && !options.force) {
+    failure = co_await await_routes(services, report.servers);
+  }
+  const bool has_acted = !options.dry_run && !report.steps.empty();
+  for (std::size_t at = 0; has_acted && at < report.servers.size(); ++at) {
+    const auto& server = report.servers[at];
+    auto steps = report.steps;
+    std::erase_if(steps, [&](const std::string& step) {
+      return report.servers.size() > 1 && step.find(server.to_string()) == std::string::npos;
+    });
+    auto line =
+        audit_line(call, name, server,
+                   topology::log_text(fmt::format("{}{}{}{}", fmt::join(steps, "; "), options.force ? " (forced)" : "",
+                                                  failure.empty() ? "" : ". ", failure)));
+    co_await record_audit(services, std::move(line));
+  }
+  JsonWriter out;
+  write_keys(out.begin_object().key("Servers"), report.servers);
+  auto reply = Reply::done(options.dry_run ? "Dry run, nothing was changed"
+                           : drains        ? "The servers can be stopped"
+                                           : "The servers are in service");
+  if (!failure.empty()) {
+    reply = Reply::failure(has_acted ? ControlErrc::failed : ControlErrc::refused, failure);
+    reply.refusal = result->error.refusal;
+  }
+  reply.details = reply.report =
+      out.key("Steps").texts(report.steps).key("Warnings").texts(report.warnings).end_object().take();
+  co_return reply;
+}
+
+}  // namespace
+
+asio::awaitable<Reply> drain(const ApiServices& services, RequestContext context) {
+  return run_drain(services, std::move(context), DrainRequest::Kind::drain);
+}
+
+asio::awaitable<Reply> undrain(const ApiServices& services, RequestContext context) {
+  return run_drain(services, std::move(context), DrainRequest::Kind::undrain);
+}
+
+}  // namespace orchestrator::api::control

@@ -1,0 +1,63 @@
+// Reads the members of an answer. One that earlier releases lack gives a default.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "topology/cluster_info.hpp"
+
+namespace orchestrator::client {
+
+// Null if there is none.
+inline const boost::json::value& field(const boost::json::value& from, std::string_view name) {
+  static const boost::json::value none;
+  const auto* const found = from.is_object() ? from.get_object().if_contains(name) : nullptr;
+  return found == nullptr ? none : *found;
+}
+
+inline std::string text_at(const boost::json::value& from, std::string_view name) {
+  const auto* const text = field(from, name).if_string();
+  return text == nullptr ? std::string() : std::string(*text);
+}
+
+inline bool flag_at(const boost::json::value& from, std::string_view name) {
+  return field(from, name) == true;
+}
+
+template <class Convert>
+auto list_at(const boost::json::value& from, std::string_view name, Convert convert) {
+  std::vector<decltype(convert(from))> list;
+  if (const auto* const elements = field(from, name).if_array()) {
+    for (const auto& element : *elements) list.push_back(convert(element));
+  }
+  return list;
+}
+
+inline std::vector<std::string> texts_at(const boost::json::value& from, std::string_view name) {
+  return list_at(from, name, [](const boost::json::value& text) { return std::string(text.as_string()); });
+}
+
+inline topology::InstanceKey key_from(const boost::json::value& key) {
+  return {text_at(key, "Hostname"), key.at("Port").to_number<std::uint16_t>()};
+}
+
+inline std::optional<topology::InstanceKey> key_at(const boost::json::value& from, std::string_view name) {
+  if (text_at(field(from, name), "Hostname").empty()) return std::nullopt;
+  return key_from(from.at(name));
+}
+
+inline topology::ClusterInfo cluster_from(const boost::json::value& from) {
+  return {.id = {},
+          .name = text_at(from, "ClusterName"),
+          .alias = text_at(from, "ClusterAlias"),
+          .domain = text_at(from, "ClusterDomain"),
+          .count_instances = from.at("CountInstances").to_number<std::size_t>(),
+          .heuristic_lag = std::chrono::seconds(from.at("HeuristicLag").as_int64()),
+          .has_automated_master_recovery = flag_at(from, "HasAutomatedMasterRecovery"),
+          .has_automated_intermediate_master_recovery = flag_at(from, "HasAutomatedIntermediateMasterRecovery")};
+}
+
+}  // namespace orchestrator::client

@@ -1,0 +1,51 @@
+// What the record of a cluster remembers of one server.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "topology/server_state.hpp"
+#include "topology/topology.hpp"
+
+namespace topology::supervisor {
+
+// The state that an undrain restores.
+struct DrainedState {
+  bool was_writable = false;
+  bool was_stopped = false;
+  bool was_semi_sync_replica = false;
+  std::uint32_t master_wait_count = 0;  // if the drain has lowered it
+
+  friend bool operator==(const DrainedState&, const DrainedState&) = default;
+};
+
+// Most servers have none.
+struct MemberNote {
+  InstanceKey key{};
+  ClusterId cluster{};  // in whose record it is stored
+  std::optional<DrainedState> drain{};
+  TransactionSet harmless{};        // errant transactions that an operator has acknowledged
+  std::uint32_t applier_error = 0;  // until the applier runs again; a change of the source clears it on the server
+  std::uint32_t copies = 0;         // rebuilds that have begun since its data was last known to be complete
+
+  [[nodiscard]] bool is_empty() const { return !drain && harmless.empty() && applier_error == 0 && copies == 0; }
+
+  void show_applier_error(ServerState& server) const {
+    if (applier_error != 0 && server.channels.size() == 1 && !is_started(server.channels.front().sql_thread)) {
+      server.channels.front().last_sql_errno = applier_error;
+    }
+  }
+
+  friend bool operator==(const MemberNote&, const MemberNote&) = default;
+};
+
+using MemberNotes = std::map<InstanceKey, MemberNote>;
+
+// An empty one if the server has none.
+[[nodiscard]] inline const MemberNote& note_on(const MemberNotes& notes, const InstanceKey& server) {
+  static const MemberNote none;
+  const auto found = notes.find(server);
+  return found == notes.end() ? none : found->second;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,266 @@
+// A member gets the first state that applies, in the order of MemberStatus::State.
+#include "policy/members.hpp"
+
+#include <algorithm>
+
+#include "core/format.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "recovery/assessment.hpp"
+#include "recovery/following.hpp"
+#include "recovery/master_history.hpp"
+#include "recovery/transactions.hpp"
+#include "topology/text.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+// A lone server may report the alias of the cluster that it has left, so an alias counts only if it is another one.
+bool belongs_elsewhere(const Node& node, const Cluster& cluster, const Topology& topology) {
+  const auto& other = topology.cluster_of(node);
+  const bool has_own_alias =
+      other.alias != other.name && other.alias != cluster.alias && cluster.claimed_alias != other.alias;
+  return &other != &cluster && (has_own_alias || (other.members.size() > 1 && other.claimed_alias.empty() &&
+                                                  serving_master(topology, other) != nullptr));
+}
+
+class MemberAssessment {
+ public:
+  MemberAssessment(const Cluster& cluster, const FleetView& view, const ViewPolicy& policy)
+      : view_(view),
+        topology_(*view.topology),
+        policy_(policy),
+        master_(topology_.node(topology_.writable_master(cluster).value_or(cluster.root))),
+        errant_(errant_transactions(cluster, topology_)) {}
+
+  [[nodiscard]] MemberStatus status_of(const Node& node, bool is_old_master) const {
+    const auto* const instance = node.instance();
+    auto [state, problem, remedy] = judge(node);
+    MemberStatus status{.key = node.key(), .state = state, .problem = std::move(problem), .remedy = std::move(remedy)};
+    if (instance != nullptr && instance->is_replica()) {
+      status.source = node.master ? topology_.node(*node.master).key() : instance->master_key();
+    }
+    status.role = &node == &master_                  ? Role::master
+                  : is_old_master                    ? Role::old_master
+                  : status.source || node.upstream() ? Role::replica
+                                                     : Role::none;
+    if (instance != nullptr && node.observation->check.last_check_valid) {
+      using enum MemberStatus::SemiSync;
+      status.lag = status.source ? instance->lag : std::nullopt;
+      status.semi_sync = recovery::is_acknowledging(node) && &node != &master_       ? replica
+                         : instance->semi_sync.master_status && !instance->read_only ? source
+                                                                                     : off;
+    }
+    return status;
+  }
+
+ private:
+  using Role = MemberStatus::Role;
+  using State = MemberStatus::State;
+
+  struct Judged {
+    State state = State::ok;
+    std::string problem{};
+    std::string remedy{};
+  };
+
+  [[nodiscard]] Judged judge(const Node& node) const {
+    const auto& key = node.key();
+    const auto* const downtime = downtime_of(*view_.annotations, key, view_.now);
+    if (view_.note_on(key).copies > 0) {
+      return {State::incomplete, "may have incomplete data, because its rebuild has not ended",
+              node.observation->check.last_check_valid ? "" : "start it with read_only"};
+    }
+    if (downtime != nullptr && downtime->reason != lost_in_recovery) {
+      return {drain_of(key, view_) ? State::drained : State::downtimed};
+    }
+    if (view_.note_on(key).drain && downtime == nullptr) {
+      return {State::drained, "is still drained, and its downtime has ended",
+              node.observation->check.last_check_valid
+                  ? "orchestrator-client -c undrain -i " + shell_word(key.to_string())
+                  : "start it and use undrain, or repeat the drain"};
+    }
+    if (!node.observation->check.last_check_valid) {
+      return {State::unreachable, describe(Problem::last_check_invalid, node, topology_),
+              &node == &master_ ? "" : "start it; if it is gone for good, use forget"};
+    }
+    if (node.cluster == master_.cluster) {
+      return judge_replication(node);
+    }
+    return {State::outside,
+            node.instance()->read_only ? "does not replicate from the cluster"
+                                       : "is writable, and does not replicate from the cluster",
+            node.instance()->read_only ? "" : "use set-read-only; if it has left on purpose, use forget"};
+  }
+
+  [[nodiscard]] Judged judge_replication(const Node& node) const {
+    const auto& server = *node.instance();
+    const auto& note = view_.note_on(node.key());
+    auto found = problems(node, view_.now, policy_);
+    std::erase(found, Problem::errant_gtid);
+    auto text = found.empty() ? "" : describe(found.front(), node, topology_);
+    const auto has = [&](Problem problem) { return !found.empty() && found.front() == problem; };
+    const bool is_writable = !server.read_only && node.master && !node.is_co_master && !node.in_cycle &&
+                             server.group.name.empty() && !server.is_galera_node &&
+                             !server.version.is_binlog_server() && &node != &master_;
+    const auto with_rest = [&](const std::string& first) { return first + (text.empty() ? "" : "; it also " + text); };
+    if (has(Problem::not_recently_checked)) {
+      return {State::unknown, text};
+    }
+    if (const auto errant = errant_.find(node.key());
+        errant != errant_.end() && !are_acknowledged(errant->second, note)) {
+      return {
+          State::diverged,
+          with_rest(format("{}has errant transactions: {}", is_writable ? "is writable and " : "", errant->second)),
+          format("compare its data with the master's; if the transactions are harmless, use ack-errant-transactions{}",
+                 server.version.is_mariadb() ? "" : " or gtid-errant-inject-empty")};
+    }
+    const auto has_failed = [](const ReplicationChannel& each) {
+      return each.last_sql_errno != 0 || each.last_io_errno != 0;
+    };
+    const bool shows_error = std::ranges::any_of(server.channels, has_failed);
+    if (has(Problem::not_replicating) && (shows_error || note.applier_error != 0)) {
+      return {State::broken,
+              shows_error ? text
+                          : format("does not replicate: its SQL thread has stopped with error {}", note.applier_error),
+              "correct the cause, and use start-replica"};
+    }
+    if (is_writable) {
+      return {State::writable, with_rest("is a replica and read_only is off")};
+    }
+    return {found.empty() ? State::ok : has(Problem::replication_lag) ? State::lagging : State::stopped, text};
+  }
+
+  const FleetView& view_;
+  const Topology& topology_;
+  const ViewPolicy& policy_;
+  const Node& master_;
+  std::map<InstanceKey, TransactionSet> errant_;
+};
+
+// Nearly every replica has logged nothing that its master lacks, apart from the master's own latest transactions.
+bool may_have_errant(const Instance& replica, const Instance& master) {
+  if (replica.gtid_binlog_state == master.gtid_binlog_state) {
+    return false;
+  }
+  const auto own = MariadbGtidPosition::parse(replica.gtid_binlog_state);
+  const auto known = MariadbGtidPosition::parse(master.gtid_binlog_state);
+  return own && known && std::ranges::any_of(recovery::gtids_of(*own), [&](const MariadbGtid& gtid) {
+           return gtid.server_id != master.server_id &&
+                  recovery::sequence_of(*known, gtid.domain, gtid.server_id) < gtid.sequence;
+         });
+}
+
+}  // namespace
+
+void follow_members(std::vector<InstanceKey>& members, const Cluster& cluster, const Topology& topology) {
+  std::erase_if(members, [&](const InstanceKey& key) {
+    const auto index = topology.find(key);
+    return !index || belongs_elsewhere(topology.node(*index), cluster, topology);
+  });
+  for (const auto index : cluster.members) {
+    const auto& key = topology.node(index).key();
+    if (const auto place = std::ranges::lower_bound(members, key); place == members.end() || *place != key) {
+      members.insert(place, key);
+    }
+  }
+}
+
+void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& view) {
+  for (const auto index : cluster.members) {
+    const auto& node = view.topology->node(index);
+    const auto& check = node.observation->check;
+    const auto* const channel = check.last_check_valid ? node.instance()->primary_channel() : nullptr;
+    if (channel == nullptr || (channel->last_sql_errno == 0 && !notes.contains(node.key())) ||
+        view.was_operated_since(node.key(), check.last_seen)) {
+      continue;
+    }
+    auto& note = notes[node.key()];
+    note.key = node.key();
+    note.cluster = cluster.id;
+    note.applier_error = is_started(channel->sql_thread) ? 0
+                         : channel->last_sql_errno != 0  ? channel->last_sql_errno
+                                                         : note.applier_error;
+    // A rebuild removes the source first, so either the copy has brought one, or an operator has attached it.
+    note.copies = channel->is_replicating() ? 0 : note.copies;
+  }
+}
+
+std::string drain_reason(const DrainedState& state) {
+  return format("drain{}{}",
+                state.was_stopped             ? " of a stopped replica"
+                : state.was_semi_sync_replica ? " of a semi-sync replica"
+                                              : "",
+                state.was_writable ? ", writable" : "");
+}
+
+std::optional<DrainedState> parse_drain_reason(std::string_view reason) {
+  const DrainedState state{.was_writable = reason.ends_with("writable"),
+                           .was_stopped = reason.starts_with("drain of a stopped"),
+                           .was_semi_sync_replica = reason.starts_with("drain of a semi-sync")};
+  return drain_reason(state) == reason ? std::optional(state) : std::nullopt;
+}
+
+std::optional<DrainedState> drain_of(const InstanceKey& server, const FleetView& view) {
+  const auto& stored = view.note_on(server).drain;
+  const auto* const downtime = downtime_of(*view.annotations, server, view.now);
+  return stored || downtime == nullptr ? stored : parse_drain_reason(downtime->reason);
+}
+
+std::map<InstanceKey, TransactionSet> errant_transactions(const Cluster& cluster, const Topology& topology) {
+  std::map<InstanceKey, TransactionSet> found;
+  const auto* const master = serving_master(topology, cluster);
+  std::vector<const Node*> replicas;
+  bool has_suspect = false;
+  for (const auto index : cluster.members) {
+    const auto& node = topology.node(index);
+    if (!node.errant_gtid_set.empty()) {  // the topology has those of MySQL
+      found.emplace(node.key(), TransactionSet::parse(Flavour::mysql, node.errant_gtid_set).value());
+    } else if (master != nullptr && &node != master && node.observation->check.last_check_valid) {
+      replicas.push_back(&node);
+      has_suspect = has_suspect || may_have_errant(*node.instance(), *master->instance());
+    }
+  }
+  if (!has_suspect) {
+    return found;
+  }
+  std::vector<recovery::Contender> contenders(replicas.size());
+  for (std::size_t at = 0; at < replicas.size(); ++at) {
+    contenders[at].instance = replicas[at]->observation->instance;
+    contenders[at].state = observed_state(*replicas[at]->instance());
+  }
+  const recovery::LostMaster origin{master->key(), master->observation->instance, {}};
+  const auto servers = recovery::readable_among(contenders);
+  const auto history = recovery::MasterHistory::make(origin, servers);
+  for (const auto& each : contenders) {
+    if (auto errant = history->errant(each).transactions; !errant.empty()) {
+      found.emplace(each.state.key, std::move(errant));
+    }
+  }
+  return found;
+}
+
+bool are_acknowledged(const TransactionSet& errant, const MemberNote& note) {
+  return !note.harmless.empty() && note.harmless.contains(errant);
+}
+
+std::vector<MemberStatus> members_of(const Cluster& cluster, std::span<const InstanceKey> old_masters,
+                                     const FleetView& view, const ViewPolicy& policy) {
+  auto keys = view.record_of(cluster.id).members;
+  follow_members(keys, cluster, *view.topology);
+  for (const auto& key : old_masters) {
+    if (view.topology->find(key) && std::ranges::count(keys, key) == 0) {
+      keys.push_back(key);
+    }
+  }
+  const MemberAssessment assessment(cluster, view, policy);
+  std::vector<MemberStatus> members;
+  members.reserve(keys.size());
+  for (const auto& key : keys) {
+    members.push_back(
+        assessment.status_of(view.topology->node(*view.topology->find(key)), std::ranges::count(old_masters, key) > 0));
+  }
+  std::ranges::stable_partition(members, [](const auto& each) { return each.role == MemberStatus::Role::master; });
+  return members;
+}
+
+}  // namespace topology::supervisor

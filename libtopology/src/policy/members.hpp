@@ -1,0 +1,32 @@
+// Compares the servers of a cluster with its record. All functions are pure.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "policy/failure_scope.hpp"
+#include "topology/supervisor/members.hpp"
+
+namespace topology::supervisor {
+
+// Adds the servers that are in the cluster now, and drops those whose membership has ended; see MemberStatus.
+void follow_members(std::vector<InstanceKey>& members, const Cluster& cluster, const Topology& topology);
+// Brings the notes on the servers that are in the cluster up to date.
+void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& view);
+
+// The reason of a drain's downtime. It is the only record of a drain by the client of release 0.4.
+[[nodiscard]] std::string drain_reason(const DrainedState& state);
+// From its note, or from a downtime with exactly such a reason.
+[[nodiscard]] std::optional<DrainedState> drain_of(const InstanceKey& server, const FleetView& view);
+[[nodiscard]] std::optional<DrainedState> parse_drain_reason(std::string_view reason);
+
+// recovery::errant_in() of each replica that has any, at any depth, by the latest probes.
+[[nodiscard]] std::map<InstanceKey, TransactionSet> errant_transactions(const Cluster& cluster,
+                                                                        const Topology& topology);
+[[nodiscard]] bool are_acknowledged(const TransactionSet& errant, const MemberNote& note);
+
+// The remedies have no commands yet; see supervisor/advisor.hpp. `old_masters` are those on the fence list.
+[[nodiscard]] std::vector<MemberStatus> members_of(const Cluster& cluster, std::span<const InstanceKey> old_masters,
+                                                   const FleetView& view, const ViewPolicy& policy);
+
+}  // namespace topology::supervisor

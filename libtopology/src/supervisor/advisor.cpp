@@ -1,0 +1,206 @@
+// A command is printed only after its dry run has passed; otherwise the refusal is.
+#include "supervisor/advisor.hpp"
+
+#include <algorithm>
+
+#include "core/format.hpp"
+#include "core/pause.hpp"
+#include "policy/members.hpp"
+#include "topology/text.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+
+namespace {
+
+// The operation that would bring the member back without replacing its data.
+std::optional<operations::Request> way_back(const MemberStatus& member, const InstanceKey& master) {
+  using enum MemberStatus::State;
+  if (member.state == writable) {
+    return operations::set_read_only(member.key);
+  }
+  if (member.state == stopped && member.role != MemberStatus::Role::master) {
+    return operations::start_replica(member.key);
+  }
+  if (member.state != outside || !member.remedy.empty()) {
+    return std::nullopt;
+  }
+  if (member.role == MemberStatus::Role::old_master) {
+    return operations::Request("rejoin", member.key);
+  }
+  return member.source ? operations::relocate(member.key, master) : operations::attach_replica(member.key, master);
+}
+
+// A new copy cures neither the network nor an account.
+bool may_need_copy(const MemberStatus& member, const FleetView& view) {
+  using enum MemberStatus::State;
+  constexpr std::array<std::uint32_t, 2> position_refused{1236, 13114};
+  const auto index = view.topology->find(member.key);
+  if (!index || !view.topology->node(*index).observation->check.last_check_valid ||
+      member.role == MemberStatus::Role::master) {
+    return false;
+  }
+  const auto is_about_data = [&](const ReplicationChannel& each) {
+    return each.last_io_errno == 0 || std::ranges::count(position_refused, each.last_io_errno) > 0;
+  };
+  return member.state == incomplete || member.state == diverged ||
+         (member.state == broken &&
+          std::ranges::all_of(view.topology->node(*index).instance()->channels, is_about_data));
+}
+
+std::string advice_for(const operations::Request& request, const operations::Report& prediction) {
+  if (prediction.end != operations::End::done) {
+    return format("{} would be refused: {}", request.operation, prediction.message);
+  }
+  return format("orchestrator-client -c {} -i {}{}{}{}", request.operation, shell_word(request.instance.to_string()),
+                request.destination ? " -d " + shell_word(request.destination->to_string()) : "",
+                request.allow.empty() ? "" : " --allow " + join(request.allow, ","),
+                request.accept_data_loss ? " --accept-data-loss" : "");
+}
+
+}  // namespace
+
+asio::awaitable<Advisor::Advice> Advisor::advise(MemberStatus member, InstanceKey master) {
+  Advice advice{member.remedy};
+  bool needs_copy = may_need_copy(member, tools_.parts.view());
+  if (const auto request = way_back(member, master)) {
+    const auto report = co_await operations_->predict(*request);
+    advice.extra = join(report.lines, ", ");
+    needs_copy = !report.lines.empty() || report.error.refusal == info(Refusal::purged_logs).name;
+    advice.remedy = needs_copy ? "" : advice_for(*request, report);
+  }
+  if (!needs_copy) {
+    co_return advice;
+  }
+  operations::Request rebuild("rebuild", member.key);
+  if (member.role != MemberStatus::Role::old_master &&
+      (!member.source || member.state == MemberStatus::State::outside)) {
+    rebuild.destination = master;
+    rebuild.allow.emplace_back(info(Refusal::not_a_replica).name);
+  }
+  rebuild.accept_data_loss = true;
+  const auto report = co_await operations_->predict(rebuild);
+  rebuild.accept_data_loss = !report.lines.empty();
+  const auto* const purpose = report.end != operations::End::done ? ""
+                              : report.extra_transactions == 0    ? "to replace its data, run: "
+                              : tools_.policy.operations.save_directory.empty()
+                                  ? "to destroy them, once you have exported what you need, run: "
+                                  : "to save them to a file and replace its data, run: ";
+  advice.remedy += format("{}{}{}", advice.remedy.empty() ? "" : "; ", purpose, advice_for(rebuild, report));
+  co_return advice;
+}
+
+asio::awaitable<void> Advisor::work(std::shared_ptr<Advisor> self) {
+  const auto leave = net::on_release([self] { --self->workers_; });
+  while (!self->queue_.empty() && !self->is_stopped_) {
+    const auto entry = self->queue_.back().lock();
+    self->queue_.pop_back();
+    if (!entry) {
+      continue;
+    }
+    const auto master = entry->members.front().key;
+    auto takeover = operations::takeover(master);
+    const auto report = co_await self->operations_->predict(std::move(takeover));
+    Answers answers{report.end == operations::End::done ? "" : report.message};
+    for (const auto& member : entry->members) {
+      if (!member.problem.empty() && !self->is_stopped_) {
+        auto advice = co_await self->advise(member, master);
+        answers.members.emplace(member.key, std::move(advice));
+      }
+    }
+    entry->lifetime = answers == entry->answers ? std::min<Clock::duration>(2 * entry->lifetime, 10min) : 2s;
+    entry->answers = std::move(answers);
+    entry->since = Clock::now();
+    entry->is_pending = false;
+  }
+}
+
+Advisor::EntryPtr Advisor::entry_for(const ClusterReadiness& cluster, Asker asker) {
+  constexpr std::size_t most_workers = 8;
+  const auto shape = [](const MemberStatus& each) {
+    return std::tie(each.key, each.role, each.state, each.semi_sync, each.source, each.remedy);
+  };
+  decltype(Entry::points) points;
+  for (const auto& point : cluster.points) {
+    points.emplace_back(point.instance, point.kind);
+  }
+  auto& entry = entries_[cluster.cluster.id];
+  if (!entry || entry->points != points || !std::ranges::equal(entry->members, cluster.members, {}, shape, shape)) {
+    entry = std::make_shared<Entry>(Entry{cluster.members, std::move(points)});
+  }
+  const auto age = Clock::now() - entry->since;
+  const bool is_due = asker == Asker::monitor ? age > (entry->answers ? 10min : 1min) && queue_.size() < most_workers
+                                              : asker == Asker::fresh || !entry->answers || age > entry->lifetime ||
+                                                    (asker == Asker::cluster && age > 10s);
+  if (is_due && !std::exchange(entry->is_pending, true)) {
+    queue_.push_back(entry);
+    if (workers_ < most_workers) {
+      ++workers_;
+      tools_.parts.tasks.spawn("prediction", work(shared_from_this()));
+    }
+  }
+  return entry;
+}
+
+void Advisor::fill_in(ClusterReadiness& cluster, const Answers& answers) {
+  cluster.is_takeover_checked = true;
+  if (!answers.takeover_refusal.empty()) {
+    cluster.takeover_blockers.push_back({ReadinessPoint::Severity::weakens,
+                                         ReadinessPoint::Kind::takeover,
+                                         {},
+                                         "a switchover would be refused: " + answers.takeover_refusal});
+  }
+  for (auto& member : cluster.members) {
+    const auto advice = answers.members.find(member.key);
+    if (advice == answers.members.end()) {
+      continue;
+    }
+    member.remedy = advice->second.remedy;
+    if (!advice->second.extra.empty()) {
+      member.state = MemberStatus::State::diverged;
+      member.problem += ", and has transactions that the master lacks: " + advice->second.extra;
+    }
+  }
+}
+
+asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters, Asker asker) {
+  const auto view = tools_.parts.view();
+  const auto& topology = *view.topology;
+  std::map<ClusterIndex, std::vector<InstanceKey>> old_masters;
+  for (const auto& each : active_->deposed().all()) {
+    if (const auto index = topology.find(each.successor); index && each.is_replaced) {
+      old_masters[topology.node(*index).cluster].push_back(each.key);
+    }
+  }
+  std::erase_if(entries_, [oldest = Clock::now() - 1h](const auto& each) { return each.second->since < oldest; });
+  std::vector<std::pair<ClusterReadiness*, EntryPtr>> asked;
+  for (auto& each : clusters) {
+    const auto index = topology.find(each.master);
+    if (!index) {
+      continue;
+    }
+    const auto& master = topology.node(*index);
+    const auto& cluster = topology.cluster_of(master);
+    each.members = members_of(cluster, old_masters[master.cluster], view, tools_.policy.analysis.view);
+    rebuilds_->mark_running(each.members);
+    if (each.members.size() > 1 && serving_master(topology, cluster) == &master &&
+        !active_->is_recovering(cluster.id) && !operations_->holds(cluster.id)) {
+      asked.emplace_back(&each, entry_for(each, asker));
+    }
+  }
+  const auto is_pending = [](const auto& each) { return each.second->is_pending; };
+  const auto deadline = Clock::now() + (asker == Asker::monitor ? 0s : 3s);
+  while (!is_stopped_ && Clock::now() < deadline && std::ranges::any_of(asked, is_pending)) {
+    co_await pause_for(5ms);
+  }
+  for (const auto& [cluster, entry] : asked) {
+    if (entry->answers) {
+      fill_in(*cluster, *entry->answers);
+    }
+    rebuilds_->explain(cluster->members);
+  }
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,79 @@
+// Completes readiness with what only the operations' own checks can say: would a takeover work, and which command
+// brings a member back.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "supervisor/active_recoveries.hpp"
+#include "supervisor/planned_operations.hpp"
+#include "supervisor/rebuilds.hpp"
+
+namespace topology::supervisor {
+
+// The checks log in to the servers. Their answers are therefore kept while the cluster stays as it is, and longer each
+// time that they come out the same. Belongs to one term of leadership, and is confined to one executor.
+class Advisor : public std::enable_shared_from_this<Advisor> {
+ public:
+  enum class Asker {
+    monitor,  // waits for nothing, and leaves a cluster alone that has just changed
+    fleet,    // these wait a few seconds for the checks
+    cluster,  // accepts an answer of some seconds ago
+    fresh,
+  };
+
+  Advisor(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
+          std::shared_ptr<const Rebuilds> rebuilds)
+      : active_(std::move(active)),
+        operations_(std::move(operations)),
+        rebuilds_(std::move(rebuilds)),
+        tools_(active_->tools()) {}
+
+  // Fills in ClusterReadiness::members and takeover_blockers.
+  [[nodiscard]] boost::asio::awaitable<void> complete(std::vector<ClusterReadiness>& clusters, Asker asker);
+  void forget() noexcept { entries_.clear(); }
+  void stop() noexcept { is_stopped_ = true; }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  struct Advice {
+    std::string remedy{};
+    std::string extra{};  // the transactions that keep it outside
+
+    friend bool operator==(const Advice&, const Advice&) = default;
+  };
+  struct Answers {
+    std::string takeover_refusal{};
+    std::map<InstanceKey, Advice> members{};
+
+    friend bool operator==(const Answers&, const Answers&) = default;
+  };
+  // For one shape of one cluster.
+  struct Entry {
+    std::vector<MemberStatus> members{};
+    std::vector<std::pair<InstanceKey, ReadinessPoint::Kind>> points{};
+    std::optional<Answers> answers{};
+    Clock::time_point since = Clock::now();  // the answers, or else the shape
+    Clock::duration lifetime{};
+    bool is_pending = false;
+  };
+  using EntryPtr = std::shared_ptr<Entry>;
+
+  [[nodiscard]] EntryPtr entry_for(const ClusterReadiness& cluster, Asker asker);
+  static boost::asio::awaitable<void> work(std::shared_ptr<Advisor> self);
+  [[nodiscard]] boost::asio::awaitable<Advice> advise(MemberStatus member, InstanceKey master);
+  static void fill_in(ClusterReadiness& cluster, const Answers& answers);
+
+  std::shared_ptr<ActiveRecoveries> active_;
+  std::shared_ptr<PlannedOperations> operations_;
+  std::shared_ptr<const Rebuilds> rebuilds_;
+  RecoveryTools tools_;
+  std::map<ClusterId, EntryPtr> entries_;
+  std::vector<std::weak_ptr<Entry>> queue_;  // the latest request is served first
+  std::size_t workers_ = 0;
+  bool is_stopped_ = false;
+};
+
+}  // namespace topology::supervisor
