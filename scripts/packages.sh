@@ -19,7 +19,7 @@ DEMO_PACKAGES=(
 # A full build also compiles the tests.
 BUILD_PACKAGES=("${DEMO_PACKAGES[@]}" catch2)
 # None starts a service.
-TEST_PACKAGES=(chromium clang-19 galera-4 pkgconf socat zookeeper)
+TEST_PACKAGES=(chromium clang-19 galera-4 mariadb-backup openssh-client pkgconf socat sudo zookeeper)
 LINT_PACKAGES=(clang-format-19 shellcheck)
 CLANG_PACKAGES=(clang-19 libclang-rt-19-dev)
 TIDY_PACKAGES=(clang-19 clang-tidy-19)
@@ -94,7 +94,7 @@ install_packages() {
   say "installed ${#missing[@]} packages ($(seconds_since "$started"))"
 }
 
-# setup [--mysql [VERSION,…]] [--consul] [--etcd] [--haproxy] [--kubernetes] [--libmysqlclient] [--mariadb] [--promtool] [--all]
+# setup [--mysql [VERSION,…]] [--consul] [--etcd] [--haproxy] [--kubernetes] [--libmysqlclient] [--mariadb] [--promtool] [--sshd] [--all]
 setup() {
   local version
   local -a wanted=() versions
@@ -109,7 +109,7 @@ setup() {
           wanted+=("mysql-$version")
         done
         ;;
-      --consul | --etcd | --haproxy | --kubernetes | --libmysqlclient | --mariadb | --promtool) wanted+=("${1#--}") ;;
+      --consul | --etcd | --haproxy | --kubernetes | --libmysqlclient | --mariadb | --promtool | --sshd) wanted+=("${1#--}") ;;
       --all) wanted+=("${ALL_SERVERS[@]}") ;;
       *) usage_error "setup does not know $1" ;;
     esac

@@ -7,7 +7,7 @@
 
 # tests/CMakeLists.txt has the same list.
 CONDA_MYSQL_VERSIONS=(5.7.20 8.0.33 8.4.2)
-ALL_SERVERS=(consul etcd haproxy mysql "${CONDA_MYSQL_VERSIONS[@]/#/mysql-}" mariadb promtool)
+ALL_SERVERS=(consul etcd haproxy mysql "${CONDA_MYSQL_VERSIONS[@]/#/mysql-}" mariadb promtool sshd)
 CACHE_DIR="${XDG_CACHE_HOME:-$HOME/.cache}/orchestrator"
 
 # print_deb822_source FILE CODENAME: prints "URI<tab>OPTIONS" of the first stanza that offers CODENAME's main component.
@@ -166,6 +166,7 @@ fetch_server() {
 fetch_mysql() { fetch_server mysql mysql sid complete usr/sbin/mysqld mysql-server-core mysql-client-core; }
 fetch_consul() { fetch_server consul consul bullseye alone usr/bin/consul consul; }
 fetch_etcd() { fetch_server etcd etcd bookworm alone usr/bin/etcd etcd-server; }
+fetch_sshd() { fetch_server sshd sshd bookworm alone usr/sbin/sshd openssh-server libwrap0; }
 fetch_haproxy() {
   fetch_server haproxy haproxy bookworm alone usr/sbin/haproxy haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
 }
@@ -237,7 +238,7 @@ fetch_mariadb_versions() {
   fetch_server mariadb-11.8 mariadb trixie complete usr/sbin/mariadbd mariadb-server-core
 }
 
-# fetch_servers [mysql|mysql-VERSION|consul|etcd|haproxy|kubernetes|libmysqlclient|mariadb|promtool]…
+# fetch_servers [mysql|mysql-VERSION|consul|etcd|haproxy|kubernetes|libmysqlclient|mariadb|promtool|sshd]…
 fetch_servers() {
   local which
   for which in "$@"; do
@@ -251,6 +252,7 @@ fetch_servers() {
       kubernetes) fetch_kubernetes ;;
       libmysqlclient) fetch_mysql_library ;;
       promtool) fetch_promtool ;;
+      sshd) fetch_sshd ;;
     esac
   done
 }

@@ -46,12 +46,25 @@ Result<void> create_account(Cluster& cluster, const std::string& name, const std
                                                       : done;
 }
 
+std::vector<std::string> topology_privileges(Cluster& cluster, const Options& options) {
+  const auto& master = cluster.master();
+  auto privileges = topology::supervisor::least_privileges(master.version);
+  if (uses_clone(cluster, options)) {
+    privileges.insert(privileges.end(), {"BACKUP_ADMIN", "CLONE_ADMIN"});
+  }
+  if (const auto events =
+          cluster.query(master.key, "SELECT 1 FROM information_schema.EVENTS WHERE STATUS = 'ENABLED' LIMIT 1");
+      events && !events->empty()) {
+    std::ranges::copy(topology::supervisor::event_privileges(master.version), std::back_inserter(privileges));
+  }
+  return privileges;
+}
+
 Result<Steps> plan_account(Cluster& cluster, const Options& options, const Accounts& accounts,
                            Credentials Accounts::* which) {
   const auto& account = accounts.*which;
-  const auto privileges = which == &Accounts::topology
-                              ? topology::supervisor::least_privileges(cluster.master().version)
-                              : std::vector<std::string>{"REPLICATION SLAVE"};
+  const auto privileges = which == &Accounts::topology ? topology_privileges(cluster, options)
+                                                       : std::vector<std::string>{"REPLICATION SLAVE"};
   Steps steps;
   const auto& master = cluster.master();
   const auto name = sql_text(account.user) + "@" + sql_text(options.account_host);

@@ -41,6 +41,14 @@ std::string url_of(const Options& options, const HostPort& node) {
   return "https://" + to_text({node.host, options.listen.value_or(HostPort{"", 3000}).port});
 }
 
+// It is installed beside this program.
+std::string rebuild_script() {
+  constexpr auto name = "orchestrator-rebuild-mariadb";
+  std::error_code ignored;
+  const auto path = fs::read_symlink("/proc/self/exe", ignored).replace_filename(name);
+  return is_there(path) ? topology::shell_word(path.string()) : name;
+}
+
 json::object cluster_keys(const Cluster& cluster, const Options& options, const Accounts& accounts) {
   json::array seeds;
   std::vector<std::string> names;
@@ -66,6 +74,15 @@ json::object cluster_keys(const Cluster& cluster, const Options& options, const 
                     {"AuditToBackendDB", true},
                     {"ListenAddress", to_text(options.listen.value_or(HostPort{"127.0.0.1", 3000}))},
                     {"HTTPAllowedHosts", json::array(1, json::value("localhost"))}};
+  if (options.rebuild != Rebuild::off) {
+    // A single node keeps its state in its working directory.
+    keys["RebuildSaveDirectory"] =
+        ((options.nodes.empty() ? fs::path() : options.data_directory) / "saved-transactions").string();
+  }
+  if (options.rebuild != Rebuild::off && cluster.master().version.is_mariadb()) {
+    keys["RebuildCheckProcesses"].emplace_array().emplace_back(rebuild_script() + " check");
+    keys["RebuildProcesses"].emplace_array().emplace_back(rebuild_script() + " copy");
+  }
   if (!options.ca_file.empty()) {
     keys["MySQLTopologyUseMutualTLS"] = true;
     keys["MySQLTopologySSLCAFile"] = fs::absolute(options.ca_file).string();
@@ -178,8 +195,14 @@ FilesPlan plan_files(const Cluster& cluster, const Options& options, const Accou
                      const std::string& durability) {
   FilesPlan plan;
   auto keys = cluster_keys(cluster, options, accounts);
+  json::object entry{{"Match", "alias=" + options.alias}};
   if (!durability.empty()) {
-    const json::object entry{{"Match", "alias=" + options.alias}, {"Durability", durability}};
+    entry["Durability"] = durability;
+  }
+  if (options.rebuild == Rebuild::automatic) {
+    entry["AutoRebuild"] = true;
+  }
+  if (entry.size() > 1) {
     keys["Clusters"].emplace_array().emplace_back(entry);
   }
   const auto& output = options.output;

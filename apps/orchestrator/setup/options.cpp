@@ -22,6 +22,7 @@ namespace po = boost::program_options;
 struct Texts {
   std::string seed;
   std::string semi_sync;
+  std::string rebuild;
   std::string output;
   std::string listen;
   std::string nodes;
@@ -44,6 +45,9 @@ po::options_description describe_flags(Options& options, Texts& texts) {
   add("semi-sync", text(texts.semi_sync, "CHOICE"),
       "when no replica acknowledges a commit: wait (and lose nothing), or lose (go on after 10 s); off leaves "
       "semi-sync as it is. Default: wait with two replicas or more, else lose");
+  add("rebuild", text(texts.rebuild, "CHOICE", "manual"),
+      "manual prepares the rebuild command: CLONE on MySQL, mariadb-backup over SSH on MariaDB. auto also rebuilds an "
+      "old master if no client was told of its extra transactions; off prepares nothing");
   add("account", text(options.account, "NAME", "orchestrator"), "the account to create; NAME_repl replicates");
   add("account-host", text(options.account_host, "PATTERN", "%"), "from where both accounts may connect");
   add("output", text(texts.output, "DIRECTORY", "."), "where the files are written; none is overwritten");
@@ -90,6 +94,12 @@ Result<void> check_texts(const Texts& texts, Options& options) {
     }
     options.semi_sync = static_cast<SemiSync>(choice - choices.begin());
   }
+  constexpr std::array<std::string_view, 3> rebuilds{"off", "manual", "auto"};
+  const auto* const rebuild = std::ranges::find(rebuilds, texts.rebuild);
+  if (rebuild == rebuilds.end()) {
+    return failure("--rebuild takes manual, auto or off, not '{}'", texts.rebuild);
+  }
+  options.rebuild = static_cast<Rebuild>(rebuild - rebuilds.begin());
   constexpr std::size_t longest_account = 27;  // with "_repl", the 32 characters of a MySQL user name
   if (!has_only(options.account, "_-") || options.account.size() > longest_account) {
     return failure("--account takes up to {} letters, digits, hyphens and underscores", longest_account);

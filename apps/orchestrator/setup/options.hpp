@@ -25,6 +25,9 @@ template <class... Values>
 // What a master does when no replica acknowledges a commit.
 enum class SemiSync { wait, lose, off };
 
+// Whether the rebuild command is prepared, and whether old masters are rebuilt without an operator.
+enum class Rebuild { off, manual, automatic };
+
 struct Options {
   std::string help;  // if it was asked for
   InstanceKey seed;
@@ -34,6 +37,7 @@ struct Options {
   std::string ca_file;
   std::string alias;
   std::optional<SemiSync> semi_sync;
+  Rebuild rebuild = Rebuild::manual;
   std::string account;
   std::string account_host;
   std::filesystem::path output;

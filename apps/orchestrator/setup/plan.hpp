@@ -31,6 +31,9 @@ struct SettingsPlan {
 };
 [[nodiscard]] Result<SettingsPlan> plan_settings(Cluster& cluster, const Options& options);
 
+// Whether setup prepares CLONE.
+[[nodiscard]] bool uses_clone(const Cluster& cluster, const Options& options);
+
 // SET PERSIST where the server has it, else SET GLOBAL.
 [[nodiscard]] std::string set_statement(const topology::Instance& server, std::string_view name,
                                         std::string_view value);

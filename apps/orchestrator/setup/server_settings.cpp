@@ -37,7 +37,7 @@ Result<void> check_acker(Cluster& cluster, const topology::InstanceKey& master) 
 
 class SettingsPlanner {
  public:
-  SettingsPlanner(Cluster& cluster, const Options& options) : cluster_(cluster) {
+  SettingsPlanner(Cluster& cluster, const Options& options) : cluster_(cluster), options_(options) {
     const auto& present = cluster.master().semi_sync;
     const auto usual = count_ackers(cluster) > 1 ? SemiSync::wait : SemiSync::lose;
     const auto choice = options.semi_sync.value_or(usual);
@@ -89,7 +89,20 @@ class SettingsPlanner {
     }
   }
 
-  // INSTALL PLUGIN writes to mysql.plugin, which super_read_only forbids. MariaDB has semi-sync built in.
+  // INSTALL PLUGIN writes to mysql.plugin, which super_read_only forbids.
+  [[nodiscard]] Step install_step(const Instance& server, const std::string& statement) const {
+    const auto install = [&cluster = cluster_, server, statement] {
+      const auto done = cluster.execute(
+          server.key,
+          "SET sql_log_bin = 0; " + ((server.super_read_only ? "SET GLOBAL super_read_only = OFF; " : "") + statement));
+      const auto closed =
+          server.super_read_only ? cluster.execute(server.key, "SET GLOBAL super_read_only = ON") : done;
+      return done ? closed : done;
+    };
+    return {server.key.to_string() + ": " + statement, install};
+  }
+
+  // MariaDB has semi-sync built in.
   Result<void> add_plugins(const Instance& server, topology::SemiSync& role) {
     const auto rows = cluster_.query(
         server.key,
@@ -103,20 +116,25 @@ class SettingsPlanner {
         server.version.number >= topology::VersionNumber{8, 0, 26} && !has("_master") && !has("_slave");
     role.master_plugin_new_words = role.replica_plugin_new_words = has_new_words;
     for (const auto* word : {has_new_words ? "source" : "master", has_new_words ? "replica" : "slave"}) {
-      auto statement = fmt::format("INSTALL PLUGIN rpl_semi_sync_{0} SONAME 'semisync_{0}.so'", word);
-      const auto install = [&cluster = cluster_, server, statement] {
-        const auto done = cluster.execute(
-            server.key, "SET sql_log_bin = 0; " +
-                            ((server.super_read_only ? "SET GLOBAL super_read_only = OFF; " : "") + statement));
-        const auto closed =
-            server.super_read_only ? cluster.execute(server.key, "SET GLOBAL super_read_only = ON") : done;
-        return done ? closed : done;
-      };
       if (!has(fmt::format("_{}", word))) {
-        plan_.steps.push_back({server.key.to_string() + ": " + statement, install});
+        plan_.steps.push_back(
+            install_step(server, fmt::format("INSTALL PLUGIN rpl_semi_sync_{0} SONAME 'semisync_{0}.so'", word)));
       }
     }
     return {};
+  }
+
+  // Some builds lack the plugin. Their clusters can still be protected, and rebuild says what is missing.
+  void add_clone_plugin(const Instance& server) {
+    if (cluster_.query(server.key, "SELECT @@clone_max_concurrency")) {
+      return;
+    }
+    auto& step = plan_.steps.emplace_back(install_step(server, "INSTALL PLUGIN clone SONAME 'mysql_clone.so'"));
+    step.run = [install = step.run, is_optional = options_.rebuild == Rebuild::manual] {
+      constexpr unsigned no_such_library = 1126;
+      const auto done = install();
+      return !done && is_optional && done.error().number == no_such_library ? Result<void>() : done;
+    };
   }
 
   Result<void> add_server(const Instance& server) {
@@ -129,6 +147,9 @@ class SettingsPlanner {
     }
     if (!done) {
       return failure("cannot read the settings: {}", done.error().message());
+    }
+    if (uses_clone(cluster_, options_)) {
+      add_clone_plugin(server);
     }
     for (const auto& setting : topology::supervisor::recommended_settings(future, *settings)) {
       add_setting(server, setting);
@@ -172,11 +193,18 @@ class SettingsPlanner {
   }
 
   Cluster& cluster_;
+  const Options& options_;
   std::optional<std::chrono::milliseconds> timeout_;  // nothing leaves semi-sync as it is
   SettingsPlan plan_;
 };
 
 }  // namespace
+
+bool uses_clone(const Cluster& cluster, const Options& options) {
+  return options.rebuild != Rebuild::off && std::ranges::all_of(cluster.servers(), [](const Instance& each) {
+           return !each.version.is_mariadb() && each.version.number >= topology::VersionNumber{8, 0, 17};
+         });
+}
 
 std::string set_statement(const Instance& server, std::string_view name, std::string_view value) {
   const bool persists = !server.version.is_mariadb() && server.version.number.major >= 8;

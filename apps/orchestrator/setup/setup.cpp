@@ -33,6 +33,23 @@ std::string describe_servers(const Cluster& cluster, const Options& options) {
   return text;
 }
 
+std::string describe_rebuild(const Cluster& cluster, const Options& options) {
+  if (options.rebuild == Rebuild::off) {
+    return "not prepared";
+  }
+  const auto* const method =
+      uses_clone(cluster, options) ? "It uses CLONE, so the topology account may copy all data and restart a server "
+                                     "(--rebuild off declines that)"
+      : cluster.master().version.is_mariadb()
+          ? "It uses mariadb-backup over SSH; orchestrator-rebuild-mariadb --help says what each host needs"
+          : "These servers have no CLONE, so set RebuildProcesses";
+  return fmt::format("{}. {}",
+                     options.rebuild == Rebuild::automatic ? "automatic for an old master, if no client was told of "
+                                                             "its extra transactions; they are saved to a file first"
+                                                           : "on request; the alternative is --rebuild auto",
+                     method);
+}
+
 bool needs_restart(const std::vector<ServerSetting>& lines) {
   return std::ranges::count(lines, ServerSetting::Effect::at_restart, &ServerSetting::effect) > 0;
 }
@@ -130,6 +147,7 @@ Result<void> set_up(Cluster& cluster, const Options& options, const Accounts& ac
   }
   const auto files = plan_files(cluster, options, accounts, settings->durability);
   print(describe_servers(cluster, options) + "\nSemi-sync: " + settings->semi_sync + ".\n");
+  print("\nRebuild: " + describe_rebuild(cluster, options) + ".\n");
   print("\nConfiguration:\n" + files.configuration);
   for (const auto& path : files.kept) {
     print(path + " exists and is left as it is; add what it lacks of the above.\n");

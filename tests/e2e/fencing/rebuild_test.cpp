@@ -3,6 +3,7 @@
 #include <future>
 
 #include "catch.hpp"
+#include "failover/recorded_recoveries.hpp"
 #include "operations/supervised_cluster.hpp"
 
 namespace {
@@ -66,6 +67,91 @@ TEST_CASE("a diverged MySQL master is cloned only after its transactions have be
   REQUIRE(run.exit_status == 0);
   check_rebuilt(shop);
   CHECK_THAT(shop.server().log(), Contains("destroyed: " + uuid) && !Contains(sandbox::recovery_account().password));
+}
+
+TEST_CASE("a rebuild lists and saves an errant transaction that the master has overtaken") {
+  const sandbox::TemporaryDirectory saved;
+  SupervisedCluster shop({.servers = 2}, {{"RebuildSaveDirectory", e2e::quoted(saved.path().string())},
+                                          {"RebuildProcesses", R"(["false"])"}});
+  shop[1].execute("SET GLOBAL gtid_strict_mode = OFF");
+  shop[1].execute("CREATE DATABASE only_here");
+  for (const std::string row : {"1", "2", "3"}) shop[0].execute("INSERT INTO app.written VALUES (" + row + ")");
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(shop[1], shop[0]); }, 30s));
+  REQUIRE_THAT(shop.order("rebuild", {1}), Contains("would destroy transactions"));
+  CHECK_THAT(shop.order("rebuild", {1}, "?accept-data-loss=true"), Contains("RebuildProcesses 1: exit status 1"));
+  REQUIRE_FALSE(std::filesystem::is_empty(saved.path()));
+  std::ifstream file(std::filesystem::directory_iterator(saved.path())->path());
+  CHECK_THAT(std::string(std::istreambuf_iterator<char>(file), {}), Contains("only_here") && !Contains("written"));
+}
+
+// The fence kills the client whose commit waits.
+TEST_CASE("an old master is rebuilt automatically only with proof, and at most three times") {
+  const bool was_acknowledged = GENERATE(false, true);
+  const sandbox::TemporaryDirectory directory;
+  const auto saved = directory.path() / "saved";
+  const auto attempts = directory.path() / "attempts";
+  SupervisedCluster shop(
+      {.servers = 2, .semi_sync = sandbox::SemiSync::on},
+      {{"Clusters", R"([{"Match": "*", "Durability": "wait", "AutoRebuild": true}])"},
+       {"AutoRejoinDeposedMaster", "true"},
+       {"RebuildSaveDirectory", e2e::quoted(saved.string())},
+       {"RebuildProcesses", "[" + e2e::quoted("printf x >>" + attempts.string() + "; false") + "]"}});
+  const auto status_says = [&](const std::string& text) {
+    std::string last;
+    const bool has_said = support::wait_until(
+        [&] { return (last = shop.server().client({"status"}).output).find(text) != std::string::npos; }, 60s, 100ms);
+    UNSCOPED_INFO(last << shop.server().log());
+    return has_said;
+  };
+  REQUIRE(status_says("commits would wait if"));
+  REQUIRE(support::wait_until(
+      [&] { return std::stoi(shop[1].query("SHOW GLOBAL STATUS LIKE 'Uptime'").text("Value")) > 3; }, 30s));
+  shop[0].execute("INSERT INTO app.written VALUES (1)");
+  shop[0].freeze();
+  REQUIRE(shop.publishes(1));
+  REQUIRE(status_says("is not acknowledged"));
+  REQUIRE(shop.server().stop() == 0);
+  shop[0].thaw();
+  if (was_acknowledged) shop[0].execute("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
+  const auto before = shop[0].query("SELECT @@gtid_binlog_pos").scalar();
+  auto commit = std::async(std::launch::async, [client = shop[0].connect(sandbox::application_account())]() mutable {
+    client.execute("INSERT INTO app.written VALUES (4711)");
+  });
+  REQUIRE(support::wait_until([&] { return shop[0].query("SELECT @@gtid_binlog_pos").scalar() != before; }, 30s));
+  shop.server().start();
+
+  if (was_acknowledged) {
+    CHECK_NOTHROW(commit.get());
+    CHECK(status_says("no final LOSSLESS"));
+    CHECK_FALSE(std::filesystem::exists(attempts));
+    return;
+  }
+  CHECK_THROWS(commit.get());
+  REQUIRE(status_says("3 copies have failed"));
+  REQUIRE(shop.server().stop() == 0);
+  shop.server().start();
+  CHECK(status_says("3 copies have failed"));
+  CHECK(std::filesystem::file_size(attempts) == 3);
+  CHECK_THAT(shop.order("rejoin", {0}), Contains("the rebuild of"));
+
+  // The server reads the file as one of its own.
+  const auto file = std::filesystem::directory_iterator(saved)->path();
+  CHECK(std::filesystem::status(file).permissions() ==
+        (std::filesystem::perms::owner_read | std::filesystem::perms::owner_write));
+  const auto recoveries = e2e::recorded_recoveries(shop.server());
+  CHECK_THAT(shop.server().get("audit-recovery-steps/" + recoveries.at(0).uid).body,
+             Contains(file.filename().string()));
+  shop[0].execute("FLUSH LOCAL BINARY LOGS");
+  const auto oldest = shop[0].query("SHOW BINARY LOGS").text("Log_name");
+  std::filesystem::copy_file(file, shop[0].directory() / "data" / oldest,
+                             std::filesystem::copy_options::overwrite_existing);
+  const auto event = [&](int number) {
+    return shop[0].query("SHOW BINLOG EVENTS IN '" + oldest + "' LIMIT " + std::to_string(number) + ", 1");
+  };
+  CHECK(event(1).text("Info") == "BEGIN GTID " + shop[0].query("SELECT @@gtid_binlog_pos").scalar());
+  CHECK_THAT(event(3).text("Event_type"), StartsWith("Write_rows"));
+  CHECK(event(4).text("Event_type") == "Xid");
+  CHECK(event(5).empty());
 }
 
 TEST_CASE("a diverged MariaDB master is rebuilt by a hook, whose result is verified") {
