@@ -2,6 +2,7 @@
 #include "matrix/judge.hpp"
 
 #include <algorithm>
+#include <regex>
 #include <utility>
 
 #include "failover/recorded_recoveries.hpp"
@@ -157,6 +158,9 @@ Outcome::End Judge::watch(const Action& action) {
   await_repair();
   for (auto* node : cell_.living()) before_[node] = read(*node);
   auto& old_writer = *writer_;
+  check_health();
+  const auto health =
+      action.name == "takeover-any" ? cell_.command("failover-readiness -i " + old_writer.endpoint()).output : "";
   const auto outcome = perform(cell_, action);
   const bool is_done = outcome.end == Outcome::End::done || outcome.end == Outcome::End::with_errors;
   is_all_planned_ = is_all_planned_ && action.is_planned();
@@ -171,6 +175,12 @@ Outcome::End Judge::watch(const Action& action) {
   expect(is_done || !is_safe(cell_, action), "safe: refused: " + outcome.message);
   expect(outcome.predicted.value_or(is_done) == is_done,
          is_done ? "prediction: a refusal was predicted" : "prediction: success was predicted: " + outcome.message);
+  // Health tries no replication account, and waits for no lock.
+  const bool is_foreseeable =
+      outcome.end == Outcome::End::refused &&
+      !std::regex_search(outcome.message, std::regex("--allow (replication-account|blockers)|undone|has not applied"));
+  expect(!contains(health, is_done ? "switch over: no" : "switch over: yes") || !(is_done || is_foreseeable),
+         "health: it has predicted the opposite: " + outcome.message);
   for (auto* node : cell_.nodes) {
     if (std::exchange(node->is_frozen, false)) node->thaw();
   }
@@ -247,6 +257,40 @@ void Judge::check_events(const Nodes& followers) {
   }
 }
 
+// status names every server that is dead, writable beside the master, or not replicating.
+void Judge::check_health() {
+  for (auto* node : cell_.nodes) {
+    const auto is_known = [&] {
+      if (node == writer_ || cell_.members.contains(node) || node->is_frozen) return true;
+      if (node->running()) {
+        const auto now = read(*node);
+        if (now.is_started && !now.is_writable && now.errors.empty()) return true;
+      }
+      cell_.refresh();
+      const auto status = cell_.command("status -i " + writer_->endpoint());
+      return (status.exit_status != 0 && contains(status.output, ": " + node->endpoint() + ": ")) ||
+             std::regex_search(status.output, std::regex("\n" + node->endpoint() + " .* (drained|downtimed)\n"));
+    };
+    expect(eventually(is_known, 10s), "health: status does not name " + node->endpoint());
+  }
+}
+
+// The three-site test follows those that rebuild a server.
+void Judge::follow_remedy() {
+  cell_.refresh();
+  const auto status = cell_.command("status -i " + writer_->endpoint()).output;
+  std::smatch remedy;
+  if (!std::regex_search(
+          status, remedy,
+          std::regex("-> orchestrator-client -c ((rejoin|relocate|attach-replica|start-replica|set-read-only) .*)")))
+    return;
+  const auto ran = cell_.command(remedy[1]);
+  expect(ran.exit_status == 0, "remedy: " + remedy.str(1) + ": " + ran.errors);
+  expect(writers() == std::vector{writer_}, "remedy: the master has changed");
+  static_cast<void>(commit());
+  check_acknowledged();
+}
+
 void Judge::conclude() {
   cell_.lift_states();
   if (writer_ == nullptr) return;
@@ -288,6 +332,8 @@ void Judge::conclude() {
            "only-copy: " + node->endpoint() + ": " + errors);
   }
   expect(writers() == std::vector{writer_}, "one-writer: the master has changed afterwards");
+  check_health();
+  follow_remedy();
 }
 
 }  // namespace e2e::matrix

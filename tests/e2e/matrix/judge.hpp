@@ -38,6 +38,8 @@ class Judge {
   void accept_report(const Action& action, const Outcome& outcome);
   void check_replica(Node& node, const std::string& last_row);
   void check_events(const Nodes& followers);
+  void check_health();
+  void follow_remedy();
 
   Cell& cell_;
   Node* writer_ = nullptr;

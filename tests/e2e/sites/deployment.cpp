@@ -7,12 +7,12 @@
 #include <csignal>
 #include <cstdio>
 #include <fstream>
+#include <future>
 #include <iterator>
 #include <stdexcept>
 
 #include "failover/published_masters.hpp"
 #include "sandbox/accounts.hpp"
-#include "sandbox/data_template.hpp"
 #include "sandbox/replication.hpp"
 #include "skip.hpp"
 #include "wait_until.hpp"
@@ -78,6 +78,13 @@ Deployment::Deployment(sandbox::Flavour flavour)
                                .address = sandbox::Hosts::address(database_host(site)),
                                .settings = {"innodb-use-native-aio=OFF", "loose-innodb-log-writer-threads=OFF"}});
   }
+  if (flavour == sandbox::Flavour::mariadb) {
+    ssh_.emplace(directory_.path() / "ssh");
+    for (const auto site : all_sites) {
+      const sandbox::Hosts::Visit visit(network_, database_host(site));
+      ssh_->add(server(site));
+    }
+  }
   start_replication();
   set_up();
   heal();
@@ -116,11 +123,28 @@ void Deployment::set_up() {
   std::ofstream(login) << "[client]\nuser = root\npassword = \"" << sandbox::root_account().password << "\"\n";
   std::string nodes;
   for (const auto site : all_sites) nodes += sandbox::Hosts::address(node_host(site)) + ",";
-  const auto setup = run(
-      {{program("orchestrator"), "setup", server(0).endpoint(), "--alias", "shop", "--account", "guard", "--login-file",
-        login, "--output", directory_.path(), "--nodes", nodes, "--install-dir", ".", "--data-dir", "data", "--apply"},
-       {},
-       120s});
+  const auto setup = run({{program("orchestrator"),
+                           "setup",
+                           server(0).endpoint(),
+                           "--alias",
+                           "shop",
+                           "--account",
+                           "guard",
+                           "--login-file",
+                           login,
+                           "--output",
+                           directory_.path(),
+                           "--nodes",
+                           nodes,
+                           "--install-dir",
+                           ".",
+                           "--data-dir",
+                           "data",
+                           "--rebuild",
+                           "auto",
+                           "--apply"},
+                          {},
+                          120s});
   if (setup.exit_status != 0) throw std::runtime_error("setup has failed: " + setup.output + setup.errors);
   for (const auto site : all_sites) {
     const auto lines =
@@ -210,7 +234,9 @@ void Deployment::start(const Hosts& hosts) {
   for (const auto host : hosts) {
     const sandbox::Hosts::Visit visit(network_, host);
     const auto site = host % all_sites.size();
-    if (host == node_host(site) ? nodes_.at(site).has_value() : server(site).running()) continue;
+    if (host == node_host(site) ? nodes_.at(site).has_value()
+                                : server(site).running() || fs::exists(server(site).directory() / "held"))
+      continue;
     host == node_host(site) ? start_node(site) : server(site).launch();
     started.push_back(host);
   }
@@ -292,17 +318,16 @@ void Deployment::hold(std::chrono::milliseconds time) {
     throw std::runtime_error("a node has ended by itself");
 }
 
-void Deployment::restore(Site site, Site donor) {
-  const auto data = server(site).directory() / "data";
-  const auto identity = server(site).directory() / "auto.cnf";
-  server(site).kill();
-  if (fs::exists(data / "auto.cnf")) fs::rename(data / "auto.cnf", identity);
-  fs::remove_all(data);
-  server(donor).freeze();
-  sandbox::copy_directory(server(donor).directory() / "data", data);
-  server(donor).thaw();
-  if (fs::exists(identity)) fs::rename(identity, data / "auto.cnf");
-  start({database_host(site)});
+void Deployment::restart_rebuilt() {
+  for (const auto site : all_sites) {
+    if (server(site).pid() > 0 && !server(site).running()) start({database_host(site)});
+  }
+}
+
+ProgramRun Deployment::order_with_restarts(const std::string& arguments) {
+  auto answer = std::async(std::launch::async, [&] { return order(arguments); });
+  while (answer.wait_for(100ms) != std::future_status::ready) restart_rebuilt();
+  return answer.get();
 }
 
 }  // namespace e2e::sites

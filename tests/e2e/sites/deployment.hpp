@@ -14,6 +14,7 @@
 #include "sandbox/consul.hpp"
 #include "sandbox/hosts.hpp"
 #include "sandbox/server.hpp"
+#include "ssh_hosts.hpp"
 
 namespace e2e::sites {
 
@@ -82,8 +83,10 @@ class Deployment {
   // Lets a fault last. Throws if a node ends by itself.
   void hold(std::chrono::milliseconds time);
 
-  // Replaces the data of a server with a snapshot of a replica's files, as an operator's backup tool does.
-  void restore(Site site, Site donor);
+  // Starts the servers that a rebuild has shut down, as their service manager would.
+  void restart_rebuilt();
+  // order() for a command that needs that.
+  ProgramRun order_with_restarts(const std::string& arguments);
 
  private:
   void start_replication();
@@ -95,6 +98,7 @@ class Deployment {
   sandbox::TemporaryDirectory directory_;
   std::optional<sandbox::ConsulAgent> consul_;
   std::deque<sandbox::Server> servers_;
+  std::optional<SshHosts> ssh_;
   std::array<std::optional<sandbox::Process>, all_sites.size()> nodes_;
   std::deque<Client> clients_;  // the first one follows Consul; the others write to the server of their site
 };

@@ -17,10 +17,6 @@ using namespace std::chrono_literals;
 
 const Hosts all_nodes{node_host(0), node_host(1), node_host(2)};
 
-void demand(bool holds, const char* violation) {
-  if (!holds) throw std::runtime_error(violation);
-}
-
 void isolate(Scene& scene, const Hosts& hosts) {
   scene.sites.cut(hosts, all_but(hosts));
 }
@@ -294,6 +290,10 @@ void promote_by_hand(Scene& scene) {
 
 }  // namespace
 
+void demand(bool holds, const char* violation) {
+  if (!holds) throw std::runtime_error(violation);
+}
+
 const std::vector<Fault>& faults() {
   using enum Fault::Demand;
   using enum Fault::Pairing;
@@ -354,10 +354,18 @@ const std::vector<Fault>& faults() {
          s.sites.cut({node_host(s.leader)}, {store_host});
          crash_master(s);
        }},
+      {"crash-with-fast-clock", writes, alone, [](Scene& s) {
+         s.sites.shift_clock(s.leader, 7200s);
+         crash_master(s);
+       }},
       {"semi-sync-off", same_master, alone, switch_semi_sync_off},
       {"revoke-and-freeze", nothing, alone, revoke_and_freeze},
       {"delete-relay-logs", nothing, alone, delete_relay_logs},
       {"promote-by-hand", writes, alone, promote_by_hand},
+      {"unsaved-transactions", writes, alone, block_saving},
+      {"donor-dies", nothing, alone, kill_donor},
+      {"leader-dies-in-copy", writes, alone, kill_copying_leader},
+      {"master-dies-in-copy", writes, alone, kill_master_in_copy},
   };
   // clang-format on
   return table;

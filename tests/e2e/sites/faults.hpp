@@ -41,4 +41,13 @@ struct Fault {
 
 [[nodiscard]] const std::vector<Fault>& faults();
 
+// Throws the violation.
+void demand(bool holds, const char* violation);
+
+// rebuild_faults.cpp: each leaves an old master with unacknowledged rows, and then disturbs its rebuild.
+void block_saving(Scene& scene);
+void kill_donor(Scene& scene);
+void kill_copying_leader(Scene& scene);
+void kill_master_in_copy(Scene& scene);
+
 }  // namespace e2e::sites

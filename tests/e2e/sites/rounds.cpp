@@ -11,6 +11,12 @@ namespace e2e::sites {
 
 using namespace std::chrono_literals;
 
+namespace {
+
+constexpr auto by_itself = "whole by itself";
+
+}  // namespace
+
 Rounds::Rounds(Deployment& sites, std::uint64_t seed) : sites_(sites), random_(seed) {
   if (!within(60s, [this] { return defect().empty(); })) throw std::runtime_error("at the start " + defect());
   check_status();
@@ -96,50 +102,46 @@ std::string Rounds::defect() {
              : "semi-sync is not in effect with both replicas";
 }
 
-// Under semi-sync an old master may have logged commits that waited for an acknowledgement.
-bool Rounds::restore_diverged() {
-  const auto master = sites_.published();
-  if (!master || !sites_.takes_writes(2s)) return false;
-  for (const auto site : all_sites) {
-    if (site == *master || follows(site, *master)) continue;
-    const auto own = rows_of(sites_.server(site));
-    if (sites_.sql(site, "SELECT @@read_only + 0").scalar() == "0" ||
-        std::ranges::includes(rows_of(sites_.server(*master)), own))
-      continue;
-    check_acknowledged();
-    say("the operator restores " + sites_.server(site).name() + ", which has unacknowledged rows");
-    const auto other = all_sites.size() - site - *master;
-    const auto donor = follows(other, *master) ? other : *master;
-    sites_.restore(site, donor);
-    if (donor == *master) {
-      sites_.order("attach-replica -i " + sites_.server(site).endpoint() + " -d " + sites_.server(donor).endpoint());
-    }
-    return true;
-  }
-  return false;
+// Called while the cluster has a defect. status rests on probes, so it gets some seconds.
+void Rounds::check_no_false_ok() {
+  static_cast<void>(sites_.ask("ack-cluster-recoveries -alias shop -r seen"));
+  const auto now = std::chrono::steady_clock::now();
+  falsely_ok_since_ =
+      sites_.ask("status").exit_status == 0 ? std::optional(falsely_ok_since_.value_or(now)) : std::nullopt;
+  if (falsely_ok_since_ && now > *falsely_ok_since_ + 8s) throw std::runtime_error("status says ok, but " + defect());
 }
 
-void Rounds::follow_status() const {
-  const auto status = sites_.order("status shop");
-  if (status.exit_status == 0 && !sites_.takes_writes(3s)) throw std::runtime_error("status says ok without writes");
-  const std::regex command(R"(orchestrator-client (-c [a-z-]+(?: -(?:i|d|alias|r) [\w.:]*\w)*))");
-  std::set<std::string> seen;
-  for (std::sregex_iterator each(status.output.begin(), status.output.end(), command), end; each != end; ++each) {
-    if (seen.insert((*each)[1]).second) sites_.order((*each)[1]);
-  }
+// One command at a time, since each changes what is left to do.
+void Rounds::follow_status() {
+  const auto status = sites_.order("status shop").output;
+  std::smatch command;
+  if (!std::regex_search(
+          status, command,
+          std::regex(R"(orchestrator-client (-c (?!explain|ack-|kv-status|failover-readiness)[^\n;,]+))")))
+    return;
+  if (sites_.order_with_restarts(command[1]).exit_status != 0)
+    throw std::runtime_error("a remedy of status has failed: " + command.str(1));
 }
 
 std::string Rounds::make_whole() {
-  bool has_restored = false;
+  auto next_check = std::chrono::steady_clock::now();
+  falsely_ok_since_.reset();
   const auto is_whole = [&] {
+    sites_.restart_rebuilt();
     if (defect().empty()) return true;
-    has_restored = restore_diverged() || has_restored;
+    if (std::chrono::steady_clock::now() >= next_check) {
+      check_no_false_ok();
+      next_check = std::chrono::steady_clock::now() + 2s;
+    }
     return false;
   };
-  if (within(35s, is_whole)) return has_restored ? "whole after a restore" : "whole by itself";
-  for (int attempt = 0; attempt < 2; ++attempt) {
+  const auto is_copying = [this] {
+    return sites_.ask("status shop | grep -Eq '(rebuilding|incomplete)$'").exit_status == 0;
+  };
+  if (within(35s, is_whole) || (is_copying() && within(60s, is_whole))) return by_itself;
+  for (int attempt = 0; attempt < 4; ++attempt) {
     follow_status();
-    if (within(25s, is_whole)) return "whole after the commands of status";
+    if (within(15s, is_whole)) return "whole after the commands of status";
   }
   throw std::runtime_error("the cluster does not become whole: " + defect());
 }
@@ -177,6 +179,12 @@ void Rounds::check_status() const {
     return sites_.ask("status").exit_status == 0;
   };
   if (!within(40s, is_ok)) throw std::runtime_error("the cluster is whole, and status does not say so");
+}
+
+double Rounds::share_without_operator() const {
+  return tally_.contains(by_itself)
+             ? static_cast<double>(tally_.at(by_itself)) / static_cast<double>(tally_.at("rounds"))
+             : 0;
 }
 
 std::string Rounds::summary() const {

@@ -10,8 +10,8 @@
 
 namespace e2e::sites {
 
-// The test repairs nothing but what it prints and counts: it acknowledges recoveries, runs the commands that `status`
-// names, and restores a server that has rows which no client was told of.
+// The test repairs nothing but what it prints and counts: it acknowledges recoveries, and runs the commands that
+// `status` names. Each of them must succeed.
 class Rounds {
  public:
   Rounds(Deployment& sites, std::uint64_t seed);
@@ -21,12 +21,13 @@ class Rounds {
   // Throws at the first violation.
   void play(const std::vector<const Fault*>& faults);
   [[nodiscard]] std::string summary() const;
+  [[nodiscard]] double share_without_operator() const;
 
  private:
   [[nodiscard]] std::string defect();
   [[nodiscard]] bool follows(Site replica, Site master);
-  [[nodiscard]] bool restore_diverged();
-  void follow_status() const;
+  void check_no_false_ok();
+  void follow_status();
   [[nodiscard]] std::string make_whole();
   void check_acknowledged();
   void check_replicas();
@@ -35,6 +36,7 @@ class Rounds {
   Deployment& sites_;
   std::mt19937_64 random_;
   std::vector<const Fault*> deck_;
+  std::optional<std::chrono::steady_clock::time_point> falsely_ok_since_;
   std::map<std::string, std::size_t> tally_;
 };
 

@@ -53,9 +53,9 @@ void on_three_sites(const std::function<void(Rounds&)>& play) {
 
 TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
   on_three_sites([](Rounds& rounds) {
-    std::istringstream chosen(variable(
-        "CHAOS_FAULTS",
-        "master-starts-last crash-with-full-disk hidden-acknowledger site-power promote-by-hand cut-after-reopening"));
+    std::istringstream chosen(variable("CHAOS_FAULTS",
+                                       "master-starts-last crash-with-full-disk hidden-acknowledger site-power "
+                                       "promote-by-hand cut-after-reopening unsaved-transactions"));
     for (std::string round; chosen >> round;) rounds.play(named_faults(round));
   });
 }
@@ -65,5 +65,6 @@ TEST_CASE("Three sites lose no acknowledged commit in random faults", "[.][chaos
     const auto end =
         std::chrono::steady_clock::now() + std::chrono::seconds(std::stol(variable("CHAOS_SECONDS", "1800")));
     while (std::chrono::steady_clock::now() < end) rounds.play(rounds.draw());
+    CHECK(rounds.share_without_operator() >= 0.95);
   });
 }
