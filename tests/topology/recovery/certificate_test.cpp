@@ -391,14 +391,24 @@ TEST_CASE("under Durability wait, the cluster's record stands in for pings that 
   REQUIRE(verdict() == CertificateVerdict::lossless);
   CHECK(certify(given).provisional_until);
 
-  SECTION("a replica can still acknowledge") { given.after[1].state.channels.front().io_thread = topology::ThreadState::connecting; }
-  SECTION("a replica is not read") { given.after[1].trouble = "timeout"; }
-  SECTION("a replica has more") { given.after[1].state.received = mysql(own(104)); }
+  SECTION("a replica can still acknowledge") {
+    given.after[1].state.channels.front().io_thread = topology::ThreadState::running;
+  }
+  SECTION("a replica is not read") {
+    given.after[1].trouble = "timeout";
+  }
+  SECTION("a replica has more") {
+    given.after[1].state.received = mysql(own(104));
+  }
   SECTION("the master has shown more") {
     given.lost.pings.answered.push_back(ping(8));
     last(given).semi_sync = master.semi_sync;
   }
-  SECTION("clients read before the acknowledgement") { master.semi_sync.wait_point = "AFTER_COMMIT"; }
-  SECTION("the record is empty") { given.lost.holders = {}; }
+  SECTION("clients read before the acknowledgement") {
+    master.semi_sync.wait_point = "AFTER_COMMIT";
+  }
+  SECTION("the record is empty") {
+    given.lost.holders = {};
+  }
   CHECK(verdict() != CertificateVerdict::lossless);
 }
