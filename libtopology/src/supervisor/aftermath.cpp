@@ -56,6 +56,16 @@ void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, 
 
 void end_lost_downtimes(const RecoveryParts& parts, const std::vector<InstanceKey>& found_again) {
   std::vector<Command> commands;
+  // Only a probe after its beginning ends such a downtime, and an earlier leader's clock may have been hours ahead.
+  const auto now = stored_now();
+  const auto annotations = parts.store.annotations();
+  for (const auto& [key, downtime] : annotations->downtimes) {
+    if (downtime.reason == lost_in_recovery && downtime.begins_at > now) {
+      auto corrected = downtime;
+      corrected.begins_at = now;
+      commands.emplace_back(BeginDowntime{std::move(corrected)});
+    }
+  }
   for (const auto& key : found_again) {
     parts.log.info({.instance = key.to_string()},
                    "{} has a place in its cluster again: its downtime as lost in a recovery ends", key.to_string());
