@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/this_coro.hpp>
 
 #include "configuration/address.hpp"
@@ -16,6 +17,17 @@ using kvstore::Deadline;
 using topology::InstanceKey;
 
 namespace {
+
+struct ZeroVariable {
+  std::string_view name;
+  std::string_view otherwise;
+};
+constexpr std::array<ZeroVariable, 2> zero_variables{{
+    {"mysql-query_retries_on_failure",
+     "a statement that runs during a failover is sent again, and may be applied twice"},
+    {"mysql-auto_increment_delay_multiplex",
+     "a session stays on the master after an AUTO_INCREMENT insert, and gets errors in a takeover"},
+}};
 
 // The certificate that ProxySQL generates names no host, so its own authority is all that can be checked.
 topology::mysql::ConnectOptions admin_options(const ProxySqlSettings& settings, const std::string& address) {
@@ -120,6 +132,22 @@ Proxy::Route Proxy::readers(const std::string& alias) const {
   return route;
 }
 
+std::vector<InstanceKey> Proxy::wanted_readers(const std::string& alias, std::vector<InstanceKey> replicas) const {
+  const auto hostgroup = hostgroups_of(alias).reader;
+  const auto has_no_weight = [&](const InstanceKey& replica) {
+    return std::ranges::any_of(admin_.tables().memory, [&](const Row& row) {
+      return row.hostgroup == hostgroup && row.weight == 0 && published_name(row) == replica;
+    });
+  };
+  std::set wanted(replicas.begin(), replicas.end());
+  if (std::ranges::all_of(replicas, has_no_weight)) {
+    const auto writers = writer(alias).servers;
+    wanted.insert(writers.begin(), writers.end());
+  }
+  replicas.assign(wanted.begin(), wanted.end());
+  return replicas;
+}
+
 Proxy::Done Proxy::set_writer(std::string alias, InstanceKey master, std::uint64_t epoch, Deadline deadline) {
   const auto groups = hostgroups_of(alias);
   const auto conflict = kvstore::make_error(
@@ -143,7 +171,7 @@ Proxy::Done Proxy::set_readers(std::string alias, std::vector<InstanceKey> repli
   const auto groups = hostgroups_of(alias);
   Admin::Plan plan = [&](const Tables& tables) -> kvstore::Result<Statements> {
     std::vector<InstanceKey> wanted;
-    for (const auto& server : replicas.empty() ? writer(alias).servers : replicas) {
+    for (const auto& server : wanted_readers(alias, replicas)) {
       wanted.push_back(spelling(server, groups));
     }
     return groups.reader ? proxysql::set_readers(tables.memory, groups, wanted) : Statements();
@@ -175,7 +203,7 @@ Proxy::Done Proxy::pause(std::string alias, Deadline deadline) {
     }
     co_await timer.wait_for(check_interval);
   }
-  co_return done ? kvstore::make_error(kvstore::Errc::busy, name_ + ": transactions on the master have not ended")
+  co_return done ? kvstore::make_error(kvstore::Errc::timeout, name_ + ": transactions on the master have not ended")
                  : done;
 }
 
@@ -202,12 +230,18 @@ Proxy::Done Proxy::examine(Deadline deadline) {
     monitored_.insert(pairs->row(at).number<int>("writer_hostgroup").value_or(-1));
     monitored_.insert(pairs->row(at).number<int>("reader_hostgroup").value_or(-1));
   }
-  const auto retries = co_await admin_.query(
-      "SELECT variable_value FROM global_variables WHERE variable_name = 'mysql-query_retries_on_failure'", deadline);
-  if (!retries) {
-    co_return retries.error();
+  // global_variables also shows values that have not been loaded.
+  const auto question = fmt::format(
+      "SELECT variable_name FROM runtime_global_variables WHERE variable_name IN ({}, {}) AND variable_value <> '0'",
+      literal(zero_variables[0].name), literal(zero_variables[1].name));
+  const auto variables = co_await admin_.query(question, deadline);
+  if (!variables) {
+    co_return variables.error();
   }
-  retries_statements_ = !retries->empty() && retries->row(0).text("variable_value") != "0";
+  nonzero_.clear();
+  for (std::size_t at = 0; at < variables->size(); ++at) {
+    nonzero_.emplace(variables->row(at).text("variable_name"));
+  }
   co_return kvstore::Result<void>();
 }
 
@@ -219,11 +253,14 @@ std::vector<api::StoreHealth::Advice> Proxy::advice() const {
                      fmt::format("its read_only monitor also changes hostgroup {}, and makes any writable reader a "
                                  "second writer",
                                  groups.writer),
-                     "delete that row of mysql_replication_hostgroups, then load and save the servers"});
+                     "run SAVE MYSQL SERVERS FROM RUNTIME, delete that row of mysql_replication_hostgroups, then load "
+                     "and save the servers"});
     }
-    if (retries_statements_) {
-      all.push_back({alias, "a statement that runs during a failover is sent again, and may be applied twice",
-                     "set mysql-query_retries_on_failure to 0, then load and save the variables"});
+    for (const auto& variable : zero_variables) {
+      if (nonzero_.contains(variable.name)) {
+        all.push_back({alias, std::string(variable.otherwise),
+                       fmt::format("set {} to 0, then load and save the variables", variable.name)});
+      }
     }
   }
   return all;

@@ -42,11 +42,14 @@ class Proxy {
   };
   [[nodiscard]] Route writer(const std::string& alias) const;
   [[nodiscard]] Route readers(const std::string& alias) const;
+  // Sorted: the replicas, and the writer if none of them would get statements.
+  [[nodiscard]] std::vector<topology::InstanceKey> wanted_readers(const std::string& alias,
+                                                                  std::vector<topology::InstanceKey> replicas) const;
 
   // Errc::conflict if the hostgroup has that epoch or a later one, or has been changed since it was read.
   [[nodiscard]] Done set_writer(std::string alias, topology::InstanceKey master, std::uint64_t epoch,
                                 kvstore::Deadline deadline);
-  // Without replicas, the writer takes the reads.
+  // Puts wanted_readers() online.
   [[nodiscard]] Done set_readers(std::string alias, std::vector<topology::InstanceKey> replicas,
                                  kvstore::Deadline deadline);
   // Holds new statements back, and waits for the running ones until the deadline. set_writer() and resume() end it.
@@ -68,9 +71,9 @@ class Proxy {
   FindServer find_;
   Admin admin_;
   HostgroupsByAlias clusters_;
-  std::set<int> paused_;     // writer hostgroups
-  std::set<int> monitored_;  // the hostgroups of mysql_replication_hostgroups
-  bool retries_statements_ = false;
+  std::set<int> paused_;                        // writer hostgroups
+  std::set<int> monitored_;                     // the hostgroups of mysql_replication_hostgroups
+  std::set<std::string, std::less<>> nonzero_;  // variables that should be 0
 };
 
 }  // namespace orchestrator::proxysql

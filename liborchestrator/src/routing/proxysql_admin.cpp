@@ -39,6 +39,18 @@ Rows decode_rows(const topology::mysql::ResultSet& result) {
   return rows;
 }
 
+std::string insertion_of(const topology::mysql::ResultSet& rows) {
+  std::string statement = "INSERT OR IGNORE INTO mysql_servers VALUES ";
+  for (std::size_t at = 0; at < rows.size(); ++at) {
+    statement += at == 0 ? "(" : ", (";
+    for (std::size_t column = 0; column < rows.column_count(); ++column) {
+      statement += (column == 0 ? "" : ", ") + literal(rows.row(at).get(column).value_or(""));
+    }
+    statement += ")";
+  }
+  return statement;
+}
+
 std::string selection_of(const std::string& table) {
   return "SELECT hostgroup_id, hostname, port, UPPER(status) AS status, weight, comment FROM " + table +
          " ORDER BY hostgroup_id, hostname, port";
@@ -124,7 +136,17 @@ Admin::Outcome<void> Admin::keep_moves_of_monitor(Deadline deadline) {
   if (!monitored || monitored->empty()) {
     co_return monitored ? kvstore::Result<void>() : monitored.error();
   }
-  const auto copied = co_await execute("SAVE MYSQL SERVERS FROM RUNTIME", deadline);
+  // The runtime table lacks the OFFLINE_HARD rows, so they are put back.
+  const auto offline = co_await execute("SELECT * FROM mysql_servers WHERE UPPER(status) = 'OFFLINE_HARD'", deadline);
+  if (!offline) {
+    co_return offline.error();
+  }
+  auto copied = co_await execute("SAVE MYSQL SERVERS FROM RUNTIME", deadline);
+  if (copied && !offline->empty()) {
+    auto statement = insertion_of(*offline);
+    const auto limit = steady_clock::now() + statement_timeout;
+    copied = co_await execute(std::move(statement), limit);
+  }
   if (!copied) {
     co_return copied.error();
   }

@@ -122,8 +122,10 @@ Statements set_writer(const Rows& memory, const Hostgroups& groups, const topolo
   const auto active = active_rows(rows, groups.writer);
   const auto& kept = own != rows.end() ? *own : active.empty() ? rows.front() : active.front();
   const auto comment = literal(comment_with(kept.comment, {epoch}));
+  // A new master has a stopped channel for a moment, which a lag limit would shun.
   Statements statements{fmt::format(
-      "UPDATE mysql_servers SET hostname = {}, port = {}, status = 'ONLINE', weight = {}, comment = {} WHERE {} AND {}",
+      "UPDATE mysql_servers SET hostname = {}, port = {}, status = 'ONLINE', weight = {}, max_replication_lag = 0, "
+      "comment = {} WHERE {} AND {}",
       literal(master.hostname), master.port, std::max(1, mark_of(kept).paused_weight.value_or(kept.weight)), comment,
       is_row(groups.writer, kept.key), condition)};
   if (rows.size() > 1) {

@@ -89,7 +89,8 @@ std::vector<Entry> HostgroupStore::entries_of(const std::string& alias) const {
   std::map<std::string, std::string> pairs{{key, value_of(route.servers)}};
   if (route.is_sound && written.pairs.contains(key)) {
     const auto wanted = servers_in(written.pairs.at(key));
-    pairs = route.servers == (wanted.empty() ? proxy_->writer(alias).servers : wanted) ? written.pairs : pairs;
+    pairs = route.servers == (role_ == Role::readers ? proxy_->wanted_readers(alias, wanted) : wanted) ? written.pairs
+                                                                                                       : pairs;
   }
   const auto epoch = role_ == Role::writer ? route.epoch : written.epoch;
   const auto state = value_of(route.servers) + " " + std::to_string(epoch) + " " + std::to_string(pairs.size());

@@ -10,15 +10,29 @@ namespace {
 constexpr std::chrono::seconds first_probe_timeout{30};
 constexpr const char* not_probed_text = "it has not been probed recently";
 
+// Its master does not answer, so no server has newer data to offer.
+bool waits_for_dead_master(const Topology& topology, const Node& node) {
+  const auto root = topology.cluster_of(node).root;
+  const Instance* instance = node.instance();
+  if (instance == nullptr || node.upstream() != root || topology.node(root).observation->check.last_check_valid) {
+    return false;
+  }
+  return std::ranges::all_of(instance->channels, [&](const ReplicationChannel& channel) {
+    const bool is_trying = is_started(channel.io_thread) || channel.last_io_errno != 0;
+    return channel.sql_thread == ThreadState::running &&
+           (channel.io_thread == ThreadState::running || (is_trying && &channel == instance->primary_channel()));
+  });
+}
+
 // Of one server, without its sources; "" if there is none.
-std::string replication_problem(const Node& node, std::chrono::seconds max_lag) {
+std::string replication_problem(const Node& node, std::chrono::seconds max_lag, bool is_excused) {
   const Instance* instance = node.instance();
   if (instance == nullptr || !node.observation->check.last_check_valid) return "does not answer";
   const bool is_secondary = is_group_secondary(*instance);
-  if (is_secondary ? instance->group.member_state != "ONLINE" : !is_replicating(*instance)) {
+  if (is_secondary ? instance->group.member_state != "ONLINE" : !is_excused && !is_replicating(*instance)) {
     return "is not replicating";
   }
-  if (!instance->lag && !is_secondary) return "has an unknown lag";
+  if (!instance->lag && !is_secondary && !is_excused) return "has an unknown lag";
   auto lag = instance->lag.value_or(std::chrono::seconds(0));
   for (const auto& channel : instance->channels) {
     lag = std::max(lag, channel.sql_delay);
@@ -30,14 +44,18 @@ std::string replication_problem(const Node& node, std::chrono::seconds max_lag) 
 
 // A replica of a stopped intermediate master reports no lag, however old its data is. An intermediate master that only
 // this program cannot reach is left to its replica's receiver.
-std::string chain_problem(const Topology& topology, const Node& replica, std::chrono::seconds max_lag) {
-  if (auto problem = replication_problem(replica, max_lag); !problem.empty()) return "it " + problem;
+std::string chain_problem(const Topology& topology, const Node& replica, std::chrono::seconds max_lag,
+                          bool was_healthy) {
+  const auto problem_of = [&](const Node& node) {
+    return replication_problem(node, max_lag, was_healthy && waits_for_dead_master(topology, node));
+  };
+  if (auto problem = problem_of(replica); !problem.empty()) return "it " + problem;
   const Cluster& cluster = topology.cluster_of(replica);
   if (!cluster.claimed_alias.empty()) return "it does not follow the master of " + cluster.claimed_alias;
   auto source = replica.upstream();
   for (std::size_t hops = 0; source && *source != cluster.root && hops < cluster.members.size(); ++hops) {
     const Node& node = topology.node(*source);
-    const auto problem = node.observation->check.last_check_valid ? replication_problem(node, max_lag) : "";
+    const auto problem = node.observation->check.last_check_valid ? problem_of(node) : "";
     if (!problem.empty()) return "its source " + node.key().to_string() + " " + problem;
     source = node.upstream();
   }
@@ -87,11 +105,11 @@ void ReplicaHealth::update(const Topology& topology, const IsDowntimed& is_downt
     } else if (!health.is_decided && !is_probed && now - start_ > first_probe_timeout) {
       health = {not_probed_text, std::nullopt, true};
     } else if (!health.is_decided) {
-      health = {chain_problem(topology, node, policy_.max_lag), std::nullopt, is_probed};
+      health = {chain_problem(topology, node, policy_.max_lag, true), std::nullopt, is_probed};
     } else if (!freshness(check, now, {.poll_interval = policy_.poll_interval}).recently_checked) {
       follow_check(health, not_probed_text, now);
     } else {
-      follow_check(health, chain_problem(topology, node, policy_.max_lag), check.last_checked);
+      follow_check(health, chain_problem(topology, node, policy_.max_lag, health.problem.empty()), check.last_checked);
     }
     follow_cluster(membership, cluster.id, now);
     auto& list = lists_[membership.cluster];

@@ -105,7 +105,9 @@ class ProxySql::StandIn {
       tables_.exec("CREATE TABLE IF NOT EXISTS "s + table + server_columns);
     }
     tables_.exec(R"(CREATE TABLE mysql_replication_hostgroups (writer_hostgroup, reader_hostgroup);
-      CREATE TABLE global_variables AS SELECT 'mysql-query_retries_on_failure' variable_name, '1' variable_value;
+      CREATE TABLE global_variables AS SELECT 'mysql-query_retries_on_failure' variable_name, '1' variable_value
+        UNION SELECT 'mysql-auto_increment_delay_multiplex', '5';
+      CREATE TABLE runtime_global_variables AS SELECT * FROM global_variables;
       CREATE TABLE stats_mysql_connection_pool AS SELECT 10 hostgroup, 0 ConnUsed)");
     copy("disk.mysql_servers", "main.mysql_servers");
     copy("disk.mysql_servers", "runtime_mysql_servers");
@@ -149,7 +151,7 @@ class ProxySql::StandIn {
     const std::lock_guard lock(mutex_);
     try {
       if (statement == "LOAD MYSQL SERVERS TO RUNTIME") {
-        copy("main.mysql_servers", "runtime_mysql_servers");
+        copy("main.mysql_servers WHERE status <> 'OFFLINE_HARD'", "runtime_mysql_servers");
       } else if (statement == "SAVE MYSQL SERVERS FROM RUNTIME") {
         copy("runtime_mysql_servers", "main.mysql_servers");
       } else if (statement == "SAVE MYSQL SERVERS TO DISK") {

@@ -111,3 +111,30 @@ TEST_CASE("A single pair of hostgroups belongs to the cluster that is in it, who
   cluster.servers[0].execute("STOP SLAVE");
   CHECK(routes(proxy, 20, {cluster.servers[1].endpoint()}));
 }
+
+TEST_CASE("A proxy keeps the operator's rows, and always has a reader with a weight") {
+  e2e::WatchedCluster cluster({.servers = 2});
+  const auto& replica = cluster.servers[1];
+  const e2e::ProxySql proxy;
+  proxy.admin("INSERT INTO mysql_replication_hostgroups (writer_hostgroup, reader_hostgroup) VALUES (30, 40)");
+  proxy.admin(
+      "INSERT INTO mysql_servers (hostgroup_id, hostname, port, status, weight) VALUES "
+      "(40, '127.0.0.95', 1, 'OFFLINE_HARD', 70), (20, '" +
+      replica.host() + "', " + std::to_string(replica.port()) + ", 'ONLINE', 0)");
+  add_writer(proxy, cluster.servers[0]);
+  proxy.admin("UPDATE mysql_servers SET max_replication_lag = 5");
+  proxy.admin("LOAD MYSQL SERVERS TO RUNTIME");
+  proxy.admin(
+      "UPDATE global_variables SET variable_value = '0' WHERE variable_name = 'mysql-auto_increment_delay_multiplex'");
+  cluster.start(
+      proxy_settings(proxy.admin_address(), {{"ProxySQLHostgroups", R"({"shop": {"Writer": 10, "Reader": 20}})"}}));
+
+  CHECK(routes(proxy, 20, {cluster.servers[0].endpoint()}));
+  CHECK(cluster.shows({"failover-readiness"}, 0, "mysql-auto_increment_delay_multiplex"));  // it was not loaded
+  const auto saves = [&](const std::string& row) {
+    return support::wait_until([&] { return !proxy.admin("SELECT 1 FROM disk.mysql_servers WHERE " + row).empty(); },
+                               patience);
+  };
+  CHECK(saves("hostgroup_id = 10 AND max_replication_lag = 0"));
+  CHECK(saves("hostgroup_id = 40 AND weight = 70 AND status = 'OFFLINE_HARD'"));
+}

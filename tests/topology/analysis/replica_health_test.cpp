@@ -98,6 +98,18 @@ TEST_CASE_METHOD(ReaderFleet, "A downtime removes a replica at once, and a lack 
   CHECK(healthy_at(63s).empty());
 }
 
+TEST_CASE_METHOD(ReaderFleet, "While the master is dead, the healthy replicas stay and no other is added") {
+  fleet["a"].lag = 60s;
+  REQUIRE(probed_at(0s) == "bc");
+  fleet.fail("m").lose_source("a").lose_source("b");
+  fleet["a"].lag = fleet["b"].lag = std::nullopt;
+  CHECK(probed_at(1s) == "bc");
+  CHECK(probed_at(60s) == "bc");
+  fleet.fail("c");
+  CHECK(probed_at(61s) == "bc");
+  CHECK(probed_at(64s) == "b");
+}
+
 TEST_CASE_METHOD(ReaderFleet, "What an earlier leader has observed decides no list") {
   CHECK(probed_at(-60s) == "undecided");
   CHECK(health.problem_of(key("a")).empty());
