@@ -16,6 +16,7 @@
 set -euo pipefail
 umask 077
 PATH=$PATH:/usr/sbin
+[[ -r $PWD && -x $PWD ]] || cd / # sudo keeps the caller's directory
 # shellcheck source=/dev/null
 [[ ! -f /etc/default/orchestrator-donor ]] || . /etc/default/orchestrator-donor
 
@@ -38,7 +39,7 @@ is_mariadb() {
 # launch OPTION...: in a session of its own, so that it outlives the hook.
 launch() {
   setsid timeout -s KILL "${DONOR_SECONDS:-120}" "${mysqld[@]}" "${options[@]}" "--datadir=$run/data" "--tmpdir=$run" \
-    "--socket=$run/socket" "--pid-file=$run/pid" "$@" </dev/null >"$run/log" 2>&1 &
+    "--socket=$run/socket" "--pid-file=$run/pid" "$@" </dev/null >"$run/log" 2>&1 9<&- &
   until grep -qs 'ready for connections' "$run/log"; do
     kill -0 $! 2>/dev/null || fail "the donor has not started: $(tail -n 5 "$run/log")"
     sleep 0.05
@@ -55,7 +56,11 @@ stop() {
   done
 }
 
+# The lock lasts until the script ends, because a former leader's command may still be running.
 clear_run() {
+  mkdir -p "$directory"
+  exec 9<"$directory"
+  flock -w 60 9 || fail "another donor.sh is still running"
   stop KILL
   rm -rf "$run"
   mkdir -p "$run"

@@ -22,6 +22,12 @@ ask() {
   printf '%s\n' "$2" | socat -t 2 -T 2 - "$target"
 }
 
+# The answer to "set server" differs between versions. Columns: "show servers state" in HAProxy's management guide.
+is_set() {
+  [[ $(ask "$1" "show servers state ${server%/*}" | awk -v name="${server#*/}" '$4 == name { print $5, $19 }') == \
+    "$address $ORC_MASTER_PORT" ]]
+}
+
 update() {
   local answer
   answer=$(ask "$1" "get var $variable") || return
@@ -30,11 +36,11 @@ update() {
     return 1
   fi
   answer=$(ask "$1" "experimental-mode on; set var $variable int($ORC_EPOCH)") || return
-  [[ -n $answer ]] || answer=$(ask "$1" "set server $server addr $address port $ORC_MASTER_PORT") || return
+  [[ -z $answer ]] || { echo "$1: $answer" >&2 && return 1; }
+  answer=$(ask "$1" "set server $server addr $address port $ORC_MASTER_PORT") || return
   case $answer in
     *"changed from"*) answer=$(ask "$1" "shutdown sessions server $server; enable server $server") ;;
-    *"no need to change"*) answer=$(ask "$1" "enable server $server") ;;
-    *) answer="not updated: $answer" ;;
+    *) if is_set "$1"; then answer=$(ask "$1" "enable server $server"); else answer="not updated: $answer"; fi ;;
   esac || return
   [[ -z $answer ]] || { echo "$1: $answer" >&2 && return 1; }
 }

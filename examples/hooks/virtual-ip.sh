@@ -33,13 +33,24 @@ on() {
   printf '%s\napply %q %q %q %q\n' "$(declare -f apply)" "$2" "$address" "$device" "$ORC_EPOCH" | "${remote[@]}" "$1" bash
 }
 
+# ssh also exits with 255 if a living host refuses the login; that becomes 254.
+remove_from() {
+  local said status
+  said=$(on "$1" del 2>&1)
+  status=$?
+  [[ -z $said ]] || echo "$1: $said" >&2
+  [[ $status != 255 || ! $said =~ (refused|denied|verification|authentication|closed\ by|reset\ by) ]] || return 254
+  return "$status"
+}
+
 declare -A removals
+refused=''
 master=''
 for host in "${@:4}"; do
   if [[ $host == "$ORC_MASTER_HOST" ]]; then
     master=$host
   else
-    on "$host" del &
+    remove_from "$host" &
     removals[$host]=$!
   fi
 done
@@ -48,8 +59,10 @@ for host in "${!removals[@]}"; do
   wait "${removals[$host]}"
   case $? in
     0) ;;
+    254) refused+=" $host" ;;
     255) echo "$host is unreachable, and may still have $address" >&2 ;;
     *) echo "cannot remove $address from $host" >&2 && exit 1 ;;
   esac
 done
-on "$master" add
+on "$master" add || exit
+[[ -z $refused ]] || { echo "cannot log in to$refused, which may still have $address" >&2 && exit 1; }

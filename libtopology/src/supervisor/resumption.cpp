@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "policy/contenders.hpp"
+#include "supervisor/refusal_check.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/recovery/journal.hpp"
@@ -95,6 +96,10 @@ asio::awaitable<Judgement> ResumedWitness::look(std::chrono::steady_clock::time_
     judgement = co_await try_to_connect(limit);
   }
   judgement.is_refused = verdict && verdict->is_refused;
+  if (!verdict && judgement.verdict == FailureVerdict::dead && options_.start_donor) {
+    limit = Clock::now() + short_timeout;
+    judgement.is_refused = co_await refuses_connections(failed_, limit);
+  }
   co_return judgement;
 }
 

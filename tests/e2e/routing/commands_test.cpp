@@ -140,6 +140,20 @@ TEST_CASE("Writes follow the master through a virtual IP address", "[.][virtual-
       [] { return "10.88.0.100:3306"; });
 }
 
+TEST_CASE("The virtual address reports a host that refuses the login, but not one that is down") {
+  const auto [answer, status] =
+      GENERATE(table<std::string, int>({{"Host key verification failed.", 1}, {"Connection timed out", 0}}));
+  const sandbox::TemporaryDirectory directory;
+  const auto remote = (directory.path() / "remote").string();
+  std::ofstream(remote) << "tail -n 1; test $1 = db2 || { echo '" << answer << "' >&2; exit 255; }\n";
+  const auto ran = shell(
+      e2e::example_hook("virtual-ip.sh") + " shop 192.0.2.100/24 eth0 db1 db2",
+      {{"VIP_REMOTE", "sh " + remote}, {"ORC_CLUSTER_ALIAS", "shop"}, {"ORC_MASTER_HOST", "db2"}, {"ORC_EPOCH", "1"}});
+  CHECK(ran.exit_status == status);
+  CHECK_THAT(ran.output, Contains("apply add"));
+  CHECK_THAT(ran.errors, Contains("may still have"));
+}
+
 TEST_CASE("A publishing command is retried, shown while it fails, and delays no recovery when it hangs") {
   e2e::WatchedCluster cluster({.servers = 2});
   const auto here = cluster.directory.path().string();
