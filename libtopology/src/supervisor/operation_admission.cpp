@@ -122,24 +122,38 @@ asio::awaitable<Result<bool>> PlannedOperations::admit_during(Job& job, RunningH
   co_return is_outdated ? Result<bool>(refusal("the cluster was changed during the hooks")) : ran;
 }
 
-// A recovery takes the replicas from the topology, which must show them where an operation has left them.
+void PlannedOperations::note_change(const Job& job, const InstanceKey& server) {
+  for (const auto& cluster : job.locks.clusters) {
+    changed_at_[{cluster, server}] = std::chrono::system_clock::now();
+  }
+}
+
+// A recovery takes the replicas from the topology, which must show them where an operation has left them. A member
+// that was last seen outside may also have been attached since, and have the only copy of a commit.
 PlannedOperations::Task PlannedOperations::await_probes(ClusterId cluster) {
   auto& discovery = tools_.parts.discovery;
+  const auto view = tools_.parts.view();
+  for (const auto& member : view.record_of(cluster).members) {
+    const auto index = view.topology->find(member);
+    const auto* const node = index ? &view.topology->node(*index) : nullptr;
+    if (node != nullptr && node->observation->check.last_check_valid &&
+        view.topology->cluster_of(*node).id != cluster) {
+      changed_at_[{cluster, member}] = std::chrono::system_clock::now();
+    }
+  }
   std::set<InstanceKey> asked;
   for (const auto deadline = steady_clock::now() + 1s; steady_clock::now() < deadline;) {
     std::erase_if(changed_at_, [&](const auto& each) {
-      const auto seen = discovery.observation(each.first);
+      const auto seen = discovery.observation(each.first.second);
       return !seen || seen->check.last_attempted >= each.second;
     });
     bool waits = false;
     for (const auto& each : changed_at_) {
-      const auto topology = discovery.topology();
-      const auto index = topology->find(each.first);
-      if (index && topology->cluster_of(topology->node(*index)).id == cluster &&
-          !tools_.parts.monitor.is_dead(each.first)) {
+      const auto& [changed_cluster, server] = each.first;
+      if (changed_cluster == cluster && !tools_.parts.monitor.is_dead(server)) {
         waits = true;
-        if (asked.insert(each.first).second) {
-          discovery.discover_later(each.first);
+        if (asked.insert(server).second) {
+          discovery.discover_later(server);
         }
       }
     }
@@ -169,7 +183,7 @@ asio::awaitable<bool> PlannedOperations::cancel(std::list<JobPtr> jobs) {
     job->lease.give_up();
     was_taken_over = was_taken_over || job->result.report.is_promoted;
     for (const auto& server : job->has_returned || job->is_rebuild() ? std::set<InstanceKey>() : job->locks.exclusive) {
-      changed_at_[server] = std::chrono::system_clock::now();
+      note_change(*job, server);
     }
   }
   co_return was_taken_over;

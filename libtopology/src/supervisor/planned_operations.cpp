@@ -244,7 +244,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   note_time(std::chrono::system_clock::now());
   active_->end_reservation(job.uid);
   for (const auto& statement : report.statements) {
-    changed_at_[statement.server] = std::chrono::system_clock::now();
+    note_change(job, statement.server);
   }
   if (takeover) {
     job.hook = RunningHook{.moment = HookMoment::post_takeover_window};

@@ -67,13 +67,15 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
                                                                   boost::asio::awaitable<Result<bool>> hooks);
   // True if a takeover had to be finished instead.
   boost::asio::awaitable<bool> cancel(std::list<JobPtr> jobs);
+  void note_change(const Job& job, const InstanceKey& server);
   Task await_probes(ClusterId cluster);
 
   boost::asio::any_io_executor executor_;
   std::shared_ptr<ActiveRecoveries> active_;
   RecoveryTools tools_;
-  std::list<JobPtr> jobs_;                        // running, waiting for locks, or interrupted
-  std::map<InstanceKey, SystemTime> changed_at_;  // of servers that may not have been probed since
+  std::list<JobPtr> jobs_;  // running, waiting for locks, or interrupted
+  // Of servers that may not have been probed since, for each cluster that they may have joined or left.
+  std::map<std::pair<ClusterId, InstanceKey>, SystemTime> changed_at_;
   bool is_loaded_ = false;
   bool is_stopped_ = false;
 };

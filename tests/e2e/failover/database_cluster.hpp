@@ -47,6 +47,7 @@ class DatabaseCluster {
 
   // After kill(), on the same host and port. Throws when it does not answer in time.
   void start(std::size_t number);
+  void replicate(std::size_t number, std::size_t master);
   // What an operator does with a server that is lost: it gets an empty data directory and everything from the master.
   void rebuild(std::size_t number, std::size_t master);
   // What an operator does after a failover, with all servers in reach: the new master waits for its replicas from now
@@ -66,7 +67,6 @@ class DatabaseCluster {
  private:
   void launch(std::size_t number);
   void wait_until_ready(std::size_t number);
-  void replicate(std::size_t number, std::size_t master);
 
   const Network& network_;
   ClusterPlan plan_;

@@ -136,7 +136,7 @@ void check_pair_is_patched(sandbox::Flavour flavour) {
   shop.servers.start(0);
   shop.servers[0].execute("SET GLOBAL read_only = OFF");
   REQUIRE(blocking(shop.control->undrain({shop.key(0)})));
-  CHECK(shop.servers[0].query("SELECT CONCAT(COUNT(*), @@read_only) FROM app.written").scalar() == "11");
+  CHECK(shop.servers[0].query("SELECT CONCAT(COUNT(*), @@read_only + 0) FROM app.written").scalar() == "11");
   const auto servers = blocking(shop.control->topology()).value();
   for (const auto& each : servers) {
     CHECK((each.source ? each.is_semi_sync_replica : each.is_semi_sync_source));
@@ -152,6 +152,25 @@ TEST_CASE("Health names each member that differs from the record, with a remedy 
 
 TEST_CASE("The drain of a pair outlasts its leader and its downtime") {
   check_pair_is_patched(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("A failover reads a member that was attached since its last probe") {
+  ControlledCluster shop;
+  shop.start({{"InstancePollSeconds", "600"}});
+  shop.connect(shop.node.url());
+  auto& returning = shop.servers[2];
+  shop.await([&] { return shop.health.can_switch_over == ClusterHealth::Answer::yes; });
+  REQUIRE(shop.node.client({"reset-replica", returning.endpoint()}).exit_status == 0);
+  shop.await(2, MemberState::outside);
+
+  shop.servers[1].execute("STOP REPLICA IO_THREAD");
+  shop.servers.replicate(2, 0);
+  shop.servers[0].execute("INSERT INTO app.written VALUES (1)");
+  REQUIRE(support::wait_until([&] { return returning.query("SELECT COUNT(*) FROM app.written").scalar() == "1"; },
+                              e2e::patience));
+  shop.servers[0].kill();
+  shop.servers[1].execute("START REPLICA IO_THREAD");
+  CHECK(shop.servers[shop.master()].query("SELECT COUNT(*) FROM app.written").scalar() == "1");
 }
 
 TEST_CASE("Health and drains work on MySQL", "[.][mysql]") {
