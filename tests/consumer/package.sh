@@ -46,7 +46,7 @@ expect_text() { tr -s ' \n' ' ' <"$work/$1.log" | grep -qF -- "$2" || { fail "$1
 expect_no_text() { ! grep -qF -- "$2" "$work/$1.log" || fail "$1 says: $2"; }
 
 expect_program server orchestrator share/man/man5/orchestrator.conf.json.5 share/man/man8/orchestrator.8 \
-  share/orchestrator/hooks/{donor,haproxy,nsupdate,virtual-ip,webhook}.sh
+  bin/orchestrator-rebuild-mariadb share/orchestrator/hooks/{donor,haproxy,nsupdate,virtual-ip,webhook}.sh
 expect_program client orchestrator-client share/man/man1/orchestrator-client.1
 if install_component sever 2>"$work/unknown.log"; then fail "an unknown component is installed"; fi
 expect_text unknown "There is no component sever; there are server, client, libraries, simulators. Nothing was installed."

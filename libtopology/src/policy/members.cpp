@@ -247,9 +247,18 @@ std::vector<MemberStatus> members_of(const Cluster& cluster, std::span<const Ins
                                      const FleetView& view, const ViewPolicy& policy) {
   auto keys = view.record_of(cluster.id).members;
   follow_members(keys, cluster, *view.topology);
+  // The replicas that a recovery has left with an old master may be newer than the record.
   for (const auto& key : old_masters) {
-    if (view.topology->find(key) && std::ranges::count(keys, key) == 0) {
-      keys.push_back(key);
+    const auto old_master = view.topology->find(key);
+    if (!old_master) {
+      continue;
+    }
+    for (const auto index : view.topology->cluster_of(view.topology->node(*old_master)).members) {
+      const auto& node = view.topology->node(index);
+      if ((index == *old_master || !belongs_elsewhere(node, cluster, *view.topology)) &&
+          std::ranges::count(keys, node.key()) == 0) {
+        keys.push_back(node.key());
+      }
     }
   }
   const MemberAssessment assessment(cluster, view, policy);

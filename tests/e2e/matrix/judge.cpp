@@ -267,9 +267,11 @@ void Judge::check_health() {
         if (now.is_started && !now.is_writable && now.errors.empty()) return true;
       }
       cell_.refresh();
-      const auto status = cell_.command("status -i " + writer_->endpoint());
+      // Each Galera node heads a cluster of its own.
+      const auto status = cell_.command("status -i " + (cell_.members.empty() ? writer_ : node)->endpoint());
+      const std::string states = status.exit_status == 0 ? "drained|downtimed" : "drained|downtimed|broken";
       return (status.exit_status != 0 && contains(status.output, ": " + node->endpoint() + ": ")) ||
-             std::regex_search(status.output, std::regex("\n" + node->endpoint() + " .* (drained|downtimed)\n"));
+             std::regex_search(status.output, std::regex("\n" + node->endpoint() + " .* (" + states + ")\n"));
     };
     expect(eventually(is_known, 10s), "health: status does not name " + node->endpoint());
   }

@@ -74,7 +74,7 @@ TEST_CASE("A data center with the master and an intermediate master is drained")
   const auto far_port = std::to_string(cluster.servers[2].port());
   cluster.start({{"DetectDataCenterQuery", e2e::quoted("SELECT IF(@@port = " + far_port + ", 'west', 'east')")}});
   REQUIRE(cluster.node.client({"relocate", name(2), name(1)}).exit_status == 0);
-  CHECK_THAT(cluster.node.client({"drain", "--dc", "north"}).errors, Contains("No server is in data center 'north'"));
+  CHECK_THAT(cluster.node.client({"drain", "--dc", "north"}).errors, Contains("No server is in data center north"));
   CHECK_THAT(cluster.node.client({"drain", name(0), name(1), name(2)}).errors, Contains("no replica that stays"));
   CHECK_THAT(cluster.node.answer({"drain", "--dc", "east", "--dry-run"}),
              Catch::StartsWith("would move " + name(2) + " below " + name(0) + "\nwould make " + name(2)));

@@ -19,6 +19,7 @@ struct JudgedCluster {
     readiness.cluster.id = "c1";
     readiness.cluster.has_automated_master_recovery = true;
     readiness.successor = key("db2");
+    readiness.is_takeover_checked = true;
   }
   void prevent(Kind kind) { readiness.points.push_back({ReadinessPoint::Severity::prevents, kind, {}, "cause"}); }
   void lose_master(unsigned error_number) {

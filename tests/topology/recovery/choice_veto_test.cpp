@@ -36,7 +36,8 @@ const std::vector<Veto>& vetoes() {
        "its promotion rule is must_not"},
       {"who writes no binary log", [](Contender& db) { db.state.log_bin = false; }, "log_bin is off"},
       {"who has replication filters", [](Contender& db) { filter(db, "replicate_do_db=reports"); },
-       "has replication filters (replicate_do_db=reports), so it lacks data of db1:3306"},
+       "has replication filters (replicate_do_db=reports), so it lacks data of db1:3306 (to show that the master has "
+       "the same, grant SELECT on performance_schema.replication_applier_global_filters)"},
       {"who was wiped", [](Contender& db) { db.state.received = db.state.executed = {}; },
        "has none of the transactions of db1:3306, like a server that was newly provisioned"},
       {"who replicates without GTIDs beside others with them",

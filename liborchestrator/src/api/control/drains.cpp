@@ -30,6 +30,14 @@ std::optional<Reply> read_drained_servers(const Call& call, const RequestContext
   const auto is_covered = [&](const topology::Node& node) {
     return context.clusters.empty() || covers_cluster(call, node.cluster, context.clusters);
   };
+  const auto out_of_scope = [&] {
+    return Reply::failure(
+        ControlErrc::access_denied,
+        "Unauthorized: the API token is limited to known instances of the clusters " + context.clusters);
+  };
+  if (names.empty() && data_center.empty() && !context.clusters.empty()) {
+    return out_of_scope();
+  }
   if (names.empty() == data_center.empty()) {
     return Reply::invalid("name either servers (instances) or a data center (dc); nothing was done");
   }
@@ -37,9 +45,7 @@ std::optional<Reply> read_drained_servers(const Call& call, const RequestContext
     const auto key = topology::parse_instance_key(name, call.settings->default_port);
     const auto index = key ? fleet.find(known_key(*key, call.services.fleet, fleet)) : std::nullopt;
     if (!context.clusters.empty() && !(index && is_covered(fleet.node(*index)))) {
-      return Reply::failure(
-          ControlErrc::access_denied,
-          "Unauthorized: the API token is limited to known instances of the clusters " + context.clusters);
+      return out_of_scope();
     }
     if (!index) {
       return Reply::failure(ControlErrc::not_found, "Cannot read instance: " + std::string(name));
@@ -53,8 +59,8 @@ std::optional<Reply> read_drained_servers(const Call& call, const RequestContext
     }
   }
   if (request.servers.empty()) {
-    return Reply::failure(ControlErrc::not_found, "No server is in data center '" + data_center +
-                                                      "'; see DataCenterPattern and DetectDataCenterQuery");
+    return Reply::failure(ControlErrc::not_found, "No server is in data center " + data_center +
+                                                      "; see DataCenterPattern and DetectDataCenterQuery");
   }
   return std::nullopt;
 }
