@@ -213,10 +213,11 @@ fetch_mysql_library() {
   fetch_conda libmysqlclient libmysqlclient libmysqlclient bin/mysql mysql-{devel,client}=9.6.0
 }
 
-# The control plane, kube-proxy, kubectl and Helm.
+# The control plane, the programs of a node, kubectl and Helm.
 fetch_kubernetes() {
   fetch_etcd
-  fetch_conda Kubernetes kubernetes kubernetes bin/kube-apiserver kubernetes-{server,client}=1.34 kubernetes-helm
+  fetch_server containerd kubernetes bookworm alone usr/bin/containerd containerd runc containernetworking-plugins
+  fetch_conda Kubernetes kubernetes kubernetes bin/coredns kubernetes-{server,node,client}=1.34 kubernetes-helm coredns
 }
 
 # Checks alert rules; the package's server stays out of the machine.

@@ -18,7 +18,7 @@ start_control_plane() {
   start etcd etcd --data-dir "$work/etcd"
   start apiserver kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address=192.0.2.1 \
     --cert-dir="$work/pki" --service-cluster-ip-range=198.51.100.0/24 --authorization-mode=RBAC \
-    --token-auth-file="$work/tokens.csv" --service-account-issuer=test \
+    --token-auth-file="$work/tokens.csv" --service-account-issuer=test --kubelet-preferred-address-types=InternalIP \
     --service-account-{key,signing-key}-file="$work/accounts.key"
   wait_for 120 test -s "$api_ca" || fail 'the API server has no certificate'
   {
@@ -29,7 +29,8 @@ start_control_plane() {
   } >/dev/null
   wait_for 300 quietly kubectl get --raw /readyz || fail 'the API server is not ready'
   start controllers kube-controller-manager --kubeconfig="$KUBECONFIG" --secure-port=0 --leader-elect=false \
-    --flex-volume-plugin-dir="$work/flex" --controllers=statefulset,garbagecollector,disruption,endpointslicemirroring
+    --flex-volume-plugin-dir="$work/flex" --root-ca-file="$api_ca" \
+    --controllers="${controllers:-statefulset,garbagecollector,disruption,endpointslicemirroring}"
   kubectl create namespace shop
   kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted
   kubectl create secret generic mysql --from-literal=password=probing
@@ -38,7 +39,8 @@ start_control_plane() {
 # install_chart [HELM-OPTION…]: or upgrades it. The Services shop and shop-read follow the cluster shop.
 install_chart() {
   helm upgrade --install orchestrator "$chart" --set image.repository=orchestrator,topology.existingSecret=mysql \
-    --set services.clusters.shop.master=shop,services.clusters.shop.replicas=shop-read --set-json "config=$SHOP" "$@"
+    --set services.clusters.shop.master=shop,services.clusters.shop.replicas=shop-read --set-json "config=$SHOP" \
+    --no-hooks="${lacks_kubelet:-true}" "$@"
 }
 
 # endpoints_of SERVICE: the addresses of its slice, separated by blanks.

@@ -1,23 +1,8 @@
 #!/usr/bin/env bash
 # Makes the images, unpacks them, and performs a failover from a read-only root, as the image's user and entrypoint:
 #   image.sh SOURCE BUILD [DIRECTORY-WITH-IMAGES]
-if (($# == 2)); then
-  set -euo pipefail
-  ROOT=$1 made=$(mktemp -d)
-  trap 'rm -rf "$made"' EXIT
-  for part in say package image; do
-    # shellcheck source=/dev/null
-    source "$ROOT/scripts/$part.sh"
-  done
-  if ! have dh || ! have mmdebstrap || ! have umoci; then
-    echo 'SKIPPED: debhelper, mmdebstrap or umoci is not installed; ./dev image installs them'
-    exit 77
-  fi
-  make_packages "$2" "$made/packages"
-  make_images "$made/packages" "$made"
-  bash "$0" "$@" "$made"
-  exit
-fi
+# shellcheck source=tests/kubernetes/with_images.sh
+source "$(dirname "$0")/with_images.sh"
 # shellcheck source=tests/kubernetes/network.sh
 source "$(dirname "$0")/network.sh"
 export ORCHESTRATOR_API=http://127.0.0.1:3000/api

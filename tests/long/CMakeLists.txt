@@ -39,6 +39,7 @@ if(TARGET orchestrator AND TARGET orchestrator-client AND TARGET kvstore_kuberne
   orchestrator_add_kubernetes_test(percona operators percona)
   orchestrator_add_kubernetes_test(bitpoke operators bitpoke)
   orchestrator_add_kubernetes_test(image image)
+  orchestrator_add_kubernetes_test(pods pods)
 endif()
 
 if(NOT ORCHESTRATOR_SANITIZE)

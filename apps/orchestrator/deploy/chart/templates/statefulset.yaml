@@ -20,22 +20,12 @@ spec:
     metadata:
       labels: {{- include "orchestrator.labels" . | nindent 8 }}
       annotations:
-        checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum }}
+        # A change of `replicas` must restart no pod: the group has no voter to spare while it shrinks.
+        checksum/config: {{ omit (include "orchestrator.config" . | fromJson) "RaftNodes" | toJson | sha256sum }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
-      serviceAccountName: {{ $name }}
-      enableServiceLinks: false
+      {{- include "orchestrator.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ add .Values.stopGraceSeconds 15 }}
-      {{- with pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
-      {{- toYaml . | nindent 6 }}
-      {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
       affinity:
         {{- $term := dict "topologyKey" "kubernetes.io/hostname"
           "labelSelector" (dict "matchLabels" (include "orchestrator.selector" . | fromYaml)) }}
@@ -57,12 +47,13 @@ spec:
       {{- end }}
       containers:
         - name: orchestrator
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "orchestrator.container" . | nindent 10 }}
           {{- if .Values.suspended }}
           args: [sleep, infinity]
           {{- else }}
           args: [orchestrator, -config, /etc/orchestrator/config/orchestrator.conf.json, http]
+          # It keeps answering until the Services have dropped it.
+          lifecycle: {preStop: {exec: {command: [sleep, "3"]}}}
           startupProbe:
             httpGet: {path: {{ $prefix }}/health/live, port: http, scheme: {{ $scheme }}}
             periodSeconds: 2
@@ -76,45 +67,12 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           {{- end }}
-          env:
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - name: POD_IP
-              valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: http, containerPort: 3000}
             - {name: raft, containerPort: 10008}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/orchestrator}
-            - {name: tmp, mountPath: /tmp}
-            - {name: config, mountPath: /etc/orchestrator/config, readOnly: true}
-            - {name: tls, mountPath: /etc/orchestrator/tls, readOnly: true}
-            - {name: topology, mountPath: /etc/orchestrator/topology, readOnly: true}
-            {{- if .Values.auth.enabled }}
-            - {name: auth, mountPath: /etc/orchestrator/auth, readOnly: true}
-            {{- end }}
-            {{- if (.Values.replication).existingSecret }}
-            - {name: replication, mountPath: /etc/orchestrator/replication, readOnly: true}
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
-        - {name: tmp, emptyDir: {}}
         - {name: config, configMap: {name: {{ $name }}}}
-        - {name: tls, secret: {secretName: {{ include "orchestrator.tlsSecret" . }}, defaultMode: 288}}  # 0440
-        - {name: topology, secret: {secretName: {{ .Values.topology.existingSecret }}, defaultMode: 288}}
-        {{- if .Values.auth.enabled }}
-        - {name: auth, secret: {secretName: {{ include "orchestrator.authSecret" . }}, defaultMode: 288}}
-        {{- end }}
-        {{- with (.Values.replication).existingSecret }}
-        - {name: replication, secret: {secretName: {{ . }}, defaultMode: 288}}
-        {{- end }}
-        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+        {{- include "orchestrator.volumes" . | nindent 8 }}
   volumeClaimTemplates:
     - metadata:
         name: data
