@@ -5,7 +5,7 @@
 #
 # Each SOCKET is a `stats socket` of level admin: a path, or HOST:PORT. Declare the server as
 #   server master 0.0.0.0:3306 disabled
-# so that a proxy that has restarted sends no client to an old master. It is set again within a minute.
+# so that a proxy that has restarted sends no client to an old master. It is set again within seconds.
 set -uo pipefail
 
 (($# >= 3)) || { echo "usage: haproxy.sh ALIAS BACKEND/SERVER SOCKET..." >&2 && exit 2; }
@@ -32,7 +32,7 @@ update() {
   local answer
   answer=$(ask "$1" "get var $variable") || return
   if [[ $answer =~ value=\<([0-9]+)\> ]] && ((BASH_REMATCH[1] > ORC_EPOCH)); then
-    echo "$1 has epoch ${BASH_REMATCH[1]}, which is later than $ORC_EPOCH" >&2
+    echo "$1 has epoch ${BASH_REMATCH[1]}, which is later than $ORC_EPOCH; if no other orchestrator sets it, reload the proxy" >&2
     return 1
   fi
   answer=$(ask "$1" "experimental-mode on; set var $variable int($ORC_EPOCH)") || return
@@ -53,4 +53,5 @@ for socket in "${@:3}"; do
 done
 status=0
 for job in "${jobs[@]}"; do wait "$job" || status=1; done
+echo 'repeat-after: 2' # a reload forgets the address
 exit "$status"

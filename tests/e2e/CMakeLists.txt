@@ -3,7 +3,7 @@ add_library(e2e_drivers STATIC group_of_servers.cpp group_on_hosts.cpp mariadb_s
   failover/recorded_recoveries.cpp matrix/conflicting_clients.cpp)
 target_include_directories(e2e_drivers PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_compile_definitions(e2e_drivers PRIVATE ORCHESTRATOR_PROGRAMS="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}"
-  EXAMPLE_HOOKS="${PROJECT_SOURCE_DIR}/examples/hooks")
+  EXAMPLE_HOOKS="${PROJECT_SOURCE_DIR}/examples/hooks" HOW_TO_PAGES="${PROJECT_SOURCE_DIR}/docs/how-to")
 target_link_libraries(e2e_drivers PUBLIC sandbox PRIVATE Boost::json)
 orchestrator_configure_test_target(e2e_drivers)
 # The same, and the programs are built first.

@@ -3,6 +3,7 @@
 
 #include <sys/wait.h>
 
+#include <boost/algorithm/string/replace.hpp>
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
@@ -55,6 +56,29 @@ ProgramRun run(const ProgramCall& call) {
 std::string program(const std::string& name) {
   const char* const directory = std::getenv("E2E_PROGRAMS");
   return std::string(directory != nullptr ? directory : ORCHESTRATOR_PROGRAMS) + "/" + name;
+}
+
+std::string manual_block(const std::string& page, const std::string& text,
+                         const std::map<std::string, std::string>& values) {
+  std::ifstream file(HOW_TO_PAGES "/" + page);
+  std::string block;
+  bool is_code = false;
+  for (std::string line; std::getline(file, line);) {
+    if (line.find("```") == std::string::npos) {
+      block += is_code ? line + "\n" : "";
+    } else if (block.find(text) != std::string::npos) {
+      break;
+    } else {
+      is_code = !is_code;
+      block.clear();
+    }
+  }
+  if (block.empty()) throw std::runtime_error(page + " has no block with " + text);
+  for (const auto& [shown, own] : values) {
+    if (block.find(shown) == std::string::npos) throw std::runtime_error("the block does not have " + shown);
+    boost::algorithm::replace_all(block, shown, own);
+  }
+  return boost::algorithm::replace_all_copy(block, "/usr/share/orchestrator/hooks", EXAMPLE_HOOKS);
 }
 
 std::string example_hook(const std::string& name) {

@@ -28,4 +28,9 @@ struct ProgramCall {
 // The path of a script in examples/hooks.
 [[nodiscard]] std::string example_hook(const std::string& name);
 
+// The code block of a how-to page that contains the text, with the test's values in place of the page's. The hooks are
+// those of the source tree. Throws if the block or one of the values is not there.
+[[nodiscard]] std::string manual_block(const std::string& page, const std::string& text,
+                                       const std::map<std::string, std::string>& values = {});
+
 }  // namespace e2e

@@ -34,7 +34,7 @@ void log_line(const char* level, const std::string& text) {
 }
 
 int fatal(const std::string& text) {
-  log_line("FATAL", text);
+  if (!text.empty()) log_line("FATAL", text);  // else the command's output has the reason
   return 1;
 }
 

@@ -151,7 +151,8 @@ po::options_description bind_flags(Parsed& parsed) {
   po::options_description flags;
   auto add = flags.add_options();
   add("config", po::value(&serve.config_file)->value_name("FILE"),
-      "configuration; without it these are read, later ones on top of earlier ones: /etc/orchestrator.conf.json, "
+      "configuration; without it or ORCHESTRATOR_CONFIG_FILE these are read, later ones on top of earlier ones: "
+      "/etc/orchestrator.conf.json, "
       "conf/orchestrator.conf.json, orchestrator.conf.json");
   add("discovery", boolean_flag([&serve](bool is_on) { serve.discovery = is_on; }),
       "-discovery=false: serve what is known, probe nothing");

@@ -62,7 +62,8 @@ class HealthAssessment {
   // The other points that weaken one are advice about settings, or are reported with their members.
   static bool spoils_failover(const Point& point) {
     using enum Point::Kind;
-    constexpr std::array kinds{missing_grants, binary_log, no_gtid, cannot_follow, login_refused, hook, single_failure};
+    constexpr std::array kinds{missing_grants, binary_log, no_gtid,        cannot_follow,
+                               login_refused,  hook,       single_failure, rescue};
     return point.severity == Point::Severity::weakens && std::ranges::count(kinds, point.kind) > 0;
   }
   [[nodiscard]] bool has_drained_member() const {
@@ -319,7 +320,7 @@ class HealthAssessment {
              endpoint.is_known ? "endpoint-wrong" : "endpoint-unknown",
              {},
              endpoint.store + ": " + endpoint.error,
-             cluster_command("kv-status")});
+             endpoint.remedy.empty() ? cluster_command("kv-status") : endpoint.remedy});
       }
     }
   }

@@ -10,6 +10,7 @@ add_library(orchestrator_configuration STATIC
   hook_check.cpp
   json_places.cpp
   key.cpp
+  keys_entries.cpp
   keys_integration.cpp
   keys_proxysql.cpp
   keys_recovery.cpp
@@ -17,6 +18,7 @@ add_library(orchestrator_configuration STATIC
   keys_service.cpp
   keys_topology.cpp
   loader.cpp
+  overrides.cpp
   parser.cpp
   pattern.cpp
   reference.cpp

@@ -31,6 +31,7 @@ struct Configuration {
   PseudoGtidSettings pseudo_gtid;
   GraphiteSettings graphite;
   AgentSettings agents;
+  ClientCheckSettings client_check;
 };
 
 // Every key with its value as a JSON object, in the order of the reference page; secrets are redacted.

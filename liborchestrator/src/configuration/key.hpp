@@ -100,6 +100,7 @@ std::vector<Section> topology_sections();
 std::vector<Section> recovery_sections();
 std::vector<Section> integration_sections();
 Section proxysql_section();
+Section entries_section();
 }  // namespace key_table
 
 }  // namespace orchestrator

@@ -190,9 +190,13 @@ constexpr Key agent_keys[] = {
 }  // namespace
 
 std::vector<Section> integration_sections() {
-  return {{"Raft", raft_keys},         {"Key-value stores", kv_keys},
-          proxysql_section(),          {"Pseudo-GTID", pseudo_gtid_keys},
-          {"Graphite", graphite_keys}, {"Agents", agent_keys}};
+  return {entries_section(),
+          {"Raft", raft_keys},
+          {"Key-value stores", kv_keys},
+          proxysql_section(),
+          {"Pseudo-GTID", pseudo_gtid_keys},
+          {"Graphite", graphite_keys},
+          {"Agents", agent_keys}};
 }
 
 }  // namespace orchestrator::key_table

@@ -8,58 +8,6 @@
 namespace orchestrator {
 
 template <>
-struct Codec<std::vector<ClusterEntry>> {
-  using Durability = topology::Durability;
-  static constexpr std::string_view type = "list of {Match, Durability, AutoRebuild}";
-  static constexpr Limits limits{};
-
-  // A misspelled entry must not leave a cluster without its declaration, so nothing is ignored.
-  static std::string read_entry(const boost::json::value& value, ClusterEntry& entry) {
-    if (!value.is_object()) return R"(expected an object such as {"Match": "alias=shop", "Durability": "wait"})";
-    for (const auto& [name, member] : value.get_object()) {
-      if (name == "Match") {
-        entry.match = member.is_string() ? std::string(member.get_string()) : "";
-      } else if (name == "AutoRebuild") {
-        if (!member.is_bool()) return "AutoRebuild must be true or false";
-        entry.auto_rebuild = member.get_bool();
-      } else if (name != "Durability") {
-        return fmt::format("unknown key {}; expected Match, Durability or AutoRebuild", boost::json::serialize(name));
-      } else if (member == "wait" || member == "lose") {
-        entry.durability = member == "wait" ? Durability::wait : Durability::lose;
-      } else {
-        return R"(Durability must be "wait" or "lose")";
-      }
-    }
-    return entry.match.empty() ? R"(Match must be a cluster filter, such as "alias=shop")" : "";
-  }
-
-  static std::string read(const boost::json::value& value, const Limits& /*allowed*/,
-                          std::vector<ClusterEntry>& target) {
-    if (!value.is_array()) return R"(expected a list such as [{"Match": "alias=shop", "Durability": "wait"}])";
-    std::vector<ClusterEntry> entries;
-    for (const auto& each : value.get_array()) {
-      const auto problem = read_entry(each, entries.emplace_back());
-      if (!problem.empty()) return fmt::format("entry {}: {}", entries.size(), problem);
-    }
-    target = std::move(entries);
-    return {};
-  }
-
-  static void print(const std::vector<ClusterEntry>& entries, std::string& json) {
-    boost::json::array list;
-    for (const auto& entry : entries) {
-      auto& object = list.emplace_back(boost::json::object()).get_object();
-      object["Match"] = entry.match;
-      if (entry.durability != Durability::undeclared) {
-        object["Durability"] = entry.durability == Durability::wait ? "wait" : "lose";
-      }
-      if (entry.auto_rebuild) object["AutoRebuild"] = true;
-    }
-    json += boost::json::serialize(list);
-  }
-};
-
-template <>
 struct Codec<ClusterDurations> {
   using Milliseconds = Codec<std::chrono::milliseconds>;
   static constexpr std::string_view type = "object: regular expression → integer";
@@ -136,11 +84,6 @@ constexpr Key recovery_keys[] = {
         "PreferConsistencyClusterFilters",
         "Clusters in which a silent master is left to an operator while enough semi-sync replicas may still "
         "acknowledge its writes; written like RecoverMasterClusterFilters."),
-    recovery<&R::clusters>("Clusters",
-                           "Settings by cluster; the first entry that matches counts. Match is written like an element "
-                           "of RecoverMasterClusterFilters. Durability is wait (a failover needs proof that no "
-                           "acknowledged commit is lost) or lose (it prefers a writer). With AutoRebuild true, an old "
-                           "master is rebuilt if no client was told of its extra transactions."),
     recovery<&R::rebuild_save_directory>("RebuildSaveDirectory",
                                          "Where the leader saves the transactions that a rebuild destroys, as binary "
                                          "log files. If it is empty, they are not saved."),

@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t largest_credentials_file = 64 * 1024;
 
 // The keys whose value may be "${NAME}" or "${file:/path}".
-std::array<std::pair<std::string_view, Secret*>, 9> expandable_secrets(Configuration& values) {
+std::array<std::pair<std::string_view, Secret*>, 10> expandable_secrets(Configuration& values) {
   return {{{"MySQLOrchestratorPassword", &values.backend.password},
            {"MySQLTopologyPassword", &values.topology.password},
            {"ReplicationPassword", &values.attributes.replication_password},
@@ -30,6 +30,7 @@ std::array<std::pair<std::string_view, Secret*>, 9> expandable_secrets(Configura
            {"ConsulAclToken", &values.kv.consul_acl_token},
            {"EtcdPassword", &values.kv.etcd_password},
            {"ProxySQLAdminPassword", &values.proxysql.password},
+           {"ClientCheckPassword", &values.client_check.password},
            {"ZkPassword", &values.kv.zk_password}}};
 }
 
@@ -53,6 +54,7 @@ class Loader {
     for (const auto& [key, secret] : expandable_secrets(values)) {
       if (uses_mysql || secret != &backend.password) expand(key, *secret);
     }
+    for (const auto& entry : values.recovery.clusters) expand_entry("Clusters", entry.match, entry.overrides);
     expand_inside("RaftNodeId", values.raft.node_id);
     expand_inside("RaftBind", values.raft.bind);
     expand_inside("RaftAdvertise", values.raft.advertise);
@@ -80,6 +82,7 @@ class Loader {
     }
     parse(file.text, path.string());
     if (file.world_readable) warn_of_readable_secrets(path.string());
+    if (file.world_readable) readable_files_.insert(path.string());
   }
 
   void parse(const std::string& text, const std::string& file) {
@@ -186,6 +189,21 @@ class Loader {
     secret = Secret(std::move(*value));
   }
 
+  void expand_entry(std::string_view list, const std::string& match, const Overrides& overrides) {
+    if (!overrides.values) return;
+    const bool is_readable = readable_files_.contains(draft_.origins.find(list)->second.file);
+    for (const auto& [key, secret] : expandable_secrets(*overrides.values)) {
+      const auto known = diagnostics_.size();
+      if (is_readable && !secret->empty() && !variable_name(*secret)) {
+        report(Severity::warning, list, "is a secret in a file that everybody can read");
+      }
+      expand(list, *secret);
+      for (auto& each : std::span(diagnostics_).subspan(known)) {
+        each.message = fmt::format("{} of \"{}\": {}", key, match, each.message);
+      }
+    }
+  }
+
   void read_secret(std::string_view key, const std::string& path, Secret& secret) {
     auto file = read_text_file(path, {.bytes = largest_credentials_file});
     if (file.status != ReadStatus::ok) return report(Severity::error, key, fmt::format("{}: {}", path, file.error));
@@ -232,8 +250,9 @@ class Loader {
   const Environment& environment_;
   Draft draft_;
   Diagnostics diagnostics_;
-  bool is_complete_ = true;          // every configuration file could be read
-  std::set<std::string> unsettled_;  // keys whose value is not known, as the diagnostics say already
+  std::set<std::string> readable_files_;  // by everybody
+  bool is_complete_ = true;               // every configuration file could be read
+  std::set<std::string> unsettled_;       // keys whose value is not known, as the diagnostics say already
 };
 
 // At the start this node was found among RaftNodes, where it may be written otherwise than in RaftAdvertise. That is no
@@ -262,6 +281,9 @@ Environment process_environment() {
 }
 
 ConfigurationFiles default_configuration_files() {
+  if (const auto named = process_environment()("ORCHESTRATOR_CONFIG_FILE").value_or(""); !named.empty()) {
+    return only_configuration_file(named);
+  }
   return {{"/etc/orchestrator.conf.json", "conf/orchestrator.conf.json", "orchestrator.conf.json"}, MissingFile::skip};
 }
 

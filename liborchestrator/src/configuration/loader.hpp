@@ -30,7 +30,7 @@ struct ConfigurationFiles {
   std::optional<std::string> text{};  // JSON that is read before the files
 };
 
-// /etc/orchestrator.conf.json, conf/orchestrator.conf.json, orchestrator.conf.json.
+// ORCHESTRATOR_CONFIG_FILE, or else /etc/orchestrator.conf.json, conf/orchestrator.conf.json, orchestrator.conf.json.
 [[nodiscard]] ConfigurationFiles default_configuration_files();
 // The file given with -config, which has to exist.
 [[nodiscard]] ConfigurationFiles only_configuration_file(std::filesystem::path path);

@@ -9,7 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "configuration/overrides.hpp"
 #include "configuration/pattern.hpp"
+#include "configuration/secret.hpp"
 #include "topology/durability.hpp"
 
 namespace orchestrator {
@@ -22,8 +24,16 @@ struct ClusterEntry {
   std::string match;  // like an element of RecoverMasterClusterFilters
   topology::Durability durability = topology::Durability::undeclared;
   bool auto_rebuild = false;
+  std::vector<std::string> client_addresses{};
+  Overrides overrides{};
 
   friend bool operator==(const ClusterEntry&, const ClusterEntry&) = default;
+};
+
+struct ClientCheckSettings {
+  std::string user;
+  Secret password;
+  std::string ca_file;
 };
 
 struct RecoverySettings {

@@ -29,6 +29,7 @@ class Rules {
     check_backend();
     check_topology_connections();
     check_replication_account();
+    check_entries();
     check_discovery();
     check_recovery();
     check_hooks();
@@ -153,6 +154,14 @@ class Rules {
     }
     if (topology.ssl_cert_file.empty() != topology.ssl_private_key_file.empty()) {
       error("MySQLTopologySSLCertFile", "and MySQLTopologySSLPrivateKeyFile have to be set together");
+    }
+  }
+
+  void check_entries() {
+    for (const auto& entry : values_.recovery.clusters) {
+      if (!entry.client_addresses.empty() && entry.overrides.applied_to(values_).client_check.user.empty()) {
+        error("Clusters", fmt::format("\"{}\" has ClientAddresses, which need ClientCheckUser", entry.match));
+      }
     }
   }
 

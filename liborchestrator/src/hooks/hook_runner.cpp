@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -91,7 +92,7 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
       } else if (prepared.in_background) {
         result = self->start_in_background(shell, label);
       } else {
-        result = co_await self->run_one(shell, list);
+        result = co_await self->run_one(shell, list, recovery_uid);
         hide_command(result.output, shell.text);
         if (list.shares_time_limit) list.time_limit = std::max(list.time_limit - result.duration, shortest_limit);
       }
@@ -113,6 +114,10 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
     for (const auto& process : std::exchange(in_background_, {})) {
       if (const auto running = process.lock()) running->let_go();
     }
+  }
+
+  void cancel(const std::string& recovery_uid) {
+    if (const auto running = by_recovery_[recovery_uid].lock()) running->end(HookEnding::cancelled);
   }
 
  private:
@@ -144,13 +149,16 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
     return process;
   }
 
-  asio::awaitable<HookResult> run_one(const ShellCommand& shell, const HookList& list) {
+  asio::awaitable<HookResult> run_one(const ShellCommand& shell, const HookList& list,
+                                      const std::string& recovery_uid) {
     const auto on_progress = [show = list.on_progress, command = shell.text](std::string line) {
       hide_command(line, command);
       if (show) show(topology::log_text(line));
     };
     const auto process = start(shell, list.time_limit, awaited_, on_progress);
     const Waiting waiting(process);
+    std::erase_if(by_recovery_, [](const auto& each) { return each.second.expired(); });
+    by_recovery_[recovery_uid] = process;
     co_await process->wait();
     co_return process->result();
   }
@@ -176,6 +184,7 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
   HookRunnerOptions options_;
   Processes awaited_;
   Processes in_background_;
+  std::map<std::string, std::weak_ptr<HookProcess>> by_recovery_;
   bool stopped_ = false;
 };
 
@@ -196,6 +205,10 @@ asio::awaitable<HookReport> HookRunner::run(HookList list, HookValues values, Be
 
 asio::awaitable<HookReport> HookRunner::run_with(HookList list, std::vector<HookText> texts) {
   return State::run(state_, std::move(list), harmless_texts(std::move(texts)), {}, {});
+}
+
+void HookRunner::cancel(const std::string& recovery_uid) {
+  state_->cancel(recovery_uid);
 }
 
 void HookRunner::stop() {

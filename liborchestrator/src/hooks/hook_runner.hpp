@@ -47,6 +47,8 @@ class HookRunner {
 
   // Ends the commands that are waited for, as a time limit does; the lists end with them, and no other one starts.
   void stop();
+  // Ends only the command that this recovery waits for.
+  void cancel(const std::string& recovery_uid);
 
  private:
   class State;

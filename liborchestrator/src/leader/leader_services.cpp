@@ -41,6 +41,13 @@ asio::awaitable<void> rename_annotations(api::OperatorStore& operators, Renaming
   }
 }
 
+topology::ReaderChoice reader_choice(const state::Annotations& annotations, const topology::InstanceKey& replica) {
+  const auto tags = annotations.tags.find(replica);
+  const auto has = [&](const char* name) { return tags != annotations.tags.end() && tags->second.contains(name); };
+  using enum topology::ReaderChoice;
+  return has("no-reads") ? excluded : has("filtered-reads") ? despite_filters : none;
+}
+
 asio::awaitable<state::Result<void>> apply_as_leader(StateClient& state, std::vector<state::Command> commands) {
   const auto answers = co_await state.apply(std::move(commands), group::Repetition::harmless, group::Proposer::leader);
   if (!answers) {
@@ -109,7 +116,9 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
        .hooks = configuration.hooks,
        .on_command_ended = hook_options(ports.metrics).ended,
        .successor_of = [self](const auto& master) { return self->supervisor_->successor_of(master); },
-       .resolve = [self](const auto& name) { return self->discovery_->resolved(name); }},
+       .resolve = [self](const auto& name) { return self->discovery_->resolved(name); },
+       .reader_choice = [&operators = ports.operators](
+                            const auto& replica) { return reader_choice(*operators.annotations(), replica); }},
       picture, still_leads);
   if (!publishing) {
     return publishing.error();
@@ -186,7 +195,13 @@ asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configur
   if (!rows) {
     co_return rows.error();
   }
-  publishing_->load(*rows);
+  if (auto commands = publishing_->load(*rows); !commands.empty()) {
+    const auto stored = co_await apply_as_leader(state_, std::move(commands));
+    if (!stored) {
+      co_return stored.error();
+    }
+  }
+  publishing_->routing().client_paths().configure(client_logins(configuration));
   const auto known = memory->observations.size();
   discovery_->restore(std::move(*memory));
   for (const auto& seed : configuration.discovery.seeds) {
@@ -206,6 +221,7 @@ asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configur
 void LeaderServices::reconfigure(const Configuration& configuration) {
   discovery_->reconfigure(policy(configuration), probe_settings(configuration));
   publishing_->renew();
+  publishing_->routing().client_paths().configure(client_logins(configuration));
   hook_settings_ = configuration.hooks;
   supervisor_->reconfigure(supervisor_policy(configuration));
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "topology/server_identity.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {
@@ -44,7 +45,7 @@ void add_changes(std::vector<LogLine>& lines, const std::string& name, const Ins
   if (now.read_only != before.read_only) {
     lines.push_back(info(fmt::format("{} is now {}", name, now.read_only ? "read-only" : "writable")));
   }
-  if (now.server_uuid != before.server_uuid) {
+  if (now.server_uuid != before.server_uuid && !is_same_server(identity_of(now), identity_of(before))) {
     lines.push_back(warning(
         fmt::format("{} is another server now: id {} instead of {}", name, now.server_uuid, before.server_uuid)));
   }

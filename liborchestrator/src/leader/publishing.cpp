@@ -87,6 +87,7 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<void> keep_up(Self self);
   static asio::awaitable<void> follow_datacenters(Self self);
   void log_new_warnings(const topology::Topology& picture);
+  void check_client_paths(const topology::Topology& picture);
   TopologyPtr update_keys();
   static asio::awaitable<Masters> wanted(Self self, StoreSet::Member member);
   static asio::awaitable<Masters> publishable(Self self, std::vector<PublishedMaster> published);
@@ -190,7 +191,9 @@ asio::awaitable<void> Publishing::Impl::keep_up(Self self) {
     const auto begun = steady_clock::now();
     const auto picture = self->update_keys();
     self->log_new_warnings(*picture);
-    self->replica_health_.update(*picture, self->settings_.is_downtimed, std::chrono::system_clock::now());
+    self->replica_health_.update(*picture, self->settings_.is_downtimed, std::chrono::system_clock::now(),
+                                 self->settings_.reader_choice);
+    self->check_client_paths(*picture);
     self->stores_.update();
     KeyRegistry::save_soon(self->registry_);
     // A fiftieth of the event loop, as far as the poll interval allows.
@@ -231,6 +234,15 @@ void Publishing::Impl::log_new_warnings(const topology::Topology& picture) {
     }
   }
   warnings_ = {warnings.begin(), warnings.end()};
+}
+
+void Publishing::Impl::check_client_paths(const topology::Topology& picture) {
+  std::vector<topology::InstanceKey> masters;
+  if (routing_.client_paths().is_configured()) {
+    std::ranges::transform(masters_to_publish(picture), std::back_inserter(masters), &PublishedMaster::key);
+    std::erase_if(masters, settings_.is_replaced);
+  }
+  routing_.client_paths().check(picture, masters);
 }
 
 // Returns the topology that the keys now agree with.
@@ -442,8 +454,9 @@ Publishing::~Publishing() {
   impl_->stop();
 }
 
-void Publishing::load(const std::vector<state::KeyValue>& rows) {
+std::vector<state::Command> Publishing::load(const std::vector<state::KeyValue>& rows) {
   impl_->registry().load(rows);
+  return impl_->routing().load(rows, impl_->registry().keys());
 }
 
 void Publishing::start() {
@@ -490,7 +503,9 @@ const RoutingTargets& Publishing::routing() const {
 }
 
 std::vector<api::PublishedEndpoint> Publishing::endpoints(const topology::Topology& picture) const {
-  return endpoints_of(impl_->stores(), impl_->registry().keys(), picture);
+  auto endpoints = endpoints_of(impl_->stores(), impl_->registry().keys(), picture);
+  impl_->routing().client_paths().add_endpoints(endpoints);
+  return endpoints;
 }
 
 asio::awaitable<topology::Result<void>> Publishing::retire(api::Retirement retirement) {

@@ -14,6 +14,7 @@
 #include "kvstore/master_publisher.hpp"
 #include "leader/key_registry.hpp"
 #include "leader/published_masters.hpp"
+#include "topology/replica_health.hpp"
 #include "topology/topology.hpp"
 #include "views/store_status.hpp"
 
@@ -49,6 +50,7 @@ struct PublishingSettings {
     return std::nullopt;
   };
   std::function<topology::InstanceKey(const topology::InstanceKey&)> resolve = std::identity();
+  topology::ReplicaHealth::ChoiceOf reader_choice{};
 };
 
 // Confined to one executor. Each store has a kvstore::Reconciler of its own, so that one that fails or hangs delays no
@@ -70,8 +72,9 @@ class Publishing {
   Publishing(const Publishing&) = delete;
   Publishing& operator=(const Publishing&) = delete;
 
-  // Takes the keys of earlier leaders from the state's key_value table. Call it before start().
-  void load(const std::vector<state::KeyValue>& rows);
+  // Takes the keys of earlier leaders from the state's key_value table. Call it, and apply the commands that it
+  // returns, before start().
+  std::vector<state::Command> load(const std::vector<state::KeyValue>& rows);
   void start();
   void stop();
   // Reads the TLS files of the stores again, for new connections. When they cannot be used, the log says so

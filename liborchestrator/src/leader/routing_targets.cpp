@@ -7,6 +7,7 @@
 #include "logging/logged_tasks.hpp"
 #include "net/gather.hpp"
 #include "routing/proxysql_stores.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator {
 
@@ -126,6 +127,28 @@ RoutingTargets::RoutingTargets(const asio::any_io_executor& executor, const Publ
     auto& store = stores_.emplace_back(ConfiguredStore{.store = commands_, .max_keys_per_write = 1, .kind = list.name});
     store.clusters.masters = [](const auto&) { return true; };
   }
+  // The other targets are compared with the master all the time.
+  client_paths_ = std::make_shared<ClientPaths>(executor, [commands = commands_](const std::string& alias) {
+    if (commands) commands->repeat_soon(alias);
+  });
+}
+
+// A command's target may remember an epoch of an earlier state, which cannot be read from here. A state that has
+// already run commands keeps its numbers, which nodes of earlier releases use too.
+std::vector<state::Command> RoutingTargets::load(const std::vector<state::KeyValue>& rows,
+                                                 const PublishedKeys& keys) const {
+  const std::string name = "command-epoch-origin";
+  if (!commands_) return {};
+  for (const auto& [key, value] : rows) {
+    if (key == name) {
+      commands_->set_epoch_origin(parse_number<std::uint64_t>(value).value_or(0));
+      return {};
+    }
+  }
+  if (std::ranges::count(keys.places(), CommandTarget::store_name, &KeyPlace::store) > 0) return {};
+  const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds(1);
+  commands_->set_epoch_origin(static_cast<std::uint64_t>(now));
+  return {state::PutKeyValue{{name, std::to_string(now)}}};
 }
 
 void RoutingTargets::note_wanted(const std::string& kind, const std::vector<kvstore::ClusterMaster>& masters) const {
@@ -136,6 +159,7 @@ void RoutingTargets::note_wanted(const std::string& kind, const std::vector<kvst
 
 void RoutingTargets::stop() {
   *is_stopped_ = true;
+  client_paths_->stop();
   if (commands_) {
     commands_->stop();
   }

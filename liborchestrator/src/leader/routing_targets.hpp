@@ -3,6 +3,7 @@
 
 #include "leader/configured_stores.hpp"
 #include "leader/publishing.hpp"
+#include "routing/client_paths.hpp"
 #include "routing/command_target.hpp"
 #include "routing/proxysql.hpp"
 
@@ -19,6 +20,10 @@ class RoutingTargets {
   // Call it every second for each store, with the masters that it should have.
   void note_wanted(const std::string& kind, const std::vector<kvstore::ClusterMaster>& masters) const;
   void stop();
+  [[nodiscard]] ClientPaths& client_paths() const { return *client_paths_; }
+  // Takes the origin of the commands' epochs from the state's rows, or returns the command that stores a new one.
+  [[nodiscard]] std::vector<state::Command> load(const std::vector<state::KeyValue>& rows,
+                                                 const PublishedKeys& keys) const;
 
   // See topology::SupervisorPorts. Failures are logged.
   [[nodiscard]] boost::asio::awaitable<void> pause_writes(std::string alias) const;
@@ -30,6 +35,7 @@ class RoutingTargets {
   std::shared_ptr<bool> is_stopped_ = std::make_shared<bool>(false);
   std::shared_ptr<CommandTarget> commands_;  // null without any
   std::vector<std::shared_ptr<proxysql::Proxy>> proxies_;
+  std::shared_ptr<ClientPaths> client_paths_;
   std::vector<ConfiguredStore> stores_;
   net::Tasks tasks_;
 };

@@ -49,6 +49,7 @@ supervisor::HookPort hook_port(HookRunner& runner, const HookSettings& settings)
     }
     return run_call(runner, std::move(call), std::move(show));
   };
+  port.cancel = [&runner](const std::string& recovery_uid) { runner.cancel(recovery_uid); };
   return port;
 }
 

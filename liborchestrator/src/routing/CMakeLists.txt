@@ -1,5 +1,6 @@
 # Publishing targets that are not key-value stores: commands and ProxySQL.
 add_library(orchestrator_routing STATIC
+  client_paths.cpp
   command_target.cpp
   proxysql.cpp
   proxysql_admin.cpp

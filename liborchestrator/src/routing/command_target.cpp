@@ -23,6 +23,17 @@ bool is_same_address(const kvstore::ClusterMaster& one, const kvstore::ClusterMa
   return one.hostname == other.hostname && one.port == other.port;
 }
 
+// A command asks for an earlier repeat with the line "repeat-after: SECONDS".
+std::chrono::seconds repeat_interval_of(std::string_view output) {
+  constexpr std::string_view label = "repeat-after: ";
+  for (const auto line : split(output, '\n')) {
+    if (const auto seconds = line.starts_with(label) ? parse_number<int>(line.substr(label.size())) : std::nullopt) {
+      return std::clamp(std::chrono::seconds(*seconds), 1s, repeat_interval);
+    }
+  }
+  return repeat_interval;
+}
+
 std::vector<HookText> texts_of(const kvstore::ClusterMaster& master, const kvstore::ClusterMaster& previous) {
   return {
       {"ORC_CLUSTER_ALIAS", {"clusterAlias"}, master.alias},
@@ -53,41 +64,58 @@ asio::awaitable<kvstore::Result<void>> CommandTarget::transact(kvstore::Transact
   const auto entry = [&](const char* suffix) {
     return *std::ranges::find(entries.value(), key + suffix, &kvstore::Entry::key);
   };
+  // The log of a refounded group begins at the time in microseconds.
+  constexpr std::uint64_t least_clock_index = std::uint64_t{1} << 50U;
+  const auto index = entry("").flags;
   take({.alias = key.substr(options_.prefix.size()),
         .hostname = entry("/hostname").value,
         .port = parse_number<std::uint16_t>(entry("/port").value).value_or(0),
         .ipv4 = entry("/ipv4").value,
         .ipv6 = entry("/ipv6").value,
-        .epoch = entry("").flags});
+        .epoch = index < least_clock_index ? epoch_origin_ + index : index});
   co_return written;
 }
 
-void CommandTarget::take(kvstore::ClusterMaster master) {
-  auto& cluster = clusters_[master.alias];
-  if (!is_same_address(cluster.master, master)) {
-    cluster.previous = cluster.master;
+std::span<CommandTarget::Job> CommandTarget::jobs_of(const std::string& alias) {
+  const auto found = jobs_.find(alias);
+  return found == jobs_.end() ? std::span<Job>() : found->second;
+}
+
+void CommandTarget::take(const kvstore::ClusterMaster& master) {
+  std::size_t command = 0;
+  for (auto& job : jobs_.try_emplace(master.alias, options_.list.commands.size()).first->second) {
+    if (!is_same_address(job.master, master)) {
+      job.previous = job.master;
+    }
+    job.command = command++;
+    job.master = master;
+    job.is_applied = false;
+    job.backoff = {};
+    job.due = {};
+    if (job.runner) {
+      job.runner->stop();  // run() starts the next one
+    } else if (!job.previous.hostname.empty() || running_ < most_routine_runs) {
+      start(job);
+    }
   }
-  cluster.master = std::move(master);
-  cluster.is_applied = false;
-  cluster.backoff = {};
-  cluster.due = {};
-  if (cluster.runner) {
-    cluster.runner->stop();  // run() starts the next one
-  } else if (!cluster.previous.hostname.empty() || running_ < most_routine_runs) {
-    start(cluster);
+}
+
+void CommandTarget::repeat_soon(const std::string& alias) {
+  for (auto& job : jobs_of(alias)) {
+    job.due = job.failure.empty() ? Clock::time_point() : job.due;
   }
 }
 
 void CommandTarget::repeat(const std::vector<kvstore::ClusterMaster>& masters) {
   waiting_.clear();
   for (const auto& master : masters) {
-    const auto known = clusters_.find(master.alias);
-    if (known != clusters_.end() && is_same_address(known->second.master, master) &&
-        known->second.due <= Clock::now()) {
-      waiting_.push_back(&known->second);
+    for (auto& job : jobs_of(master.alias)) {
+      if (is_same_address(job.master, master) && job.due <= Clock::now()) {
+        waiting_.push_back(&job);
+      }
     }
   }
-  std::ranges::stable_sort(waiting_, {}, &Cluster::due);
+  std::ranges::stable_sort(waiting_, {}, &Job::due);
   start_waiting();
 }
 
@@ -99,62 +127,85 @@ void CommandTarget::start_waiting() {
   }
 }
 
-void CommandTarget::start(Cluster& cluster) {
+void CommandTarget::start(Job& job) {
   if (!is_stopped_) {
     ++running_;
-    cluster.begun = Clock::now();
-    cluster.runner = std::make_shared<HookRunner>(tasks_.executor(), options_.runner);
-    tasks_.spawn("PublishMasterProcesses", run(shared_from_this(), cluster));
+    job.begun = Clock::now();
+    job.runner = std::make_shared<HookRunner>(tasks_.executor(), options_.runner);
+    tasks_.spawn("PublishMasterProcesses", run(shared_from_this(), job));
   }
 }
 
-asio::awaitable<void> CommandTarget::run(std::shared_ptr<CommandTarget> self, Cluster& cluster) {
-  const auto master = cluster.master;
+// Quick commands keep the order of the list, on which one of them may depend.
+asio::awaitable<void> CommandTarget::await_earlier_commands(const Job& job) {
+  const auto earlier = jobs_of(job.master.alias).first(job.command);
+  net::WakeUp pause(tasks_.executor());
+  while (std::ranges::any_of(earlier, [](const Job& each) { return each.runner != nullptr; }) &&
+         Clock::now() < job.begun + 1s) {
+    co_await pause.wait_for(5ms);
+  }
+}
+
+asio::awaitable<void> CommandTarget::run(std::shared_ptr<CommandTarget> self, Job& job) {
+  const auto master = job.master;
   auto ended = net::on_release([&] {
     --self->running_;
-    cluster.runner.reset();
+    job.runner.reset();
   });
-  bool may_run = true;
-  if (self->options_.may_run) {
+  co_await self->await_earlier_commands(job);
+  bool may_run = !self->is_stopped_;
+  if (may_run && self->options_.may_run) {
     may_run = co_await self->options_.may_run();
   }
   if (may_run) {
-    auto texts = texts_of(master, cluster.previous);
-    const auto report = co_await cluster.runner->run_with(self->options_.list, std::move(texts));
-    if (cluster.master == master && !self->is_stopped_) {
-      self->finish(cluster, report);
+    auto texts = texts_of(master, job.previous);
+    auto list = self->options_.list;
+    list.commands = {self->options_.list.commands[job.command]};
+    const auto report = co_await job.runner->run_with(std::move(list), std::move(texts));
+    if (job.master == master && !self->is_stopped_) {
+      self->finish(job, report.results.front());
     }
   }
   ended.reset();
-  if (cluster.master != master) {
-    self->start(cluster);
+  if (job.master != master) {
+    self->start(job);
   }
   if (may_run) {
     self->start_waiting();
   }
 }
 
-void CommandTarget::finish(Cluster& cluster, const HookReport& report) {
-  const auto& master = cluster.master;
-  const bool has_failed_before = cluster.backoff.count() > 0;
-  cluster.failure = report.first_failure();
-  if (!report.succeeded() && !has_failed_before) {
+void CommandTarget::finish(Job& job, const HookResult& result) {
+  const auto& master = job.master;
+  const auto jobs = jobs_of(master.alias);
+  const auto is_done = [](const Job& each) { return each.is_applied && each.failure.empty(); };
+  const bool was_done = is_done(job);
+  job.failure = result.succeeded() ? "" : fmt::format("{} {}: {}", store_name, job.command + 1, result.to_string());
+  job.is_applied = job.is_applied || result.succeeded();
+  if (!result.succeeded() && job.backoff == 0s) {
     log_warning({.cluster = master.alias}, "cluster {}: cannot publish {}:{}: {}; retrying", master.alias,
-                master.hostname, master.port, cluster.failure);
-  } else if (report.succeeded() && (!cluster.is_applied || has_failed_before)) {
+                master.hostname, master.port, job.failure);
+  } else if (!was_done && std::ranges::all_of(jobs, is_done)) {
     log_info({.cluster = master.alias}, "cluster {}: {} have succeeded for {}:{}", master.alias, store_name,
              master.hostname, master.port);
   }
-  cluster.is_applied = cluster.is_applied || report.succeeded();
-  cluster.backoff = report.succeeded() ? 0s : std::clamp(2 * cluster.backoff, 1s, longest_backoff);
-  cluster.due = Clock::now() + (report.succeeded() ? repeat_interval : cluster.backoff);
+  job.backoff = result.succeeded() ? 0s : std::clamp(2 * job.backoff, 1s, longest_backoff);
+  job.due = Clock::now() + (result.succeeded() ? repeat_interval_of(result.output) : job.backoff);
+  // Those that have overtaken this one run again after it.
+  for (auto& later : jobs.subspan(job.command + 1)) {
+    if (!was_done && result.succeeded() && !later.runner) {
+      later.due = {};
+    }
+  }
 }
 
 void CommandTarget::stop() {
   is_stopped_ = true;
-  for (const auto& [alias, cluster] : clusters_) {
-    if (cluster.runner) {
-      cluster.runner->stop();
+  for (const auto& [alias, jobs] : jobs_) {
+    for (const auto& job : jobs) {
+      if (job.runner) {
+        job.runner->stop();
+      }
     }
   }
 }
@@ -168,19 +219,22 @@ asio::awaitable<kvstore::Result<kvstore::Revision>> CommandTarget::watch(std::st
 // A run that has just begun gets a moment to end. After an election the endpoints are most likely right already.
 asio::awaitable<kvstore::Result<kvstore::RoutingErrors>> CommandTarget::check_routing(kvstore::Deadline deadline) {
   const auto has_just_begun = [](const auto& each) {
-    return each.second.runner && !each.second.is_applied && Clock::now() < each.second.begun + 1s;
+    return std::ranges::any_of(
+        each.second, [](const Job& job) { return job.runner && !job.is_applied && Clock::now() < job.begun + 1s; });
   };
   net::WakeUp pause(tasks_.executor());
-  while (std::ranges::any_of(clusters_, has_just_begun) && Clock::now() + 500ms < deadline) {
-    co_await pause.wait_for(20ms);
-  }
+  while (std::ranges::any_of(jobs_, has_just_begun) && Clock::now() + 500ms < deadline) {
+      co_await pause.wait_for(20ms);
+    }
   kvstore::RoutingErrors errors;
-  for (const auto& [alias, cluster] : clusters_) {
-    const bool is_late = !cluster.previous.hostname.empty() || Clock::now() > cluster.begun + 5s;
-    if (!cluster.failure.empty()) {
-      errors[options_.prefix + alias] = cluster.failure;
-    } else if (cluster.runner && !cluster.is_applied && is_late) {
-      errors[options_.prefix + alias] = "the commands for " + alias + " have not ended yet";
+  for (const auto& [alias, jobs] : jobs_) {
+    for (const auto& job : jobs) {
+      const bool is_late = !job.previous.hostname.empty() || Clock::now() > job.begun + 5s;
+      if (!job.failure.empty()) {
+        errors.emplace(options_.prefix + alias, job.failure);
+      } else if (job.runner && !job.is_applied && is_late) {
+        errors.emplace(options_.prefix + alias, "the commands for " + alias + " have not ended yet");
+      }
     }
   }
   co_return errors;

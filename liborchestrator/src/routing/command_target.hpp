@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <span>
 
 #include "hooks/hook_runner.hpp"
 #include "kvstore/master_layout.hpp"
@@ -14,7 +15,8 @@
 namespace orchestrator {
 
 // A store in memory, so that a write never waits for a command. Commands that fail or have not ended are its routing
-// errors. One list runs at a time for each cluster, and a new master ends the run for the previous one.
+// errors. Each command runs and is retried on its own, once at a time for a cluster. A new master ends the runs for the
+// previous one.
 //
 // Confined to the thread of its executor. Its coroutines keep it alive.
 class CommandTarget final : public kvstore::MemoryStoreOperations, public std::enable_shared_from_this<CommandTarget> {
@@ -31,6 +33,10 @@ class CommandTarget final : public kvstore::MemoryStoreOperations, public std::e
 
   // Starts the retries and the runs of every minute that are due. Call it every second, with the live masters.
   void repeat(const std::vector<kvstore::ClusterMaster>& masters);
+  // Makes the commands that have succeeded for this cluster due.
+  void repeat_soon(const std::string& alias);
+  // Is added to epochs that are plain log indexes.
+  void set_epoch_origin(std::uint64_t origin) { epoch_origin_ = origin; }
   // Ends the commands, and starts no more.
   void stop();
 
@@ -42,27 +48,32 @@ class CommandTarget final : public kvstore::MemoryStoreOperations, public std::e
 
  private:
   using Clock = std::chrono::steady_clock;
-  struct Cluster {
+  // One command for one cluster.
+  struct Job {
+    std::size_t command = 0;
     kvstore::ClusterMaster master{};
     kvstore::ClusterMaster previous{};  // without a host name until the master has changed under this leader
-    bool is_applied = false;            // the commands have succeeded for this master
+    bool is_applied = false;            // the command has succeeded for this master
     std::string failure{};              // of the latest run
     std::chrono::seconds backoff{0};
     Clock::time_point due{};
     Clock::time_point begun{};
-    std::shared_ptr<HookRunner> runner{};  // while the commands run
+    std::shared_ptr<HookRunner> runner{};  // while the command runs
   };
 
-  void take(kvstore::ClusterMaster master);
-  void start(Cluster& cluster);
+  [[nodiscard]] std::span<Job> jobs_of(const std::string& alias);
+  void take(const kvstore::ClusterMaster& master);
+  void start(Job& job);
   void start_waiting();
-  static boost::asio::awaitable<void> run(std::shared_ptr<CommandTarget> self, Cluster& cluster);
-  void finish(Cluster& cluster, const HookReport& report);
+  boost::asio::awaitable<void> await_earlier_commands(const Job& job);
+  static boost::asio::awaitable<void> run(std::shared_ptr<CommandTarget> self, Job& job);
+  void finish(Job& job, const HookResult& result);
 
   const Options options_;
   net::Tasks tasks_;
-  std::map<std::string, Cluster> clusters_;  // by alias; none is ever removed
-  std::deque<Cluster*> waiting_;
+  std::map<std::string, std::vector<Job>> jobs_;  // by alias; none is ever removed
+  std::deque<Job*> waiting_;
+  std::uint64_t epoch_origin_ = 0;
   std::size_t running_ = 0;
   bool is_stopped_ = false;
 };

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/asio/this_coro.hpp>
 
 #include "configuration/address.hpp"
@@ -36,7 +37,7 @@ topology::mysql::ConnectOptions admin_options(const ProxySqlSettings& settings, 
   topology::mysql::ConnectOptions options;
   options.server = {parsed.host, parsed.port};
   options.credentials = {settings.user, settings.password.reveal()};
-  options.tls.ca_file = settings.ca_file;
+  options.tls.ca_file = boost::algorithm::replace_all_copy(settings.ca_file, "{host}", parsed.host);
   options.tls.mode = !settings.use_tls          ? TlsMode::off
                      : settings.skip_verify     ? TlsMode::required
                      : settings.ca_file.empty() ? TlsMode::verify_identity
@@ -220,6 +221,13 @@ Proxy::Done Proxy::resume(std::string alias, Deadline deadline) {
 }
 
 Proxy::Done Proxy::examine(Deadline deadline) {
+  // After PROXYSQL READONLY, even a statement that matches no row fails.
+  const auto written = co_await admin_.query("UPDATE mysql_servers SET port = port WHERE 0", deadline);
+  if (!written) {
+    auto error = written.error();
+    error.context += error.code == kvstore::Errc::store_failed ? "; run PROXYSQL READWRITE" : "";
+    co_return error;
+  }
   const auto pairs =
       co_await admin_.query("SELECT writer_hostgroup, reader_hostgroup FROM mysql_replication_hostgroups", deadline);
   if (!pairs) {

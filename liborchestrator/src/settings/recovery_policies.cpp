@@ -38,10 +38,11 @@ ClusterFilter one_filter(const std::string& filter) {
 }
 
 // A setting from the first entry that matches the cluster.
-template <class Value>
-auto by_cluster(const std::vector<ClusterEntry>& entries, Value ClusterEntry::* setting) {
+template <class Setting>
+auto by_cluster(const std::vector<ClusterEntry>& entries, const Setting& setting) {
+  using Value = std::remove_cvref_t<std::invoke_result_t<Setting, const ClusterEntry&>>;
   std::vector<std::pair<ClusterFilter, Value>> rules;
-  for (const auto& entry : entries) rules.emplace_back(one_filter(entry.match), entry.*setting);
+  for (const auto& entry : entries) rules.emplace_back(one_filter(entry.match), std::invoke(setting, entry));
   return [rules = std::move(rules)](const topology::Cluster& cluster) {
     const auto found = std::ranges::find_if(rules, [&](const auto& rule) { return rule.first(cluster); });
     return found == rules.end() ? Value() : found->second;
@@ -147,6 +148,23 @@ ClusterFilter cluster_filter(const std::vector<std::string>& filters) {
   return [all = std::move(all)](const topology::Cluster& cluster) {
     return std::any_of(all.begin(), all.end(), [&](const auto& filter) { return filter(cluster); });
   };
+}
+
+ClientLogins client_logins(const Configuration& configuration) {
+  const auto& entries = configuration.recovery.clusters;
+  if (std::ranges::all_of(entries, [](const ClusterEntry& each) { return each.client_addresses.empty(); })) return {};
+  return by_cluster(entries, [&](const ClusterEntry& entry) {
+    const auto account = entry.overrides.applied_to(configuration).client_check;
+    std::vector<topology::mysql::ConnectOptions> logins;
+    for (const auto& address : entry.client_addresses) {
+      auto& login = logins.emplace_back();
+      login.server = topology::parse_instance_key(address, configuration.topology.default_instance_port).value();
+      login.credentials = {account.user, account.password.reveal()};
+      login.tls.ca_file = account.ca_file;
+      login.tls.mode = account.ca_file.empty() ? login.tls.mode : topology::mysql::TlsMode::verify_ca;
+    }
+    return logins;
+  });
 }
 
 topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& configuration) {

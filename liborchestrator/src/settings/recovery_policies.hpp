@@ -18,4 +18,8 @@ using ClusterFilter = std::function<bool(const topology::Cluster&)>;
 
 [[nodiscard]] topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& configuration);
 
+// One login for each of a cluster's ClientAddresses. Empty if no cluster has any.
+using ClientLogins = std::function<std::vector<topology::mysql::ConnectOptions>(const topology::Cluster&)>;
+[[nodiscard]] ClientLogins client_logins(const Configuration& configuration);
+
 }  // namespace orchestrator

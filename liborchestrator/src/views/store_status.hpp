@@ -47,6 +47,7 @@ struct PublishedEndpoint {
   std::string store{};
   bool is_known = true;  // the store can be read
   std::string error{};   // why it may lead elsewhere; "" if it leads to the master alone
+  std::string remedy{};  // "" if kv-status says more
 };
 
 // A row of ProxySQL's mysql_servers or runtime_mysql_servers.

@@ -20,21 +20,30 @@ struct ReplicaHealthPolicy {
   std::chrono::seconds poll_interval{1};
 };
 
+// What an operator has said about reads from a replica.
+enum class ReaderChoice { none, excluded, despite_filters };
+
 // A replica passes its check if it answers, and if it and each intermediate master above it replicate within max_lag.
 // A configured delay counts as lag. Its health follows the checks with the policy's delays, which are measured between
 // probes, so that one bad probe removes no replica. A downtime, or a promotion, makes it unhealthy at once. A
 // cluster is split for a moment during a failover, so a replica stays in its list for remove_after then too.
+//
+// A replica that is excluded, or gets its data through a filter that the master lacks, is never healthy. While the
+// master does not answer, the last healthy replicas stay so for as long as they answer.
 //
 // A replica's first check decides without delay, so that a new leader does not begin with empty lists. Pure.
 class ReplicaHealth {
  public:
   using IsDowntimed = std::function<bool(const InstanceKey&)>;
 
+  using ChoiceOf = std::function<ReaderChoice(const InstanceKey&)>;
+
   // Observations from before `start` decide nothing.
   ReplicaHealth(const ReplicaHealthPolicy& policy, SystemTime start) : policy_(policy), start_(start) {}
 
   // Call it about once a second.
-  void update(const Topology& topology, const IsDowntimed& is_downtimed, SystemTime now);
+  void update(const Topology& topology, const IsDowntimed& is_downtimed, SystemTime now,
+              const ChoiceOf& choice_of = {});
 
   // Why the instance should get no reads; "" if it is healthy. The last known state counts until its first probe.
   [[nodiscard]] std::string problem_of(const InstanceKey& instance) const;

@@ -62,6 +62,34 @@ std::string chain_problem(const Topology& topology, const Node& replica, std::ch
   return {};
 }
 
+// They come from a common option file. If the master's cannot be read, several replicas must all have them.
+bool are_filters_shared(const Topology& topology, const Node& master, const std::string& filters) {
+  if (master.instance() != nullptr && master.instance()->replication_filters) {
+    return master.instance()->replication_filters == filters;
+  }
+  return master.replicas.size() > 1 && std::ranges::all_of(master.replicas, [&](NodeIndex index) {
+           const auto* const replica = topology.node(index).instance();
+           return replica != nullptr &&
+                  std::ranges::count(replica->channels, filters, &ReplicationChannel::filters) > 0;
+         });
+}
+
+std::string exclusion_of(const Topology& topology, const Node& replica, ReaderChoice choice) {
+  if (choice != ReaderChoice::none) return choice == ReaderChoice::excluded ? "it has the tag no-reads" : "";
+  const Cluster& cluster = topology.cluster_of(replica);
+  const Node& root = topology.node(cluster.root);
+  const Node* node = &replica;
+  for (std::size_t hops = 0; node != &root && hops < cluster.members.size(); ++hops) {
+    const auto* const channel = node->instance() == nullptr ? nullptr : node->instance()->primary_channel();
+    if (channel != nullptr && !channel->filters.empty() && !are_filters_shared(topology, root, channel->filters)) {
+      return (node == &replica ? "it" : "its source " + node->key().to_string()) + " has replication filters (" +
+             channel->filters + "); the tag filtered-reads allows reads from it";
+    }
+    node = &topology.node(node->upstream().value_or(cluster.root));
+  }
+  return {};
+}
+
 }  // namespace
 
 void ReplicaHealth::follow_check(Health& health, std::string problem, SystemTime checked_at) const {
@@ -86,12 +114,14 @@ void ReplicaHealth::follow_cluster(Membership& membership, const ClusterId& clus
   membership.split_since.reset();
 }
 
-void ReplicaHealth::update(const Topology& topology, const IsDowntimed& is_downtimed, SystemTime now) {
+void ReplicaHealth::update(const Topology& topology, const IsDowntimed& is_downtimed, SystemTime now,
+                           const ChoiceOf& choice_of) {
   std::erase_if(replicas_, [&](const auto& each) {
     const auto index = topology.find(each.first);
     return !index || topology.cluster_of(topology.node(*index)).root == *index;
   });
   lists_.clear();
+  std::unordered_map<ClusterId, std::vector<InstanceKey>> last_readers;  // of clusters whose master does not answer
   for (const Cluster& cluster : topology.clusters()) lists_[cluster.id].emplace();
   for (NodeIndex index = 0; index < topology.nodes().size(); ++index) {
     const Node& node = topology.node(index);
@@ -100,8 +130,15 @@ void ReplicaHealth::update(const Topology& topology, const IsDowntimed& is_downt
     auto& [health, membership] = replicas_[node.key()];
     const CheckStatus& check = node.observation->check;
     const bool is_probed = check.last_checked >= start_;
-    if (is_downtimed(node.key())) {
-      health = {"it is downtimed", std::nullopt, true};
+    const auto exclusion = is_downtimed(node.key())
+                               ? "it is downtimed"
+                               : exclusion_of(topology, node, choice_of ? choice_of(node.key()) : ReaderChoice::none);
+    if (exclusion.empty() && health.is_decided && health.problem.empty() && check.last_check_valid &&
+        cluster.claimed_alias.empty() && !topology.node(cluster.root).observation->check.last_check_valid) {
+      last_readers[cluster.id].push_back(node.key());
+    }
+    if (!exclusion.empty()) {
+      health = {exclusion, std::nullopt, true};
     } else if (!health.is_decided && !is_probed && now - start_ > first_probe_timeout) {
       health = {not_probed_text, std::nullopt, true};
     } else if (!health.is_decided) {
@@ -115,6 +152,12 @@ void ReplicaHealth::update(const Topology& topology, const IsDowntimed& is_downt
     auto& list = lists_[membership.cluster];
     if (!health.is_decided) list.reset();
     if (list && health.problem.empty()) list->push_back(node.key());
+  }
+  for (auto& [cluster, readers] : last_readers) {
+    if (auto& list = lists_[cluster]; list && list->empty()) {
+      for (const auto& key : readers) replicas_[key].health.problem.clear();
+      list = std::move(readers);
+    }
   }
 }
 

@@ -48,4 +48,6 @@ Done find_equivalents(Operation& operation, Server& master);
 Done list_restart_statements(Operation& operation, Server& replica);
 Done search_log(Operation& operation, Server& server);
 
+[[nodiscard]] Done rehearse_rescue(Operation& operation, Server& server);
+
 }  // namespace topology::operations

@@ -30,6 +30,8 @@ Function function_of(Kind kind) {
       return {rejoin};
     case Kind::rebuild:
       return {rebuild};
+    case Kind::rehearse_rescue:
+      return {rehearse_rescue};
     case Kind::repair:
       return {repair};
     case Kind::move:

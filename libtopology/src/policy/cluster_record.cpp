@@ -17,7 +17,8 @@ BOOST_DESCRIBE_STRUCT(CommitHolders, (), (wait_count, baseline, replicas))
 namespace topology::supervisor {
 
 BOOST_DESCRIBE_STRUCT(DrainedState, (), (was_writable, was_stopped, was_semi_sync_replica, master_wait_count))
-BOOST_DESCRIBE_STRUCT(MemberNote, (), (key, cluster, drain, harmless, applier_error, copies))
+BOOST_DESCRIBE_STRUCT(MemberNote, (),
+                      (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),

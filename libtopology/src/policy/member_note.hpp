@@ -27,8 +27,13 @@ struct MemberNote {
   TransactionSet harmless{};        // errant transactions that an operator has acknowledged
   std::uint32_t applier_error = 0;  // until the applier runs again; a change of the source clears it on the server
   std::uint32_t copies = 0;         // rebuilds that have begun since its data was last known to be complete
+  std::chrono::sys_seconds rescue_worked{};  // in a rehearsal
+  std::string rescue_error{};                // of the latest rehearsal
 
-  [[nodiscard]] bool is_empty() const { return !drain && harmless.empty() && applier_error == 0 && copies == 0; }
+  [[nodiscard]] bool is_empty() const {
+    return !drain && harmless.empty() && applier_error == 0 && copies == 0 &&
+           rescue_worked == std::chrono::sys_seconds() && rescue_error.empty();
+  }
 
   void show_applier_error(ServerState& server) const {
     if (applier_error != 0 && server.channels.size() == 1 && !is_started(server.channels.front().sql_thread)) {

@@ -58,6 +58,17 @@ bool is_login_refused(const Error& error) {
   return error.code == Errc::tls_failed || is_connection_refusal(error.number);
 }
 
+Point rehearsal_point(const InstanceKey& master, const MemberNote& note) {
+  const bool has_worked = note.rescue_worked != std::chrono::sys_seconds();
+  const bool has_failed = !note.rescue_error.empty();
+  const auto history = has_worked ? format("a rehearsed rescue last worked at {} UTC", timestamp(note.rescue_worked))
+                                  : "no rehearsed rescue has worked yet";
+  return {
+      has_failed ? Severity::weakens : Severity::note, Kind::rescue, master,
+      history + (has_failed ? "; the latest one failed: " + note.rescue_error : ""),
+      has_worked && !has_failed ? "" : "orchestrator-client -c rehearse-rescue -i " + shell_word(master.to_string())};
+}
+
 class Assessment {
  public:
   Assessment(const Cluster& cluster, const ReadinessFacts& facts)
@@ -89,6 +100,9 @@ class Assessment {
     add_successor();
     for (const auto index : cluster_.members) {
       add_server(topology_.node(index));
+    }
+    if (facts_.has_rescue) {
+      add(rehearsal_point(master_.key(), facts_.view.note_on(master_.key())));
     }
     add_repairs();
     add_change_of_master();

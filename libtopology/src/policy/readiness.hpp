@@ -32,6 +32,7 @@ struct ReadinessFacts {
   std::optional<ServerIdentity> state_server{};  // that holds this node's state, with BackendDB "mysql"
   std::vector<StoreHealth> stores{};
   RepairPoints repair_points{};  // may be empty
+  bool has_rescue = false;       // RescueProcesses
 };
 
 // A server by itself that is downtimed or does not answer, such as a master that was replaced: nothing that anybody

@@ -2,6 +2,8 @@
 #include "engine/operation.hpp"
 #include "supervisor/planned_job.hpp"
 #include "supervisor/planned_operations.hpp"
+#include "supervisor/recovery_hooks.hpp"
+#include "supervisor/recovery_terms.hpp"
 
 namespace topology::supervisor {
 
@@ -37,6 +39,23 @@ asio::awaitable<Result<bool>> run_operation_hooks(HookPort port, HookMoment mome
   co_return outcome.failure.empty() ? Result<bool>(true) : Result<bool>(refusal("{}", outcome.failure));
 }
 
+asio::awaitable<Result<std::optional<InstanceKey>>> start_rehearsal_donor(const RecoveryParts& parts,
+                                                                          InstanceKey server,
+                                                                          recovery::DonorRequest request) {
+  Finding finding;
+  finding.key = std::move(server);
+  const auto topology = parts.discovery.topology();
+  if (const auto index = topology->find(finding.key)) {
+    finding.cluster = cluster_info(*topology, topology->cluster_of(topology->node(*index)));
+  }
+  HookTerms terms{.port = parts.hooks, .values = hook_values(finding, {}, "", parts.hostname)};
+  terms.values.command = terms.values.requested_command = "rehearse-rescue";
+  LiveRecovery unlisted({}, {});
+  RecoveryHooks hooks(unlisted, std::move(terms));
+  auto donor = co_await hooks.start_donor(std::move(request));
+  co_return donor;
+}
+
 }  // namespace
 
 // A rebuild keeps its server locked: its hook replaces the data.
@@ -60,6 +79,9 @@ void PlannedOperations::admit_during_hooks(Job& job, operations::Ports& ports) {
 
 void PlannedOperations::add_hook_options(operations::Options& options) const {
   options.rebuilds_by_hook = tools_.parts.hooks.has_commands(HookMoment::rebuild);
+  if (tools_.parts.hooks.has_commands(HookMoment::rescue)) {
+    options.start_donor = std::bind_front(start_rehearsal_donor, std::cref(tools_.parts));
+  }
   options.check_rebuild = [port = tools_.parts.hooks](const operations::Request& request) {
     return run_operation_hooks(port, HookMoment::rebuild_check, operation_hook_values(request, Topology()));
   };
@@ -80,6 +102,24 @@ void PlannedOperations::connect(Job& job, operations::Ports& ports) {
       return record_copy(job.request.instance, report.saved_to);
     };
   }
+}
+
+// A note that cannot be stored now is stored later.
+PlannedOperations::Task PlannedOperations::record_outcome(const Job& job) {
+  const auto& report = job.result.report;
+  const bool is_done = report.end == operations::End::done;
+  std::function<void(MemberNote&)> change;
+  if (job.is_rebuild() && is_done) {
+    change = [](MemberNote& note) { note = {note.key, note.cluster, note.drain}; };
+  } else if (job.row.kind == operations::Kind::rehearse_rescue && tools_.parts.hooks.has_commands(HookMoment::rescue)) {
+    change = [&](MemberNote& note) {
+      note.rescue_worked = is_done ? std::chrono::floor<std::chrono::seconds>(stored_now()) : note.rescue_worked;
+      note.rescue_error = is_done ? "" : report.message;
+    };
+  } else {
+    co_return;
+  }
+  [[maybe_unused]] const auto stored = co_await tools_.parts.amend(job.request.instance, change);
 }
 
 asio::awaitable<Result<void>> PlannedOperations::record_copy(InstanceKey server, std::string saved_to) {

@@ -234,12 +234,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
     tools_.parts.log.warning({.instance = job.request.instance.to_string()}, "resumed {} of {}, now {}: {}",
                              job.request.operation, job.request.instance, to_string(report.end), report.message);
   }
-  if (job.is_rebuild() && report.end == operations::End::done) {
-    const std::function<void(MemberNote&)> renew = [](MemberNote& note) {
-      note = {note.key, note.cluster, note.drain};
-    };
-    [[maybe_unused]] const auto stored = co_await tools_.parts.amend(job.request.instance, renew);  // else later
-  }
+  co_await record_outcome(job);
   job.has_returned = true;
   note_time(std::chrono::system_clock::now());
   active_->end_reservation(job.uid);

@@ -67,6 +67,7 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
                                                                   boost::asio::awaitable<Result<bool>> hooks);
   // True if a takeover had to be finished instead.
   boost::asio::awaitable<bool> cancel(std::list<JobPtr> jobs);
+  Task record_outcome(const Job& job);
   void note_change(const Job& job, const InstanceKey& server);
   Task await_probes(ClusterId cluster);
 

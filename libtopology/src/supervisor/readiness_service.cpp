@@ -267,8 +267,15 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(
 
 std::vector<ClusterReadiness> ReadinessService::Impl::judge(const Picture& picture, const Decisions& decisions) const {
   const auto view = parts_.view(picture.topology);
-  const ReadinessFacts facts{view,      policy_,       decisions.recoveries,  decisions.recent_recoveries,
-                             settings_, state_server_, parts_.store_health(), parts_.repair_points};
+  const ReadinessFacts facts{view,
+                             policy_,
+                             decisions.recoveries,
+                             decisions.recent_recoveries,
+                             settings_,
+                             state_server_,
+                             parts_.store_health(),
+                             parts_.repair_points,
+                             parts_.hooks.has_commands(HookMoment::rescue)};
   std::vector<ClusterReadiness> found;
   for (const auto* cluster : picture.clusters) {
     found.push_back(readiness_of(*cluster, facts));

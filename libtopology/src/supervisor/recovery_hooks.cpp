@@ -58,7 +58,7 @@ asio::awaitable<Result<bool>> RecoveryHooks::run_list(HookMoment moment) {
   values.is_successful = values.is_successful || moment == HookMoment::pre_graceful_takeover;  // as in the Go program
   HookPort::Show show = [this](std::vector<RecoveryStep> steps) { live_.show_hooks(std::move(steps)); };
   auto outcome = co_await terms_.port.run(moment, std::move(values), std::move(show));
-  was_cut_off_ = was_cut_off_ || outcome.is_cut_off;
+  was_cut_off_ = (!std::exchange(is_canceling_, false) && outcome.is_cut_off) || was_cut_off_;
   output_ = std::move(outcome.output);
   if (terms_.on_ended && !outcome.is_cut_off) {
     co_await terms_.on_ended(moment, std::move(outcome.remarks));
@@ -68,6 +68,13 @@ asio::awaitable<Result<bool>> RecoveryHooks::run_list(HookMoment moment) {
     co_return make_error(Errc::canceled, outcome.failure);
   }
   co_return true;
+}
+
+void RecoveryHooks::cancel_donor() {
+  if (terms_.values.rescue) {
+    is_canceling_ = true;
+    terms_.port.cancel(terms_.values.recovery_uid);
+  }
 }
 
 // The last line that is an address counts, because the output includes what ssh and others write to stderr.

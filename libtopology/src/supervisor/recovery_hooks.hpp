@@ -46,6 +46,7 @@ class RecoveryHooks final : public recovery::Hooks {
   boost::asio::awaitable<Result<bool>> run_list(HookMoment moment);
   // Runs RescueProcesses; see RecoveryOptions::start_donor.
   boost::asio::awaitable<Result<std::optional<InstanceKey>>> start_donor(recovery::DonorRequest request);
+  void cancel_donor();
   void set_successor(const InstanceKey& successor, std::string coordinates);
 
   // A list was ended because the server stops.
@@ -57,6 +58,7 @@ class RecoveryHooks final : public recovery::Hooks {
   LiveRecovery& live_;
   HookTerms terms_;
   bool was_cut_off_ = false;
+  bool is_canceling_ = false;
   std::string output_;  // of the latest list
 };
 

@@ -310,6 +310,7 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   auto options = tools.policy.recovery;
   if (!run.order.without_hooks && tools.parts.hooks.has_commands(HookMoment::rescue)) {
     options.start_donor = std::bind_front(start_donor, std::cref(tools), std::ref(hooks), finding.key);
+    options.cancel_donor = [&hooks] { hooks.cancel_donor(); };
   }
   if (run.unfinished) {
     note_earlier_donors(tools, *run.unfinished);

@@ -170,3 +170,50 @@ TEST_CASE("At the time limit the successor is promoted with the part that it has
   CHECK(support::wait_until([&] { return rescue.rows_on(3 - successor) == rows + 1; }, e2e::patience));
   CHECK(rescue.rows_on(successor) == rows + 1);
 }
+
+namespace {
+
+void check_rehearsal(Flavour flavour) {
+  Rescue rescue({.flavour = flavour, .servers = 2});
+  auto& cluster = rescue.cluster;
+  const auto stale = (cluster.directory.path() / "stale").string();
+  cluster.start(
+      {{"RescueProcesses", e2e::one_command("cat " + stale + " || " + rescue.start_command() + " | tee " + stale)}});
+  const std::vector<std::string> rehearse{"rehearse-rescue", rescue.master.endpoint()};
+  CHECK(cluster.shows({"failover-readiness"}, 0, "no rehearsed rescue has worked yet"));
+  CHECK(cluster.node.client({rehearse[0], rehearse[1], "--dry-run"}).exit_status == 0);
+  CHECK_FALSE(fs::exists(stale));
+
+  const auto logs = rescue.master.query("SHOW BINARY LOGS").rows;
+  CHECK_THAT(cluster.node.answer(rehearse), Contains("served the binary logs"));
+  CHECK(rescue.master.query("SHOW BINARY LOGS").rows == logs);
+  cluster.node.kill();
+  cluster.node.start();
+  CHECK(cluster.shows({"failover-readiness"}, 0, "a rehearsed rescue last worked at"));
+
+  rescue.master.execute("INSERT INTO app.written VALUES (1)");
+  CHECK_THAT(cluster.node.client(rehearse).errors, Contains("must serve the binary logs"));
+  CHECK(cluster.shows({"status"}, 0, "the latest one failed"));
+}
+
+}  // namespace
+
+TEST_CASE("A rescue is rehearsed on a living master") {
+  check_rehearsal(Flavour::mariadb);
+}
+
+TEST_CASE("A rescue is rehearsed on a living MySQL master", "[.][mysql]") {
+  check_rehearsal(Flavour::mysql);
+}
+
+TEST_CASE("A master that returns does not wait for the rescue command") {
+  e2e::WatchedCluster cluster({.servers = 2});
+  cluster.start({{"RescueProcesses", e2e::one_command("tail -f /dev/null")},
+                 {"RescueProcessesTimeoutSeconds", "600"},
+                 {"RecoverNonWriteableMaster", "true"}});
+  cluster.servers.set_role_at_start(0, e2e::DatabaseCluster::Role::replica);
+  cluster.servers[0].kill();
+  REQUIRE(cluster.logs("running tail"));
+  cluster.servers.start(0);
+  CHECK(cluster.master() == 0);
+}

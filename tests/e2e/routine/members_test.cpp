@@ -159,7 +159,9 @@ TEST_CASE("A failover reads a member that was attached since its last probe") {
   shop.start({{"InstancePollSeconds", "600"}});
   shop.connect(shop.node.url());
   auto& returning = shop.servers[2];
-  shop.await([&] { return shop.health.can_switch_over == ClusterHealth::Answer::yes; });
+  shop.servers[0].execute("SET GLOBAL rpl_semi_sync_master_timeout = 1, GLOBAL rpl_semi_sync_master_enabled = ON");
+  REQUIRE(shop.node.discover(shop.servers[0], 3));
+  REQUIRE(shop.logs("will get semi-sync"));  // the record has been stored, with the members
   REQUIRE(shop.node.client({"reset-replica", returning.endpoint()}).exit_status == 0);
   shop.await(2, MemberState::outside);
 

@@ -4,6 +4,7 @@
 
 #include "failover/watched_cluster.hpp"
 #include "group_of_servers.hpp"
+#include "routing/manual.hpp"
 
 namespace {
 
@@ -72,13 +73,27 @@ TEST_CASE("Writes follow the master through HAProxy's runtime socket") {
   const sandbox::PortLease port;
   auto front = "127.0.0.1:" + std::to_string(port.port());
   const auto here = cluster.directory.path().string();
-  std::ofstream(here + "/haproxy.cfg") << "global\n maxconn 100\n stats socket " << here << "/socket level admin\n"
-                                       << "listen shop\n bind " << front
-                                       << "\n timeout connect 1s\n timeout client 1m\n"
-                                       << " timeout server 1m\n server master 0.0.0.0:3306 disabled\n";
-  const sandbox::Process proxy({{"/bin/bash", "-c", environment + "exec haproxy -f haproxy.cfg"}, {}, here, {}});
-  check_that_writes_follow(cluster, e2e::example_hook("haproxy.sh") + " shop shop/master " + here + "/socket",
+  const sandbox::PortLease admin_port;
+  const auto admin = "127.0.0.1:" + std::to_string(admin_port.port());
+  std::ofstream(here + "/haproxy.cfg") << e2e::manual_block(
+      "route.md", "stats socket", {{"192.0.2.5:9999", admin}, {"bind :3306", "bind " + front}});
+  const sandbox::ProcessOptions haproxy{
+      {"/bin/bash", "-c", environment + "exec haproxy -n 100 -f haproxy.cfg"}, {}, here, {}};
+  std::optional<sandbox::Process> proxy(haproxy);
+  check_that_writes_follow(cluster, e2e::routing_command("haproxy.sh", {{"192.0.2.5:9999 192.0.2.6:9999", admin}}),
                            [&] { return front; });
+
+  proxy.emplace(haproxy);  // the next run of every minute would be too late
+  const auto is_routed = [&] {
+    try {
+      return !sandbox::SqlConnection({"127.0.0.1", port.port(), sandbox::application_account()})
+                  .query("SELECT 1")
+                  .empty();
+    } catch (const sandbox::SqlError&) {
+      return false;
+    }
+  };
+  CHECK(support::wait_until(is_routed, patience));
 }
 
 TEST_CASE("Writes follow the master through a DNS name", "[.][nsupdate]") {
@@ -101,9 +116,10 @@ zone "db.example" { type primary; file "zone"; update-policy { grant orchestrato
   for (std::size_t number = 0; number < cluster.servers.size(); ++number) {
     endpoints[cluster.servers[number].host() + "\n"] = cluster.servers[number].endpoint();
   }
-  check_that_writes_follow(
-      cluster, e2e::example_hook("nsupdate.sh") + " shop shop.db.example 127.0.0.1 " + here + "/key " + port,
-      [&] { return endpoints[shell("dig +short @127.0.0.1 shop.db.example -p " + port).output]; });
+  check_that_writes_follow(cluster,
+                           e2e::routing_command("nsupdate.sh", {{".com ns1.example.com", " 127.0.0.1"},
+                                                                {"/etc/orchestrator/dns.key", here + "/key " + port}}),
+                           [&] { return endpoints[shell("dig +short @127.0.0.1 shop.db.example -p " + port).output]; });
 }
 
 TEST_CASE("Writes follow the master through a virtual IP address", "[.][virtual-ip]") {
@@ -136,7 +152,8 @@ TEST_CASE("Writes follow the master through a virtual IP address", "[.][virtual-
                                   << "exec nsenter -n -t $(cat $VIP_STATE/pid) $2\n";
   check_that_writes_follow(
       cluster,
-      "VIP_REMOTE='sh " + here + "/remote' " + e2e::example_hook("virtual-ip.sh") + " shop 10.88.0.100/24 eth0" + hosts,
+      "VIP_REMOTE='sh " + here + "/remote' " +
+          e2e::routing_command("virtual-ip.sh", {{"192.0.2.100", "10.88.0.100"}, {" db1 db2 db3", hosts}}),
       [] { return "10.88.0.100:3306"; });
 }
 
@@ -181,6 +198,57 @@ TEST_CASE("A publishing command is retried, shown while it fails, and delays no 
   CHECK(cluster.master() == 0);
   CHECK(has_run(port(0) + " after " + port(1) + "."));
   CHECK_FALSE(std::filesystem::exists(here + "/injected"));
+}
+
+TEST_CASE("A command that hangs holds up no other, and a new state has higher epochs") {
+  e2e::WatchedCluster cluster({.servers = 2});
+  const auto runs = (cluster.directory.path() / "runs").string();
+  const e2e::Settings settings{
+      {"PublishMasterProcesses", R"(["tail -f /dev/null", "echo {epoch} {masterPort}. >)" + runs + "\"]"},
+      {"PublishMasterProcessesTimeoutSeconds", "600"}};
+  const auto epoch_for = [&](std::size_t master) {
+    std::string line;
+    REQUIRE(support::wait_until(
+        [&] {
+          return e2e::contains(line = e2e::file_text(runs), " " + std::to_string(cluster.servers[master].port()) + ".");
+        },
+        patience));
+    return std::stoull(line);
+  };
+  cluster.start(settings);
+  REQUIRE(cluster.node.client({"switchover", "shop"}).exit_status == 0);
+  const auto before = epoch_for(1);
+  cluster.node.kill();
+  std::filesystem::remove(runs);
+
+  e2e::RunningServer replacement;
+  replacement.configure(e2e::WatchedCluster::with_recovery(settings));
+  replacement.start();
+  REQUIRE(replacement.discover(cluster.servers[1], 2));
+  CHECK(epoch_for(1) > before);
+}
+
+TEST_CASE("A client address that misses the master is published again and critical, and causes no failover") {
+  e2e::WatchedCluster cluster({.servers = 2});
+  const sandbox::PortLease unused;
+  const auto closed = "127.0.0.1:" + std::to_string(unused.port());
+  const auto runs = (cluster.directory.path() / "runs").string();
+  const auto addresses = [](const std::string& first, const std::string& second) {
+    return e2e::routing_settings("ClientAddresses", {{"proxy1:6033", first}, {"proxy2:6033", second}});
+  };
+  cluster.servers[0].execute(e2e::manual_block("route.md", "CREATE USER"));
+  cluster.node.configure({{"PublishMasterProcesses", e2e::one_command("echo >>" + runs)}});
+  cluster.start(addresses(cluster.servers[1].endpoint(), closed));
+  CHECK(cluster.shows({"status"}, 2, "instead of the master " + cluster.servers[0].endpoint()));
+  CHECK(cluster.shows({"status"}, 2, closed + ": no writer answers"));
+  CHECK(e2e::file_text(runs).size() > 2);
+  CHECK(cluster.master() == 0);
+  CHECK_FALSE(e2e::contains(cluster.node.log(), "CHECK-PASSWORD"));
+
+  cluster.node.configure(addresses(cluster.servers[1].endpoint(), cluster.servers[1].endpoint()));
+  REQUIRE(cluster.node.get("reload-configuration").status == 200);
+  REQUIRE(cluster.node.client({"switchover", "shop"}).exit_status == 0);
+  CHECK(cluster.shows({"status"}, 0, cluster.servers[1].endpoint()));
 }
 
 TEST_CASE("A new leader runs the publishing command again, with an epoch that is not lower") {

@@ -16,6 +16,8 @@
 #include <functional>
 #include <list>
 #include <mutex>
+#include <regex>
+#include <sstream>
 #include <thread>
 
 #include "sandbox/accounts.hpp"
@@ -90,7 +92,8 @@ void converse(tcp::socket& socket, const std::function<Packets(const std::string
   receive();
   send({ok_packet()});
   for (auto command = receive(); !command.starts_with('\1'); command = receive()) {
-    const bool is_query = command.starts_with('\3') && !command.starts_with("\3SET ");
+    const bool is_query =
+        command.starts_with('\3') && (!command.starts_with("\3SET ") || command.starts_with("\3SET mysql-"));
     send(is_query ? answer(command.substr(1)) : Packets{ok_packet()});
   }
 }
@@ -105,8 +108,10 @@ class ProxySql::StandIn {
       tables_.exec("CREATE TABLE IF NOT EXISTS "s + table + server_columns);
     }
     tables_.exec(R"(CREATE TABLE mysql_replication_hostgroups (writer_hostgroup, reader_hostgroup);
-      CREATE TABLE global_variables AS SELECT 'mysql-query_retries_on_failure' variable_name, '1' variable_value
+      CREATE TABLE IF NOT EXISTS disk.global_variables AS
+        SELECT 'mysql-query_retries_on_failure' variable_name, '1' variable_value
         UNION SELECT 'mysql-auto_increment_delay_multiplex', '5';
+      CREATE TABLE main.global_variables AS SELECT * FROM disk.global_variables;
       CREATE TABLE runtime_global_variables AS SELECT * FROM global_variables;
       CREATE TABLE stats_mysql_connection_pool AS SELECT 10 hostgroup, 0 ConnUsed)");
     copy("disk.mysql_servers", "main.mysql_servers");
@@ -156,6 +161,16 @@ class ProxySql::StandIn {
         copy("runtime_mysql_servers", "main.mysql_servers");
       } else if (statement == "SAVE MYSQL SERVERS TO DISK") {
         copy("main.mysql_servers", "disk.mysql_servers");
+      } else if (statement == "LOAD MYSQL VARIABLES TO RUNTIME") {
+        copy("main.global_variables", "runtime_global_variables");
+      } else if (statement == "SAVE MYSQL VARIABLES TO DISK") {
+        copy("main.global_variables", "disk.global_variables");
+      } else if (statement.starts_with("PROXYSQL READ")) {
+        tables_.exec("PRAGMA query_only = "s + (statement.ends_with("ONLY") ? "ON" : "OFF"));
+      } else if (statement.starts_with("SET ")) {
+        tables_.exec(
+            std::regex_replace(statement, std::regex("SET (\\S+) = (.*)"),
+                               "UPDATE global_variables SET variable_value = '$2' WHERE variable_name = '$1'"));
       } else {
         SQLite::Statement query(tables_, statement);
         return query.getColumnCount() > 0 ? rows_of(query) : Packets{ok_packet(static_cast<std::size_t>(query.exec()))};
@@ -251,6 +266,11 @@ void ProxySql::start() {
   if (!support::wait_until(answers, std::chrono::seconds(30))) {
     throw std::runtime_error("ProxySQL does not answer:\n" + sandbox::last_lines(here / "log", 20));
   }
+}
+
+void ProxySql::run(const std::string& script) const {
+  std::istringstream statements(script);
+  for (std::string statement; std::getline(statements >> std::ws, statement, ';');) admin(statement);
 }
 
 void ProxySql::kill() {

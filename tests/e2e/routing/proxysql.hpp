@@ -28,6 +28,8 @@ class ProxySql {
   void start();
   void kill();
   sandbox::ResultSet admin(const std::string& statement) const;
+  // Each of the statements, which end with a semicolon.
+  void run(const std::string& script) const;
 
  private:
   class StandIn;

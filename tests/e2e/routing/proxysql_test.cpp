@@ -4,6 +4,7 @@
 #include <array>
 
 #include "failover/watched_cluster.hpp"
+#include "routing/manual.hpp"
 
 namespace {
 
@@ -42,16 +43,20 @@ e2e::Settings proxy_settings(const std::string& addresses, e2e::Settings more) {
   return more;
 }
 
-}  // namespace
-
-TEST_CASE("Two proxies follow takeovers and a failover, and are repaired") {
-  e2e::WatchedCluster cluster({.semi_sync = sandbox::SemiSync::on});
+void check_two_proxies(sandbox::Flavour flavour) {
+  e2e::WatchedCluster cluster({.flavour = flavour, .semi_sync = sandbox::SemiSync::on});
   const auto name = [&](std::size_t number) { return cluster.servers[number].endpoint(); };
   std::array<e2e::ProxySql, 2> proxies;
   auto& [first, second] = proxies;
   add_writer(first, cluster.servers[0]);
-  cluster.start(proxy_settings(first.admin_address() + "," + second.admin_address(),
-                               {{"ProxySQLHostgroups", R"({"shop": {"Writer": 10, "Reader": 20}})"}}));
+  first.admin("INSERT INTO mysql_replication_hostgroups (writer_hostgroup, reader_hostgroup) VALUES (10, 20)");
+  first.run(e2e::manual_block("route.md", "LOAD MYSQL VARIABLES") +
+            e2e::manual_block("route.md", "LOAD MYSQL SERVERS"));
+  const auto admin = e2e::ProxySql::admin_account();
+  cluster.start(proxy_settings("", e2e::routing_settings("ProxySQLHostgroups", {{"proxy1:6032", first.admin_address()},
+                                                                                {"proxy2:6032", second.admin_address()},
+                                                                                {"orchestrator", admin.name},
+                                                                                {"PROXY-PASSWORD", admin.password}})));
   for (const auto& proxy : proxies) {
     REQUIRE(routes(proxy, 10, {name(0)}));
     REQUIRE(routes(proxy, 20, {name(1), name(2)}));
@@ -59,6 +64,7 @@ TEST_CASE("Two proxies follow takeovers and a failover, and are repaired") {
   CHECK_THAT(cluster.node.answer({"proxysql-test"}), Contains(second.admin_address() + ": OK"));
   CHECK_THAT(cluster.node.answer({"proxysql-servers"}), Contains("hostgroup 10: " + name(0) + ", ONLINE"));
   CHECK(cluster.shows({"failover-readiness"}, 0, "mysql-query_retries_on_failure"));
+  CHECK_FALSE(e2e::contains(cluster.node.answer({"failover-readiness"}), first.admin_address()));
 
   e2e::Client client([&proxies] { return proxies[0].address(); });
   for (const std::size_t successor : {1U, 2U, 0U, 1U}) {
@@ -96,6 +102,16 @@ TEST_CASE("Two proxies follow takeovers and a failover, and are repaired") {
   CHECK_FALSE(e2e::contains(cluster.node.log(), e2e::ProxySql::admin_account().password));
 }
 
+}  // namespace
+
+TEST_CASE("Two proxies follow takeovers and a failover, and are repaired") {
+  check_two_proxies(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("Two proxies follow a MySQL cluster", "[.][mysql]") {
+  check_two_proxies(sandbox::Flavour::mysql);
+}
+
 TEST_CASE("A single pair of hostgroups belongs to the cluster that is in it, whose master reads when no replica can") {
   e2e::WatchedCluster cluster({.servers = 2});
   e2e::ProxySql proxy;
@@ -108,8 +124,14 @@ TEST_CASE("A single pair of hostgroups belongs to the cluster that is in it, who
   REQUIRE(routes(proxy, 20, {cluster.servers[1].endpoint()}));
   REQUIRE(cluster.node.client({"switchover", "shop"}).exit_status == 0);
   CHECK(routes(proxy, 10, {cluster.servers[1].endpoint()}));
+  for (const auto& [command, reader] : {std::pair("tag", 1U), std::pair("untag", 0U)}) {
+    REQUIRE(cluster.node.client({command, cluster.servers[0].endpoint(), "-t", "no-reads"}).exit_status == 0);
+    CHECK(routes(proxy, 20, {cluster.servers[reader].endpoint()}));
+  }
   cluster.servers[0].execute("STOP SLAVE");
   CHECK(routes(proxy, 20, {cluster.servers[1].endpoint()}));
+  proxy.admin("PROXYSQL READONLY");
+  CHECK(cluster.shows({"status"}, 2, "PROXYSQL READWRITE"));
 }
 
 TEST_CASE("A proxy keeps the operator's rows, and always has a reader with a weight") {

@@ -24,7 +24,9 @@ struct ReaderFleet {
 
   std::string healthy_at(std::chrono::seconds time) {
     const auto topology = fleet.build();
-    health.update(topology, [this](const InstanceKey& each) { return downtimed.contains(each.hostname); }, now + time);
+    health.update(
+        topology, [this](const InstanceKey& each) { return downtimed.contains(each.hostname); }, now + time,
+        [this](const InstanceKey& each) { return choices[each.hostname]; });
     if (id.empty()) id = topology.cluster(0).id;
     const auto healthy = health.healthy_replicas(id);
     if (!healthy) return "undecided";
@@ -36,10 +38,37 @@ struct ReaderFleet {
   SickFleet fleet;
   topology::ClusterId id;
   std::set<std::string> downtimed;
+  std::map<std::string, topology::ReaderChoice> choices;
   topology::ReplicaHealth health{{.max_lag = 10s, .remove_after = 3s, .add_after = 10s}, now};
 };
 
 }  // namespace
+
+TEST_CASE_METHOD(ReaderFleet, "Filtered and excluded replicas get no reads") {
+  fleet["b"].channels[0].filters = "replicate_ignore_table=app.t";
+  SECTION("nor do those below a filter") {
+    CHECK(probed_at(0s) == "a");
+  }
+  SECTION("unless the master has the same filters") {
+    fleet["m"].replication_filters = fleet["b"].channels[0].filters;
+    CHECK(probed_at(0s) == "abc");
+  }
+  SECTION("an operator decides") {
+    choices = {{"a", topology::ReaderChoice::excluded}, {"b", topology::ReaderChoice::despite_filters}};
+    CHECK(probed_at(0s) == "b");
+  }
+}
+
+TEST_CASE_METHOD(ReaderFleet, "The last readers are not given up for a dead master") {
+  REQUIRE(probed_at(0s) == "abc");
+  fleet.check("m").last_check_valid = fleet.check("c").last_check_valid = false;
+  fleet["a"].lag = fleet["b"].lag = 60s;  // by a heartbeat table
+  probed_at(1s);
+  CHECK(probed_at(60s) == "ab");
+  fleet.check("m").last_check_valid = true;
+  probed_at(61s);
+  CHECK(probed_at(65s).empty());
+}
 
 TEST_CASE_METHOD(ReaderFleet, "A replica is healthy if it and its sources replicate within the lag limit") {
   std::string expected = "bc";

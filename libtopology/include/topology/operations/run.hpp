@@ -52,6 +52,9 @@ struct Options : recovery::RejoinOptions {
   std::function<boost::asio::awaitable<Result<bool>>(const Request&)> check_rebuild{};
   // False keeps a dry run from logging in with replication accounts, which repeated failures could lock.
   bool tries_accounts = true;
+  // For rehearse-rescue; see RecoveryOptions::start_donor. May be empty.
+  std::function<boost::asio::awaitable<Result<std::optional<InstanceKey>>>(InstanceKey server, recovery::DonorRequest)>
+      start_donor{};
 };
 
 // Shared between an operation and whoever started it, on one executor.

@@ -50,7 +50,8 @@ enum class Kind {
   find_event,
   correlate,
   repair,
-  rebuild
+  rebuild,
+  rehearse_rescue
 };
 
 // What distinguishes the rows of one kind: a switch, or the method of a move.
@@ -101,7 +102,7 @@ struct OperationRow {
 
   // The others only read.
   [[nodiscard]] constexpr bool changes_servers() const noexcept {
-    return scope != Scope::none || kind == Kind::kill_query;
+    return scope != Scope::none || kind == Kind::kill_query || kind == Kind::rehearse_rescue;
   }
 };
 
@@ -233,6 +234,8 @@ inline constexpr std::array table{
                  "Print the coordinates on -d that match a server's coordinates (-n, or its latest), by Pseudo-GTID"},
     OperationRow{"correlate-relaylog-pos", "", Kind::correlate, Variant::on, Given::required, Given::optional, Value::log, Scope::none, Answer::lines, "Coordinates on {} and {}",
                  "The same for relay log coordinates"},
+    OperationRow{"rehearse-rescue", "", Kind::rehearse_rescue, Variant::plain, Given::none, Given::none, Value::none, Scope::none, Answer::lines, "A rescue from {} works",
+                 "Run RescueProcesses for a living server and check the donor; no server is changed"},
 };
 // clang-format on
 

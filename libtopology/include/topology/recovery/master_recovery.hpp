@@ -64,6 +64,8 @@ struct RecoveryOptions {
   // May be empty.
   std::function<boost::asio::awaitable<Result<std::optional<InstanceKey>>>(DonorRequest)> start_donor = {};
   std::chrono::milliseconds rescue_timeout{30'000};  // for starting the donor and replicating from it
+  // Called when the master has returned during a rescue; start_donor should then return soon. May be empty.
+  std::function<void()> cancel_donor = {};
 };
 
 // What braces become in a call: see topology/views.hpp.

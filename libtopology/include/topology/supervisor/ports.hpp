@@ -29,6 +29,8 @@ struct HookPort {
 
   std::function<bool(HookMoment)> has_commands = [](HookMoment) { return false; };
   std::function<boost::asio::awaitable<HookOutcome>(HookMoment, HookValues, Show)> run{};
+  // Makes the call of `run` for this recovery return soon.
+  std::function<void(const std::string& recovery_uid)> cancel = [](const std::string&) {};
 };
 
 // Called on the supervisor's executor. They must not block. on_log must not throw; an exception of the others is

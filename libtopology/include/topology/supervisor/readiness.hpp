@@ -107,6 +107,7 @@ struct ReadinessPoint {
     single_failure,       // Durability::wait: the loss of one server or data center would make the cluster wait
     lost_history,         // the read-only master lacks transactions that it once had
     only_copy,            // a failover would need an operator if this replica alone had the last transaction
+    rescue,               // the outcome of rehearse-rescue on the master
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

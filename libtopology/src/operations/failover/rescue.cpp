@@ -7,6 +7,7 @@
 #include "engine/run_all.hpp"
 #include "operations/accounts.hpp"
 #include "operations/failover/succession.hpp"
+#include "operations/functions.hpp"
 #include "recovery/donor.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
@@ -87,7 +88,8 @@ Succession::Change Succession::fetch_from_donor(BinlogCoordinates end, steady_cl
     co_return started ? Result<void>() : started.error();
   }
   const auto donor = **started;
-  auto connect = options_.connect_options(donor);
+  auto connect = options_.connect_options(lost_.key);
+  connect.server = donor;
   const auto session = co_await connect_to_donor(context_.engine, successor_->server(), std::move(connect), deadline);
   if (!session) {
     co_return session.error();
@@ -172,3 +174,83 @@ Succession::Task Succession::rescue() {
 }
 
 }  // namespace topology::recovery
+
+namespace topology::operations {
+namespace {
+
+Result<TransactionSet> logged_transactions(const ServerState& server) {
+  return server.version.is_mariadb() ? TransactionSet::parse(Flavour::mariadb, server.binlog_state.to_string())
+                                     : server.executed.united(server.committing);
+}
+
+// The copy was made between the two readings of the server.
+Done check_donor(Operation& operation, Server& server, recovery::LostMaster seen, InstanceKey donor) {
+  const auto before = logged_transactions(server.state).value().subtracted(server.state.committing);
+  const auto deadline = Clock::now() + operation.options.connect_timeout + operation.options.statement_timeout;
+  auto connect = operation.options.connect_options(server.key());
+  connect.server = donor;
+  mysql::SourceChange account;
+  const auto found = co_await ask_for_account(operation, server, account);
+  connect.credentials = found && account.credentials ? *account.credentials : connect.credentials;
+  const auto session = co_await recovery::connect_to_donor(operation, server, connect, deadline);
+  if (!session) {
+    co_return session.error();
+  }
+  const auto copied = co_await recovery::read_donor_log(**session, seen, deadline);
+  auto done = co_await server.read();
+  if (!copied || !done) {
+    co_return copied ? done : copied.error();
+  }
+  if (!copied->contains(before) || !logged_transactions(server.state).value().contains(*copied)) {
+    co_return refusal("it has the transactions [{}], but {} had [{}]; it must serve the binary logs of that server",
+                      *copied, server.key(), before);
+  }
+  const auto& position = seen.instance->self_coordinates;
+  const auto& transactions = *copied;
+  done = co_await recovery::check_offset(**session, position, transactions, deadline);
+  for (const auto& node : operation.topology->nodes()) {
+    const bool is_replica = node.master && operation.topology->node(*node.master).key() == server.key();
+    const auto* const channel = is_replica && node.instance() != nullptr ? node.instance()->primary_channel() : nullptr;
+    if (channel != nullptr && channel->user != connect.credentials.user) {
+      operation.report.warnings.push_back(
+          format("{} replicates as {}, which the donor needs too and which was not tried", node.key(), channel->user));
+    }
+  }
+  co_return done;
+}
+
+}  // namespace
+
+Done rehearse_rescue(Operation& operation, Server& server) {
+  const auto begun = Clock::now();
+  const auto index = operation.topology->find(server.key());
+  const recovery::LostMaster seen{
+      server.key(), index ? operation.topology->node(*index).observation->instance : nullptr, {}};
+  if (!operation.options.start_donor) {
+    co_return refusal("RescueProcesses is not set");
+  }
+  if (!seen.instance || !server.state.log_bin || logged_transactions(server.state).value().empty()) {
+    co_return refusal("{} has logged no transaction with a GTID", server.key());
+  }
+  if (server.connect_options().model) {
+    operation.report.message = format("RescueProcesses would run for {}", server.key());
+    co_return Result<void>();
+  }
+  const auto replicas = operation.replicas_of(server.key());
+  recovery::DonorRequest request{(replicas.empty() ? &server : replicas.front())->key(), server.state.executed,
+                                 seen.instance->self_coordinates.file};
+  const auto started = co_await operation.options.start_donor(seen.key, std::move(request));
+  if (!started || !*started) {
+    co_return refusal("{}", started ? "RescueProcesses have printed no HOST:PORT of a donor" : started.error().context);
+  }
+  const auto donor = **started;
+  const auto done = co_await check_donor(operation, server, seen, donor);
+  if (!done) {
+    co_return explained(done.error(), "donor {}", donor);
+  }
+  operation.report.lines.push_back(format("donor {} served the binary logs of {} after {} ms", donor, server.key(),
+                                          (Clock::now() - begun) / std::chrono::milliseconds(1)));
+  co_return done;
+}
+
+}  // namespace topology::operations

@@ -91,6 +91,9 @@ asio::awaitable<void> Succession::keep_looking() {
     for (const auto& replica : replicas_.all()) {
       replica->stop_waiting();
     }
+    if (options_.cancel_donor) {
+      options_.cancel_donor();
+    }
   }
 }
 

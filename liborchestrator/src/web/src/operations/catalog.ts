@@ -54,6 +54,7 @@ export const catalog = {
   'disable-semi-sync-master': { ...server, label: 'Disable semi-sync as a master' },
   'flush-binary-logs': { ...server, label: 'Flush the binary logs', value: optional('Until this log (optional)') },
   'purge-binary-logs': { ...server, label: 'Purge binary logs', value: required('Before this log, or “latest”'), effect: 'irreversible' },
+  'rehearse-rescue': { ...server, label: 'Rehearse a rescue' },
   'kill-query': { ...server, label: 'Kill a query', value: required('Process ID') },
   'gtid-errant-inject-empty': { ...server, label: 'Fix errant GTIDs with empty transactions', only: isErrant, effect: 'irreversible' },
   'gtid-errant-reset-master': { ...server, label: 'Fix errant GTIDs by deleting the binary logs', only: isErrant, effect: 'irreversible' },

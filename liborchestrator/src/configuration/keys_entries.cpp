@@ -1,0 +1,114 @@
+// The lists of entries that change settings for some clusters or servers.
+#include <fmt/format.h>
+
+#include <array>
+#include <boost/json.hpp>
+
+#include "configuration/field.hpp"
+#include "topology/instance_key.hpp"
+
+namespace orchestrator {
+namespace {
+
+constexpr auto cluster_entry_keys =
+    std::to_array<std::string_view>({"Match", "Durability", "AutoRebuild", "ClientAddresses", "ClientCheckUser",
+                                     "ClientCheckPassword", "ClientCheckCAFile"});
+
+std::string read_client_addresses(const boost::json::value& value, Strings& addresses) {
+  const auto problem = Codec<Strings>::read(value, {}, addresses);
+  const bool are_valid =
+      std::ranges::all_of(addresses, [](const auto& each) { return topology::parse_instance_key(each).has_value(); });
+  return problem.empty() && are_valid ? "" : R"(ClientAddresses must be a list such as ["proxy1:6033"])";
+}
+
+std::string read_member(std::string_view name, const boost::json::value& value, ClusterEntry& entry) {
+  if (name == "AutoRebuild") {
+    entry.auto_rebuild = value == true;
+    return value.is_bool() ? "" : "AutoRebuild must be true or false";
+  }
+  if (name == "Durability") {
+    entry.durability = value == "wait" ? topology::Durability::wait : topology::Durability::lose;
+    return value == "wait" || value == "lose" ? "" : R"(Durability must be "wait" or "lose")";
+  }
+  return name == "ClientAddresses" ? read_client_addresses(value, entry.client_addresses)
+                                   : entry.overrides.read(name, value, cluster_entry_keys);
+}
+
+std::string check_entry(const ClusterEntry& entry) {
+  return entry.match.empty() ? R"(Match must be a cluster filter, such as "alias=shop")" : "";
+}
+
+void print_members(const ClusterEntry& entry, boost::json::object& object) {
+  if (entry.durability != topology::Durability::undeclared) {
+    object["Durability"] = entry.durability == topology::Durability::wait ? "wait" : "lose";
+  }
+  if (entry.auto_rebuild) object["AutoRebuild"] = true;
+  if (!entry.client_addresses.empty()) object["ClientAddresses"] = boost::json::value_from(entry.client_addresses);
+}
+
+template <class Entry>
+std::string read_entry(const boost::json::value& value, Entry& entry) {
+  if (!value.is_object()) return R"(expected an object with the key "Match")";
+  if (const auto* match = value.get_object().if_contains("Match"); match != nullptr && match->is_string()) {
+    entry.match = std::string(match->get_string());
+  }
+  for (const auto& [name, member] : value.get_object()) {
+    if (auto problem = name == "Match" ? "" : read_member(name, member, entry); !problem.empty()) return problem;
+  }
+  return check_entry(entry);
+}
+
+}  // namespace
+
+template <class Entry>
+  requires requires(Entry entry) { entry.overrides; }
+struct Codec<std::vector<Entry>> {
+  static constexpr std::string_view type = "list of entries";
+  static constexpr Limits limits{};
+
+  static std::string read(const boost::json::value& value, const Limits& /*allowed*/, std::vector<Entry>& target) {
+    if (!value.is_array()) return R"(expected a list of objects with the key "Match")";
+    std::vector<Entry> entries;
+    for (const auto& each : value.get_array()) {
+      auto& entry = entries.emplace_back();
+      if (const auto problem = read_entry(each, entry); !problem.empty()) {
+        return fmt::format("entry {}: {}{}", entries.size(), problem,
+                           entry.match.empty()
+                               ? ""
+                               : " (Match " + boost::json::serialize(boost::json::string_view(entry.match)) + ")");
+      }
+    }
+    target = std::move(entries);
+    return {};
+  }
+
+  static void print(const std::vector<Entry>& entries, std::string& json) {
+    boost::json::array list;
+    for (const auto& entry : entries) {
+      auto& object = list.emplace_back(boost::json::object()).get_object();
+      object["Match"] = entry.match;
+      print_members(entry, object);
+      entry.overrides.print(object);
+    }
+    json += boost::json::serialize(list);
+  }
+};
+
+Section key_table::entries_section() {
+  static constexpr std::array keys{
+      Key{"Clusters", field<&Configuration::recovery, &RecoverySettings::clusters>,
+          "Settings by cluster; the first entry that matches counts. Match is written like an element "
+          "of RecoverMasterClusterFilters. Durability is wait (a failover needs proof that no "
+          "acknowledged commit is lost) or lose (it prefers a writer). With AutoRebuild true, an old "
+          "master is rebuilt if no client was told of its extra transactions. ClientAddresses lists where "
+          "applications write; the leader checks that each leads to the master."},
+      Key{"ClientCheckUser", field<&Configuration::client_check, &ClientCheckSettings::user>,
+          "Account for the check of ClientAddresses; it needs no privileges."},
+      Key{"ClientCheckPassword", field<&Configuration::client_check, &ClientCheckSettings::password>,
+          "Its password; may be ${NAME} or ${file:PATH}."},
+      Key{"ClientCheckCAFile", field<&Configuration::client_check, &ClientCheckSettings::ca_file>,
+          "Makes that check use TLS, and accept only certificates from these authorities (PEM)."}};
+  return {"Settings by cluster and by server", keys};
+}
+
+}  // namespace orchestrator
