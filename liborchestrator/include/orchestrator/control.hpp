@@ -14,6 +14,7 @@
 
 #include "orchestrator/control_error.hpp"
 #include "orchestrator/control_types.hpp"
+#include "topology/durability.hpp"
 #include "topology/operations/request.hpp"
 #include "topology/supervisor/order.hpp"
 #include "topology/views.hpp"
@@ -23,6 +24,11 @@ namespace orchestrator {
 namespace client {
 class Exchange;
 }
+
+struct ProtectOptions {
+  topology::Durability durability = topology::Durability::undeclared;
+  std::optional<bool> auto_rebuild{};
+};
 
 // Get one from Client::create() or Node::control(). The leader runs each call with the checks, locks, hooks and audit
 // entries of the HTTP API. An instance may be given by any name that the API accepts; a cluster by its name, its alias
@@ -82,6 +88,19 @@ class Control {
   // Switch automatic recoveries for all clusters.
   Pending<void> disable_recoveries();
   Pending<void> enable_recoveries();
+
+  // Recovers the cluster automatically, whatever the filters say, until unprotect(). An option that is left out stays
+  // as it is. Errors of these five: not_found; refused while the group has a node of release 0.4.
+  Pending<void> protect(std::string_view cluster, ProtectOptions options = {});
+  Pending<void> unprotect(std::string_view cluster);
+  // Nothing in the cluster is recovered or repaired automatically for that long. Old masters stay fenced.
+  Pending<void> pause(std::string_view cluster, std::string_view reason, std::chrono::seconds duration);
+  Pending<void> resume(std::string_view cluster);
+  // Takes the alias from any other cluster that has it.
+  Pending<void> set_alias(std::string_view cluster, std::string_view alias);
+  // Checks the configuration on every node in contact, then reloads them, the leader last.
+  // Errors: refused (no node was reloaded); failed (also if a change needs a restart).
+  Pending<void> reload();
 
   // Returns when this server has been probed; the rest of its cluster follows. Errors: failed.
   Pending<void> discover(Key instance);

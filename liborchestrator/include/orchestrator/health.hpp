@@ -39,6 +39,7 @@ struct ClusterHealth {
   std::optional<std::chrono::seconds> max_lag{};
   std::vector<Problem> problems{};                            // the worst first
   std::vector<topology::supervisor::MemberStatus> members{};  // the master first; none from a leader of release 0.4
+  std::vector<std::string> origins{};                         // for people: what is set for this cluster, and where
 };
 
 // In the order of the enumerators.

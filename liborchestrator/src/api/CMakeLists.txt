@@ -32,6 +32,7 @@ add_library(orchestrator_api STATIC
   control/group.cpp
   control/history.cpp
   control/instances.cpp
+  control/protection.cpp
   control/operation_order.cpp
   control/pools.cpp
   control/predictions.cpp

@@ -79,6 +79,7 @@ class Examination {
       check_forwarding(member);
       check_listed(member);
       check_space(member);
+      check_agreement(member);
     }
     check_configured_nodes();
     std::ranges::stable_sort(report_.findings, std::greater(), &GroupFinding::severity);
@@ -109,7 +110,10 @@ class Examination {
     } else {
       const auto heard = static_cast<std::size_t>(
           std::ranges::count_if(group_.members, [](const auto& member) { return member.is_voter && member.is_heard; }));
-      const auto spare = heard - std::min(heard, quorum);
+      const auto unable = static_cast<std::size_t>(std::ranges::count_if(group_.members, [](const auto& member) {
+        return member.is_voter && member.is_heard && !member.login_error.empty() && !member.has_previous_login;
+      }));
+      const auto spare = heard - std::min(heard, quorum + unable);
       report_.failure_tolerance = spare;
       report_.summary = fmt::format("{} of {} voters in contact; the group survives {} more failure{}", heard,
                                     voters_.size(), spare, spare == 1 ? "" : "s");
@@ -180,6 +184,25 @@ class Examination {
         "free space on the file system of its RaftDataDir");
   }
 
+  void check_agreement(const MemberStatus& member) {
+    if (!member.is_voter || is_silent(member)) return;
+    if (!member.other_settings.empty()) {
+      add(Kind::other_settings, Severity::warning, member.address,
+          fmt::format("{} would act differently as the leader; its settings differ in {}", title_of(member),
+                      member.other_settings),
+          "give all nodes the same values, then run: orchestrator-client reload");
+    }
+    if (!member.login_error.empty()) {
+      add(Kind::login_refused, Severity::warning, member.address,
+          fmt::format("{} {}: {}", title_of(member),
+                      member.has_previous_login ? "can log in only with its previous password"
+                                                : "cannot log in, and could not recover that cluster",
+                      member.login_error),
+          "correct its MySQLTopologyUser, password and TLS files, or the account on the server; then run: "
+          "orchestrator-client reload");
+    }
+  }
+
   void check_listed(const MemberStatus& member) {
     const auto& listed = group_.configured_nodes;
     if (!member.is_voter || listed.empty() || std::ranges::count(listed, member.address) > 0) return;
@@ -218,6 +241,10 @@ std::string_view to_string(Kind kind) noexcept {
       return "forwarding";
     case Kind::unlisted_voter:
       return "unlisted-voter";
+    case Kind::other_settings:
+      return "other-settings";
+    case Kind::login_refused:
+      return "login-refused";
     case Kind::low_space:
       return "low-space";
     case Kind::not_a_member:

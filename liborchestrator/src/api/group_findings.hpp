@@ -22,6 +22,8 @@ struct GroupFinding {
     unlisted_voter,  // a voter that RaftNodes does not list
     not_a_member,    // an address in RaftNodes that is no member's
     low_space,       // a member has no room for its log
+    other_settings,  // a voter would act differently as the leader
+    login_refused,   // a database server refuses a voter
   };
   enum class Severity { warning, error };
 
@@ -32,9 +34,10 @@ struct GroupFinding {
   std::string remedy{};
 };
 
-inline constexpr std::array group_finding_kinds{GroupFinding::Kind::no_leader,      GroupFinding::Kind::second_group,
-                                                GroupFinding::Kind::silent_member,  GroupFinding::Kind::forwarding,
-                                                GroupFinding::Kind::unlisted_voter, GroupFinding::Kind::not_a_member};
+inline constexpr std::array group_finding_kinds{
+    GroupFinding::Kind::no_leader,  GroupFinding::Kind::second_group,   GroupFinding::Kind::silent_member,
+    GroupFinding::Kind::forwarding, GroupFinding::Kind::unlisted_voter, GroupFinding::Kind::not_a_member,
+    GroupFinding::Kind::low_space,  GroupFinding::Kind::other_settings, GroupFinding::Kind::login_refused};
 
 [[nodiscard]] std::string_view to_string(GroupFinding::Kind kind) noexcept;          // "no-leader" …
 [[nodiscard]] std::string_view to_string(GroupFinding::Severity severity) noexcept;  // "warning", "error"

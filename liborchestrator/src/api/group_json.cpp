@@ -31,6 +31,10 @@ void write_members(JsonWriter& out, const GroupStatus& group) {
     write_optional(out.key("Lag"), member.lag);
     out.key("URI").text(member.uri).key("HTTPError").text(member.http_error);
     if (member.is_low_on_space) out.key("IsLowOnSpace").boolean(true);
+    if (!member.other_settings.empty()) out.key("OtherSettings").text(member.other_settings);
+    if (!member.login_error.empty()) {
+      out.key("LoginError").text(member.login_error).key("HasPreviousLogin").boolean(member.has_previous_login);
+    }
     out.end_object();
   }
   out.end_array();
@@ -65,6 +69,9 @@ MemberStatus member_from(const json::value& entry) {
   if (const auto* seconds = field(entry, "SilentSeconds").if_int64())
     member.silent_for = std::chrono::seconds(*seconds);
   member.is_low_on_space = field(entry, "IsLowOnSpace") == true;
+  member.other_settings = text_field(entry, "OtherSettings");
+  member.login_error = text_field(entry, "LoginError");
+  member.has_previous_login = field(entry, "HasPreviousLogin") == true;
   member.uri = text_field(entry, "URI");
   member.http_error = text_field(entry, "HTTPError");
   return member;

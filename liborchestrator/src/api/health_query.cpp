@@ -42,6 +42,9 @@ Protection recorded_protection(const ProtectionRecords& records, const topology:
 
 // A filter such as "*" also matches spare servers, and read-only copies of a cluster that is managed elsewhere.
 bool expects_writes(const Call& call, const topology::Cluster& cluster, Protection recorded) {
+  if (call.view.annotations->protections.contains(cluster.id)) {
+    return true;
+  }
   if (recorded != Protection::none) {
     return recorded != Protection::acknowledged || call.settings->recovers_master(cluster);
   }

@@ -260,7 +260,8 @@ class HealthAssessment {
     verdict_.failover_state = failover_state();
     const bool is_urgent = verdict_.failover_state == HealthVerdict::FailoverState::not_ready;
     for (const auto& point : verdict_.readiness.points) {
-      if (point.kind == Point::Kind::unknown_input || point.kind == Point::Kind::unstable_filter) {
+      if (point.kind == Point::Kind::unknown_input || point.kind == Point::Kind::unstable_filter ||
+          point.kind == Point::Kind::accounts) {
         add(Aspect::settings, Level::warning, point);
       } else if (point.kind == Point::Kind::only_copy && verdict_.readiness.cluster.has_automated_master_recovery) {
         add(Aspect::failover, Level::warning, point);

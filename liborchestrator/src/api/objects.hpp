@@ -39,6 +39,11 @@ struct MemberStatus {
   std::string uri{};                                 // where it says that it serves HTTP; "" until it has
   std::string http_error{};  // why it does not answer there; "" when it does, or has not been asked
   bool is_low_on_space = false;
+  // The leader finds these out.
+  std::string other_settings{};     // the keys in which it differs from the leader, separated by commas
+  std::string login_error{};        // of a database server that refuses it
+  bool has_previous_login = false;  // which that server accepts
+  bool is_earlier_release = false;
 };
 
 // A node at a configured address that belongs to another group.

@@ -30,7 +30,7 @@ std::string verdict_json(const HealthVerdict& verdict) {
     write_optional_key(out.key("Code").text(each.code).key("Key"), each.instance);
     out.key("Problem").text(each.problem).key("Remedy").text(each.remedy).end_object();
   }
-  out.end_array().key("Members").begin_array();
+  out.end_array().key("Origins").texts(verdict.readiness.origins).key("Members").begin_array();
   for (const auto& each : verdict.readiness.members) {
     write_key(out.begin_object().key("Key"), each.key);
     out.key("Role").text(to_string(each.role)).key("State").text(to_string(each.state));

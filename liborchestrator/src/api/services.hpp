@@ -108,6 +108,7 @@ struct ApiSettings {
   std::function<bool(const topology::Cluster&)> recovers_master = [](const auto&) { return false; };
   std::function<bool(const topology::Cluster&)> recovers_intermediate_master = [](const auto&) { return false; };
   std::function<bool(const std::string& hostname)> ignores_for_osc = [](const std::string&) { return false; };
+  bool saves_transactions = false;  // RebuildSaveDirectory
   RecoveryFilters recovery_filters;
   std::vector<ShownHooks> recovery_hooks;                                  // in the order in which they run
   std::uint16_t default_port = topology::default_mysql_port;               // DefaultInstancePort
@@ -153,6 +154,13 @@ struct ApiServices {
   std::function<GroupStatus()> group = [] { return group_of_one("", "", ""); };
   // Why the server is not healthy (its state cannot be written …); "" when it is. Must not block.
   std::function<std::string()> trouble = [] { return std::string(); };
+  struct Reloaded {
+    std::string message;
+    bool has_begun = false;
+    bool is_complete = false;
+  };
+  // Checks the configuration on all nodes, then reloads them, with the rights of this request. May be empty.
+  std::function<boost::asio::awaitable<Reloaded>(const http::Request&)> reload_nodes{};
   Recoveries& recoveries;
   FailoverReadiness& readiness;
   Operations& operations;

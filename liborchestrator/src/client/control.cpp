@@ -62,6 +62,10 @@ ControlRequest action_on(const InstanceKey& instance, const char* name, const js
   return action("instances" + segments_of(instance) + "/" + name, body);
 }
 
+ControlRequest cluster_action(std::string_view cluster, const char* name, const json::object& body = {}) {
+  return action("clusters/" + percent_encode(cluster) + "/" + name, body);
+}
+
 // Defaults are left out, since a node refuses a field that its release does not know.
 template <class Options>
 ControlRequest long_action(std::string path, json::object body, const Options& options, bool is_dry_run) {
@@ -175,6 +179,38 @@ Control::Pending<DrainReport> Control::undrain(const std::vector<InstanceKey>& s
 
 Control::Pending<void> Control::acknowledge_errant(Key replica, std::string_view comment) {
   return perform<void>(*this, action_on(replica, "acknowledge-errant", {{"comment", comment}}));
+}
+
+Control::Pending<void> Control::protect(std::string_view cluster, ProtectOptions options) {
+  json::object body;
+  if (options.durability != topology::Durability::undeclared) {
+    body["durability"] = options.durability == topology::Durability::wait ? "wait" : "lose";
+  }
+  if (options.auto_rebuild) body["rebuild"] = *options.auto_rebuild ? "auto" : "manual";
+  return perform<void>(*this, cluster_action(cluster, "protect", body));
+}
+
+Control::Pending<void> Control::unprotect(std::string_view cluster) {
+  return perform<void>(*this, cluster_action(cluster, "unprotect"));
+}
+
+Control::Pending<void> Control::pause(std::string_view cluster, std::string_view reason,
+                                      std::chrono::seconds duration) {
+  return perform<void>(
+      *this,
+      cluster_action(cluster, "pause", {{"reason", reason}, {"duration", std::to_string(duration.count()) + "s"}}));
+}
+
+Control::Pending<void> Control::resume(std::string_view cluster) {
+  return perform<void>(*this, cluster_action(cluster, "resume"));
+}
+
+Control::Pending<void> Control::set_alias(std::string_view cluster, std::string_view alias) {
+  return perform<void>(*this, cluster_action(cluster, "set-alias", {{"alias", alias}}));
+}
+
+Control::Pending<void> Control::reload() {
+  return perform<void>(*this, action("group/reload"));
 }
 
 Control::Pending<void> Control::disable_recoveries() {

@@ -53,7 +53,9 @@ void decode(const boost::json::value& from, ClusterHealth& health) {
             .durability = text_at(verdict, "Durability"),
             .max_lag = seconds_at(verdict, "MaxLagSeconds"),
             .problems = list_at(verdict, "Problems", problem_from),
-            .members = list_at(verdict, "Members", member_from)};
+            .members = list_at(verdict, "Members", member_from),
+            .origins = list_at(
+                verdict, "Origins", +[](const boost::json::value& each) { return std::string(each.as_string()); })};
   read_name(field(verdict, "Level"), health_level_names, health.level);
   read_name(field(verdict, "TakesWrites"), health_answer_names, health.takes_writes);
   read_name(field(verdict, "CanFailOver"), health_answer_names, health.can_fail_over);

@@ -23,6 +23,8 @@ add_library(orchestrator_configuration STATIC
   pattern.cpp
   reference.cpp
   rules.cpp
+  secret_files.cpp
+  shared_settings.cpp
   text_file.cpp)
 orchestrator_configure_part(orchestrator_configuration)
 target_link_libraries(orchestrator_configuration PUBLIC orchestrator_shared Boost::headers orchestrator::net topology::core

@@ -10,15 +10,41 @@
 namespace orchestrator {
 namespace {
 
-constexpr auto cluster_entry_keys =
-    std::to_array<std::string_view>({"Match", "Durability", "AutoRebuild", "ClientAddresses", "ClientCheckUser",
-                                     "ClientCheckPassword", "ClientCheckCAFile"});
+constexpr auto cluster_entry_keys = std::to_array<std::string_view>(
+    {"Match", "Durability", "AutoRebuild", "ClientAddresses", "ClientCheckUser", "ClientCheckPassword",
+     "ClientCheckCAFile", "AutoRejoinDeposedMaster", "RecoverNonWriteableMaster", "RestoreSettingsAfterRecovery",
+     "RecoveryPeriodBlockSeconds", "MasterFailoverPatienceMilliseconds", "MaxLostTransactions",
+     "FailMasterPromotionOnLagMinutes", "PreventCrossDataCenterMasterFailover", "PreventCrossRegionMasterFailover",
+     "ReasonableReplicationLagSeconds", "ReasonableMaintenanceReplicationLagSeconds"});
 
-std::string read_client_addresses(const boost::json::value& value, Strings& addresses) {
+constexpr auto server_entry_keys = std::to_array<std::string_view>({"Match",
+                                                                    "Protect",
+                                                                    "MySQLTopologyUser",
+                                                                    "MySQLTopologyPassword",
+                                                                    "ReplicationUser",
+                                                                    "ReplicationPassword",
+                                                                    "ReplicationCredentialsQuery",
+                                                                    "MySQLTopologyUseMutualTLS",
+                                                                    "MySQLTopologyUseMixedTLS",
+                                                                    "MySQLTopologySSLSkipVerify",
+                                                                    "MySQLTopologySSLCAFile",
+                                                                    "MySQLTopologySSLCertFile",
+                                                                    "MySQLTopologySSLPrivateKeyFile",
+                                                                    "ReplicationLagQuery",
+                                                                    "DetectClusterAliasQuery",
+                                                                    "DetectClusterDomainQuery",
+                                                                    "DetectInstanceAliasQuery",
+                                                                    "DetectPromotionRuleQuery",
+                                                                    "DetectDataCenterQuery",
+                                                                    "DetectRegionQuery",
+                                                                    "DetectPhysicalEnvironmentQuery",
+                                                                    "DetectSemiSyncEnforcedQuery"});
+
+std::string read_addresses(std::string_view name, const boost::json::value& value, Strings& addresses) {
   const auto problem = Codec<Strings>::read(value, {}, addresses);
   const bool are_valid =
       std::ranges::all_of(addresses, [](const auto& each) { return topology::parse_instance_key(each).has_value(); });
-  return problem.empty() && are_valid ? "" : R"(ClientAddresses must be a list such as ["proxy1:6033"])";
+  return problem.empty() && are_valid ? "" : fmt::format(R"({} must be a list such as ["host:3306"])", name);
 }
 
 std::string read_member(std::string_view name, const boost::json::value& value, ClusterEntry& entry) {
@@ -30,7 +56,7 @@ std::string read_member(std::string_view name, const boost::json::value& value, 
     entry.durability = value == "wait" ? topology::Durability::wait : topology::Durability::lose;
     return value == "wait" || value == "lose" ? "" : R"(Durability must be "wait" or "lose")";
   }
-  return name == "ClientAddresses" ? read_client_addresses(value, entry.client_addresses)
+  return name == "ClientAddresses" ? read_addresses(name, value, entry.client_addresses)
                                    : entry.overrides.read(name, value, cluster_entry_keys);
 }
 
@@ -44,6 +70,40 @@ void print_members(const ClusterEntry& entry, boost::json::object& object) {
   }
   if (entry.auto_rebuild) object["AutoRebuild"] = true;
   if (!entry.client_addresses.empty()) object["ClientAddresses"] = boost::json::value_from(entry.client_addresses);
+}
+
+std::string read_protection(const boost::json::value& value, ServerEntry& entry) {
+  auto& cluster = entry.cluster.emplace();
+  for (const auto& [name, member] : value.is_object() ? value.get_object() : boost::json::object()) {
+    const auto problem = name == "Alias"   ? Codec<std::string>::read(member, {}, cluster.match)
+                         : name == "Seeds" ? read_addresses(name, member, entry.seeds)
+                                           : read_member(name, member, cluster);
+    if (!problem.empty()) return "Protect: " + problem;
+  }
+  return cluster.match.empty() ? R"(Protect must be an object such as {"Alias": "pay", "Seeds": ["pay-1:3306"]})" : "";
+}
+
+std::string read_member(std::string_view name, const boost::json::value& value, ServerEntry& entry) {
+  return name == "Protect" ? read_protection(value, entry) : entry.overrides.read(name, value, server_entry_keys);
+}
+
+std::string check_entry(const ServerEntry& entry) {
+  for (const std::string account : {"MySQLTopology", "Replication"}) {
+    if (entry.overrides.has(account + "User") && !entry.overrides.has(account + "Password")) {
+      return fmt::format("{0}User needs a {0}Password in the same entry", account);
+    }
+  }
+  const auto compiled = Pattern::compile(entry.match);
+  return !entry.match.empty() && compiled.pattern ? "" : R"(Match must be a regular expression, such as "^pay-")";
+}
+
+void print_members(const ServerEntry& entry, boost::json::object& object) {
+  if (!entry.cluster) return;
+  auto& protection = object["Protect"].emplace_object();
+  protection["Alias"] = entry.cluster->match;
+  protection["Seeds"] = boost::json::value_from(entry.seeds);
+  print_members(*entry.cluster, protection);
+  entry.cluster->overrides.print(protection);
 }
 
 template <class Entry>
@@ -101,7 +161,11 @@ Section key_table::entries_section() {
           "of RecoverMasterClusterFilters. Durability is wait (a failover needs proof that no "
           "acknowledged commit is lost) or lose (it prefers a writer). With AutoRebuild true, an old "
           "master is rebuilt if no client was told of its extra transactions. ClientAddresses lists where "
-          "applications write; the leader checks that each leads to the master."},
+          "applications write; the leader checks that each leads to the master. An entry may also set some general "
+          "keys; see the guide to several clusters."},
+      Key{"Servers", field<&Configuration::topology, &TopologyConnectionSettings::servers>,
+          "Accounts, TLS and queries by server; the first entry whose Match, a regular expression, is found in "
+          "host:port counts."},
       Key{"ClientCheckUser", field<&Configuration::client_check, &ClientCheckSettings::user>,
           "Account for the check of ClientAddresses; it needs no privileges."},
       Key{"ClientCheckPassword", field<&Configuration::client_check, &ClientCheckSettings::password>,

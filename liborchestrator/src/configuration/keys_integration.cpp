@@ -60,8 +60,7 @@ constexpr Key kv_keys[] = {
         .restart(),
     Key{"ConsulScheme", kv<&KvSettings::consul_scheme>, "https checks the agent's certificate."}.restart(),
     Key{"ConsulAclToken", kv<&KvSettings::consul_acl_token>,
-        "Token sent to Consul, or ${NAME} of an environment variable; CONSUL_HTTP_TOKEN when empty."}
-        .restart(),
+        "Token sent to Consul, or ${NAME} of an environment variable; CONSUL_HTTP_TOKEN when empty."},
     Key{"ConsulCAFile", kv<&KvSettings::consul_ca_file>,
         "Authorities (PEM) that sign the agent's certificate; the system's when empty."}
         .restart(),
@@ -88,8 +87,7 @@ constexpr Key kv_keys[] = {
         "Members of an etcd cluster, [http[s]://]host[:port]; masters are published there."}
         .restart(),
     Key{"EtcdUser", kv<&KvSettings::etcd_user>, "User of etcd, if it authenticates."}.restart(),
-    Key{"EtcdPassword", kv<&KvSettings::etcd_password>, "Its password, or ${NAME} of an environment variable."}
-        .restart(),
+    Key{"EtcdPassword", kv<&KvSettings::etcd_password>, "Its password, or ${NAME} of an environment variable."},
     Key{"EtcdCAFile", kv<&KvSettings::etcd_ca_file>,
         "Authorities (PEM) that sign the members' certificates; the system's when empty."}
         .restart(),
@@ -97,11 +95,9 @@ constexpr Key kv_keys[] = {
     Key{"EtcdPrivateKeyFile", kv<&KvSettings::etcd_private_key_file>, "Its private key (PEM)."}.restart(),
     Key{"EtcdSkipVerify", kv<&KvSettings::etcd_skip_verify>, "Take any certificate of a member."}.restart(),
     Key{"KubernetesMasterServices", kv<&KvSettings::kubernetes_master_services>,
-        "Services without a selector, by cluster alias; the master is published as their EndpointSlice."}
-        .restart(),
+        "Services without a selector, by cluster alias; the master is published as their EndpointSlice."},
     Key{"KubernetesReplicaServices", kv<&KvSettings::kubernetes_replica_services>,
-        "The same for the healthy replicas; each of these clusters needs a master Service too."}
-        .restart(),
+        "The same for the healthy replicas; each of these clusters needs a master Service too."},
     Key{"KubernetesNamespace", kv<&KvSettings::kubernetes_namespace>, "Namespace of those Services."}.restart(),
     Key{"KubernetesAddress", kv<&KvSettings::kubernetes_address>,
         "API server, [https://]host[:port]; KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT when empty."}

@@ -227,8 +227,7 @@ constexpr Key hook_section_keys[] = {
         .range(1, 3600),
     hook<&H::publish_master>("PublishMasterProcesses",
                              "Run until they succeed when a cluster's master changes, after an election, and every "
-                             "minute: move an address, update a name or tell a proxy.")
-        .restart(),
+                             "minute: move an address, update a name or tell a proxy."),
     hook<&H::publish_master_timeout>("PublishMasterProcessesTimeoutSeconds",
                                      "How long each of these commands may take.")
         .range(1, 3600)

@@ -95,7 +95,7 @@ constexpr Key discovery_keys[] = {
     Key{"DiscoveryCollectionRetentionSeconds", discovery<&DiscoverySettings::metrics_retention>,
         "How long the metrics of each probe are kept."},
     Key{"DiscoverySeeds", discovery<&DiscoverySettings::seeds>,
-        "Instances, as host or host:port, to discover at start."},
+        "Instances, as host or host:port, to discover at start, or when a reload adds them."},
     Key{"DiscoveryIgnoreReplicaHostnameFilters", discovery<&DiscoverySettings::ignore_replica_hostname_filters>,
         "Replicas, as host:port, that are not discovered through their master."},
     Key{"DiscoveryIgnoreMasterHostnameFilters", discovery<&DiscoverySettings::ignore_master_hostname_filters>,

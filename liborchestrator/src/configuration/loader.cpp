@@ -13,25 +13,24 @@
 #include "configuration/key.hpp"
 #include "configuration/parser.hpp"
 #include "configuration/rules.hpp"
+#include "configuration/secret_files.hpp"
 #include "configuration/text_file.hpp"
 
 namespace orchestrator {
 namespace {
 
-constexpr std::size_t largest_credentials_file = 64 * 1024;
-
-// The keys whose value may be "${NAME}" or "${file:/path}".
-std::array<std::pair<std::string_view, Secret*>, 10> expandable_secrets(Configuration& values) {
-  return {{{"MySQLOrchestratorPassword", &values.backend.password},
-           {"MySQLTopologyPassword", &values.topology.password},
-           {"ReplicationPassword", &values.attributes.replication_password},
-           {"ReplicationCredentialsQuery", &values.attributes.replication_credentials_query},
-           {"HTTPAuthPassword", &values.authentication.password},
-           {"ConsulAclToken", &values.kv.consul_acl_token},
-           {"EtcdPassword", &values.kv.etcd_password},
-           {"ProxySQLAdminPassword", &values.proxysql.password},
-           {"ClientCheckPassword", &values.client_check.password},
-           {"ZkPassword", &values.kv.zk_password}}};
+// Protect stands for entries of five other keys.
+void add_protected_clusters(Configuration& values) {
+  for (const auto& entry : values.topology.servers) {
+    if (!entry.cluster) continue;
+    auto& cluster = values.recovery.clusters.emplace_back(*entry.cluster);
+    auto& aliases = values.attributes.cluster_name_to_alias;
+    aliases.emplace(aliases.begin(), Pattern::compile(entry.match).pattern.value_or(Pattern()), cluster.match);
+    cluster.match.insert(0, "alias=");
+    values.recovery.master_cluster_filters.push_back(cluster.match);
+    values.recovery.intermediate_master_cluster_filters.push_back(cluster.match);
+    std::ranges::copy(entry.seeds, std::back_inserter(values.discovery.seeds));
+  }
 }
 
 class Loader {
@@ -55,6 +54,11 @@ class Loader {
       if (uses_mysql || secret != &backend.password) expand(key, *secret);
     }
     for (const auto& entry : values.recovery.clusters) expand_entry("Clusters", entry.match, entry.overrides);
+    for (const auto& entry : values.topology.servers) {
+      expand_entry("Servers", entry.match, entry.overrides);
+      if (entry.cluster) expand_entry("Servers", entry.match, entry.cluster->overrides);
+    }
+    add_protected_clusters(values);
     expand_inside("RaftNodeId", values.raft.node_id);
     expand_inside("RaftBind", values.raft.bind);
     expand_inside("RaftAdvertise", values.raft.advertise);
@@ -64,6 +68,7 @@ class Loader {
     find_kubernetes();
     place_data_file();
     append_consequences(apply_rules(draft_));
+    for (const auto& entry : values.topology.servers) check_entry("Servers", entry.match, entry.overrides);
     LoadOutcome outcome;
     outcome.log_format = values.general.log_format;
     if (!has_error(diagnostics_)) outcome.configuration = std::move(values);
@@ -204,13 +209,24 @@ class Loader {
     }
   }
 
+  // The rules hold for the general keys together with those of each entry.
+  void check_entry(std::string_view list, const std::string& match, const Overrides& overrides) {
+    auto combined = draft_;
+    combined.values = overrides.applied_to(draft_.values);
+    for (const auto& found : apply_rules(combined)) {
+      if (found.severity == Severity::error && std::ranges::count(diagnostics_, found.key, &Diagnostic::key) == 0 &&
+          (found.key.starts_with("MySQLTopology") || found.key.starts_with("Replication"))) {
+        report(found.severity, list, fmt::format("{} of \"{}\": {}", found.key, match, found.message));
+      }
+    }
+  }
+
   void read_secret(std::string_view key, const std::string& path, Secret& secret) {
     auto file = read_text_file(path, {.bytes = largest_credentials_file});
     if (file.status != ReadStatus::ok) return report(Severity::error, key, fmt::format("{}: {}", path, file.error));
     if (file.world_readable) report(Severity::warning, key, fmt::format("everybody can read {}", path));
-    while (file.text.ends_with('\n') || file.text.ends_with('\r')) file.text.pop_back();
-    if (file.text.empty()) report(Severity::warning, key, fmt::format("{} is empty", path));
-    secret = Secret(std::move(file.text));
+    secret = secret_in(std::move(file.text), path);
+    if (secret.empty()) report(Severity::warning, key, fmt::format("{} is empty", path));
   }
 
   // systemd tells a service where its StateDirectory= is; of several the first is taken.

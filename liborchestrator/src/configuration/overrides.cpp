@@ -38,6 +38,11 @@ bool Overrides::has(std::string_view name) const {
 Configuration Overrides::applied_to(const Configuration& general) const {
   auto result = general;
   result.recovery.clusters.clear();
+  result.topology.servers.clear();
+  if (has("ReplicationUser") || has("ReplicationCredentialsQuery")) {  // the general account is another cluster's
+    result.attributes.replication_user.clear();
+    result.attributes.replication_password = result.attributes.replication_credentials_query = {};
+  }
   for (const auto* key : keys) key->field.copy(result, *values);
   return result;
 }

@@ -14,16 +14,20 @@ class Secret {
   static constexpr const char* redacted = "<redacted>";
 
   Secret() = default;
-  explicit Secret(std::string text) : text_(std::move(text)) {}
+  explicit Secret(std::string text, std::string file = {}) : text_(std::move(text)), file_(std::move(file)) {}
 
   [[nodiscard]] bool empty() const noexcept { return text_.empty(); }
   [[nodiscard]] const std::string& reveal() const noexcept { return text_; }
 
-  friend bool operator==(const Secret&, const Secret&) = default;
+  // From which it was read; "" if it has another source.
+  [[nodiscard]] const std::string& file() const noexcept { return file_; }
+
+  friend bool operator==(const Secret& left, const Secret& right) { return left.text_ == right.text_; }
   friend std::ostream& operator<<(std::ostream&, const Secret&) = delete;
 
  private:
   std::string text_;
+  std::string file_;
 };
 
 }  // namespace orchestrator

@@ -9,11 +9,34 @@
 #include <vector>
 
 #include "configuration/pattern.hpp"
+#include "configuration/recovery_settings.hpp"
 #include "configuration/secret.hpp"
 
 namespace orchestrator {
 
+// The topology account before its latest change in this process.
+struct PreviousAccount {
+  std::string user;  // "" if there is none
+  Secret password;
+};
+
+// An entry of Servers. The first one that matches host:port counts.
+struct ServerEntry {
+  std::string match;
+  Overrides overrides{};
+  // With Protect, the servers are one cluster, whose `match` here is its alias.
+  std::optional<ClusterEntry> cluster{};
+  std::vector<std::string> seeds{};
+  PreviousAccount previous{};
+
+  bool operator==(const ServerEntry& other) const {
+    return match == other.match && overrides == other.overrides && cluster == other.cluster && seeds == other.seeds;
+  }
+};
+
 struct TopologyConnectionSettings {
+  std::vector<ServerEntry> servers;
+  PreviousAccount previous;
   std::string user;
   Secret password;
   std::string credentials_file;

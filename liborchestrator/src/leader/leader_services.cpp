@@ -4,11 +4,13 @@
 #include <chrono>
 #include <utility>
 
+#include "configuration/key.hpp"
 #include "leader/observation_log.hpp"
 #include "leader/renamed_instance.hpp"
 #include "leader/routing_targets.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
+#include "net/wake_up.hpp"
 #include "recovery/hook_port.hpp"
 #include "recovery/state_server.hpp"
 #include "settings/fleet_settings.hpp"
@@ -22,6 +24,10 @@ namespace orchestrator {
 namespace asio = boost::asio;
 
 namespace {
+
+constexpr auto target_keys = std::to_array<std::string_view>(
+    {"ProxySQLHostgroups", "ProxySQLAdminUser", "ProxySQLAdminPassword", "KubernetesMasterServices",
+     "KubernetesReplicaServices", "PublishMasterProcesses", "ConsulAclToken", "EtcdPassword"});
 
 struct Renaming {
   topology::InstanceKey from;
@@ -95,31 +101,30 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
   };
   leader_services->discovery_ = std::make_unique<topology::Discovery>(executor, leader_services->policy(configuration),
                                                                       probe_settings(configuration), std::move(events));
-  const auto still_leads = [&state = ports.state] { return state.still_leads(); };
-  auto publishing = Publishing::make(
-      executor,
-      {.kv = configuration.kv,
-       .address_lifetime = configuration.hostnames.resolve_expiry,
-       .is_replaced = [self](const auto& master) { return self->supervisor_->is_replaced(master); },
-       .epoch = [&state = ports.state] { return state.applied(); },
-       .on_report = [&metrics = ports.metrics](const auto& report) { metrics.published(report); },
-       .inspect = [self](topology::InstanceKey key) { return self->discovery_->inspect(std::move(key)); },
-       .grant_claimed_alias = [self](const auto& cluster) { self->discovery_->grant_claimed_alias(cluster); },
-       .apply = [&state = ports.state](auto commands) { return apply_as_leader(state, std::move(commands)); },
-       .is_downtimed =
-           [self, &operators = ports.operators](const auto& instance) {
-             return self->supervisor_->is_out_of_service(instance) ||
-                    state::downtime_of(*operators.annotations(), instance, std::chrono::system_clock::now()) != nullptr;
-           },
-       .poll_interval = configuration.discovery.poll_interval,
-       .proxysql = configuration.proxysql,
-       .hooks = configuration.hooks,
-       .on_command_ended = hook_options(ports.metrics).ended,
-       .successor_of = [self](const auto& master) { return self->supervisor_->successor_of(master); },
-       .resolve = [self](const auto& name) { return self->discovery_->resolved(name); },
-       .reader_choice = [&operators = ports.operators](
-                            const auto& replica) { return reader_choice(*operators.annotations(), replica); }},
-      picture, still_leads);
+  self->publishing_settings_ = {
+      .kv = configuration.kv,
+      .address_lifetime = configuration.hostnames.resolve_expiry,
+      .is_replaced = [self](const auto& master) { return self->supervisor_->is_replaced(master); },
+      .epoch = [&state = ports.state] { return state.applied(); },
+      .on_report = [&metrics = ports.metrics](const auto& report) { metrics.published(report); },
+      .inspect = [self](topology::InstanceKey key) { return self->discovery_->inspect(std::move(key)); },
+      .grant_claimed_alias = [self](const auto& cluster) { self->discovery_->grant_claimed_alias(cluster); },
+      .apply = [&state = ports.state](auto commands) { return apply_as_leader(state, std::move(commands)); },
+      .is_downtimed =
+          [self, &operators = ports.operators](const auto& instance) {
+            return self->supervisor_->is_out_of_service(instance) ||
+                   state::downtime_of(*operators.annotations(), instance, std::chrono::system_clock::now()) != nullptr;
+          },
+      .poll_interval = configuration.discovery.poll_interval,
+      .proxysql = configuration.proxysql,
+      .hooks = configuration.hooks,
+      .on_command_ended = hook_options(ports.metrics).ended,
+      .successor_of = [self](const auto& master) { return self->supervisor_->successor_of(master); },
+      .resolve = [self](const auto& name) { return self->discovery_->resolved(name); },
+      .reader_choice = [&operators = ports.operators](
+                           const auto& replica) { return reader_choice(*operators.annotations(), replica); }};
+  self->configuration_ = configuration;
+  auto publishing = self->make_publishing();
   if (!publishing) {
     return publishing.error();
   }
@@ -133,7 +138,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
 
 LeaderServices::LeaderServices(const asio::any_io_executor& executor, const LeaderPorts& ports,
                                topology::Probing probing)
-    : state_(ports.state),
+    : executor_(executor),
+      state_(ports.state),
       probing_(probing),
       metrics_(ports.metrics),
       store_(ports.state, ports.operators),
@@ -185,31 +191,77 @@ topology::DiscoveryPolicy LeaderServices::policy(const Configuration& configurat
   return policy;
 }
 
-asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configuration& configuration) {
-  auto memory = co_await recorder_->load();
-  if (!memory) {
-    co_return memory.error();
-  }
+kvstore::Result<std::unique_ptr<Publishing>> LeaderServices::make_publishing() {
+  publishing_settings_.kv = configuration_.kv;
+  publishing_settings_.proxysql = configuration_.proxysql;
+  publishing_settings_.hooks = configuration_.hooks;
+  return Publishing::make(
+      executor_, publishing_settings_, [this] { return discovery_->topology(); },
+      [&state = state_] { return state.still_leads(); });
+}
+
+asio::awaitable<state::Result<void>> LeaderServices::load_keys(Publishing& publishing) {
   const auto all_rows = [](state::State& state) { return state.all<state::KeyValue>(); };
   const auto rows = co_await state_.ask(all_rows);
   if (!rows) {
     co_return rows.error();
   }
-  if (auto commands = publishing_->load(*rows); !commands.empty()) {
-    const auto stored = co_await apply_as_leader(state_, std::move(commands));
-    if (!stored) {
-      co_return stored.error();
-    }
+  state::Result<void> stored;
+  if (auto commands = publishing.load(*rows); !commands.empty()) {
+    stored = co_await apply_as_leader(state_, std::move(commands));
   }
-  publishing_->routing().client_paths().configure(client_logins(configuration));
-  const auto known = memory->observations.size();
-  discovery_->restore(std::move(*memory));
+  publishing.routing().client_paths().configure(client_logins(configuration_));
+  co_return stored;
+}
+
+// As after an election. The old targets are served until the new ones are ready.
+asio::awaitable<void> LeaderServices::replace_publishing(std::uint64_t change) {
+  auto next = make_publishing();
+  auto error = next ? "" : next.error().message();
+  if (next) {
+    auto& publishing = **next;
+    const auto loaded = co_await load_keys(publishing);
+    error = loaded ? "" : loaded.error().message();
+  }
+  if (change != target_changes_) {
+    co_return;
+  }
+  has_old_targets_ = !error.empty();
+  if (has_old_targets_) {
+    log_error("the changed publishing targets are not in use: {}; reload again", error);
+    co_return;
+  }
+  publishing_->stop();
+  retired_.push_back(std::exchange(publishing_, std::move(*next)));
+  publishing_->start();
+  // Calls in progress refer to it, and end within seconds.
+  net::WakeUp pause(executor_);
+  co_await pause.wait_for(std::chrono::minutes(1));
+  retired_.pop_front();
+}
+
+void LeaderServices::add_seeds(const Configuration& configuration, const std::vector<std::string>& earlier) {
   for (const auto& seed : configuration.discovery.seeds) {
     const auto key = topology::parse_instance_key(seed, configuration.topology.default_instance_port);
-    if (key) {
+    if (key && std::ranges::count(earlier, seed) == 0) {
       discovery_->add_seed(*key);
     }
   }
+}
+
+asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configuration& configuration) {
+  auto memory = co_await recorder_->load();
+  if (!memory) {
+    co_return memory.error();
+  }
+  auto& publishing = *publishing_;
+  const auto loaded = co_await load_keys(publishing);
+  if (!loaded) {
+    co_return loaded.error();
+  }
+  const auto known = memory->observations.size();
+  discovery_->restore(std::move(*memory));
+  add_seeds(configuration, {});
   recorder_->start();
   publishing_->start();
   if (probing_ == topology::Probing::continuous) {
@@ -220,6 +272,14 @@ asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configur
 
 void LeaderServices::reconfigure(const Configuration& configuration) {
   discovery_->reconfigure(policy(configuration), probe_settings(configuration));
+  const auto before = std::exchange(configuration_, configuration);
+  add_seeds(configuration, before.discovery.seeds);
+  if (has_old_targets_ || std::ranges::any_of(target_keys, [&](auto name) {
+        return !find_key(name)->field.equal(before, configuration);
+      })) {
+    logged_tasks(executor_).spawn("changing the publishing targets", replace_publishing(++target_changes_),
+                                  shared_from_this());
+  }
   publishing_->renew();
   publishing_->routing().client_paths().configure(client_logins(configuration));
   hook_settings_ = configuration.hooks;
@@ -227,6 +287,7 @@ void LeaderServices::reconfigure(const Configuration& configuration) {
 }
 
 void LeaderServices::stop_supervising() {
+  ++target_changes_;
   supervisor_->stop();
   hooks_.stop();
   metrics_.forget_findings();

@@ -5,6 +5,7 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
+#include <deque>
 #include <memory>
 
 #include "configuration/configuration.hpp"
@@ -57,8 +58,14 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
                                                            const Configuration& configuration,
                                                            const LeaderPorts& ports);
   void stop_supervising();
+  [[nodiscard]] kvstore::Result<std::unique_ptr<Publishing>> make_publishing();
+  boost::asio::awaitable<state::Result<void>> load_keys(Publishing& publishing);
+  boost::asio::awaitable<void> replace_publishing(std::uint64_t change);
+  void add_seeds(const Configuration& configuration, const std::vector<std::string>& earlier);
   [[nodiscard]] topology::DiscoveryPolicy policy(const Configuration& configuration) const;
 
+  boost::asio::any_io_executor executor_;
+  Configuration configuration_;
   StateClient& state_;
   topology::Probing probing_;
   Metrics& metrics_;
@@ -67,6 +74,10 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   HookSettings hook_settings_;
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<topology::Discovery> discovery_;
+  PublishingSettings publishing_settings_;
+  std::uint64_t target_changes_ = 0;  // a stop counts as one
+  bool has_old_targets_ = false;
+  std::deque<std::unique_ptr<Publishing>> retired_;
   std::unique_ptr<Publishing> publishing_;
   std::unique_ptr<topology::Supervisor> supervisor_;
 };

@@ -1,5 +1,6 @@
 # Composes the parts into a node: leadership, the HTTP service and periodic work.
 add_library(orchestrator_node STATIC
+  agreement_watch.cpp
   api_ports.cpp
   api_settings.cpp
   audit_file.cpp

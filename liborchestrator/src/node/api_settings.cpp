@@ -94,6 +94,7 @@ std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& config
                                 texts_of(configuration.recovery.ignore_hostname_filters)};
   settings->recovery_hooks = shown_hooks(configuration.hooks);
   settings->recovery_block = configuration.recovery.recovery_block;
+  settings->saves_transactions = !configuration.recovery.rebuild_save_directory.empty();
   settings->recovers_master = cluster_filter(configuration.recovery.master_cluster_filters);
   settings->recovers_intermediate_master = cluster_filter(configuration.recovery.intermediate_master_cluster_filters);
   settings->default_port = configuration.topology.default_instance_port;

@@ -44,6 +44,14 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       group_watch_(executor_, parts.configuration, parts.health),
       fitness_(executor_,
                {parts.configuration, parts.group, parts.controller, parts.health, parts.monitor, parts.voters}),
+      agreement_(executor_, {parts.configuration, parts.group, parts.health, parts.monitor, parts.voters,
+                             parts.check_configuration,
+                             [this] {
+                               const auto errors = parts_.reload("");
+                               return !errors.empty() || parts_.restart_keys().empty()
+                                          ? errors
+                                          : "restart it to apply " + parts_.restart_keys();
+                             }}),
       recovery_watch_(
           executor_, [this] { return parts_.controller.leader_services(); }, parts.operators),
       problem_watch_(
@@ -71,6 +79,7 @@ std::shared_ptr<const api::ApiServices> HttpService::make_services() {
                    .started_at = std::chrono::system_clock::now()};
   services.settings = [this] { return settings_; };
   services.group = [this] { return parts_.health.group_status(); };
+  services.reload_nodes = [this](const http::Request& request) { return agreement_.reload_nodes(request); };
   services.trouble = [this] { return parts_.health.trouble(); };
   return std::make_shared<const api::ApiServices>(std::move(services));
 }
@@ -127,6 +136,7 @@ http::Result<void> HttpService::start() {
   if (configuration.raft.enabled) {
     group_watch_.start();
     fitness_.start();
+    agreement_.start();
   }
   return {};
 }
@@ -137,6 +147,7 @@ http::Router HttpService::make_router() {
     return parts_.monitor.detector().sees(master);
   });
   fitness_.add_routes(router);
+  agreement_.add_routes({router, services_, parts_.configuration.http.url_prefix + "/api/"});
   api::add_reload_route(router, services_, parts_.configuration.http.url_prefix, parts_.reload);
   add_monitoring(router);
   api::add_missing_routes(router, services_, parts_.configuration.http.url_prefix);
@@ -176,6 +187,7 @@ void HttpService::listen_locally(const std::filesystem::path& socket) {
 }
 
 void HttpService::reconfigure() {
+  agreement_.reconfigure();
   settings_ = api_settings(parts_.configuration, parts_.hostname);
   if (application_) {
     application_->set_authentication(authentication_policy(parts_.configuration));
@@ -228,6 +240,7 @@ asio::awaitable<void> HttpService::stop() {
   backend_.stop();
   group_watch_.stop();
   fitness_.stop();
+  agreement_.stop();
   recovery_watch_.stop();
   problem_watch_.stop();
   graphite_.stop();

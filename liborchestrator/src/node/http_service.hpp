@@ -18,6 +18,7 @@
 #include "group/group.hpp"
 #include "http/application.hpp"
 #include "http/server.hpp"
+#include "node/agreement_watch.hpp"
 #include "node/api_ports.hpp"
 #include "node/backend_watch.hpp"
 #include "node/fitness_watch.hpp"
@@ -59,6 +60,7 @@ class HttpService {
     std::function<void()> step_down = [] {};
     // See NodeOptions.
     std::filesystem::path control_socket{};
+    std::function<std::string()> check_configuration;  // see Reloader::check()
   };
 
   HttpService(boost::asio::any_io_executor executor, const Parts& parts);
@@ -106,6 +108,7 @@ class HttpService {
   BackendWatch backend_;
   GroupWatch group_watch_;
   FitnessWatch fitness_;
+  AgreementWatch agreement_;
   RecoveryWatch recovery_watch_;
   ProblemWatch problem_watch_;
   NodeMetrics node_;

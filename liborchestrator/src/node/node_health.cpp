@@ -72,6 +72,13 @@ const api::MemberStatus* member_named(const api::GroupStatus& group, const std::
   return found == group.members.end() ? nullptr : &*found;
 }
 
+void adopt_agreement(api::MemberStatus& member, const api::MemberStatus& seen) {
+  member.other_settings = seen.other_settings;
+  member.login_error = seen.login_error;
+  member.has_previous_login = seen.has_previous_login;
+  member.is_earlier_release = seen.is_earlier_release;
+}
+
 // The two lists differ for a moment after a change of membership.
 void adopt_leader_view(api::GroupStatus& group, const api::GroupStatus& leader) {
   const auto is_listed = [&](const api::MemberStatus& member) { return member_named(leader, member.name) != nullptr; };
@@ -83,6 +90,7 @@ void adopt_leader_view(api::GroupStatus& group, const api::GroupStatus& leader) 
     const auto& seen = *member_named(leader, member.name);
     member.is_heard = seen.is_heard;
     member.lag = seen.lag;
+    adopt_agreement(member, seen);
     member.is_low_on_space = seen.is_low_on_space;
     member.silent_for = seen.silent_for;
   }
@@ -136,6 +144,9 @@ api::GroupStatus NodeHealth::group_status() const {
 void NodeHealth::add_contacts(api::GroupStatus& group) const {
   for (auto& member : group.members) {
     member.uri = node_registry_.uri_of(member.name);
+    if (const auto found = agreement_.find(member.name); found != agreement_.end()) {
+      adopt_agreement(member, found->second);
+    }
   }
   for (auto& member : group.members) {
     const auto found = contacts_.find(member.name);

@@ -42,6 +42,8 @@ class NodeHealth {
   void serves_on(std::uint16_t port) { port_ = port; }
   void set_contact(const std::string& member, MemberContact contact) { contacts_[member] = std::move(contact); }
   void forget_contact(const std::string& member) { contacts_.erase(member); }
+  // What AgreementWatch has found out, by the member's name.
+  void set_agreement(std::map<std::string, api::MemberStatus> members) { agreement_ = std::move(members); }
   // Why the state waits for its database; "": it does not any more.
   void backend_is(std::string trouble) { backend_trouble_ = std::move(trouble); }
   [[nodiscard]] bool can_write_state() const { return backend_trouble_.empty(); }
@@ -60,6 +62,7 @@ class NodeHealth {
   std::uint16_t port_ = 0;
   std::string backend_trouble_;
   std::string failure_;
+  std::map<std::string, api::MemberStatus> agreement_;
   std::map<std::string, MemberContact> contacts_;  // by the member's name
 };
 

@@ -80,6 +80,7 @@ class Run final : public NodeRun {
   asio::awaitable<bool> start();
   asio::awaitable<bool> start_group();
   asio::awaitable<bool> serve();
+  asio::awaitable<void> follow_secret_files();
   void reconfigure();
   void step_down();
   asio::awaitable<void> hand_over();
@@ -108,6 +109,8 @@ class Run final : public NodeRun {
   asio::steady_timer wake_{context_};  // cancelled when the run has to end
   net::Tasks tasks_ = logged_tasks(context_.get_executor());
   Reloader reloader_;
+  net::PeriodicTask secret_files_{tasks_, "reading the secret files", std::chrono::seconds(1),
+                                  [this] { return follow_secret_files(); }};
   StateAccess access_{context_.get_executor(),
                       {.on_owner_changed = [this](const std::string& reason) { begin_anew(reason); },
                        .on_lease_changed =
@@ -349,7 +352,7 @@ asio::awaitable<bool> Run::serve() {
       HttpService::Parts{configuration_, hostname_, *group_, *controller_, *operators_, *health_, *monitor_,
                          *voter_views_, [this](const std::string& file) { return reloader_.reload_as_asked(file); },
                          *state_client_, metrics_, [this] { return reloader_.restart_keys(); }, [this] { step_down(); },
-                         options_.control_socket});
+                         options_.control_socket, [this] { return reloader_.check(); }});
   const auto serves = http_->start();
   if (!serves) {
     fail(serves.error().message());
@@ -364,8 +367,14 @@ asio::awaitable<bool> Run::serve() {
   }
   log_info("orchestrator {} serves on {}; state in {}", program_version(), http_->description(),
            backend_name(configuration_));
+  secret_files_.start(net::PeriodicTask::FirstRound::after_pause);
   enter(NodeState::ready);
   co_return true;
+}
+
+asio::awaitable<void> Run::follow_secret_files() {
+  if (node_state_ == NodeState::ready) reloader_.follow_secret_files();
+  co_return;
 }
 
 void Run::reconfigure() {
@@ -446,6 +455,7 @@ asio::awaitable<void> Run::live(std::chrono::seconds start_delay) {
     co_await wake_.async_wait(net::as_result);
   }
   is_ending_ = true;
+  secret_files_.stop();
   const bool may_restart = (begins_anew_ || may_join_anew_) && !is_stop_requested_;
   enter(may_restart ? NodeState::starting : NodeState::stopping);
   co_await stop();

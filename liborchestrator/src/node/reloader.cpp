@@ -6,6 +6,7 @@
 #include <span>
 #include <string_view>
 
+#include "configuration/secret_files.hpp"
 #include "logging/log.hpp"
 
 namespace orchestrator {
@@ -52,11 +53,27 @@ std::string Reloader::take_configuration(LoadOutcome loaded) {
     return SettingsError{outcome.diagnostics}.message();
   }
   outcome.configuration->kv.own_stores = current.kv.own_stores;
+  keep_previous_accounts(current, *outcome.configuration);
   current = *outcome.configuration;
   restart_keys_ = outcome.restart_keys;
   on_changed_();
   log_info("the configuration was read again");
   return {};
+}
+
+std::string Reloader::check() const {
+  const auto loaded = load_configuration(settings_.files, process_environment());
+  return loaded.configuration ? "" : SettingsError{loaded.diagnostics}.message();
+}
+
+void Reloader::follow_secret_files() {
+  auto next = settings_.configuration;
+  if (const auto changed = read_secret_files(next); !changed.empty()) {
+    keep_previous_accounts(settings_.configuration, next);
+    settings_.configuration = std::move(next);
+    on_changed_();
+    log_info("a new secret was read from {}", fmt::join(changed, ", "));
+  }
 }
 
 // A caller of the API must not make the server read just any file: it would run the hooks in it.

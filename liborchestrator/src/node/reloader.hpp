@@ -23,6 +23,10 @@ class Reloader {
   std::string replace(const SettingsData& settings);
   // The file must be empty, one of the node's, or in one of ExtraConfigDirectories.
   [[nodiscard]] std::string reload_as_asked(const std::string& file);
+  // The errors that a reload would have; changes nothing.
+  [[nodiscard]] std::string check() const;
+  // Takes over the new values of secret files. Call it every second.
+  void follow_secret_files();
   // Changed in the files, but read only at start.
   [[nodiscard]] const std::string& restart_keys() const { return restart_keys_; }
 

@@ -15,7 +15,10 @@ namespace asio = boost::asio;
 asio::awaitable<void> StandbyWatch::check() {
   if (state_.leads()) {
     seen_ = 0;
-  } else if (state_.applied() != seen_) {
+    co_return;
+  }
+  monitor_.try_logins();
+  if (state_.applied() != seen_) {
     co_await watch_recorded_masters();
   }
 }

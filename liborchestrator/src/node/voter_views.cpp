@@ -38,17 +38,22 @@ std::shared_ptr<http::LeaderClient> VoterViews::client_of(const std::string& vot
 
 asio::awaitable<std::optional<std::string>> VoterViews::get(std::string voter, std::string target,
                                                             topology::mysql::Deadline deadline) {
+  auto question = member_question(configuration_, target, deadline);
+  const auto response = co_await send(std::move(voter), std::move(question));
+  co_return response ? std::optional<std::string>(response->body) : std::nullopt;
+}
+
+asio::awaitable<std::optional<http::Response>> VoterViews::send(std::string voter, http::Question question) {
   auto node = http::parse_node_address(nodes_.uri_of(voter));
   const auto client = client_of(voter);
   if (!node || !client) co_return std::nullopt;
-  auto question = member_question(configuration_, target, deadline);
   auto prefix = configuration_.http.url_prefix;
   auto address = std::move(*node);
   auto& connection = *client;
   const auto asked =
       co_await http::ask_below_prefix(connection, std::move(address), std::move(question), std::move(prefix));
   const auto* const response = std::get_if<http::Response>(&asked.answer);
-  co_return response == nullptr ? std::nullopt : std::optional<std::string>(response->body);
+  co_return response == nullptr ? std::nullopt : std::optional(*response);
 }
 
 asio::awaitable<VoterView> VoterViews::ask_one(std::string voter, topology::InstanceKey server,

@@ -34,6 +34,9 @@ class VoterViews {
   [[nodiscard]] boost::asio::awaitable<std::optional<std::string>> get(std::string voter, std::string target,
                                                                        topology::mysql::Deadline deadline);
 
+  // Nothing if it does not answer.
+  [[nodiscard]] boost::asio::awaitable<std::optional<http::Response>> send(std::string voter, http::Question question);
+
  private:
   [[nodiscard]] std::shared_ptr<http::LeaderClient> client_of(const std::string& voter);
 

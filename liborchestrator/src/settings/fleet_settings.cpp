@@ -121,6 +121,15 @@ std::shared_ptr<const topology::mysql::ProbeSettings> probe_settings(const Confi
   auto settings = std::make_shared<topology::mysql::ProbeSettings>();
   settings->credentials = {connection.user, connection.password.reveal()};
   settings->tls = tls_options(connection);
+  if (!connection.previous.user.empty()) {
+    settings->previous_credentials = {connection.previous.user, connection.previous.password.reveal()};
+  }
+  for (const auto& entry : connection.servers) {
+    auto own = entry.overrides.applied_to(configuration);
+    own.topology.previous = entry.previous;
+    settings->exceptions.push_back(
+        {filter({Pattern::compile(entry.match).pattern.value_or(Pattern())}), probe_settings(own)});
+  }
   settings->connect_timeout = connection.connect_timeout;
   settings->connection_lifetime = connection.connection_lifetime;
   settings->maxscale_check = configuration.discovery.skip_maxscale_check ? topology::mysql::MaxScaleCheck::skip

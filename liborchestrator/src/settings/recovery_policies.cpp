@@ -1,11 +1,14 @@
 // The conversion of settings, key by key.
 #include "settings/recovery_policies.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
 
+#include "configuration/key.hpp"
 #include "settings/fleet_settings.hpp"
 
 namespace orchestrator {
@@ -40,12 +43,73 @@ ClusterFilter one_filter(const std::string& filter) {
 // A setting from the first entry that matches the cluster.
 template <class Setting>
 auto by_cluster(const std::vector<ClusterEntry>& entries, const Setting& setting) {
-  using Value = std::remove_cvref_t<std::invoke_result_t<Setting, const ClusterEntry&>>;
+  using Value = std::remove_cvref_t<std::invoke_result_t<const Setting&, const ClusterEntry&>>;
   std::vector<std::pair<ClusterFilter, Value>> rules;
   for (const auto& entry : entries) rules.emplace_back(one_filter(entry.match), std::invoke(setting, entry));
   return [rules = std::move(rules)](const topology::Cluster& cluster) {
     const auto found = std::ranges::find_if(rules, [&](const auto& rule) { return rule.first(cluster); });
     return found == rules.end() ? Value() : found->second;
+  };
+}
+
+topology::ClusterSettings own_settings(const ClusterEntry& entry) {
+  if (!entry.overrides.values) return {};
+  const auto given = [&entry](std::string_view key, auto value) {
+    return entry.overrides.has(key) ? std::optional(value) : std::nullopt;
+  };
+  const auto& from = entry.overrides.values->recovery;
+  const auto& limits = entry.overrides.values->maintenance;
+  return {.acceptable_loss = given("MaxLostTransactions", static_cast<std::uint64_t>(from.max_lost_transactions)),
+          .prevent_cross_data_center = given("PreventCrossDataCenterMasterFailover", from.prevent_cross_data_center),
+          .prevent_cross_region = given("PreventCrossRegionMasterFailover", from.prevent_cross_region),
+          .fail_on_lag = given("FailMasterPromotionOnLagMinutes", from.fail_promotion_on_lag),
+          .reasonable_lag = given("ReasonableReplicationLagSeconds", limits.reasonable_replication_lag),
+          .catch_up_timeout = given("ReasonableMaintenanceReplicationLagSeconds",
+                                    std::max(limits.reasonable_maintenance_replication_lag, std::chrono::seconds(1))),
+          .recovery_block = given("RecoveryPeriodBlockSeconds", from.recovery_block),
+          .auto_rejoin_deposed_master = given("AutoRejoinDeposedMaster", from.auto_rejoin_deposed_master),
+          .recover_non_writeable_master = given("RecoverNonWriteableMaster", from.recover_non_writeable_master),
+          .restores_settings = given("RestoreSettingsAfterRecovery", from.restore_settings)};
+}
+
+std::optional<std::chrono::milliseconds> own_patience(const ClusterEntry& entry) {
+  return entry.overrides.has("MasterFailoverPatienceMilliseconds")
+             ? std::optional(entry.overrides.values->recovery.master_failover_patience)
+             : std::nullopt;
+}
+
+std::vector<std::string> origins_in(const ClusterEntry& entry) {
+  std::vector<std::string> parts;
+  if (entry.durability != topology::Durability::undeclared) {
+    parts.emplace_back(entry.durability == topology::Durability::wait ? "Durability wait" : "Durability lose");
+  }
+  if (entry.auto_rebuild) parts.emplace_back("AutoRebuild");
+  for (const auto* key : entry.overrides.keys) {
+    if (!key->name.starts_with("ClientCheck"))
+      key->field.print(*entry.overrides.values, parts.emplace_back(fmt::format("{} ", key->name)));
+  }
+  if (parts.empty()) return {};
+  return {fmt::format("the entry {}: {}", entry.match, fmt::join(parts, ", "))};
+}
+
+void set_replication_account(const AttributeSettings& from, topology::recovery::RejoinOptions& options) {
+  options.credentials_query = from.replication_credentials_query.reveal();
+  options.replication_account.reset();
+  if (!from.replication_user.empty()) {
+    options.replication_account =
+        topology::mysql::Credentials{from.replication_user, from.replication_password.reveal()};
+  }
+}
+
+auto account_chooser(const Configuration& configuration) {
+  const auto rules = std::make_shared<std::vector<std::pair<Pattern, AttributeSettings>>>();
+  for (const auto& entry : configuration.topology.servers) {
+    rules->emplace_back(Pattern::compile(entry.match).pattern.value_or(Pattern()),
+                        entry.overrides.applied_to(configuration).attributes);
+  }
+  return [rules](const topology::InstanceKey& server, topology::recovery::RejoinOptions& options) {
+    const auto found = std::ranges::find_if(*rules, [&](const auto& rule) { return rule.first(server.to_string()); });
+    if (found != rules->end()) set_replication_account(found->second, options);
   };
 }
 
@@ -56,6 +120,7 @@ topology::AnalysisPolicy analysis_policy(const Configuration& configuration) {
   policy.view.reasonable_lag = configuration.maintenance.reasonable_replication_lag;
   policy.view.reasonable_maintenance_lag = configuration.maintenance.reasonable_maintenance_replication_lag;
   policy.include_downtimed = true;
+  policy.settings_of = by_cluster(from.clusters, own_settings);
   policy.recover_non_writeable_master = from.recover_non_writeable_master;
   policy.ignore = [patterns = from.ignore_hostname_filters](const topology::InstanceKey& key) {
     return any_matches(patterns, key.hostname);
@@ -123,11 +188,8 @@ topology::recovery::PseudoGtid pseudo_gtid(const PseudoGtidSettings& from) {
 topology::operations::Options operation_options(const Configuration& configuration) {
   topology::operations::Options options;
   options.connect_timeout = configuration.topology.connect_timeout;
-  options.credentials_query = configuration.attributes.replication_credentials_query.reveal();
-  if (const auto& from = configuration.attributes; !from.replication_user.empty()) {
-    options.replication_account =
-        topology::mysql::Credentials{from.replication_user, from.replication_password.reveal()};
-  }
+  set_replication_account(configuration.attributes, options);
+  options.choose_account = account_chooser(configuration);
   if (configuration.discovery.lower_replica_version_allowed) {
     options.older_replicas = topology::recovery::OlderReplicas::allowed;
   }
@@ -182,9 +244,17 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
     return any_matches(patterns, key.hostname);
   };
   policy.prefers_consistency = cluster_filter(from.prefer_consistency_cluster_filters);
-  policy.patience = [from](const topology::Cluster& cluster) {
-    return from.patience_with(cluster.name, cluster.alias, cluster.full_name);
+  policy.patience = [from, own = by_cluster(from.clusters, own_patience)](const topology::Cluster& cluster) {
+    return own(cluster).value_or(from.patience_with(cluster.name, cluster.alias, cluster.full_name));
   };
+  policy.origins = [own = by_cluster(from.clusters, origins_in),
+                    recovers = policy.analysis.recovers_master](const topology::Cluster& cluster) {
+    auto lines = own(cluster);
+    if (recovers(cluster)) lines.emplace_back("RecoverMasterClusterFilters: automatic recovery");
+    return lines;
+  };
+  const auto& copies = configuration.hooks.rebuild;
+  policy.clones_mysql = copies.size() == 1 && copies.front().ends_with("orchestrator-rebuild-mariadb copy");
   policy.repairs_drift = cluster_filter(from.repair_drift_cluster_filters);
   policy.restores_settings = from.restore_settings;
   policy.recovers_locked_semi_sync_master = from.recover_locked_semi_sync_master;

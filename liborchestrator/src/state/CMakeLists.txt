@@ -4,6 +4,7 @@ add_library(orchestrator_state STATIC
   applier.cpp
   applier_recovery.cpp
   bytes.cpp
+  cluster_commands.cpp
   commands_layout.cpp
   downgrade.cpp
   error.cpp
@@ -36,4 +37,4 @@ add_library(orchestrator_state STATIC
 orchestrator_configure_part(orchestrator_state)
 target_link_libraries(orchestrator_state
   PUBLIC consensus::core topology::mysql orchestrator::boost
-  PRIVATE orchestrator_configuration orchestrator_shared SQLiteCpp SQLite::SQLite3 fmt::fmt)
+  PRIVATE orchestrator_configuration orchestrator_shared SQLiteCpp SQLite::SQLite3 Boost::json fmt::fmt)

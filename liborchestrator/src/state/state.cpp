@@ -8,6 +8,7 @@
 #include "state/downgrade.hpp"
 #include "state/numbers.hpp"
 #include "state/proposal.hpp"
+#include "state/cluster_commands.hpp"
 
 namespace orchestrator::state {
 
@@ -146,6 +147,10 @@ Result<Annotations> State::annotations() {
     for (const auto& row : store_.all<HostnameUnresolve>()) to.unresolved_hostnames[row.hostname] = row;
     for (const auto& row : store_.all<PoolInstance>()) to.pools[row.pool][row.key] = row.registered_at;
     for (const auto& row : store_.all<ClusterAlias>()) to.cluster_aliases[row.cluster_id] = row.alias;
+    const std::string first(cluster_command_prefix);
+    for (const auto& row : store_.select<KeyValue>("WHERE `key` > ? AND `key` < ?", values(first, first + "z"))) {
+      add_cluster_command(to, row);
+    }
     return to;
   });
 }

@@ -81,6 +81,7 @@ struct AnalysisPolicy {
   // RecoverStuckMasterSeconds).
   std::function<bool(const Cluster&)> recovers_stuck_master = [](const Cluster&) { return false; };
   std::chrono::seconds stuck_master_timeout{15};
+  std::function<ClusterSettings(const Cluster&)> settings_of = [](const Cluster&) { return ClusterSettings(); };
 };
 
 // What is wrong with one instance: all that the API, the hooks and a recovery need to know of it. A plain value that

@@ -104,6 +104,7 @@ void take_downtimes(const AnalysisCodeInfo& code, const AnalysisEvidence& eviden
 
 ClusterInfo describe_cluster(const Topology& topology, const Cluster& cluster, const AnalysisPolicy& policy) {
   auto info = cluster_info(topology, cluster);
+  info.pause = policy.settings_of(cluster).pause;
   info.has_automated_master_recovery = policy.recovers_master(cluster);
   info.has_automated_intermediate_master_recovery = policy.recovers_intermediate_master(cluster);
   return info;

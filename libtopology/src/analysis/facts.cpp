@@ -201,7 +201,8 @@ AnalysisFacts collect_facts(const Topology& topology, NodeIndex index, const Ana
   facts.is_cluster_master = topology.cluster_of(node).root == index;
   facts.replication_depth = node.depth;
   facts.enforce_exact_semi_sync_replicas = policy.enforce_exact_semi_sync_replicas;
-  facts.recover_non_writeable_master = policy.recover_non_writeable_master;
+  const auto own = facts.is_master ? policy.settings_of(topology.cluster_of(node)) : ClusterSettings();
+  facts.recover_non_writeable_master = own.recover_non_writeable_master.value_or(policy.recover_non_writeable_master);
 
   Tally tally;
   facts.count_replicas = static_cast<std::uint32_t>(node.replicas.size() + node.extra_replicas.size());

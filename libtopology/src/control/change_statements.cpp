@@ -216,6 +216,34 @@ ControlStatements clone_statements(const CloneFrom& clone) {
            .shown = text("<secret>")}};
 }
 
+ControlStatements unlogged(ControlStatements statements) {
+  statements.insert(statements.begin(), {"SET SESSION sql_log_bin = 0", Need::skip_binary_log, Purpose::prepare});
+  statements.push_back({"SET SESSION sql_log_bin = 1", Need::skip_binary_log, Purpose::restore});
+  return statements;
+}
+
+ControlStatements account_statements(const ProvideAccount& account) {
+  const auto name = mysql::quoted(account.user) + "@" + mysql::quoted(account.host);
+  ControlStatements statements;
+  if (!account.password.empty()) {
+    const auto start =
+        format("CREATE USER IF NOT EXISTS {} IDENTIFIED BY {}", name, account.is_hash ? "PASSWORD " : "");
+    statements.push_back({.text = start + mysql::quoted(account.password), .shown = start + "<secret>"});
+  }
+  if (!account.privileges.empty()) {
+    // Fails for a missing account, which GRANT would create without a password except on MySQL 8 and later.
+    statements.push_back({.text = "SHOW GRANTS FOR " + name, .purpose = Purpose::prepare});
+    statements.push_back({format("GRANT {} TO {}", account.privileges, name)});
+  }
+  return account.is_logged ? statements : unlogged(std::move(statements));
+}
+
+std::string variable_text(const ServerVersion& version, const SetVariable& set) {
+  const bool is_number = set.value.find_first_not_of("0123456789") == std::string::npos;
+  return format("SET {} {} = {}", !version.is_mariadb() && version.number.major >= 8 ? "PERSIST" : "GLOBAL",
+                identifier(set.name), is_number ? set.value : mysql::quoted(set.value));
+}
+
 }  // namespace
 
 ControlStatements kill_statements(const std::vector<std::uint64_t>& sessions) {
@@ -267,6 +295,12 @@ Planned statements_for(ControlBackend& backend, const Change& change, Deadline d
           },
           [&](const ResetGtids& reset) { return at_once(reset_statements(version, reset.executed)); },
           [](const CloneFrom& clone) { return at_once(clone_statements(clone)); },
+          [&](const SetVariable& set) { return one(variable_text(version, set), Need::variables); },
+          [](const InstallPlugin& plugin) {
+            return at_once(unlogged(
+                {{format("INSTALL PLUGIN {} SONAME {}", identifier(plugin.name), mysql::quoted(plugin.library))}}));
+          },
+          [](const ProvideAccount& account) { return at_once(account_statements(account)); },
           // In the spelling that PseudoGTIDPattern settings for the Go program expect.
           [](const WriteMarker& marker) {
             return one("drop view if exists `_pseudo_gtid_`." + identifier(marker.name), Need::nothing);

@@ -137,6 +137,8 @@ std::string_view to_string(Kind kind) noexcept {
       return "single-failure";
     case Kind::lost_history:
       return "lost-history";
+    case Kind::accounts:
+      return "accounts";
     case Kind::rescue:
       return "rescue";
     case Kind::only_copy:

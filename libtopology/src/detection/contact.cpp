@@ -63,16 +63,7 @@ asio::awaitable<boost::system::error_code> connect_socket(std::shared_ptr<tcp::s
 }  // namespace
 
 mysql::ConnectOptions connect_options(const InstanceKey& server, const mysql::ProbeSettings& settings) {
-  return {.server = server, .credentials = settings.credentials, .tls = settings.tls};
-}
-
-bool same_account(const mysql::ProbeSettings& left, const mysql::ProbeSettings& right) noexcept {
-  const auto parts = [](const mysql::ProbeSettings& settings) {
-    const auto& tls = settings.tls;
-    return std::tie(settings.credentials.user, settings.credentials.password, tls.mode, tls.ca_file, tls.ca_path,
-                    tls.certificate_file, tls.key_file);
-  };
-  return parts(left) == parts(right);
+  return settings.connect_options(server);
 }
 
 asio::awaitable<std::optional<ServerIdentity>> read_identity(mysql::Session& session, mysql::Deadline deadline) {

@@ -37,7 +37,4 @@ struct ContactOutcome {
 // What connecting to the server needs by the settings.
 [[nodiscard]] mysql::ConnectOptions connect_options(const InstanceKey& server, const mysql::ProbeSettings& settings);
 
-// Whether connections made by one may stay when the other is in force.
-[[nodiscard]] bool same_account(const mysql::ProbeSettings& left, const mysql::ProbeSettings& right) noexcept;
-
 }  // namespace topology

@@ -132,7 +132,8 @@ MasterPings MasterWatch::pings() const {
 
 asio::awaitable<void> MasterWatch::run(std::shared_ptr<MasterWatch> self) {
   while (!self->retired_) {
-    if (self->session_ && !self->ping_sent_ && !same_account(*self->settings_, *self->context_->settings)) {
+    if (self->session_ && !self->ping_sent_ && self->settings_ != self->context_->settings &&
+        !self->settings_->has_same_login(*self->context_->settings, self->master_.key)) {
       self->session_.reset();
     }
     const bool can_ping = self->session_ && !self->ping_sent_;

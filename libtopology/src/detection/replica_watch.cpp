@@ -184,7 +184,7 @@ asio::awaitable<void> ReplicaWatch::connect() {
 
 asio::awaitable<void> ReplicaWatch::look() {
   const auto asked = Clock::now();
-  if (session_ && !same_account(*settings_, *context_->settings)) {
+  if (session_ && !settings_->has_same_login(*context_->settings, key_)) {
     session_.reset();
   }
   if (!session_) {

@@ -60,7 +60,7 @@ boost::asio::awaitable<AccountTrial> try_login(mysql::ConnectOptions server, mys
                 (model->servers.contains(server.server) && !model->servers.at(server.server).is_real))) {
     co_return trial;
   }
-  server.credentials = std::move(account);
+  server.use_only(std::move(account));
   server.enables_autocommit = false;
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto timeout = deadline - Clock::now();

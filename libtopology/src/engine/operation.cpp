@@ -96,7 +96,10 @@ Operation::Operation(const boost::asio::any_io_executor& executor, Request asked
     : request(std::move(asked)),
       row(find_operation(request.operation)),
       topology(std::move(fleet)),
-      options(std::move(with)),
+      options([&] {
+        with.choose_account(request.instance, with);
+        return std::move(with);
+      }()),
       ports(with_lease(std::move(from), options)),
       saved_(executor, Clock::time_point::max()) {}
 

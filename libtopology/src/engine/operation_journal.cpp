@@ -24,6 +24,9 @@ BOOST_DESCRIBE_STRUCT(InjectEmpty, (), (transactions))
 BOOST_DESCRIBE_STRUCT(ResetGtids, (), (executed))
 BOOST_DESCRIBE_STRUCT(WriteMarker, (), (name))
 BOOST_DESCRIBE_STRUCT(CloneFrom, (), (donor))
+BOOST_DESCRIBE_STRUCT(SetVariable, (), (name, value))
+BOOST_DESCRIBE_STRUCT(InstallPlugin, (), (name, library))
+BOOST_DESCRIBE_STRUCT(ProvideAccount, (), (user, host, privileges, is_logged))
 }  // namespace topology::mysql
 
 namespace topology::operations {

@@ -50,7 +50,24 @@ constexpr std::array detection_parts{
     DetectionPart{Part::pseudo_gtid, &DetectionQueries::pseudo_gtid},
 };
 
-bool same_account(const ProbeSettings& left, const ProbeSettings& right) noexcept {
+}  // namespace
+
+const ProbeSettings& ProbeSettings::of(const InstanceKey& server) const {
+  const auto found = std::ranges::find_if(exceptions, [&](const Exception& each) { return each.matches(server); });
+  return found == exceptions.end() ? *this : *found->settings;
+}
+
+ConnectOptions ProbeSettings::connect_options(const InstanceKey& server) const {
+  const auto& own = of(server);
+  return {.server = server,
+          .credentials = own.credentials,
+          .tls = own.tls,
+          .previous_credentials = own.previous_credentials};
+}
+
+bool ProbeSettings::has_same_login(const ProbeSettings& other, const InstanceKey& server) const {
+  const auto& left = of(server);
+  const auto& right = other.of(server);
   const auto& a = left.tls;
   const auto& b = right.tls;
   return left.credentials.user == right.credentials.user && left.credentials.password == right.credentials.password &&
@@ -58,12 +75,15 @@ bool same_account(const ProbeSettings& left, const ProbeSettings& right) noexcep
          a.certificate_file == b.certificate_file && a.key_file == b.key_file;
 }
 
-}  // namespace
-
 class InstanceProber::State {
  public:
   State(asio::any_io_executor executor, InstanceKey key, std::shared_ptr<const ProbeSettings> settings)
-      : executor_(std::move(executor)), key_(std::move(key)), settings_(std::move(settings)) {}
+      : executor_(std::move(executor)), key_(std::move(key)), settings_(own_of(std::move(settings))) {}
+
+  [[nodiscard]] std::shared_ptr<const ProbeSettings> own_of(std::shared_ptr<const ProbeSettings> all) const {
+    const auto* const own = all ? &all->of(key_) : nullptr;
+    return {std::move(all), own};
+  }
 
   asio::awaitable<ProbeOutcome> probe(Deadline deadline) {
     adopt_next_settings();
@@ -97,7 +117,7 @@ class InstanceProber::State {
 
   void set_lost_handler(std::function<void()> handler) { lost_handler_ = std::move(handler); }
 
-  void set_settings(std::shared_ptr<const ProbeSettings> settings) { next_settings_ = std::move(settings); }
+  void set_settings(std::shared_ptr<const ProbeSettings> settings) { next_settings_ = own_of(std::move(settings)); }
 
   void close() noexcept { session_.reset(); }
   [[nodiscard]] const InstanceKey& key() const noexcept { return key_; }
@@ -122,7 +142,7 @@ class InstanceProber::State {
     if (!next_settings_) {
       return;
     }
-    if (!same_account(*settings_, *next_settings_)) {
+    if (!settings_->has_same_login(*next_settings_, key_)) {
       demands_tls_ = false;
     }
     session_.reset();  // the statements are made when connecting
@@ -160,7 +180,7 @@ class InstanceProber::State {
   }
 
   asio::awaitable<Result<void>> connect(Deadline deadline) {
-    ConnectOptions options{.server = key_, .credentials = settings_->credentials, .tls = settings_->tls};
+    auto options = settings_->connect_options(key_);
     if (demands_tls_) {
       options.tls.mode = TlsMode::required;
     }

@@ -41,9 +41,19 @@ Session::~Session() {
 
 asio::awaitable<Result<std::unique_ptr<Session>>> Session::open(asio::any_io_executor executor, ConnectOptions options,
                                                                 Deadline deadline) {
-  auto connection = std::make_shared<Connection>(std::move(executor), std::move(options));
+  auto connection = std::make_shared<Connection>(executor, options);
   auto operation = connection->connect(deadline);
-  const auto connected = co_await without_throwing(std::move(operation));
+  auto connected = co_await without_throwing(std::move(operation));
+  // MySQL 8.4 may refuse an unknown user with this error (seen on 8.4.2).
+  constexpr unsigned plugin_not_loaded = 1524;
+  if (!connected && options.previous_credentials &&
+      (connected.error().code == Errc::access_denied || connected.error().number == plugin_not_loaded)) {
+    options.use_only(*options.previous_credentials);
+    connection = std::make_shared<Connection>(std::move(executor), std::move(options));
+    auto second = connection->connect(deadline);
+    const auto again = co_await without_throwing(std::move(second));
+    connected = again ? again : connected;
+  }
   if (!connected) {
     co_return connected.error();
   }

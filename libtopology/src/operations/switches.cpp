@@ -293,6 +293,10 @@ Done change_role(Operation& operation, Server& server) {
 
 // An event that is enabled and a receiver that is started stay so, even if a later change fails.
 Done repair(Operation& operation, Server& server) {
+  const auto is_provisioning = [](const mysql::Change& change) {  // stays if a later change fails
+    return std::holds_alternative<mysql::SetVariable>(change) || std::holds_alternative<mysql::InstallPlugin>(change) ||
+           std::holds_alternative<mysql::ProvideAccount>(change);
+  };
   const auto changes = operation.request.repair ? operation.request.repair(server.state) : Changes();
   if (changes.empty()) {
     co_return refusal("{} needs no repair that can be made now; see failover-readiness", server.key());
@@ -302,6 +306,8 @@ Done repair(Operation& operation, Server& server) {
   for (std::size_t at = 0; done && at < changes.size(); ++at) {
     if (const auto* set = std::get_if<mysql::SetEvent>(&changes[at]); set != nullptr && set->enabled) {
       events.push_back(set->event);
+    } else if (is_provisioning(changes[at])) {
+      done = co_await operation.attempt(server, changes[at]);
     } else if (events.empty() || !std::holds_alternative<mysql::SetEventScheduler>(changes[at])) {
       Changes one{changes[at]};
       done = co_await operation.apply(server, std::move(one));

@@ -9,6 +9,7 @@ target_sources(topology_supervisor PRIVATE
   failure_scope.cpp
   fleet_evidence.cpp
   members.cpp
+  own_settings.cpp
   obstacles.cpp
   operation_locks.cpp
   planning.cpp

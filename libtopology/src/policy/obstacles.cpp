@@ -51,7 +51,10 @@ std::vector<Blocker> obstacles_to(const Finding& finding, GlobalRecoveries recov
     blockers.push_back({Blocker::Kind::filter, format("{} does not name cluster {}", key, finding.cluster.alias),
                         filter_remedy(finding.cluster, key)});
   }
-  if (finding.downtime) {
+  if (!finding.cluster.pause.empty()) {
+    blockers.push_back({Blocker::Kind::downtime, finding.cluster.pause,
+                        "orchestrator-client -c resume -alias " + shell_word(finding.cluster.alias)});
+  } else if (finding.downtime) {
     blockers.push_back({Blocker::Kind::downtime,
                         format("{} is downtimed by {}: {}", finding.key.to_string(), finding.downtime->owner,
                                finding.downtime->reason),

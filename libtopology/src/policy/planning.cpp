@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "policy/fleet_evidence.hpp"
+#include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
 #include "recovery/following.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -87,7 +88,13 @@ recovery::MasterFailure ordered_master_failure(const FleetView& view, const Fail
                                                const RecoveryOrder& order) {
   auto failure = master_failure(view, details);
   auto other_co_master = std::move(failure.policy.other_co_master);
-  failure.policy = details.settings.choice;
+  // In a resumed recovery, the cluster may have moved on from the failed server.
+  const auto& topology = *view.topology;
+  const auto index = topology.find(details.finding.key);
+  const bool is_member = index && topology.cluster_of(topology.node(*index)).id == details.finding.cluster.id;
+  failure.policy = choice_with(is_member ? settings_at(details.finding.key, topology, details.settings)
+                                         : settings_of(details.finding.cluster.id, topology, details.settings),
+                               details.settings);
   failure.policy.other_co_master = std::move(other_co_master);
   failure.policy.requested = order.candidate;
   failure.policy.accept_any_loss = order.accept_data_loss;

@@ -7,7 +7,9 @@ SupervisorPolicy::SupervisorPolicy(std::shared_ptr<const mysql::ProbeSettings> s
   analysis.include_downtimed = true;
   analysis.recovers_master = analysis.recovers_intermediate_master = [](const Cluster&) { return true; };
   recovery.connect_options = operations.connect_options = [account = probe](const InstanceKey& key) {
-    return mysql::ConnectOptions{key, account->credentials, account->tls, "orchestrator-recovery"};
+    auto options = account->connect_options(key);
+    options.program_name = "orchestrator-recovery";
+    return options;
   };
   recovery.connect_timeout = operations.connect_timeout = probe->connect_timeout;
 }

@@ -5,6 +5,7 @@
 
 #include "core/format.hpp"
 #include "core/server_start.hpp"
+#include "policy/own_settings.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
@@ -53,7 +54,9 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   // The same process has the role that an operator has left it with.
   const bool has_restarted = lost.instance && (record.master != master.key || lost.instance->uptime < just_started ||
                                                !is_same_start(lost.instance->started, record.started));
-  if (has_restarted && (details.settings.restores_settings || lost.durability != Durability::undeclared)) {
+  const auto own = settings_at(master.key, *view.topology, details.settings);
+  if (has_restarted && (own.restores_settings.value_or(details.settings.restores_settings) ||
+                        lost.durability != Durability::undeclared)) {
     master.semi_sync = last_source_role(record);
   }
   if (lost.instance) {

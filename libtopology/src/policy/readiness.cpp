@@ -9,6 +9,7 @@
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
 #include "detection/receiver_restart.hpp"
+#include "policy/own_settings.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_data.hpp"
 #include "policy/readiness_inputs.hpp"
@@ -81,6 +82,8 @@ class Assessment {
     result_.cluster.has_automated_intermediate_master_recovery =
         facts.policy.analysis.recovers_intermediate_master(cluster);
     result_.master = master_.key();
+    result_.cluster.pause = own_.pause;
+    result_.origins = facts.policy.origins(cluster);
   }
 
   ClusterReadiness run() {
@@ -147,7 +150,7 @@ class Assessment {
       add(Severity::prevents, Kind::recent_recovery, {},
           "the recovery of " + recent->key.to_string() +
               " is not acknowledged; it blocks the next automatic one until " +
-              timestamp(recent->ended_at + facts_.policy.recovery_block) + " UTC",
+              timestamp(recent->ended_at + own_.recovery_block.value_or(facts_.policy.recovery_block)) + " UTC",
           "orchestrator-client -c ack-cluster-recoveries -alias " + shell_word(cluster_.alias) + " -r TEXT");
     }
     if (const auto* maintenance = maintenance_of(*facts_.view.annotations, master_.key(), facts_.view.now)) {
@@ -469,7 +472,7 @@ class Assessment {
       add_silence(node);
     }
     if (!is_downtimed && node.instance() != nullptr && node.observation->check.last_check_valid && if_unfit(node)) {
-      add(unknown_inputs(node, facts_.policy));
+      add(unknown_inputs(node, choice_with(own_, facts_.policy)));
     }
   }
 
@@ -485,6 +488,7 @@ class Assessment {
       }
     }
     add(unstable_filters(cluster_, candidates, facts_.policy));
+    add(mixed_accounts(cluster_, topology_, facts_.policy));
     add(missing_account(master_, candidates, facts_.policy));
   }
 
@@ -507,6 +511,11 @@ class Assessment {
     } else if (asked != facts_.settings.end() && !asked->second) {
       add(Severity::unknown, Kind::unreachable, node.key(),
           "its settings cannot be read: " + asked->second.error().message());
+    } else if (const auto refused = std::ranges::find(facts_.refused_logins, node.key(), &RefusedLogin::server);
+               refused != facts_.refused_logins.end() && refused->accepts_previous) {
+      add(Severity::weakens, Kind::accounts, node.key(),
+          "it accepts only the previous account or password, which a restart of this node forgets",
+          "finish the rotation on the servers, or correct MySQLTopologyUser and its password");
     }
   }
 
@@ -514,6 +523,7 @@ class Assessment {
   const ReadinessFacts& facts_;
   const Topology& topology_;
   const Node& master_;
+  const ClusterSettings own_ = facts_.policy.analysis.settings_of(cluster_);
   Choice choice_;
   std::vector<InstanceKey> marker_followers_;
   ClusterReadiness result_;

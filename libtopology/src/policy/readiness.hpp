@@ -10,6 +10,7 @@
 #include "topology/analysis.hpp"
 #include "topology/mysql/failover_settings.hpp"
 #include "topology/server_identity.hpp"
+#include "topology/supervisor/master_monitor.hpp"
 #include "topology/supervisor/policy.hpp"
 #include "topology/supervisor/readiness.hpp"
 #include "topology/supervisor/records.hpp"
@@ -33,6 +34,7 @@ struct ReadinessFacts {
   std::vector<StoreHealth> stores{};
   RepairPoints repair_points{};  // may be empty
   bool has_rescue = false;       // RescueProcesses
+  std::vector<RefusedLogin> refused_logins{};
 };
 
 // A server by itself that is downtimed or does not answer, such as a master that was replaced: nothing that anybody

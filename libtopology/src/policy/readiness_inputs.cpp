@@ -9,22 +9,37 @@
 
 namespace topology::supervisor {
 
-std::optional<ReadinessPoint> unknown_inputs(const Node& server, const SupervisorPolicy& policy) {
+std::optional<ReadinessPoint> mixed_accounts(const Cluster& cluster, const Topology& topology,
+                                             const SupervisorPolicy& policy) {
+  const auto& master = topology.node(cluster.root).key();
+  for (const auto index : cluster.members) {
+    if (const auto& key = topology.node(index).key(); &policy.probe->of(key) != &policy.probe->of(master)) {
+      return ReadinessPoint{
+          ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::accounts, key,
+          format("it does not match the same entry of Servers as {}, so it may get another replication account",
+                 master),
+          "make one entry match all servers of the cluster"};
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<ReadinessPoint> unknown_inputs(const Node& server, const recovery::ChoicePolicy& choice) {
   constexpr std::array<std::string_view, 6> safety_queries{"DetectDataCenterQuery",       "DetectRegionQuery",
                                                            "DetectClusterAliasQuery",     "DetectPromotionRuleQuery",
                                                            "DetectSemiSyncEnforcedQuery", "ReplicationLagQuery"};
   const auto& instance = *server.instance();
   std::vector<std::string> problems;
   std::vector<std::string> remedies;
-  if (policy.choice.prevent_cross_data_center && instance.attributes.data_center.empty()) {
+  if (choice.prevent_cross_data_center && instance.attributes.data_center.empty()) {
     problems.emplace_back("its data center is unknown, and PreventCrossDataCenterMasterFailover depends on it");
     remedies.emplace_back("make DataCenterPattern match its name, or set DetectDataCenterQuery");
   }
-  if (policy.choice.prevent_cross_region && instance.attributes.region.empty()) {
+  if (choice.prevent_cross_region && instance.attributes.region.empty()) {
     problems.emplace_back("its region is unknown, and PreventCrossRegionMasterFailover depends on it");
     remedies.emplace_back("make RegionPattern match its name, or set DetectRegionQuery");
   }
-  if (policy.choice.fail_on_lag.count() > 0 && server.depth > 0 && !instance.lag) {
+  if (choice.fail_on_lag.count() > 0 && server.depth > 0 && !instance.lag) {
     problems.emplace_back("its lag is unknown, and FailMasterPromotionOnLagMinutes depends on it");
     remedies.emplace_back("start its replication, or correct ReplicationLagQuery");
   }
@@ -79,7 +94,11 @@ std::optional<ReadinessPoint> unstable_filters(const Cluster& cluster, const std
 std::optional<ReadinessPoint> missing_account(const Node& master, const std::vector<const Node*>& candidates,
                                               const SupervisorPolicy& policy) {
   const auto shows_account = [](const Node* each) { return each->instance()->replication_credentials_available; };
-  if (policy.operations.has_account() || master.instance()->has_replication_credentials ||
+  recovery::RejoinOptions own;
+  own.replication_account = policy.operations.replication_account;
+  own.credentials_query = policy.operations.credentials_query;
+  policy.operations.choose_account(master.key(), own);
+  if (own.has_account() || master.instance()->has_replication_credentials ||
       std::ranges::all_of(candidates, shows_account)) {
     return std::nullopt;
   }

@@ -9,7 +9,11 @@
 namespace topology::supervisor {
 
 // A point if a setting needs a value that is unknown for this master or candidate, which has been probed. Pure.
-[[nodiscard]] std::optional<ReadinessPoint> unknown_inputs(const Node& server, const SupervisorPolicy& policy);
+[[nodiscard]] std::optional<ReadinessPoint> unknown_inputs(const Node& server, const recovery::ChoicePolicy& choice);
+
+// A replica logs in to its source with the account of its own entry.
+[[nodiscard]] std::optional<ReadinessPoint> mixed_accounts(const Cluster& cluster, const Topology& topology,
+                                                           const SupervisorPolicy& policy);
 
 // A point if a cluster filter would stop matching with one of the candidates as master. Pure.
 [[nodiscard]] std::optional<ReadinessPoint> unstable_filters(const Cluster& cluster,

@@ -77,8 +77,11 @@ class RepairRules {
            !node.matches(policy_.analysis.ignore) && (&node == &master_ || !view_.note_on(node.key()).drain);
   }
 
+  [[nodiscard]] bool restores_settings() const {
+    return policy_.analysis.settings_of(cluster_).restores_settings.value_or(policy_.restores_settings);
+  }
   [[nodiscard]] bool restores(const ClusterRecord& record) const {
-    return policy_.restores_settings || record.durability != Durability::undeclared;
+    return restores_settings() || record.durability != Durability::undeclared;
   }
 
   Repair& add(Kind kind, const Node& node, std::string problem, bool is_automatic) {
@@ -89,7 +92,7 @@ class RepairRules {
 
   // The direct replicas that may acknowledge, the most suitable first.
   [[nodiscard]] Replicas candidates() const {
-    const bool has_priorities = !policy_.probe->queries.semi_sync_priority.empty();
+    const bool has_priorities = !policy_.probe->of(master_.key()).queries.semi_sync_priority.empty();
     Replicas found;
     for (const auto index : master_.replicas) {
       const auto& node = topology_.node(index);
@@ -218,7 +221,7 @@ class RepairRules {
     }
     changes.emplace_back(mysql::SetEventScheduler{true});
     add(Kind::events, master_, "scheduled events of the old master do not run here: " + join(names, ", "),
-        policy_.restores_settings)
+        restores_settings())
         .changes = [changes](const ServerState& state) { return state.read_only ? Changes() : changes; };
   }
 

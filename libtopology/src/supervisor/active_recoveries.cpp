@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/pause.hpp"
+#include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
 #include "supervisor/aftermath.hpp"
 #include "supervisor/resumption.hpp"
@@ -167,7 +168,8 @@ asio::awaitable<void> ActiveRecoveries::end_backoffs() {
       parts_.discovery.discover_later(replica);
     }
     if (!is_over && !is_lifted && attempt.uid.empty()) {
-      const auto blockers = co_await past_blockers(parts_.store, attempt.cluster, attempt.kind, policy_.recovery_block);
+      const auto block = recovery_block_of(attempt.cluster, *parts_.discovery.topology(), policy_);
+      const auto blockers = co_await past_blockers(parts_.store, attempt.cluster, attempt.kind, block);
       is_lifted = blockers.empty();
     } else if (!is_over && !is_lifted) {
       const auto question = [uid = attempt.uid](StoreView& view) { return view.recoveries({.uid = uid}); };

@@ -183,7 +183,9 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
     }
     const auto& master = topology.node(*index);
     const auto& cluster = topology.cluster_of(master);
-    each.members = members_of(cluster, old_masters[master.cluster], view, tools_.policy.analysis.view);
+    auto limits = tools_.policy.analysis.view;
+    limits.reasonable_lag = tools_.policy.analysis.settings_of(cluster).reasonable_lag.value_or(limits.reasonable_lag);
+    each.members = members_of(cluster, old_masters[master.cluster], view, limits);
     rebuilds_->mark_running(each.members);
     if (each.members.size() > 1 && serving_master(topology, cluster) == &master &&
         !active_->is_recovering(cluster.id) && !operations_->holds(cluster.id)) {

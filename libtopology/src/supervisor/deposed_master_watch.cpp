@@ -409,7 +409,8 @@ asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
   const auto kept = topology->find(master_.successor);
   const bool has_master =
       master_.is_replaced || (kept && topology->writable_master(topology->cluster_of(topology->node(*kept))) == kept);
-  const bool is_wanted = context_->rejoins && has_master && !master_.stays_stopped && !is_copy() && may_change();
+  const bool is_wanted = context_->rejoins_below(rejoin_request(*topology, master_).new_master) && has_master &&
+                         !master_.stays_stopped && !is_copy() && may_change();
   if (!is_wanted || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key) ||
       steady_clock::now() < next_rejoin_) {
     co_return;

@@ -33,8 +33,8 @@ struct FencingContext {
   std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate{};  // see RecoveryParts
   std::shared_ptr<const MemberNotes> notes = std::make_shared<const MemberNotes>();
   recovery::RejoinOptions options{};
-  bool rejoins = false;  // AutoRejoinDeposedMaster
-  bool paused = false;   // recoveries are disabled for all clusters
+  std::function<bool(const InstanceKey&)> rejoins_below = [](const InstanceKey&) { return false; };
+  bool paused = false;  // recoveries are disabled for all clusters
   bool stopped = false;
 };
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/pause.hpp"
+#include "policy/own_settings.hpp"
 
 namespace topology::supervisor {
 
@@ -149,7 +150,9 @@ DeposedMasterWatch* DeposedMasters::watch_of(const InstanceKey& key) const {
 
 void DeposedMasters::reconfigure(const SupervisorPolicy& policy) {
   context_->options = recovery::RejoinOptions(policy.operations);
-  context_->rejoins = policy.auto_rejoin_deposed_master;
+  context_->rejoins_below = [policy, &discovery = context_->discovery](const InstanceKey& master) {
+    return rejoins_below(master, *discovery.topology(), policy);
+  };
 }
 
 void DeposedMasters::stop() {

@@ -5,6 +5,7 @@
 
 #include "policy/deposed_master.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/own_settings.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "topology/recovery/lost_replica.hpp"
 #include "topology/supervisor/ports.hpp"
@@ -39,8 +40,8 @@ LostReplicas::LostReplicas(const SupervisorPolicy& policy, RecoveryParts parts, 
     : policy_(policy), parts_(std::move(parts)), is_busy_(std::move(is_busy)) {}
 
 void LostReplicas::look_at(const FleetView& view) {
-  const auto returned =
-      policy_.auto_rejoin_deposed_master ? returned_replicas(view) : std::map<InstanceKey, InstanceKey>();
+  auto returned = returned_replicas(view);
+  std::erase_if(returned, [&](const auto& each) { return !rejoins_below(each.second, *view.topology, policy_); });
   std::erase_if(attempts_, [&](const auto& each) {
     const auto now = returned.find(each.first);
     return !each.second.is_running && (now == returned.end() || now->second != each.second.source);

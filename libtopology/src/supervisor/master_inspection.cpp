@@ -5,6 +5,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/pause.hpp"
+#include "policy/own_settings.hpp"
 #include "recovery/assessment.hpp"
 #include "supervisor/lease.hpp"
 
@@ -94,8 +95,8 @@ void MasterInspection::watch(const Topology& topology) {
     }
     const auto known = masters_.find(node->key());
     if (known != masters_.end() && is_same_server(known->second->identity, identity_of(*node->instance()))) {
-      const bool waits =
-          tools_.policy.durability(cluster) == Durability::wait && tools_.policy.analysis.recovers_master(cluster);
+      const bool waits = tools_.policy.durability(cluster) == Durability::wait &&
+                         tools_.policy.analysis.recovers_master(cluster) && !is_paused(cluster, tools_.policy);
       known->second->lost_hosts = waits ? hosts_of_lost_replicas(topology, *node) : std::vector<std::string>();
       wanted.insert(masters_.extract(known));
     } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {

@@ -6,6 +6,7 @@
 
 #include "policy/fleet_evidence.hpp"
 #include "supervisor/log.hpp"
+#include "supervisor/login_trials.hpp"
 #include "topology/supervisor/policy.hpp"
 
 namespace topology::supervisor {
@@ -19,6 +20,7 @@ MasterMonitor::MasterMonitor(asio::any_io_executor executor, const SupervisorPol
       probe_(policy.probe),
       log_(std::move(log)),
       ask_voters_(std::move(voters)),
+      logins_(std::make_shared<LoginTrials>(executor)),
       detector_(std::move(executor), this->policy(), probe_, events(),
                 [this](InstanceKey master, mysql::Deadline deadline) {
                   return this->ask_voters(std::move(master), deadline);
@@ -38,7 +40,22 @@ void MasterMonitor::watch(std::vector<WatchedMaster> masters) {
   };
   std::erase_if(judgements_, is_let_go);
   std::erase_if(lost_only_here_, is_let_go);
+  logins_->watch(masters);
   detector_.watch(std::move(masters));
+}
+
+void MasterMonitor::try_logins() {
+  logins_->start_due(*probe_);
+}
+
+std::vector<RefusedLogin> MasterMonitor::refused_logins() const {
+  return logins_->refused();
+}
+
+asio::awaitable<void> MasterMonitor::shutdown() {
+  co_await detector_.shutdown();
+  const auto trials = logins_->tasks();
+  co_await trials.join();
 }
 
 DetectionPolicy MasterMonitor::policy() const {
@@ -56,6 +73,7 @@ void MasterMonitor::watch(const Topology& topology, const SupervisorPolicy& poli
 void MasterMonitor::reconfigure(const SupervisorPolicy& policy) {
   detection_ = policy.detection;
   probe_ = policy.probe;
+  logins_->repeat_soon();
   detector_.reconfigure(this->policy(), probe_);
 }
 

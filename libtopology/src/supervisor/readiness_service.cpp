@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "policy/fleet_evidence.hpp"
+#include "policy/own_settings.hpp"
 #include "policy/readiness.hpp"
 #include "policy/readiness_log.hpp"
 #include "policy/recovery_history.hpp"
@@ -112,6 +113,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<void> run(std::shared_ptr<Impl> self);
   static asio::awaitable<void> check(std::shared_ptr<Impl> self, Settings settings);
   [[nodiscard]] Picture recovered_clusters() const;
+  void follow_logins();
   [[nodiscard]] std::optional<Settings> look();
   // Settings that are there are not read again unless they must be fresh.
   [[nodiscard]] std::vector<InstanceKey> servers_to_read(const Picture& picture, Settings settings) const;
@@ -132,6 +134,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   std::set<InstanceKey> checked_;       // servers that the last check was about
   std::vector<InstanceKey> unchecked_;  // those that were new at the last look
   steady_clock::time_point next_check_ = steady_clock::time_point::max();
+  std::set<InstanceKey> refusing_;  // at the last look
   ReadinessLog log_;
   std::weak_ptr<const Topology> last_topology_;
   bool stopped_ = false;
@@ -141,6 +144,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
 
 asio::awaitable<void> ReadinessService::Impl::run(std::shared_ptr<Impl> self) {
   while (!self->stopped_) {
+    self->follow_logins();
     if (const auto reason = self->look()) {
       const auto settings = *reason;
       co_await check(self, settings);
@@ -150,6 +154,27 @@ asio::awaitable<void> ReadinessService::Impl::run(std::shared_ptr<Impl> self) {
     }
     self->timer_.expires_after(readiness_interval);
     [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+  }
+}
+
+// A cluster is read again when one of its servers begins or ceases to refuse new logins.
+void ReadinessService::Impl::follow_logins() {
+  parts_.monitor.try_logins();
+  std::set<InstanceKey> refusing;
+  for (const auto& each : parts_.monitor.refused_logins()) {
+    if (!each.accepts_previous) {
+      refusing.insert(each.server);
+    }
+  }
+  std::vector<InstanceKey> changed;
+  std::ranges::set_symmetric_difference(std::exchange(refusing_, refusing), refusing, std::back_inserter(changed));
+  for (const auto& server : changed) {
+    const auto topology = parts_.discovery.topology();
+    const auto index = topology->find(server);
+    for (const auto member : index ? topology->cluster_of(topology->node(*index)).members : std::vector<NodeIndex>()) {
+      settings_.erase(topology->node(member).key());
+      checked_.erase(topology->node(member).key());
+    }
   }
 }
 
@@ -224,15 +249,17 @@ asio::awaitable<Result<ReadinessService::Impl::Decisions>> ReadinessService::Imp
   }
   const auto now = stored_now();
   RecoveryQuery query;
-  query.ended_since = now - policy_.recovery_block;
+  const auto topology = parts_.discovery.topology();
+  query.ended_since = now - longest_recovery_block(*topology, policy_);
   query.notice = RecoveryNotice::unacknowledged;
   const auto question = [query](StoreView& view) { return view.recoveries(query); };
   auto recent = co_await parts_.store.ask(question);
   if (!recent) {
     co_return recent.error();
   }
-  std::erase_if(*recent, [](const Recovery& recovery) {
-    return !recovery.successful || !can_block(recovery, RecoveredKind::master);
+  std::erase_if(*recent, [&](const Recovery& recovery) {
+    return !recovery.successful || !can_block(recovery, RecoveredKind::master) ||
+           recovery.ended_at + recovery_block_of(recovery.cluster_id, *topology, policy_) < now;
   });
   Decisions decisions;
   decisions.recoveries = *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
@@ -275,7 +302,8 @@ std::vector<ClusterReadiness> ReadinessService::Impl::judge(const Picture& pictu
                              state_server_,
                              parts_.store_health(),
                              parts_.repair_points,
-                             parts_.hooks.has_commands(HookMoment::rescue)};
+                             parts_.hooks.has_commands(HookMoment::rescue),
+                             parts_.monitor.refused_logins()};
   std::vector<ClusterReadiness> found;
   for (const auto* cluster : picture.clusters) {
     found.push_back(readiness_of(*cluster, facts));

@@ -50,7 +50,7 @@ asio::awaitable<void> predict_candidate_login(const FleetView& view, operations:
     return connect;
   };
   const auto executor = co_await asio::this_coro::executor;
-  operations::Operation operation(executor, operations::Request(), view.topology, std::move(options),
+  operations::Operation operation(executor, operations::Request("", key), view.topology, std::move(options),
                                   operations::Ports());
   auto& candidate = operation.server(key);
   const auto read = co_await candidate.read();

@@ -275,8 +275,10 @@ asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDe
   const auto& finding = details.finding;
   const auto entries = run.unfinished ? run.unfinished->journal : std::vector<recovery::JournalEntry>();
   auto replicas = journaled_replicas(entries, view, details.settings);
-  options.credentials_query = details.settings.operations.credentials_query;
-  options.replication_account = details.settings.operations.replication_account;
+  auto own = details.settings.operations;
+  own.choose_account(finding.key, own);
+  options.credentials_query = own.credentials_query;
+  options.replication_account = own.replication_account;
   RecoveryReport report;
   if (kind_of(finding) == RecoveredKind::read_only_master) {
     auto master = read_only_master(view, details);

@@ -3,6 +3,7 @@
 
 #include <random>
 
+#include "policy/own_settings.hpp"
 #include "topology/recovery/journal.hpp"
 
 namespace topology::supervisor {
@@ -83,7 +84,8 @@ JournalTerms journal_terms(const Finding& finding, const RecoveryRun& run, const
   }
   terms.kind = kind_of(finding);
   terms.forced = !order.is_automatic();
-  terms.blocks_since = terms.detection.detected_at - tools.policy.recovery_block;
+  terms.blocks_since = terms.detection.detected_at -
+                       recovery_block_of(finding.cluster.id, *tools.parts.discovery.topology(), tools.policy);
   terms.has_post_hooks = has_post_hooks(hooks_of(order, tools), kind_of(finding));
   terms.log = tools.parts.log;
   if (order.is_takeover()) {

@@ -3,6 +3,7 @@
 
 #include "core/server_start.hpp"
 #include "policy/members.hpp"
+#include "policy/own_settings.hpp"
 #include "policy/recovery_order.hpp"
 
 namespace topology::supervisor {
@@ -195,7 +196,7 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
     follow_notes(self->notes_, cluster, view);
     co_await self->follow(cluster, *view.topology);
     for (auto& repair : self->find(cluster, view)) {
-      if (repair.is_automatic && repair.changes) {
+      if (repair.is_automatic && repair.changes && !is_paused(cluster, self->tools_.policy)) {
         due.emplace_back(&cluster, std::move(repair));
       }
     }

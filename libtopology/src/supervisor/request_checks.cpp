@@ -1,5 +1,6 @@
 // What only a supervisor knows about a request: maintenance, the fence list and the rules for promotion.
 #include "engine/operation.hpp"
+#include "policy/own_settings.hpp"
 #include "supervisor/planned_operations.hpp"
 #include "supervisor/rejoin_options.hpp"
 
@@ -85,6 +86,14 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation));
   }
   const auto view = tools_.parts.view();
+  const auto own = settings_at(request.instance, *view.topology, tools_.policy);
+  options.choice = choice_with(own, tools_.policy);
+  options.catch_up_timeout = own.catch_up_timeout ? *own.catch_up_timeout : options.catch_up_timeout;
+  if (const auto seen = tools_.parts.discovery.observation(request.instance);
+      tools_.policy.clones_mysql && seen && seen->instance && !seen->instance->version.is_mariadb()) {
+    options.rebuilds_by_hook = false;
+    options.check_rebuild = nullptr;
+  }
   if (const auto maintenance = options.maintenance(request.instance);
       !maintenance.empty() && moves_replicas(*row) && !request.allows(Refusal::maintenance)) {
     co_return refusal(Refusal::maintenance, "{} is in maintenance by {}; use end-maintenance", request.instance,

@@ -1,5 +1,6 @@
 // Answers operators' requests.
 #include "policy/members.hpp"
+#include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
 #include "supervisor/recovery_model.hpp"
 #include "supervisor/server_settings.hpp"
@@ -115,7 +116,8 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Imp
   std::ranges::transform(plan.report.choice.verdicts, std::back_inserter(servers), &recovery::InstanceVerdict::key);
   const auto settings = co_await read_settings(self->parts_.tasks, self->policy_, std::move(servers));
   const auto kind = kind_of(plan.finding);
-  auto past = co_await past_blockers(self->parts_.store, plan.finding.cluster.id, kind, self->policy_.recovery_block);
+  const auto block = recovery_block_of(plan.finding.cluster.id, *self->parts_.discovery.topology(), self->policy_);
+  auto past = co_await past_blockers(self->parts_.store, plan.finding.cluster.id, kind, block);
   std::ranges::move(past, std::back_inserter(plan.obstacles));
   for (const auto& [server, found] : settings) {
     if (found && !found->missing_grants.empty()) {

@@ -5,6 +5,7 @@
 
 #include "core/error_numbers.hpp"
 #include "policy/commit_watch.hpp"
+#include "policy/own_settings.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -73,7 +74,7 @@ void StalledMasters::follow(Episode& episode, const Node& master, const FleetVie
   const auto now = Clock::now();
   const bool is_managed =
       policy.durability(cluster) != Durability::undeclared && policy.analysis.recovers_master(cluster) &&
-      downtime_of(*view.annotations, master.key(), view.now) == nullptr &&
+      !is_paused(cluster, policy) && downtime_of(*view.annotations, master.key(), view.now) == nullptr &&
       maintenance_of(*view.annotations, master.key(), view.now) == nullptr && !active_->may_be_deposed(master.key());
   const bool is_busy = active_->is_busy(cluster.id) || operations_->holds(cluster.id);
   const auto ready = is_managed ? ready_replicas(master, view) : std::vector<const Node*>();

@@ -11,6 +11,7 @@
 #include "core/pause.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/obstacles.hpp"
+#include "policy/own_settings.hpp"
 #include "policy/read_only_masters.hpp"
 #include "policy/recovered_kind.hpp"
 #include "recovery/assessment.hpp"
@@ -113,6 +114,7 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
 
 // Every operation gets a lease from its options, and learns from them what replicas are to call a server.
 void Supervisor::Impl::complete_policy() {
+  follow_operators(policy_, [&store = parts_.store] { return store.annotations(); });
   policy_.operations.new_lease = [&store = parts_.store] {
     return [lease = std::make_shared<Lease>(store)] { return lease->may_act(); };
   };

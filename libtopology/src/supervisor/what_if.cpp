@@ -4,6 +4,7 @@
 
 #include "engine/run_all.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
 #include "policy/recovery_history.hpp"
 #include "supervisor/recovery_model.hpp"
@@ -208,12 +209,14 @@ asio::awaitable<std::vector<WhatIf>> Supervisor::Impl::what_if(std::shared_ptr<I
   const net::Tasks::Guest guest(self->parts_.tasks);
   Assumptions given{self->parts_.view(), std::move(dead), self->policy_, self->monitor_.detector(), *self->readiness_};
   given.recoveries = co_await self->global_recoveries();
-  const auto since = stored_now() - given.policy.recovery_block;
+  const auto since = stored_now() - longest_recovery_block(*given.view.topology, given.policy);
   const auto question = [since](StoreView& view) { return view.recoveries({.ended_since = since}); };
   const auto recent = co_await self->parts_.store.ask(question);
   for (const auto& recovery : recent ? *recent : std::vector<Recovery>()) {
     for (const auto kind : {RecoveredKind::master, RecoveredKind::intermediate_master}) {
-      if (recovery.blocks_next(since) && can_block(recovery, kind)) {
+      if (recovery.blocks_next(stored_now() -
+                               recovery_block_of(recovery.cluster_id, *given.view.topology, given.policy)) &&
+          can_block(recovery, kind)) {
         given.blocked.emplace(recovery.cluster_id, kind);
       }
     }

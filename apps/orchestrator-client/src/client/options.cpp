@@ -153,6 +153,8 @@ constexpr std::array rows{
   Row{{'\0', "expected-master", "INSTANCE", "", "Refuse a graceful takeover unless this is the master, so that a repeated command changes nothing"}, checked<keep_expected_master>},
   Row{{'\0', "name", "NAME", "", "The name of an API token, or a cluster's new alias"}, as_name<&Options::name>},
   Row{{'\0', "role", "ROLE", "", "The role of an API token: viewer, operator or admin"}, as_name<&Options::role>},
+  Row{{'\0', "durability", "CHOICE", "", "For protect: wait or lose"}, as_name<&Options::durability>},
+  Row{{'\0', "rebuild", "CHOICE", "", "For protect: auto or manual"}, as_name<&Options::rebuild>},
   Row{{'\0', "clusters", "REGEX", "", "The clusters that an API token is limited to"}, checked<keep_clusters>},
   Row{{'\0', "uid", "UID", "", "A recovery, as audit-recovery prints it"}, as_name<&Options::uid>},
   Row{{'\0', "kill", "INSTANCES", "", "The instances that fail in what-if, separated by commas; nothing is really killed"}, as_name<&Options::kill>},

@@ -45,6 +45,8 @@ struct Options {
   std::string expected_master = {};
   std::string name = {};  // of an API token, like role and clusters
   std::string role = {};
+  std::string durability = {};
+  std::string rebuild = {};
   std::string clusters = {};
   std::string uid = {};  // of a recovery
   std::string kill = {};

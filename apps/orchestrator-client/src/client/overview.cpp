@@ -104,6 +104,8 @@ struct Screen {
     std::vector<StatusRow> rows{{"SERVER", "ROLE", "SOURCE", "LAG", "SEMI-SYNC", "STATE"}};
     for (const auto& server : cluster.members) rows.push_back(row_of(server));
     if (rows.size() > 1) text += "\n" + aligned(rows);
+    text += cluster.origins.empty() ? "" : "\n";
+    for (const auto& origin : cluster.origins) text += "From " + escaped(origin) + "\n";
   }
 
   void add_clusters(std::vector<ClusterHealth> clusters) {

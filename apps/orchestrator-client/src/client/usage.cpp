@@ -51,6 +51,7 @@ constexpr std::array argument_table{
     Argument{"{uid}", "--uid", "--uid", "UID"},
     Argument{"{&clusters}", "[--clusters]"},
     Argument{"{&duration}", "[-u]"},
+    Argument{"{&protection}", "[--durability] [--rebuild]"},
 };
 
 std::vector<Argument> arguments_of(const Command& command) {

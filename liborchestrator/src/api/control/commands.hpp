@@ -30,6 +30,11 @@ AsyncCommand ack_instance;
 AsyncCommand ack_one;
 AsyncCommand ack_all;
 AsyncCommand ack_lost_protection;
+AsyncCommand protect_cluster;
+AsyncCommand unprotect_cluster;
+AsyncCommand pause_cluster;
+AsyncCommand resume_cluster;
+AsyncCommand reload_nodes;
 AsyncCommand ack_errant_transactions;
 
 // recoveries.cpp

@@ -9,6 +9,11 @@ void add_readiness_routes(RouteTable& routes) {
     routes.query(pattern, control::readiness);
   }
   routes.alter("ack-lost-protection/:clusterHint", control::ack_lost_protection);
+  routes.alter("protect/:clusterHint", control::protect_cluster);
+  routes.alter("unprotect/:clusterHint", control::unprotect_cluster);
+  routes.alter("pause/:clusterHint", control::pause_cluster);
+  routes.alter("resume/:clusterHint", control::resume_cluster);
+  routes.alter("reload-nodes", control::reload_nodes);
   routes.alter("ack-errant-transactions/:host/:port", control::ack_errant_transactions);
   routes.query("what-if", control::what_if);
 }

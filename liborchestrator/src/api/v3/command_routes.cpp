@@ -37,8 +37,8 @@ struct CommandRoute {
   std::vector<std::string> flags{};  // booleans, and the texts of optional_texts
 };
 
-constexpr auto optional_texts =
-    std::to_array<std::string_view>({"allow", "instances", "dc", "owner", "duration", "timeout", "tag"});
+constexpr auto optional_texts = std::to_array<std::string_view>(
+    {"allow", "durability", "rebuild", "instances", "dc", "owner", "duration", "timeout", "tag"});
 
 std::vector<CommandRoute> reading_routes() {
   return {
@@ -81,11 +81,16 @@ std::vector<CommandRoute> action_routes() {
        {"designatedHost", "designatedPort"},
        {},
        recovery_flags},
+      {"clusters/:clusterHint/pause", "pause", control::pause_cluster, {}, {"reason"}, {"duration"}},
+      {"clusters/:clusterHint/protect", "protect", control::protect_cluster, {}, {}, {"durability", "rebuild"}},
+      {"clusters/:clusterHint/resume", "resume", control::resume_cluster},
+      {"clusters/:clusterHint/unprotect", "unprotect", control::unprotect_cluster},
       {"clusters/:clusterName/set-alias", "set-cluster-alias", control::set_cluster_alias, {}, {"alias"}},
       {"discover", "discover", control::discover, {"host", "port"}},
       {"drain", "drain", control::drain, {}, {}, drain_flags},
       {"group/members/:addr/remove", "raft-remove-peer", control::raft_remove_peer},
       {"group/members/:node/lead", "raft-yield", control::raft_yield},
+      {"group/reload", "reload-nodes", control::reload_nodes},
       {"instances/:host/:port/acknowledge-errant",
        "ack-errant-transactions",
        control::ack_errant_transactions,

@@ -190,11 +190,33 @@ struct CloneFrom {
 // Logs a transaction without effect. Its semi-sync acknowledgement releases all earlier commits.
 struct RequestAcknowledgement {};
 
-using Change =
-    std::variant<StartThreads, StopThreads, ApplyUntil, SourceChange, ForgetSource, SetDelay, SkipTransaction,
-                 SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica, EndSession,
-                 EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler, FlushLogs, PurgeLogs,
-                 InjectEmpty, ResetGtids, WriteMarker, CloneFrom, RequestAcknowledgement>;
+// The name and the value are single words. MySQL 8 and later also persist it.
+struct SetVariable {
+  std::string name;
+  std::string value;
+};
+
+// Not logged.
+struct InstallPlugin {
+  std::string name;
+  std::string library;
+};
+
+// Creates the account if it has a password and does not exist, then grants the privileges.
+struct ProvideAccount {
+  std::string user;
+  std::string host;
+  std::string password{};
+  bool is_hash = false;      // MariaDB: `password` is that of mysql_native_password
+  std::string privileges{};  // "PROCESS, RELOAD ON *.*"; "" for none
+  bool is_logged = true;
+};
+
+using Change = std::variant<StartThreads, StopThreads, ApplyUntil, SourceChange, ForgetSource, SetDelay,
+                            SkipTransaction, SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica,
+                            EndSession, EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler,
+                            FlushLogs, PurgeLogs, InjectEmpty, ResetGtids, WriteMarker, CloneFrom,
+                            RequestAcknowledgement, SetVariable, InstallPlugin, ProvideAccount>;
 using Changes = std::vector<Change>;
 
 // The functions below are pure.

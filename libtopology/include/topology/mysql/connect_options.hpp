@@ -70,6 +70,13 @@ struct ConnectOptions {
   bool enables_autocommit = true;
   // For ServerControl only. Queries that change nothing, sent with the session's settings; see ReadAhead.
   std::vector<std::string> first_queries{};
+  // Tried when the server refuses `credentials`: a new password reaches replicas late.
+  std::optional<Credentials> previous_credentials{};
+
+  void use_only(Credentials account) {
+    credentials = std::move(account);
+    previous_credentials.reset();
+  }
 
   [[nodiscard]] InstanceKey source_name() const {
     return {source_hostname.empty() ? server.hostname : source_hostname, server.port};

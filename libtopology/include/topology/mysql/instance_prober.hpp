@@ -71,6 +71,18 @@ struct ProbeSettings {
   std::chrono::seconds failed_part_retry{30};
   // Parts that hardly ever change (stored credentials, which system variables exist) are read this often.
   std::chrono::seconds slow_part_interval{60};
+  std::optional<Credentials> previous_credentials{};  // see ConnectOptions
+  // Settings that replace these for some servers (Servers). The first match counts.
+  struct Exception {
+    std::function<bool(const InstanceKey&)> matches;
+    std::shared_ptr<const ProbeSettings> settings;
+  };
+  std::vector<Exception> exceptions{};
+
+  [[nodiscard]] const ProbeSettings& of(const InstanceKey& server) const;
+  [[nodiscard]] ConnectOptions connect_options(const InstanceKey& server) const;
+  // Whether a connection to the server that was made with the other settings can be kept.
+  [[nodiscard]] bool has_same_login(const ProbeSettings& other, const InstanceKey& server) const;
 };
 
 // A replica as its source lists it (SHOW REPLICAS).

@@ -55,6 +55,8 @@ struct Options : recovery::RejoinOptions {
   // For rehearse-rescue; see RecoveryOptions::start_donor. May be empty.
   std::function<boost::asio::awaitable<Result<std::optional<InstanceKey>>>(InstanceKey server, recovery::DonorRequest)>
       start_donor{};
+  // May replace replication_account and credentials_query for the server that an operation is about (Servers).
+  std::function<void(const InstanceKey&, recovery::RejoinOptions&)> choose_account = [](const auto&, auto&) {};
 };
 
 // Shared between an operation and whoever started it, on one executor.

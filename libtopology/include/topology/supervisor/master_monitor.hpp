@@ -15,6 +15,14 @@
 
 namespace topology::supervisor {
 
+class LoginTrials;
+
+struct RefusedLogin {
+  InstanceKey server;
+  std::string error;
+  bool accepts_previous = false;  // see ProbeSettings::previous_credentials
+};
+
 // Confined to one executor, whose last handler it outlives.
 class MasterMonitor {
  public:
@@ -40,7 +48,12 @@ class MasterMonitor {
   void reconfigure(const SupervisorPolicy& policy);
   void stop() { detector_.stop(); }
   // Stops it, and returns when its connections are closed. It does not fail.
-  [[nodiscard]] boost::asio::awaitable<void> shutdown() { return detector_.shutdown(); }
+  [[nodiscard]] boost::asio::awaitable<void> shutdown();
+
+  // Open connections survive a change of the password. Call this every second, and it tries a new login to one server
+  // of each cluster within every minute.
+  void try_logins();
+  [[nodiscard]] std::vector<RefusedLogin> refused_logins() const;
 
   // Of masters that do not answer as they should; the newest of each.
   [[nodiscard]] const Judgements& judgements() const noexcept { return judgements_; }
@@ -66,6 +79,7 @@ class MasterMonitor {
   std::optional<Listener> listener_;  // nothing while another node leads
   Judgements judgements_;
   std::unordered_map<InstanceKey, std::chrono::steady_clock::time_point> lost_only_here_;
+  std::shared_ptr<LoginTrials> logins_;
   FailureDetector detector_;
 };
 

@@ -55,6 +55,11 @@ struct SupervisorPolicy {
   bool yields_leadership = true;
   // Clusters whose diverged old masters are rebuilt (AutoRebuild in Clusters). Needs operations.save_directory.
   std::function<bool(const Cluster&)> rebuilds = [](const Cluster&) { return false; };
+  // For people: what is set for this cluster in particular, and where.
+  std::function<std::vector<std::string>(const Cluster&)> origins = [](const Cluster&) {
+    return std::vector<std::string>();
+  };
+  bool clones_mysql = false;  // the hooks of a rebuild are for MariaDB only
 };
 
 }  // namespace topology::supervisor

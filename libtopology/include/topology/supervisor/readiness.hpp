@@ -108,6 +108,7 @@ struct ReadinessPoint {
     lost_history,         // the read-only master lacks transactions that it once had
     only_copy,            // a failover would need an operator if this replica alone had the last transaction
     rescue,               // the outcome of rehearse-rescue on the master
+    accounts,             // its servers have different ones, or accept only the previous one
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
@@ -137,6 +138,7 @@ struct ClusterReadiness {
   std::vector<ReadinessPoint> takeover_blockers{};
   bool is_takeover_checked = false;     // else an empty list means nothing
   std::vector<MemberStatus> members{};  // the master first
+  std::vector<std::string> origins{};   // see SupervisorPolicy
 
   // If the master failed now, it would be replaced without anybody's help.
   [[nodiscard]] bool is_ready() const noexcept;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "topology/durability.hpp"
 #include "topology/instance.hpp"
 #include "topology/promotion_rule.hpp"
 
@@ -142,6 +143,19 @@ struct Annotations {
   std::map<InstanceKey, Downtime> downtimes;
   std::map<InstanceKey, Candidate> candidates;
   std::map<InstanceKey, Maintenance> maintenances;  // active ones
+  // By the cluster's id. They override the policy.
+  struct Protection {
+    Durability durability = Durability::undeclared;  // else that of the policy
+    bool auto_rebuild = false;                       // likewise
+    std::string owner{};
+  };
+  struct Pause {
+    std::string owner{};
+    std::string reason{};
+    Time ends_at{};
+  };
+  std::map<std::string, Protection> protections{};
+  std::map<std::string, Pause> pauses{};
 };
 using AnnotationsPtr = std::shared_ptr<const Annotations>;
 

@@ -35,7 +35,7 @@ asio::awaitable<DonorSession> connect_to_donor(operations::Operation& engine, op
   known.channel = successor.prior.channel;
   const auto found = co_await find_present_account(engine, successor, known);
   if (found && known.credentials) {
-    connect.credentials = *known.credentials;
+    connect.use_only(*known.credentials);
     session = co_await mysql::ServerControl::connect(executor, std::move(connect), deadline);
   }
   co_return session;
@@ -191,7 +191,7 @@ Done check_donor(Operation& operation, Server& server, recovery::LostMaster seen
   connect.server = donor;
   mysql::SourceChange account;
   const auto found = co_await ask_for_account(operation, server, account);
-  connect.credentials = found && account.credentials ? *account.credentials : connect.credentials;
+  connect.use_only(found && account.credentials ? *account.credentials : connect.credentials);
   const auto session = co_await recovery::connect_to_donor(operation, server, connect, deadline);
   if (!session) {
     co_return session.error();

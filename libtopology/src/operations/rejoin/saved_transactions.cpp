@@ -166,7 +166,7 @@ boost::asio::awaitable<Result<std::string>> save_extra_transactions(Operation& o
     co_return refusal("its binary logs cannot be read, or no longer have all of them");
   }
   auto login = server.connect_options();
-  login.credentials = std::move(account);
+  login.use_only(std::move(account));
   const auto executor = co_await boost::asio::this_coro::executor;
   auto deadline = Clock::now() + operation.options.statement_timeout;
   const auto session = co_await mysql::Session::connect(executor, std::move(login), deadline);

@@ -68,6 +68,9 @@ const titles: Record<GroupReport['Findings'][number]['Kind'], string> = {
   forwarding: 'Broken forwarding',
   'unlisted-voter': 'Voter not in RaftNodes',
   'not-a-member': 'Not a member',
+  'low-space': 'Low on space',
+  'other-settings': 'Other settings',
+  'login-refused': 'Login refused',
 };
 
 const sentence = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,0 +1,150 @@
+// Commands that protect or pause one cluster, and the reload of all nodes.
+#include "api/addressing.hpp"
+#include "api/audit_line.hpp"
+#include "api/control/commands.hpp"
+#include "api/control/operation_order.hpp"
+#include "api/health_query.hpp"
+#include "api/request_values.hpp"
+#include "shared/text.hpp"
+#include "state/cluster_commands.hpp"
+#include "topology/text.hpp"
+
+namespace orchestrator::api::control {
+
+namespace asio = boost::asio;
+
+namespace {
+
+struct ClusterChange {
+  std::vector<state::Command> commands;
+  std::string outcome;  // follows the cluster's alias
+};
+using PlannedChange = std::variant<ClusterChange, Reply>;
+using PlanChange = PlannedChange (*)(const Call&, const RequestContext&, const topology::Cluster&);
+
+std::string requester_of(const RequestContext& context) {
+  const auto& owner = query_value(context, "owner");
+  return !context.user.empty() ? context.user : owner.empty() ? "an operator" : owner;
+}
+
+std::optional<Reply> refuse_in_mixed_group(const Call& call) {
+  for (const auto& member : call.services.group().members) {
+    if (member.is_earlier_release) {
+      return Reply::failure(
+          ControlErrc::refused,
+          member.address + " runs an earlier release, which would ignore this as the leader; upgrade it first");
+    }
+  }
+  return std::nullopt;
+}
+
+PlannedChange plan_protect(const Call& call, const RequestContext& context, const topology::Cluster& cluster) {
+  using enum topology::Durability;
+  const auto& stored = call.view.annotations->protections;
+  auto protection = stored.contains(cluster.id) ? stored.at(cluster.id) : state::Annotations::Protection();
+  const auto& durability = query_value(context, "durability");
+  const auto& rebuild = query_value(context, "rebuild");
+  if ((!durability.empty() && durability != "wait" && durability != "lose") ||
+      (!rebuild.empty() && rebuild != "auto" && rebuild != "manual")) {
+    return Reply::invalid("durability is wait or lose, and rebuild is auto or manual; nothing was done");
+  }
+  if (rebuild == "auto" && !call.settings->saves_transactions) {
+    return Reply::failure(ControlErrc::refused, "an automatic rebuild needs RebuildSaveDirectory; nothing was done");
+  }
+  if (const auto successor = call.services.recoveries.successor_of(call.topology->node(cluster.root).key())) {
+    return Reply::failure(ControlErrc::refused,
+                          cluster.name + " has been replaced; protect the cluster of " + successor->to_string());
+  }
+  if (auto refused = refuse_in_mixed_group(call)) return *std::move(refused);
+  protection.durability = durability.empty() ? protection.durability : durability == "wait" ? wait : lose;
+  protection.auto_rebuild = rebuild.empty() ? protection.auto_rebuild : rebuild == "auto";
+  protection.owner = requester_of(context);
+  return ClusterChange{{state::protection_command(cluster.id, protection)},
+                       "is recovered automatically" + (durability.empty() ? "" : ", with durability " + durability) +
+                           (protection.auto_rebuild ? "; old masters are rebuilt" : "")};
+}
+
+PlannedChange plan_unprotect(const Call& call, const RequestContext& /*context*/, const topology::Cluster& cluster) {
+  ClusterChange change{{state::protection_command(cluster.id, std::nullopt)},
+                       "is still recovered, because the configuration says so"};
+  if (!call.settings->recovers_master(cluster)) {
+    change.commands.push_back(record_protection(cluster.id, Protection::acknowledged));
+    change.outcome = "is only watched";
+  }
+  return change;
+}
+
+PlannedChange plan_pause(const Call& call, const RequestContext& context, const topology::Cluster& cluster) {
+  const std::string reason(without_blanks_around(query_value(context, "reason")));
+  const auto& text = query_value(context, "duration");
+  const auto duration = parse_simple_duration(text.empty() ? "1h" : text);
+  if (!duration) return Reply::rejected(duration.error());
+  if (reason.empty() || duration->count() <= 0 || *duration > std::chrono::days(366)) {
+    return Reply::invalid("a pause needs a reason, and a duration from a second to a year");
+  }
+  if (auto refused = refuse_in_mixed_group(call)) return *std::move(refused);
+  const state::Annotations::Pause pause{requester_of(context), reason, topology::supervisor::stored_now() + *duration};
+  return ClusterChange{{state::pause_command(cluster.id, pause)},
+                       "is paused until " + topology::timestamp(pause.ends_at) + " UTC: " + reason};
+}
+
+PlannedChange plan_resume(const Call& /*call*/, const RequestContext& /*context*/, const topology::Cluster& cluster) {
+  return ClusterChange{{state::pause_command(cluster.id, std::nullopt)}, "is not paused"};
+}
+
+asio::awaitable<Reply> change_cluster(const ApiServices& services, RequestContext context, const char* name,
+                                      PlanChange plan) {
+  const Call call(services, context.user);
+  const auto index = exact_cluster_index(context.parameters, services.fleet, *call.topology);
+  if (!index) {
+    co_return Reply::rejected(index.error());
+  }
+  const auto& cluster = call.topology->cluster(*index);
+  auto planned = plan(call, context, cluster);
+  if (auto* const refused = std::get_if<Reply>(&planned)) {
+    co_return std::move(*refused);
+  }
+  auto commands = std::move(std::get<ClusterChange>(planned).commands);
+  const auto message = "Cluster " + cluster.alias + " " + std::get<ClusterChange>(planned).outcome;
+  commands.push_back(cluster_audit_line(call, name, cluster, message));
+  const auto recorded = co_await services.fleet.recorded();  // the next leader must know the cluster by this id
+  if (!recorded) {
+    co_return Reply::unconfirmed(recorded.error());
+  }
+  const auto applied = co_await services.operators.apply(std::move(commands));
+  co_return applied ? Reply::done(message, json_text(cluster.alias)) : Reply::unconfirmed(applied.error());
+}
+
+}  // namespace
+
+asio::awaitable<Reply> protect_cluster(const ApiServices& services, RequestContext context) {
+  return change_cluster(services, std::move(context), "protect", plan_protect);
+}
+
+asio::awaitable<Reply> unprotect_cluster(const ApiServices& services, RequestContext context) {
+  return change_cluster(services, std::move(context), "unprotect", plan_unprotect);
+}
+
+asio::awaitable<Reply> pause_cluster(const ApiServices& services, RequestContext context) {
+  return change_cluster(services, std::move(context), "pause", plan_pause);
+}
+
+asio::awaitable<Reply> resume_cluster(const ApiServices& services, RequestContext context) {
+  return change_cluster(services, std::move(context), "resume", plan_resume);
+}
+
+asio::awaitable<Reply> reload_nodes(const ApiServices& services, RequestContext context) {
+  if (!services.reload_nodes) {
+    co_return Reply::failure(ControlErrc::refused, "this node cannot reload");
+  }
+  const auto reloaded = co_await services.reload_nodes(context.request);
+  if (reloaded.has_begun) {
+    auto line = audit_line(Call(services, context.user), "reload", {}, reloaded.message);
+    co_await record_audit(services, std::move(line));
+  }
+  co_return reloaded.is_complete
+      ? Reply::done(reloaded.message)
+      : Reply::failure(reloaded.has_begun ? ControlErrc::failed : ControlErrc::refused, reloaded.message);
+}
+
+}  // namespace orchestrator::api::control

@@ -1,0 +1,93 @@
+// Only the secret files are read again, so that an unfinished edit of the configuration never takes effect by itself.
+#include "configuration/secret_files.hpp"
+
+#include <algorithm>
+
+#include "configuration/credentials.hpp"
+#include "configuration/key.hpp"
+#include "configuration/text_file.hpp"
+
+namespace orchestrator {
+namespace {
+
+std::string text_of_regular_file(const std::string& path) {
+  std::error_code ignored;
+  if (path.empty() || !std::filesystem::is_regular_file(path, ignored)) return {};
+  auto file = read_text_file(path, {.bytes = largest_credentials_file});
+  return file.status == ReadStatus::ok ? std::move(file.text) : "";
+}
+
+void read_own_secrets(Configuration& values, std::set<std::string>& changed) {
+  for (const auto& [key, secret] : expandable_secrets(values)) {
+    auto now = secret_in(text_of_regular_file(secret->file()), secret->file());
+    if (!now.empty() && now != *secret && find_key(key)->reload == Reload::live) {
+      changed.insert(now.file());
+      *secret = std::move(now);
+    }
+  }
+}
+
+// Other copies of the configuration share the values.
+void read_entry_secrets(Overrides& overrides, std::set<std::string>& changed) {
+  if (std::ranges::none_of(overrides.keys, [](const Key* key) { return key->field.secret; })) return;
+  overrides.values = std::make_shared<Configuration>(*overrides.values);
+  read_own_secrets(*overrides.values, changed);
+}
+
+PreviousAccount account_before(const TopologyConnectionSettings& current, const TopologyConnectionSettings& next,
+                               const PreviousAccount& earlier) {
+  return current.user == next.user && current.password == next.password
+             ? earlier
+             : PreviousAccount{current.user, current.password};
+}
+
+}  // namespace
+
+std::array<std::pair<std::string_view, Secret*>, 10> expandable_secrets(Configuration& values) {
+  return {{{"MySQLOrchestratorPassword", &values.backend.password},
+           {"MySQLTopologyPassword", &values.topology.password},
+           {"ReplicationPassword", &values.attributes.replication_password},
+           {"ReplicationCredentialsQuery", &values.attributes.replication_credentials_query},
+           {"HTTPAuthPassword", &values.authentication.password},
+           {"ConsulAclToken", &values.kv.consul_acl_token},
+           {"EtcdPassword", &values.kv.etcd_password},
+           {"ProxySQLAdminPassword", &values.proxysql.password},
+           {"ClientCheckPassword", &values.client_check.password},
+           {"ZkPassword", &values.kv.zk_password}}};
+}
+
+Secret secret_in(std::string text, std::string path) {
+  text.erase(text.find_last_not_of("\r\n") + 1);
+  return Secret(std::move(text), std::move(path));
+}
+
+std::set<std::string> read_secret_files(Configuration& configuration) {
+  std::set<std::string> changed;
+  auto& account = configuration.topology;
+  const auto written = parse_credentials(text_of_regular_file(account.credentials_file), account.credentials_file);
+  const auto password = written.password.value_or(Secret());
+  const auto user = written.user.value_or(account.user);
+  if (!has_error(written.diagnostics) && !password.empty() && !password.reveal().starts_with("${") &&
+      (password != account.password || user != account.user)) {
+    account.user = user;
+    account.password = password;
+    changed.insert(account.credentials_file);
+  }
+  read_own_secrets(configuration, changed);
+  for (auto& entry : account.servers) read_entry_secrets(entry.overrides, changed);
+  for (auto& entry : configuration.recovery.clusters) read_entry_secrets(entry.overrides, changed);
+  return changed;
+}
+
+void keep_previous_accounts(const Configuration& current, Configuration& next) {
+  next.topology.previous = account_before(current.topology, next.topology, current.topology.previous);
+  for (auto& entry : next.topology.servers) {
+    const auto same = std::ranges::find(current.topology.servers, entry.match, &ServerEntry::match);
+    if (same != current.topology.servers.end()) {
+      entry.previous = account_before(same->overrides.applied_to(current).topology,
+                                      entry.overrides.applied_to(next).topology, same->previous);
+    }
+  }
+}
+
+}  // namespace orchestrator

@@ -1,0 +1,142 @@
+// Only the keys that both releases know are compared.
+#include "node/agreement_watch.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json.hpp>
+
+#include "http/forwarding.hpp"
+#include "logging/logged_tasks.hpp"
+#include "node/api_settings.hpp"
+
+namespace orchestrator {
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+
+namespace {
+
+// Nothing for any other text.
+std::optional<std::string> text_in(const boost::json::value& document, const std::string& pointer) {
+  boost::system::error_code ignored;
+  const auto* const value = document.find_pointer(pointer, ignored);
+  return value != nullptr && value->is_string() ? std::optional<std::string>(value->get_string()) : std::nullopt;
+}
+
+boost::json::value parsed_or_null(std::string_view text) {
+  boost::system::error_code ignored;
+  return boost::json::parse(text, ignored, {}, {.allow_invalid_utf8 = true});
+}
+
+}  // namespace
+
+AgreementWatch::AgreementWatch(const asio::any_io_executor& executor, Parts parts)
+    : parts_(std::move(parts)),
+      own_settings_(shared_settings(parts_.configuration)),
+      task_(logged_tasks(executor), "the comparison of the nodes", 2s, [this] { return compare(); }) {}
+
+void AgreementWatch::add_routes(api::RouteTable routes) {
+  const auto report = [this](const http::RequestContext&) { return http::text_response(200, own_report()); };
+  routes.add("node-settings", http::Access::anyone, http::Effect::reads, http::SyncHandler(report),
+             http::Answers::here);
+  for (const auto& [pattern, call] :
+       {std::pair("node-reload/check", parts_.check), std::pair("node-reload/apply", parts_.reload)}) {
+    const auto answer = [step = call](const api::Call& with, const http::RequestContext&) {
+      const auto error = step();
+      return error.empty() ? with.envelope.ok("Done") : with.envelope.error(error);
+    };
+    routes.change(pattern, answer, http::Answers::here);
+  }
+}
+
+std::string AgreementWatch::own_report() const {
+  boost::json::object report;
+  report["Settings"] = boost::json::value_from(own_settings_);
+  for (const auto& refused : parts_.monitor.refused_logins()) {
+    report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
+  }
+  return boost::json::serialize(report);
+}
+
+// The nodes are not reloaded at the same instant.
+void AgreementWatch::take_report(const std::string& member, std::string_view report) {
+  const auto document = parsed_or_null(report);
+  std::vector<std::string_view> keys;
+  for (const auto& [key, digest] : own_settings_) {
+    if (text_in(document, "/Settings/" + key).value_or(digest) != digest) keys.push_back(key);
+  }
+  if (keys.empty()) differs_since_.erase(member);
+  const bool has_lasted =
+      !keys.empty() && differs_since_.try_emplace(member, Clock::now()).first->second + 10s < Clock::now();
+  auto& status = members_[member];
+  status.other_settings = has_lasted ? fmt::format("{}", fmt::join(keys, ", ")) : "";
+  const auto error = text_in(document, "/LoginError");
+  status.login_error = error.value_or(text_in(document, "/NewLoginError").value_or(""));
+  status.has_previous_login = !error;
+}
+
+asio::awaitable<void> AgreementWatch::compare() {
+  const auto status = parts_.group.status();
+  for (const auto& member : status.members) {
+    if (!parts_.group.leads()) {
+      members_.clear();
+      differs_since_.clear();
+    } else if (member.name == status.name) {
+      take_report(member.name, own_report());
+    } else if (member.heard) {
+      auto question = member_question(parts_.configuration, "/api/node-settings", Clock::now() + 2s);
+      const auto answer = co_await parts_.voters.send(member.name, std::move(question));
+      if (answer) {
+        take_report(member.name, answer->body);
+        members_[member.name].is_earlier_release = answer->status == 404;
+      }
+    }
+  }
+  parts_.health.set_agreement(members_);
+}
+
+asio::awaitable<std::string> AgreementWatch::order(std::string member, std::string step, const http::Request& request) {
+  const auto own_name = parts_.group.status().name;
+  if (member == own_name) co_return step == "check" ? parts_.check() : parts_.reload();
+  auto question = member_question(parts_.configuration, "/api/node-reload/" + step, Clock::now() + 10s);
+  question.effect = http::Effect::writes;
+  // A call of an embedded node has no credentials of its own.
+  if (request.headers.find("Authorization") || !question.headers.find("Authorization")) {
+    question.headers = http::headers_for_leader(request, own_name);
+  }
+  const auto answer = co_await parts_.voters.send(member, std::move(question));
+  if (!answer) co_return std::string("it does not answer; see raft-status");
+  if (answer->status == 404) co_return std::string("it runs an earlier release; use systemctl reload on each node");
+  co_return answer->status == 200
+      ? ""
+      : text_in(parsed_or_null(answer->body), "/Message").value_or(fmt::format("HTTP status {}", answer->status));
+}
+
+asio::awaitable<api::ApiServices::Reloaded> AgreementWatch::reload_nodes(const http::Request& request) {
+  const auto status = parts_.group.status();
+  std::vector<std::string> names;
+  std::string absent;
+  for (const auto& member : status.members) {
+    if (member.name != status.name && member.heard) names.push_back(member.name);
+    absent += member.heard ? "" : "; " + member.name + " is not in contact and was left out";
+  }
+  names.push_back(status.name);
+  api::ApiServices::Reloaded result;
+  constexpr std::array<const char*, 2> steps{"check", "apply"};
+  for (const auto* step : steps) {
+    for (const auto& name : names) {
+      const auto error = co_await order(name, step, request);
+      result.message += error.empty() ? "" : fmt::format("{}: {}; ", name, error);
+    }
+    if (!result.message.empty()) {
+      result.message += (result.has_begun ? "everything else is in effect" : "no node was reloaded") + absent;
+      co_return result;
+    }
+    result.has_begun = true;
+  }
+  result.message = fmt::format("Reloaded {}{}", fmt::join(names, ", "), absent);
+  result.is_complete = true;
+  co_return result;
+}
+
+}  // namespace orchestrator

@@ -1,0 +1,50 @@
+// Each value is a JSON object.
+#include "state/cluster_commands.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json.hpp>
+
+namespace orchestrator::state {
+namespace {
+
+Command cluster_row(std::string_view kind, const std::string& cluster, boost::json::object value) {
+  const auto key = fmt::format("{}{}/{}", cluster_command_prefix, kind, cluster);
+  if (value.empty()) return DeleteKeyValue{key};
+  value["kind"] = kind;
+  value["cluster"] = cluster;
+  return PutKeyValue{{key, boost::json::serialize(value)}};
+}
+
+}  // namespace
+
+Command protection_command(const std::string& cluster, const std::optional<Annotations::Protection>& protection) {
+  if (!protection) return cluster_row("protect", cluster, {});
+  return cluster_row("protect", cluster,
+                     {{"durability", static_cast<int>(protection->durability)},
+                      {"auto_rebuild", protection->auto_rebuild},
+                      {"owner", protection->owner}});
+}
+
+Command pause_command(const std::string& cluster, const std::optional<Annotations::Pause>& pause) {
+  if (!pause) return cluster_row("pause", cluster, {});
+  return cluster_row(
+      "pause", cluster,
+      {{"owner", pause->owner}, {"reason", pause->reason}, {"ends_at", pause->ends_at.time_since_epoch().count()}});
+}
+
+void add_cluster_command(Annotations& annotations, const KeyValue& row) try {
+  const auto value = boost::json::parse(row.value, {}, {.allow_invalid_utf8 = true});
+  const auto text = [&](const char* name) { return std::string(value.at(name).as_string()); };
+  if (text("kind") == "protect") {
+    annotations.protections[text("cluster")] = {static_cast<topology::Durability>(value.at("durability").as_int64()),
+                                                value.at("auto_rebuild").as_bool(), text("owner")};
+  } else if (text("kind") == "pause") {
+    annotations.pauses[text("cluster")] = {text("owner"), text("reason"),
+                                           Time(Time::duration(value.at("ends_at").as_int64()))};
+  }
+} catch (const std::exception&) {
+  return;
+}
+
+}  // namespace orchestrator::state
