@@ -37,11 +37,11 @@ if(NOT node IN_LIST ORCHESTRATOR_LIBRARIES)
 endif()
 
 set(component node)
-foreach(part IN ITEMS configuration logging state views group http api web api/v3 hooks metrics settings recovery routing leader node)
+foreach(part IN ITEMS configuration logging state views group http api web api/v3 hooks metrics settings recovery routing leader setup node)
   add_subdirectory(src/${part})
 endforeach()
 
 # No probe spends its time in these.
 orchestrator_optimise_lightly(orchestrator_api orchestrator_configuration orchestrator_embedded orchestrator_group
   orchestrator_hooks orchestrator_http orchestrator_leader orchestrator_metrics orchestrator_node orchestrator_recovery
-  orchestrator_routing orchestrator_settings orchestrator_state orchestrator_web)
+  orchestrator_routing orchestrator_provisioning orchestrator_settings orchestrator_state orchestrator_web)

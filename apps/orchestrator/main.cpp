@@ -23,7 +23,7 @@
 #include "server/manual.hpp"
 #include "server/server.hpp"
 #include "settings/raft_addresses.hpp"
-#include "setup/setup.hpp"
+#include "setup/command.hpp"
 #include "shared/user_name.hpp"
 #include "state/sqlite/sqlite_database.hpp"
 

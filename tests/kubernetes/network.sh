@@ -27,7 +27,7 @@ fi
 
 # shellcheck source=tests/package/checks.sh
 source "$ROOT/tests/package/checks.sh"
-show_logs() { (($? == 0)) || tail -n 25 "$work"/*.log | cut -c 1-400; }
+show_logs() { (($? == 0)) || find "$work" -name '*.log' -type f -not -path '*/var-lib/*' -exec tail -vn 25 {} + | cut -c 1-400; }
 trap show_logs EXIT
 
 chmod 755 "$work"

@@ -1,15 +1,7 @@
-# orchestrator setup: from replicating servers to a protected cluster.
-add_library(orchestrator_setup STATIC
-  accounts.cpp
-  certificates.cpp
-  cluster.cpp
-  files.cpp
-  gtids.cpp
-  options.cpp
-  server_settings.cpp
-  setup.cpp)
+# The command line of orchestrator setup.
+add_library(orchestrator_setup STATIC command.cpp)
 orchestrator_configure_target(orchestrator_setup)
 target_include_directories(orchestrator_setup PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_setup
-  PUBLIC topology::supervisor
-  PRIVATE orchestrator_settings orchestrator_shared Boost::json Boost::program_options OpenSSL::Crypto fmt::fmt re2::re2)
+  PUBLIC orchestrator_provisioning
+  PRIVATE orchestrator_configuration orchestrator_shared Boost::program_options fmt::fmt)

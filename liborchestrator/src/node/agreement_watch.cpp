@@ -36,9 +36,10 @@ AgreementWatch::AgreementWatch(const asio::any_io_executor& executor, Parts part
       task_(logged_tasks(executor), "the comparison of the nodes", 2s, [this] { return compare(); }) {}
 
 void AgreementWatch::add_routes(api::RouteTable routes) {
-  const auto report = [this](const http::RequestContext&) { return http::text_response(200, own_report()); };
-  routes.add("node-settings", http::Access::anyone, http::Effect::reads, http::SyncHandler(report),
-             http::Answers::here);
+  const auto report = [this](const api::Call&, const http::RequestContext&) {
+    return http::text_response(200, own_report());
+  };
+  routes.read("node-settings", report, http::Answers::here);
   for (const auto& [pattern, call] :
        {std::pair("node-reload/check", parts_.check), std::pair("node-reload/apply", parts_.reload)}) {
     const auto answer = [step = call](const api::Call& with, const http::RequestContext&) {

@@ -2,11 +2,13 @@
 #include "matrix/actions.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <future>
 
 #include "failover/donor.hpp"
 #include "failover/recorded_recoveries.hpp"
 #include "matrix/reading.hpp"
+#include "sandbox/accounts.hpp"
 #include "text.hpp"
 
 namespace e2e::matrix {
@@ -56,6 +58,7 @@ const std::vector<Action> action_table{
     {"purge", change, "purge-binary-logs -i master -n latest", {obey, keep_up, keep_up}},
     {"rejoin", change, "rejoin -i master", {obey | follow, serve}, master, candidate, "forced-takeover"},
     {"rebuild", change, "rebuild -i candidate", {serve, moves}, candidate, master},
+    {"setup", change, "", {everything, everything, everything, everything}},
 };
 // clang-format on
 
@@ -96,6 +99,22 @@ Outcome run_command(Cell& cell, const Action& action) {
   if (result.exit_status == 0) outcome.end = Outcome::End::done;
   if (result.exit_status == 3) outcome.end = Outcome::End::with_errors;
   return outcome;
+}
+
+// It must finish, or name an obstacle that a state explains. The steps before that obstacle stay.
+Outcome run_setup(Cell& cell, const Action& action) {
+  const auto here = cell.orchestrator.directory();
+  std::ofstream(here / "login") << "[client]\npassword=\"" << sandbox::root_account().password << "\"\n";
+  for (auto* node : cell.nodes) node->is_reusable = false;
+  const auto ran = run({{program("orchestrator"), "setup", cell[master].endpoint(), "--login-file", here / "login",
+                         "--output", here / "setup", "--account", "newcomer", "--observe", "1", "--apply"},
+                        {},
+                        120s});
+  cell.transcript += "$ setup\n" + ran.output + ran.errors;
+  if (ran.exit_status == 0) return {.end = Outcome::End::done};
+  if (ran.exit_status != 1 || ran.errors.empty()) throw std::runtime_error("setup has named no obstacle");
+  const bool has_begun = contains(ran.output, "Steps:") && !is_safe(cell, action);
+  return {.end = has_begun ? Outcome::End::with_errors : Outcome::End::refused, .message = ran.errors};
 }
 
 // Kills it when it has logged something that its replicas have not received, if the clients still write.
@@ -234,7 +253,9 @@ bool is_safe(Cell& cell, const Action& action) {
 }
 
 Outcome perform(Cell& cell, const Action& action) {
-  auto outcome = action.is_failure() ? cause_failure(cell, action) : run_command(cell, action);
+  auto outcome = action.is_failure()      ? cause_failure(cell, action)
+                 : action.name == "setup" ? run_setup(cell, action)
+                                          : run_command(cell, action);
   for (const auto& lost : lost_servers(cell.orchestrator)) outcome.report += " " + lost.endpoint;
   return outcome;
 }

@@ -218,7 +218,7 @@ Outcome::End Judge::watch(const Action& action) {
     check_effect(action, old_writer);
   }
   if (action.is_planned()) {
-    expect(read(*writer_).waits_for_replicas == before_.at(&old_writer).waits_for_replicas,
+    expect(read(*writer_).waits_for_replicas == before_.at(&old_writer).waits_for_replicas || action.name == "setup",
            "settings: semi-sync has changed");
     for (auto* node : cell_.in_maintenance) {
       const bool steps_down = node == &old_writer && action.kind == Action::Kind::takeover;

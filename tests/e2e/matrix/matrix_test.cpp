@@ -258,6 +258,7 @@ const Names sample{
     "mariadb/async/missing-grant@sibling/relocate",
     "mariadb/async/table-lock@master/takeover",
     "mariadb/semi-sync/rotated-password@master/takeover",
+    "mariadb/async/filtered@sibling/setup",
     "mariadb/async/second-channel@sibling,receiver-stopped@candidate/kill-master",
 
     "mariadb/async/current-pos@candidate,errant@candidate/kill-master",
@@ -319,7 +320,9 @@ TEST_CASE("Sequences of two states and three actions are judged clean", "[.][seq
     const auto second = any(placed);
     if (&state_of(first) == &state_of(second) || !go_together(first, second)) continue;
     auto name = vendor + any(Names{"/async/", "/semi-sync/"}) + first + "," + second;
-    for (const auto* separator : {"/", ",", ","}) name += separator + any(actions()).name;
+    // The last action, setup, changes the settings by which the others are judged.
+    for (const auto* separator : {"/", ",", ","})
+      name += separator + any(std::vector(actions().begin(), actions().end() - 1)).name;
     names.push_back(name);
   }
   run_cells(vendor, names);

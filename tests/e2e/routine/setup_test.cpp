@@ -1,4 +1,5 @@
 // From replicating servers to a takeover and a failover without loss, with what `orchestrator setup` writes.
+#include <future>
 #include <list>
 
 #include "failover/watched_cluster.hpp"
@@ -32,12 +33,16 @@ struct Newcomer {
                                        << "\"\n";
   }
 
-  [[nodiscard]] e2e::ProgramRun setup(const std::vector<std::string>& more) {
+  [[nodiscard]] e2e::ProgramRun run_setup(const std::vector<std::string>& more) {
     std::vector<std::string> command{e2e::program("orchestrator"), "setup", cluster.servers[2].endpoint()};
     command.insert(command.end(), {"--login-file", here + "/login.cnf", "--output", here + "/out", "--alias", "shop"});
     command.insert(command.end(), {"--listen", "127.0.0.1:" + std::to_string(port.port())});
     command.insert(command.end(), more.begin(), more.end());
-    auto ran = e2e::run({command, {}, 90s});
+    return e2e::run({command, {}, 90s});
+  }
+
+  [[nodiscard]] e2e::ProgramRun setup(const std::vector<std::string>& more) {
+    auto ran = run_setup(more);
     UNSCOPED_INFO(ran.output << ran.errors);
     return ran;
   }
@@ -89,7 +94,8 @@ void check_three_commands(sandbox::Flavour flavour) {
   CHECK_FALSE(std::filesystem::exists(user.here + "/out"));
 
   const auto applied = user.setup({"--account", "guard", "--apply"});
-  REQUIRE(applied.exit_status == 0);
+  // No takeover works before the MariaDB replicas have been restarted with log_slave_updates.
+  REQUIRE(applied.exit_status == (flavour == sandbox::Flavour::mariadb ? 1 : 0));
   const auto configuration = e2e::file_text(user.here + "/out/orchestrator.conf.json");
   CHECK_THAT(applied.output + configuration, !Contains(sandbox::root_account().password));
   CHECK_THAT(user.setup({"--account", "guard", "--apply"}).output, Contains("Nothing is left to change"));
@@ -97,6 +103,9 @@ void check_three_commands(sandbox::Flavour flavour) {
 
   for (std::size_t number = 0; number < servers.size(); ++number)
     Newcomer::edit_option_file(applied.output, servers[number]);
+  const auto repeated = user.setup({"--apply"});
+  CHECK(repeated.exit_status == 0);
+  CHECK_THAT(repeated.output, Contains("sync_binlog=1") && Contains("_timeout=4294967295"));
   user.start_node(user.here + "/out");
   REQUIRE(user.shows("status", "semi-sync  yes"));
   for (std::size_t number = 1; number < servers.size(); ++number) {
@@ -124,12 +133,49 @@ TEST_CASE("Three commands protect a MySQL cluster", "[.][mysql]") {
   check_three_commands(sandbox::Flavour::mysql);
 }
 
-TEST_CASE("setup writes the files of a secured group, and takes no account that it has not made") {
+TEST_CASE("setup stops before GTIDs would break an application", "[.][mysql]") {
+  Newcomer user(sandbox::Flavour::mysql, {"performance-schema=ON"});
+  auto& master = user.cluster.servers[0];
+  for (std::size_t number = 0; number < user.cluster.servers.size(); ++number) {
+    user.cluster.servers[number].execute("SET GLOBAL enforce_gtid_consistency = OFF");
+  }
+  master.execute("CREATE TABLE app.log (id INT) ENGINE = MyISAM");
+  master.execute("CREATE TABLE app.orders (id INT)");
+  auto application = master.connect(sandbox::root_account());
+  auto first = std::async(std::launch::async, [&] { return user.run_setup({"--account", "guard", "--apply"}); });
+  while (first.wait_for(100ms) != std::future_status::ready) {
+    for (const auto* statement :
+         {"BEGIN", "INSERT INTO app.orders VALUES (1)", "INSERT INTO app.log VALUES (1)", "COMMIT"})
+      application.execute(statement);
+  }
+  CHECK_THAT(first.get().errors, Contains(" runs statements that GTIDs forbid"));
+  e2e::Client client([&master] { return master.endpoint(); });
+  CHECK(user.setup({"--observe", "1", "--apply"}).exit_status == 0);
+}
+
+TEST_CASE("setup adds clusters to a node and to the group that follows it, and takes no foreign account") {
   Newcomer user(sandbox::Flavour::mariadb);
   const auto taken = user.setup({"--account", sandbox::topology_account().name, "--apply"});
   CHECK(taken.exit_status == 1);
   CHECK_THAT(taken.errors, Contains("--account"));
   CHECK_FALSE(std::filesystem::exists(user.here + "/out"));
+
+  REQUIRE(user.setup({"--account", "guard", "--apply"}).exit_status == 0);
+  user.start_node(user.here + "/out");
+  REQUIRE(user.shows("status", "semi-sync  yes"));
+  // Its account must be created on each server.
+  e2e::WatchedCluster blog({.servers = 2, .settings = {"replicate-wild-ignore-table=mysql.%"}});
+  const auto add = [&](e2e::WatchedCluster& further, const std::string& alias) {
+    const auto ran = e2e::run({{e2e::program("orchestrator"), "setup", further.servers[0].endpoint(), "--login-file",
+                                user.here + "/login.cnf", "--output", user.here + "/out", "--alias", alias, "--apply"},
+                               {},
+                               90s});
+    return ran.output + ran.errors;
+  };
+  CHECK_THAT(add(blog, "shop"), Contains("gives the alias shop to other servers"));
+  CHECK_THAT(add(blog, "blog"), Contains("is protected now"));
+  REQUIRE(user.shows("raft-backup --file " + user.here + "/single.backup", ""));
+  user.nodes.clear();
 
   const sandbox::PortLease raft;
   const std::vector<std::string> hosts{"127.0.0.11", "127.0.0.12", "127.0.0.13"};
@@ -137,9 +183,20 @@ TEST_CASE("setup writes the files of a secured group, and takes no account that 
   for (const auto& host : hosts) nodes += host + ":" + std::to_string(raft.port()) + ",";
   REQUIRE(user.setup({"--account", "guard", "--apply", "--nodes", nodes, "--install-dir", ".", "--data-dir", "."})
               .exit_status == 0);
+  const auto restore = e2e::program("orchestrator") + " -config orchestrator.conf.json restore ../../single.backup";
+  REQUIRE(e2e::run({{"/bin/sh", "-c", "cd " + user.here + "/out/" + hosts[0] + " && " + restore}, {}}).exit_status ==
+          0);
   for (const auto& host : hosts) user.start_node(user.here + "/out/" + host);
   user.preamble = ". " + user.here + "/out/client.env; ";
   CHECK(user.shows("status", "semi-sync  yes"));
+  CHECK(user.shows("status blog", "automatic recovery, Durability lose"));
+  CHECK(user.shows("audit", "Cluster blog is recovered automatically"));
+  CHECK(user.shows("reload", hosts[2]));
+  e2e::WatchedCluster wiki({.servers = 2});
+  CHECK_THAT(add(wiki, "wiki"), Contains("is protected now"));
+  REQUIRE(user.shows("status wiki", "semi-sync  yes"));
+  wiki.servers[0].kill();
+  CHECK(wiki.master() == 1);
   user.preamble += "ORCHESTRATOR_AUTH_PASSWORD=wrong ";
   CHECK(user.shows("status 2>&1; test $? = 3", "401"));
 }

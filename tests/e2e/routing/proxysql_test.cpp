@@ -159,4 +159,8 @@ TEST_CASE("A proxy keeps the operator's rows, and always has a reader with a wei
   };
   CHECK(saves("hostgroup_id = 10 AND max_replication_lag = 0"));
   CHECK(saves("hostgroup_id = 40 AND weight = 70 AND status = 'OFFLINE_HARD'"));
+
+  cluster.node.configure({{"ProxySQLHostgroups", R"({"shop": {"Writer": 11}})"}});
+  REQUIRE(cluster.node.client({"reload"}).exit_status == 0);
+  CHECK(routes(proxy, 11, {cluster.servers[0].endpoint()}));
 }

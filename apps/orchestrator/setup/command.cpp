@@ -1,5 +1,5 @@
 // Parses the flags with Boost.Program_options. None of them takes a password.
-#include "setup/options.hpp"
+#include "setup/command.hpp"
 
 #include <termios.h>
 #include <unistd.h>
@@ -10,8 +10,11 @@
 #include <iostream>
 #include <sstream>
 
+#include "configuration/address.hpp"
 #include "configuration/credentials.hpp"
+#include "configuration/loader.hpp"
 #include "configuration/service_settings.hpp"
+#include "setup/failure.hpp"
 #include "shared/text.hpp"
 
 namespace orchestrator::setup {
@@ -20,6 +23,12 @@ namespace {
 namespace po = boost::program_options;
 
 struct Texts {
+  std::string help;  // if it was asked for
+  bool applies = false;
+  std::string user;
+  std::string login_file;
+  std::string ignored;
+  int observation_seconds = 0;
   std::string seed;
   std::string semi_sync;
   std::string rebuild;
@@ -37,9 +46,10 @@ po::options_description describe_flags(Options& options, Texts& texts) {
   };
   po::options_description flags("Flags", 118);
   auto add = flags.add_options();
-  add("apply", po::bool_switch(&options.applies), "carry the plan out; without it nothing is changed");
-  add("user", text(options.user, "NAME"), "an administrator of all servers, root by default; asks for the password");
-  add("login-file", text(options.login_file, "FILE"), "an option file with user and password in [client]");
+  add("apply", po::bool_switch(&texts.applies), "carry the plan out; without it nothing is changed");
+  add("user", text(texts.user, "NAME"), "an administrator of all servers, root by default; asks for the password");
+  add("login-file", text(texts.login_file, "FILE"),
+      "an option file with user and password in [client]; default: ~/.my.cnf");
   add("ssl-ca", text(options.ca_file, "FILE"), "require TLS to the servers, and verify them against this authority");
   add("alias", text(options.alias, "NAME", "main"), "the cluster's alias");
   add("semi-sync", text(texts.semi_sync, "CHOICE"),
@@ -48,8 +58,13 @@ po::options_description describe_flags(Options& options, Texts& texts) {
   add("rebuild", text(texts.rebuild, "CHOICE", "manual"),
       "manual prepares the rebuild command: CLONE on MySQL, mariadb-backup over SSH on MariaDB. auto also rebuilds an "
       "old master if no client was told of its extra transactions; off prepares nothing");
-  add("account", text(options.account, "NAME", "orchestrator"), "the account to create; NAME_repl replicates");
+  add("account", text(options.account, "NAME"),
+      "the account to create; NAME_repl replicates. Default: that of an earlier run, or orchestrator");
   add("account-host", text(options.account_host, "PATTERN", "%"), "from where both accounts may connect");
+  add("replication-host", text(options.replication_host, "PATTERN"), "replaces that for the replication account");
+  add("ignore", text(texts.ignored, "HOST:PORT,..."), "readers of the binary log that are not to be prepared");
+  add("observe", po::value(&texts.observation_seconds)->value_name("SECONDS")->default_value(10),
+      "MySQL: how long to watch for statements that GTIDs forbid; 0 if you have checked that");
   add("output", text(texts.output, "DIRECTORY", "."), "where the files are written; none is overwritten");
   add("listen", text(texts.listen, "ADDRESS"), "of the API: 127.0.0.1:3000, and for a group :3000");
   add("nodes", text(texts.nodes, "HOST,..."), "write configurations and certificates for a group on these hosts");
@@ -59,23 +74,17 @@ po::options_description describe_flags(Options& options, Texts& texts) {
   return flags;
 }
 
-bool has_only(std::string_view text, std::string_view punctuation) {
-  return !text.empty() && std::ranges::all_of(text, [&](unsigned char letter) {
-    return std::isalnum(letter) != 0 || punctuation.find(static_cast<char>(letter)) != std::string_view::npos;
-  });
-}
-
-Result<void> read_nodes(const Texts& texts, Options& options) {
+Result<void> read_lists(const Texts& texts, Options& options) {
   for (const auto word : words_of(texts.nodes, ", ")) {
-    const auto node = parse_host_port(word, RaftSettings().default_port);
-    if (!node || !has_only(node->host, ".-:") || node->host.starts_with('.') ||
-        std::ranges::count(options.nodes, node->host, &HostPort::host) > 0) {
-      return failure("--nodes takes different hosts, each with an optional Raft port, not '{}'", word);
-    }
-    options.nodes.push_back(*node);
+    const auto node = parse_host_port(word, RaftSettings().default_port).value_or(HostPort{std::string(word), 0});
+    options.nodes.push_back({node.host, node.port});
   }
-  if (!texts.nodes.empty() && options.nodes.size() < 3) {
-    return failure("--nodes needs at least three hosts: a smaller group survives no failure");
+  for (const auto word : words_of(texts.ignored, ", ")) {
+    const auto key = topology::parse_instance_key(word, topology::default_mysql_port);
+    if (!key) {
+      return failure("--ignore takes HOST:PORT, not '{}'", word);
+    }
+    options.ignored.push_back(*key);
   }
   return {};
 }
@@ -100,21 +109,17 @@ Result<void> check_texts(const Texts& texts, Options& options) {
     return failure("--rebuild takes manual, auto or off, not '{}'", texts.rebuild);
   }
   options.rebuild = static_cast<Rebuild>(rebuild - rebuilds.begin());
-  constexpr std::size_t longest_account = 27;  // with "_repl", the 32 characters of a MySQL user name
-  if (!has_only(options.account, "_-") || options.account.size() > longest_account) {
-    return failure("--account takes up to {} letters, digits, hyphens and underscores", longest_account);
+  options.observation = std::chrono::seconds(texts.observation_seconds);
+  if (const auto address = parse_listen_address(texts.listen)) {
+    options.listen = {address->host, address->port};
   }
-  if (!has_only(options.account_host, "_-.%:/") || !has_only(options.alias, "_-.")) {
-    return failure("--alias and --account-host take names without blanks or quotes");
-  }
-  options.listen = parse_listen_address(texts.listen);
   if (!texts.listen.empty() && !options.listen) {
     return failure("--listen takes HOST:PORT or :PORT, not '{}'", texts.listen);
   }
   options.output = texts.output;
   options.install_directory = texts.install_directory;
   options.data_directory = texts.data_directory;
-  return read_nodes(texts, options);
+  return read_lists(texts, options);
 }
 
 std::string ask_for_password(const std::string& user) {
@@ -135,12 +140,9 @@ std::string ask_for_password(const std::string& user) {
   return password;
 }
 
-}  // namespace
-
-Result<Options> parse_options(const std::vector<std::string>& arguments) {
+Result<Options> parse_options(const std::vector<std::string>& arguments, Texts& texts) {
   namespace style = po::command_line_style;
   Options options;
-  Texts texts;
   const auto flags = describe_flags(options, texts);
   po::options_description all;
   all.add(flags).add_options()("seed", po::value(&texts.seed));
@@ -163,28 +165,81 @@ Result<Options> parse_options(const std::vector<std::string>& arguments) {
     help << "Usage: orchestrator setup HOST[:PORT] [flags]\n\nShows what the cluster of this server needs to be "
             "protected. It restarts no server, and can be repeated.\n\n"
          << flags;
-    options.help = help.str();
+    texts.help = help.str();
     return options;
   }
   const auto checked = check_texts(texts, options);
   return checked ? Result<Options>(std::move(options)) : checked.error();
 }
 
-Result<topology::mysql::Credentials> read_login(const Options& options) {
-  orchestrator::Credentials written;
-  if (!options.login_file.empty()) {
-    std::ifstream file(options.login_file, std::ios::binary);
-    std::ostringstream text;
-    if (!file || !(text << file.rdbuf())) {
-      return failure("cannot read --login-file {}", options.login_file);
-    }
-    written = parse_credentials(text.str(), options.login_file);
-    if (has_error(written.diagnostics)) {
-      return failure("{}", without_blanks_around(to_lines(written.diagnostics)));
+std::string variable(std::string_view name) {
+  return process_environment()(name).value_or("");
+}
+
+Result<Credentials> read_login_file(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  std::ostringstream text;
+  if (!file || !(text << file.rdbuf())) {
+    return failure("cannot read --login-file {}", path);
+  }
+  auto written = parse_credentials(text.str(), path);
+  if (has_error(written.diagnostics)) {
+    return failure("{}", without_blanks_around(to_lines(written.diagnostics)));
+  }
+  std::cerr << to_lines(written.diagnostics);
+  return written;
+}
+
+// A password on standard input counts more than ~/.my.cnf.
+Result<topology::mysql::Credentials> read_login(const Texts& texts) {
+  auto written = texts.login_file.empty() ? Credentials() : read_login_file(texts.login_file);
+  if (!written) {
+    return written.error();
+  }
+  if (texts.login_file.empty() && (::isatty(STDIN_FILENO) == 1 || std::cin.peek() == EOF)) {
+    const auto own = read_login_file(variable("HOME") + "/.my.cnf");
+    if (own && (texts.user.empty() || texts.user == own->user.value_or("root"))) {
+      written = own;
     }
   }
-  const auto user = options.user.empty() ? written.user.value_or("root") : options.user;
-  return topology::mysql::Credentials{user, written.password ? written.password->reveal() : ask_for_password(user)};
+  const auto user = texts.user.empty() ? written->user.value_or("root") : texts.user;
+  return topology::mysql::Credentials{user, written->password ? written->password->reveal() : ask_for_password(user)};
+}
+
+}  // namespace
+
+Result<void> run(const std::vector<std::string>& arguments, const Print& print) {
+  Texts texts;
+  auto options = parse_options(arguments, texts);
+  if (options && !texts.help.empty()) {
+    print(texts.help);
+    return {};
+  }
+  const auto login = options ? read_login(texts) : options.error();
+  if (!login) {
+    return login.error();
+  }
+  options->administrator = *login;
+  options->group = {variable("ORCHESTRATOR_API"),       variable("ORCHESTRATOR_TOKEN"),
+                    variable("ORCHESTRATOR_AUTH_USER"), variable("ORCHESTRATOR_AUTH_PASSWORD"),
+                    variable("ORCHESTRATOR_CA_FILE"),   variable("ORCHESTRATOR_CERT_FILE"),
+                    variable("ORCHESTRATOR_KEY_FILE")};
+  const auto planned = plan(std::move(*options));
+  if (!planned) {
+    return planned.error();
+  }
+  print(planned->description);
+  print(planned->steps.empty() ? "\nNothing is left to change.\n"
+        : texts.applies        ? "\nSteps:\n"
+                               : "\nSteps of --apply:\n");
+  if (texts.applies) {
+    return setup::apply(*planned, print);
+  }
+  for (const auto& step : planned->steps) {
+    print("  " + step + "\n");
+  }
+  print("\nNothing was changed. Add --apply to carry out the steps.\n");
+  return {};
 }
 
 }  // namespace orchestrator::setup

@@ -17,25 +17,28 @@ struct Accounts {
 // Thirty characters that pass the servers' password validation.
 [[nodiscard]] std::string new_password();
 
-// The statements run on the master only, and replicate. Errors: an account exists with a password that is not known.
+// Errors: an account exists with a password that is not known, or the administrator cannot grant.
 [[nodiscard]] Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Accounts& accounts);
 
 // Makes the replicas replicate by GTID.
-[[nodiscard]] Steps plan_gtids(Cluster& cluster);
+[[nodiscard]] Result<Steps> plan_gtids(Cluster& cluster, const Options& options);
+
+// Gives the new replication account to the replicas whose own is not the same on all servers.
+[[nodiscard]] Steps plan_channels(Cluster& cluster, const Options& options, const Accounts& accounts);
+
+// With the new accounts, as a node will see the cluster. Prints its readiness.
+[[nodiscard]] Result<void> verify(Cluster& administered, const Options& options, const Accounts& accounts,
+                                  const Print& print);
 
 struct SettingsPlan {
   std::string semi_sync;   // what was chosen, for people
   std::string durability;  // for the Clusters entry; "" without one
   Steps steps;
-  std::map<InstanceKey, std::vector<topology::supervisor::ServerSetting>> option_lines;
+  OptionLines option_lines;
 };
 [[nodiscard]] Result<SettingsPlan> plan_settings(Cluster& cluster, const Options& options);
 
 // Whether setup prepares CLONE.
 [[nodiscard]] bool uses_clone(const Cluster& cluster, const Options& options);
-
-// SET PERSIST where the server has it, else SET GLOBAL.
-[[nodiscard]] std::string set_statement(const topology::Instance& server, std::string_view name,
-                                        std::string_view value);
 
 }  // namespace orchestrator::setup

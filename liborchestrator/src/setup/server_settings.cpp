@@ -85,21 +85,24 @@ class SettingsPlanner {
   void add_setting(const Instance& server, const ServerSetting& setting) {
     plan_.option_lines[server.key].push_back(setting);
     if (setting.effect == ServerSetting::Effect::at_once) {
-      plan_.steps.push_back(statement_step(cluster_, server.key, set_statement(server, setting.name, setting.value)));
+      plan_.steps.push_back(variable_step(cluster_, server, setting.name, setting.value));
     }
   }
 
-  // INSTALL PLUGIN writes to mysql.plugin, which super_read_only forbids.
-  [[nodiscard]] Step install_step(const Instance& server, const std::string& statement) const {
-    const auto install = [&cluster = cluster_, server, statement] {
-      const auto done = cluster.execute(
-          server.key,
-          "SET sql_log_bin = 0; " + ((server.super_read_only ? "SET GLOBAL super_read_only = OFF; " : "") + statement));
-      const auto closed =
-          server.super_read_only ? cluster.execute(server.key, "SET GLOBAL super_read_only = ON") : done;
-      return done ? closed : done;
-    };
-    return {server.key.to_string() + ": " + statement, install};
+  [[nodiscard]] Step install_step(const Instance& server, const topology::mysql::InstallPlugin& plugin) const {
+    return {fmt::format("{}: INSTALL PLUGIN {} SONAME '{}'", server.key.to_string(), plugin.name, plugin.library),
+            [&cluster = cluster_, &server, plugin] { return cluster.change(server.key, plugin); }};
+  }
+
+  // A running value may come from an earlier run, and be in no option file yet.
+  void add_lines_in_effect(Instance server, topology::mysql::FailoverSettings settings) {
+    settings.sync_binlog = settings.flush_log_at_commit = 0;
+    settings.semi_sync_waits_without_replicas = false;
+    server.semi_sync.wait_point = "AFTER_COMMIT";
+    auto& lines = plan_.option_lines[server.key];
+    for (const auto& setting : topology::supervisor::recommended_settings(server, settings)) {
+      lines.insert(lines.end(), std::ranges::count(lines, setting) == 0 ? 1 : 0, setting);
+    }
   }
 
   // MariaDB has semi-sync built in.
@@ -118,7 +121,7 @@ class SettingsPlanner {
     for (const auto* word : {has_new_words ? "source" : "master", has_new_words ? "replica" : "slave"}) {
       if (!has(fmt::format("_{}", word))) {
         plan_.steps.push_back(
-            install_step(server, fmt::format("INSTALL PLUGIN rpl_semi_sync_{0} SONAME 'semisync_{0}.so'", word)));
+            install_step(server, {fmt::format("rpl_semi_sync_{}", word), fmt::format("semisync_{}.so", word)}));
       }
     }
     return {};
@@ -129,7 +132,7 @@ class SettingsPlanner {
     if (cluster_.query(server.key, "SELECT @@clone_max_concurrency")) {
       return;
     }
-    auto& step = plan_.steps.emplace_back(install_step(server, "INSTALL PLUGIN clone SONAME 'mysql_clone.so'"));
+    auto& step = plan_.steps.emplace_back(install_step(server, {"clone", "mysql_clone.so"}));
     step.run = [install = step.run, is_optional = options_.rebuild == Rebuild::manual] {
       constexpr unsigned no_such_library = 1126;
       const auto done = install();
@@ -155,20 +158,24 @@ class SettingsPlanner {
       add_setting(server, setting);
     }
     auto& lines = plan_.option_lines[server.key];
-    if (!server.version.is_mariadb() && !server.supports_mysql_gtid()) {
+    add_lines_in_effect(future, *settings);
+    if (!server.version.is_mariadb()) {
       lines.insert(lines.end(), {{"gtid_mode", "ON"}, {"enforce_gtid_consistency", "ON"}});
     }
     if (&server != &cluster_.master() && !server.read_only) {
-      plan_.steps.push_back(statement_step(cluster_, server.key, "SET GLOBAL read_only = ON"));
+      plan_.steps.push_back(operation_step(cluster_, server.key, "set-read-only"));
     }
     const auto& role = future.semi_sync;
-    if (timeout_ && role.master_timeout != *timeout_) {
+    const auto effect = [](bool is_in_effect) {
+      return is_in_effect ? ServerSetting::Effect::at_next_start : ServerSetting::Effect::at_once;
+    };
+    if (timeout_) {
       add_setting(server, {fmt::format("rpl_semi_sync_{}_timeout", role.master_plugin_new_words ? "source" : "master"),
-                           std::to_string(timeout_->count())});
+                           std::to_string(timeout_->count()), effect(role.master_timeout == *timeout_)});
     }
-    if (timeout_ && !role.replica_enabled && should_acknowledge(server, cluster_.master())) {
-      add_setting(server,
-                  {fmt::format("rpl_semi_sync_{}_enabled", role.replica_plugin_new_words ? "replica" : "slave"), "ON"});
+    if (timeout_ && should_acknowledge(server, cluster_.master())) {
+      add_setting(server, {fmt::format("rpl_semi_sync_{}_enabled", role.replica_plugin_new_words ? "replica" : "slave"),
+                           "ON", effect(role.replica_enabled)});
     }
     return {};
   }
@@ -204,11 +211,6 @@ bool uses_clone(const Cluster& cluster, const Options& options) {
   return options.rebuild != Rebuild::off && std::ranges::all_of(cluster.servers(), [](const Instance& each) {
            return !each.version.is_mariadb() && each.version.number >= topology::VersionNumber{8, 0, 17};
          });
-}
-
-std::string set_statement(const Instance& server, std::string_view name, std::string_view value) {
-  const bool persists = !server.version.is_mariadb() && server.version.number.major >= 8;
-  return fmt::format("SET {} {} = {}", persists ? "PERSIST" : "GLOBAL", name, value);
 }
 
 Result<SettingsPlan> plan_settings(Cluster& cluster, const Options& options) {

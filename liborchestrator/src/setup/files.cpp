@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "configuration/loader.hpp"
+#include "configuration/address.hpp"
 #include "setup/certificates.hpp"
 #include "shared/durable_file.hpp"
 #include "topology/instance_name.hpp"
@@ -20,7 +20,9 @@ namespace {
 namespace fs = std::filesystem;
 namespace json = boost::json;
 
-constexpr std::string_view configuration_name = "orchestrator.conf.json";
+std::string to_text(const Address& address) {
+  return orchestrator::to_text(HostPort{address.host, address.port});
+}
 
 std::string content_of(const fs::path& path) {
   std::ostringstream text;
@@ -28,17 +30,8 @@ std::string content_of(const fs::path& path) {
   return text.str();
 }
 
-bool is_there(const fs::path& path) {
-  std::error_code ignored;
-  return fs::exists(fs::symlink_status(path, ignored));
-}
-
-fs::path first_configuration(const Options& options) {
-  return (options.nodes.empty() ? options.output : options.output / options.nodes.front().host) / configuration_name;
-}
-
-std::string url_of(const Options& options, const HostPort& node) {
-  return "https://" + to_text({node.host, options.listen.value_or(HostPort{"", 3000}).port});
+std::string url_of(const Options& options, const Address& node) {
+  return "https://" + to_text({node.host, options.listen.value_or(Address{"", 3000}).port});
 }
 
 // It is installed beside this program.
@@ -47,6 +40,31 @@ std::string rebuild_script() {
   std::error_code ignored;
   const auto path = fs::read_symlink("/proc/self/exe", ignored).replace_filename(name);
   return is_there(path) ? topology::shell_word(path.string()) : name;
+}
+
+json::object login_keys(const Options& options, const Accounts& accounts) {
+  json::object keys{{"MySQLTopologyUser", accounts.topology.user},
+                    {"MySQLTopologyPassword", accounts.topology.password},
+                    {"ReplicationUser", accounts.replication.user},
+                    {"ReplicationPassword", accounts.replication.password}};
+  if (!options.ca_file.empty()) {
+    keys["MySQLTopologyUseMutualTLS"] = true;
+    keys["MySQLTopologySSLCAFile"] = fs::absolute(options.ca_file).string();
+  }
+  return keys;
+}
+
+// These are not general keys, so that clusters which are only watched are left alone.
+json::object with_policy(json::object entry, const Options& options, const std::string& durability) {
+  if (!durability.empty()) {
+    entry["Durability"] = durability;
+  }
+  if (options.rebuild == Rebuild::automatic) {
+    entry["AutoRebuild"] = true;
+  }
+  entry.insert(
+      {{"RecoverNonWriteableMaster", true}, {"AutoRejoinDeposedMaster", true}, {"RestoreSettingsAfterRecovery", true}});
+  return entry;
 }
 
 json::object cluster_keys(const Cluster& cluster, const Options& options, const Accounts& accounts) {
@@ -61,19 +79,15 @@ json::object cluster_keys(const Cluster& cluster, const Options& options, const 
   json::object aliases;
   aliases[fmt::format("^({})$", fmt::join(names, "|"))] = options.alias;
   const json::array filters(1, json::value("alias=" + options.alias));
-  json::object keys{{"MySQLTopologyUser", accounts.topology.user},
-                    {"MySQLTopologyPassword", accounts.topology.password},
-                    {"ReplicationUser", accounts.replication.user},
-                    {"ReplicationPassword", accounts.replication.password},
-                    {"DiscoverySeeds", seeds},
-                    {"ClusterNameToAlias", aliases},
-                    {"RecoverMasterClusterFilters", filters},
-                    {"RecoverIntermediateMasterClusterFilters", filters},
-                    {"RecoverNonWriteableMaster", true},
-                    {"AutoRejoinDeposedMaster", true},
-                    {"AuditToBackendDB", true},
-                    {"ListenAddress", to_text(options.listen.value_or(HostPort{"127.0.0.1", 3000}))},
-                    {"HTTPAllowedHosts", json::array(1, json::value("localhost"))}};
+  auto keys = login_keys(options, accounts);
+  keys.insert({{"DiscoverySeeds", seeds},
+               {"ClusterNameToAlias", aliases},
+               {"RecoverMasterClusterFilters", filters},
+               {"RecoverIntermediateMasterClusterFilters", filters},
+               {"RestoreSettingsAfterRecovery", false},
+               {"AuditToBackendDB", true},
+               {"ListenAddress", to_text(options.listen.value_or(Address{"127.0.0.1", 3000}))},
+               {"HTTPAllowedHosts", json::array(1, json::value("localhost"))}});
   if (options.rebuild != Rebuild::off) {
     // A single node keeps its state in its working directory.
     keys["RebuildSaveDirectory"] =
@@ -83,16 +97,12 @@ json::object cluster_keys(const Cluster& cluster, const Options& options, const 
     keys["RebuildCheckProcesses"].emplace_array().emplace_back(rebuild_script() + " check");
     keys["RebuildProcesses"].emplace_array().emplace_back(rebuild_script() + " copy");
   }
-  if (!options.ca_file.empty()) {
-    keys["MySQLTopologyUseMutualTLS"] = true;
-    keys["MySQLTopologySSLCAFile"] = fs::absolute(options.ca_file).string();
-  }
   return keys;
 }
 
 // A host's own name may be a loopback address on that host, so a node that has a name listens everywhere. The state
 // has other paths than that of the packaged service, which has run alone.
-json::object node_keys(json::object keys, const Options& options, const HostPort& node, const Accounts& accounts) {
+json::object node_keys(json::object keys, const Options& options, const Address& node, const Accounts& accounts) {
   json::array members;
   json::array hosts;
   for (const auto& each : options.nodes) {
@@ -101,7 +111,7 @@ json::object node_keys(json::object keys, const Options& options, const HostPort
   }
   const auto bound = topology::is_ip_address(node.host) ? node.host : "0.0.0.0";
   const auto installed = [&](const char* name) { return (options.install_directory / name).string(); };
-  keys["ListenAddress"] = to_text({bound, options.listen.value_or(HostPort{"", 3000}).port});
+  keys["ListenAddress"] = to_text({bound, options.listen.value_or(Address{"", 3000}).port});
   keys["HTTPAllowedHosts"] = hosts;
   keys["HTTPAdvertise"] = url_of(options, node);
   keys["AuthenticationMethod"] = "basic";
@@ -157,59 +167,89 @@ void add_file(FilesPlan& plan, const fs::path& path, std::function<std::string()
   }
 }
 
-void add_configuration(FilesPlan& plan, const fs::path& directory, json::object keys) {
+std::string without_passwords(json::object keys) {
+  for (auto& [name, value] : keys) {
+    value = name.ends_with("Password") ? "..." : value;
+  }
+  return text_of(keys);
+}
+
+// Each node of a group has a state of its own.
+json::object after_single_node(json::object keys, const Options& options, const std::string& durability,
+                               std::string& carried) {
+  const auto path = (options.output / configuration_name).lexically_normal();
+  const auto text = content_of(path);
+  boost::system::error_code ignored;
+  const auto single = json::parse(text.substr(std::min(text.find('{'), text.size())), ignored);
+  if (!single.is_object()) {
+    return keys;
+  }
+  keys.erase("RestoreSettingsAfterRecovery");
+  std::string dropped;
+  for (const auto& [name, value] : single.get_object()) {
+    if (name == "BackendDB" || name == "ListenSocket" || name.starts_with("MySQLOrchestrator")) {
+      dropped += (dropped.empty() ? ", except " : ", ") + std::string(name);
+    } else if (value != "saved-transactions") {
+      keys[name] = value;
+    }
+  }
+  if (auto* const entries = keys["Clusters"].if_array()) {
+    for (auto& entry : *entries) {
+      entry = entry.at("Match") == json::value("alias=" + options.alias)
+                  ? with_policy(entry.as_object(), options, durability)
+                  : entry;
+    }
+  }
+  carried = fmt::format("The nodes also get the clusters, routing and other keys of {}{}.\n", path.string(), dropped);
+  return keys;
+}
+
+void add_configuration(FilesPlan& plan, const fs::path& directory, const json::object& keys) {
   const auto path = directory / configuration_name;
   add_file(plan, path, [text = text_of(keys)] { return text; });
   if (is_there(path) && content_of(path) != text_of(keys)) {
     plan.kept.push_back(path.lexically_normal().string());
   }
-  for (auto& [name, value] : keys) {
-    value = name.ends_with("Password") ? "..." : value;
-  }
-  plan.configuration = plan.configuration.empty() ? text_of(keys) : plan.configuration;
 }
 
 }  // namespace
 
-Result<Accounts> find_accounts(const Options& options) {
-  Accounts accounts{{options.account, new_password()}, {options.account + "_repl", new_password()}, new_password()};
-  auto path = first_configuration(options);
-  path = is_there(path) ? path : options.output / configuration_name;  // a group may follow a single node
-  if (!is_there(path)) {
-    return accounts;
+FilesPlan plan_entry(const Cluster& cluster, const Options& options, const Installation& installation,
+                     const std::string& durability) {
+  std::vector<std::string> names;
+  json::array seeds;
+  for (const auto& server : cluster.servers()) {
+    seeds.emplace_back(server.key.to_string());
+    std::ranges::transform(cluster.names_of(server.key), std::back_inserter(names),
+                           [](const InstanceKey& name) { return re2::RE2::QuoteMeta(name.to_string()); });
   }
-  const auto earlier = load_configuration(only_configuration_file(path.string()), process_environment()).configuration;
-  if (!earlier || earlier->topology.user.empty() || earlier->attributes.replication_user.empty()) {
-    return failure("{} exists and does not name both accounts; choose another directory with --output", path.string());
+  json::object entry{{"Match", fmt::format("^({})$", fmt::join(names, "|"))}};
+  if (installation.has_own_login) {
+    const auto login = login_keys(options, installation.accounts);
+    entry.insert(login.begin(), login.end());
+    entry.insert({{"MySQLTopologyUseMutualTLS", false}, {"MySQLTopologySSLCAFile", ""}});
   }
-  accounts.topology = {earlier->topology.user, earlier->topology.password.reveal()};
-  accounts.replication = {earlier->attributes.replication_user, earlier->attributes.replication_password.reveal()};
-  if (!earlier->authentication.password.empty()) {
-    accounts.api_password = earlier->authentication.password.reveal();
-  }
-  accounts.are_new = false;
-  return accounts;
+  entry["Protect"] = with_policy({{"Alias", options.alias}, {"Seeds", seeds}}, options, durability);
+  FilesPlan plan;
+  plan.configuration = without_passwords(entry);
+  add_file(plan, entry_file(options), [text = "{\"Servers\": [\n" + text_of(entry) + "]}\n"] { return text; });
+  return plan;
 }
 
 FilesPlan plan_files(const Cluster& cluster, const Options& options, const Accounts& accounts,
                      const std::string& durability) {
   FilesPlan plan;
   auto keys = cluster_keys(cluster, options, accounts);
-  json::object entry{{"Match", "alias=" + options.alias}};
-  if (!durability.empty()) {
-    entry["Durability"] = durability;
-  }
-  if (options.rebuild == Rebuild::automatic) {
-    entry["AutoRebuild"] = true;
-  }
-  if (entry.size() > 1) {
-    keys["Clusters"].emplace_array().emplace_back(entry);
-  }
+  keys["Clusters"].emplace_array().emplace_back(
+      with_policy({{"Match", "alias=" + options.alias}}, options, durability));
+  plan.configuration =
+      without_passwords(options.nodes.empty() ? keys : node_keys(keys, options, options.nodes.front(), accounts));
   const auto& output = options.output;
   if (options.nodes.empty()) {
     add_configuration(plan, output, keys);
     return plan;
   }
+  keys = after_single_node(keys, options, durability, plan.carried);
   add_file(plan, output / "ca.key", new_private_key);
   add_file(plan, output / "ca.pem", [output] { return authority_certificate(content_of(output / "ca.key")); });
   for (const auto& node : options.nodes) {

@@ -1,0 +1,246 @@
+// Creates the account that probes and recovers, and the one with which a former master replicates.
+#include <fmt/ranges.h>
+#include <openssl/rand.h>
+#include <openssl/sha.h>
+
+#include <array>
+#include <stdexcept>
+
+#include "setup/plan.hpp"
+#include "topology/supervisor/recommendations.hpp"
+
+namespace orchestrator::setup {
+namespace {
+
+using topology::mysql::Credentials;
+
+// MariaDB writes CREATE USER to its binary log as it was sent, so it gets the hash of mysql_native_password.
+std::string password_hash(const std::string& password) {
+  std::array<unsigned char, SHA_DIGEST_LENGTH> once{};
+  std::array<unsigned char, SHA_DIGEST_LENGTH> twice{};
+  SHA1(reinterpret_cast<const unsigned char*>(password.data()), password.size(), once.data());
+  SHA1(once.data(), once.size(), twice.data());
+  return fmt::format("*{:02X}", fmt::join(twice, ""));
+}
+
+using topology::mysql::ProvideAccount;
+
+Result<void> create_account(Cluster& cluster, const InstanceKey& server, const ProvideAccount& account) {
+  constexpr unsigned hash_refused = 1290;  // strict_password_validation
+  if (cluster.master().version.is_mariadb()) {
+    auto hashed = account;
+    hashed.password = password_hash(account.password);
+    hashed.is_hash = true;
+    if (auto done = cluster.change(server, hashed); done || done.error().number != hash_refused) {
+      return done;
+    }
+  }
+  return cluster.change(server, account);
+}
+
+std::string replication_host(const Options& options) {
+  return options.replication_host.empty() ? options.account_host : options.replication_host;
+}
+
+// A statement of the master may still be on its way to this replica.
+bool is_behind(const Cluster& cluster, const topology::Instance& server) {
+  const auto* const source = cluster.source_of(server);
+  return source != nullptr &&
+         (server.primary_channel()->sql_delay.count() > 0 || !server.primary_channel()->is_replicating() ||
+          server.lag > std::chrono::seconds(5) || is_behind(cluster, *source));
+}
+
+bool has_filters(const topology::Instance& server) {
+  return !server.binlog_filters.empty() ||
+         (server.is_replica() &&
+          (server.primary_channel()->has_filters || (!server.replicas.empty() && !server.log_replica_updates)));
+}
+
+// A netmask cannot be compared here.
+Result<void> check_replication_host(Cluster& cluster, const std::string& pattern) {
+  for (const auto& server : cluster.servers()) {
+    std::string question = pattern.find('/') == std::string::npos ? "SELECT 0" : "SELECT 1";
+    for (const auto& name : cluster.names_of(server.key)) {
+      question += fmt::format(" OR {} LIKE {}", sql_text(name.hostname), sql_text(pattern));
+    }
+    if (const auto matches = cluster.text(server.key, question); matches && *matches == "0") {
+      return failure(
+          "{} could not replicate with an account for the host {}; give --replication-host a pattern that matches all "
+          "servers",
+          server.key.to_string(), pattern);
+    }
+  }
+  return {};
+}
+
+std::vector<std::string> topology_privileges(Cluster& cluster, const Options& options) {
+  const auto& master = cluster.master();
+  auto privileges = topology::supervisor::least_privileges(master.version);
+  if (uses_clone(cluster, options)) {
+    privileges.insert(privileges.end(), {"BACKUP_ADMIN", "CLONE_ADMIN"});
+  }
+  if (const auto events =
+          cluster.query(master.key, "SELECT 1 FROM information_schema.EVENTS WHERE STATUS = 'ENABLED' LIMIT 1");
+      events && !events->empty()) {
+    std::ranges::copy(topology::supervisor::event_privileges(master.version), std::back_inserter(privileges));
+  }
+  return privileges;
+}
+
+// The statements run on the master and replicate, which also reaches replicas that are not known. Where filters or
+// delays would keep them from a replica, each server gets them unlogged, and the master last.
+class AccountPlanner {
+ public:
+  AccountPlanner(Cluster& cluster, const Options& options, const Accounts& accounts)
+      : cluster_(cluster),
+        options_(options),
+        accounts_(accounts),
+        is_logged_(std::ranges::none_of(
+            cluster.servers(), [&](const auto& each) { return has_filters(each) || is_behind(cluster, each); })) {}
+
+  // The privileges are listed by the object that they are granted on.
+  using Privileges = std::map<std::string, std::vector<std::string>>;
+
+  Result<void> add(const Credentials& login, const std::string& host, const Privileges& privileges) {
+    const ProvideAccount account{.user = login.user, .host = host, .password = login.password, .is_logged = is_logged_};
+    const auto of_master = grants_on(cluster_.master().key, account);
+    for (auto server = cluster_.servers().rbegin(); server != cluster_.servers().rend(); ++server) {
+      const bool is_master = &*server == &cluster_.master();
+      const auto grants = is_master || !of_master ? of_master : grants_on(server->key, account);
+      if (!grants) {
+        return grants.error();
+      }
+      // An earlier run's CREATE USER would stop the replica when it arrives.
+      const bool is_on_its_way = grants->empty() && !of_master->empty() && is_behind(cluster_, *server);
+      if (is_master || (!is_logged_ && !is_on_its_way)) {
+        add_steps(server->key, account, *grants, privileges);
+      }
+    }
+    return {};
+  }
+
+  Steps steps;
+
+ private:
+  static std::string name_of(const ProvideAccount& account) {
+    return sql_text(account.user) + "@" + sql_text(account.host);
+  }
+
+  // "" if it does not exist. Only the password proves that an account is ours.
+  Result<std::string> grants_on(const InstanceKey& server, const ProvideAccount& account) {
+    const auto exists = cluster_.text(server, fmt::format("SELECT 1 FROM mysql.user WHERE User = {} AND Host = {}",
+                                                          sql_text(account.user), sql_text(account.host)));
+    if (!exists || exists->empty()) {
+      return exists ? exists : failure("cannot list the accounts: {}", exists.error().message());
+    }
+    if (accounts_.are_new ||
+        (account.host == options_.account_host && !cluster_.try_login(server, {account.user, account.password}))) {
+      return failure(
+          "{} exists on {}, and no password in {} works for it from this host; run setup with the --output of the "
+          "earlier run, or choose another name with --account",
+          name_of(account), server.to_string(), options_.output.string());
+    }
+    return cluster_.text(server, "SHOW GRANTS FOR " + name_of(account));
+  }
+
+  void add_steps(const InstanceKey& server, ProvideAccount account, std::string grants, const Privileges& privileges) {
+    const auto start = server.to_string() + (is_logged_ ? ": " : ", unlogged: ");
+    if (grants.empty()) {
+      steps.push_back({start + "CREATE USER " + name_of(account) + " IDENTIFIED BY '...'",
+                       [=, &cluster = cluster_] { return create_account(cluster, server, account); }});
+    }
+    account.password.clear();
+    std::erase(grants, '`');
+    for (const auto& [object, names] : privileges) {
+      const auto is_granted = [&, suffix = " ON " + object](const std::string& name) {
+        return grants.find(name + ",") != std::string::npos || grants.find(name + suffix) != std::string::npos;
+      };
+      account.privileges = fmt::format("{} ON {}", fmt::join(names, ", "), object);
+      if (!std::ranges::all_of(names, is_granted)) {
+        steps.push_back({fmt::format("{}GRANT {} TO {}", start, account.privileges, name_of(account)),
+                         [=, &cluster = cluster_] { return cluster.change(server, account); }});
+      }
+    }
+  }
+
+  Cluster& cluster_;
+  const Options& options_;
+  const Accounts& accounts_;
+  bool is_logged_;
+};
+
+// What a login as this user depends on.
+std::string logins_of(Cluster& cluster, const InstanceKey& server, const std::string& user) {
+  const auto rows = cluster.text(
+      server, "SELECT CONCAT(Host, Repl_slave_priv) FROM mysql.user WHERE User = " + sql_text(user) + " ORDER BY 1");
+  return rows ? *rows : "";
+}
+
+}  // namespace
+
+std::string new_password() {
+  std::array<unsigned char, 13> bytes{};
+  if (RAND_bytes(bytes.data(), bytes.size()) != 1) {
+    throw std::runtime_error("the system gives no random numbers");
+  }
+  return fmt::format("Aa1-{:02x}", fmt::join(bytes, ""));
+}
+
+Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Accounts& accounts) {
+  const auto& master = cluster.master();
+  AccountPlanner::Privileges privileges{{"*.*", topology_privileges(cluster, options)}};
+  // Only this table shows that a MySQL master has the same filters as its replicas, so that they lack nothing.
+  if (!master.version.is_mariadb() && !master.replication_filters.value_or("").empty()) {
+    privileges["performance_schema.replication_applier_global_filters"] = {"SELECT"};
+  }
+  AccountPlanner planner(cluster, options, accounts);
+  auto done = options.replication_host.empty() ? check_replication_host(cluster, options.account_host) : Result<void>();
+  done = done ? planner.add(accounts.topology, options.account_host, privileges) : done;
+  done = done ? planner.add(accounts.replication, replication_host(options), {{"*.*", {"REPLICATION SLAVE"}}}) : done;
+  if (!done || planner.steps.empty()) {
+    return done ? Result<Steps>(Steps()) : done.error();
+  }
+  if (master.read_only) {
+    return failure("the master {} is read-only; make it writable first", master.key.to_string());
+  }
+  if (const auto own = cluster.text(master.key, "SHOW GRANTS"); own && own->find("GRANT OPTION") == std::string::npos) {
+    return failure(
+        "{} cannot grant privileges on {}; give it GRANT ALL ON *.* ... WITH GRANT OPTION, or name another "
+        "administrator with --user",
+        options.administrator.user, master.key.to_string());
+  }
+  return std::move(planner.steps);
+}
+
+Steps plan_channels(Cluster& cluster, const Options& options, const Accounts& accounts) {
+  Steps steps;
+  for (const auto& replica : cluster.servers()) {
+    const auto* const source = cluster.source_of(replica);
+    if (source == nullptr || replica.primary_channel()->user == accounts.replication.user) {
+      continue;
+    }
+    const auto& user = replica.primary_channel()->user;
+    const auto known = logins_of(cluster, source->key, user);
+    if (std::ranges::all_of(cluster.servers(), [&](const auto& each) {
+          return &each == &replica || logins_of(cluster, each.key, user) == known;
+        })) {
+      continue;
+    }
+    const auto has_account = [=, &cluster] {
+      return logins_of(cluster, source->key, accounts.replication.user).find(replication_host(options) + "Y") !=
+                     std::string::npos
+                 ? Result<void>()
+                 : failure("the account has not reached {}", source->key.to_string());
+    };
+    steps.push_back({fmt::format("{}: replicate as {}, because not every server has the account {}",
+                                 replica.key.to_string(), accounts.replication.user, user),
+                     [=, &cluster, &replica] {
+                       const auto arrived = cluster.await(has_account, std::chrono::seconds(10));
+                       cluster.set_replication_account(accounts.replication);
+                       return arrived ? cluster.operate("change-master-credentials", replica.key) : arrived;
+                     }});
+  }
+  return steps;
+}
+
+}  // namespace orchestrator::setup
