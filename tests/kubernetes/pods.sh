@@ -22,8 +22,8 @@ watch_leader() {
   password=$(kubectl get secret orchestrator-auth -o 'jsonpath={.data.password}' | base64 -d)
   kubectl get secret orchestrator-tls -o 'jsonpath={.data.ca\.crt}' | base64 -d >"$work/ca.crt"
   while sleep 0.2; do
-    curl -fsS -o /dev/null --max-time 4 --cacert "$work/ca.crt" -u "admin:$password" \
-      https://orchestrator.shop.svc.cluster.local:3000/api/running-operations || date
+    curl --fail-with-body -sS -o "$work/answer" --max-time 4 --cacert "$work/ca.crt" -u "admin:$password" \
+      https://orchestrator.shop.svc.cluster.local:3000/api/running-operations || echo "$(date +%T) $(<"$work/answer")"
   done
 }
 

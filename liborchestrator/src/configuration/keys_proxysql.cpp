@@ -65,8 +65,10 @@ constexpr Key proxysql_keys[] = {
     proxysql<&ProxySqlSettings::admin>("ProxySQLAdminAddress",
                                        "Admin interface of each proxy, host[:port]; masters are published there."),
     proxysql<&ProxySqlSettings::port>("ProxySQLAdminPort", "Port of an address that has none."),
-    Key{"ProxySQLAdminUser", field<&Configuration::proxysql, &ProxySqlSettings::user>, "A user of admin-admin_credentials; admin works only on the proxy's own host."},
-    Key{"ProxySQLAdminPassword", field<&Configuration::proxysql, &ProxySqlSettings::password>, "Its password, ${NAME} or ${file:/path}."},
+    Key{"ProxySQLAdminUser", field<&Configuration::proxysql, &ProxySqlSettings::user>,
+        "A user of admin-admin_credentials; admin works only on the proxy's own host."},
+    Key{"ProxySQLAdminPassword", field<&Configuration::proxysql, &ProxySqlSettings::password>,
+        "Its password, ${NAME} or ${file:/path}."},
     proxysql<&ProxySqlSettings::use_tls>("ProxySQLAdminUseTLS", "Connect with TLS, and verify the certificate."),
     proxysql<&ProxySqlSettings::writer_hostgroup>(
         "ProxySQLWriterHostgroup", "Hostgroup for the master of the one cluster whose servers are in it; 0 is none."),
@@ -74,7 +76,8 @@ constexpr Key proxysql_keys[] = {
                                                   "Hostgroup for that cluster's healthy replicas; 0 is none."),
     proxysql<&ProxySqlSettings::drain>("ProxySQLPreFailoverAction",
                                        "How a takeover holds back new statements before the master becomes read-only."),
-    Key{"ProxySQLHostgroups", field<&Configuration::proxysql, &ProxySqlSettings::hostgroups>, "Hostgroups by cluster alias; Reader is optional."},
+    Key{"ProxySQLHostgroups", field<&Configuration::proxysql, &ProxySqlSettings::hostgroups>,
+        "Hostgroups by cluster alias; Reader is optional."},
     proxysql<&ProxySqlSettings::ca_file>(
         "ProxySQLAdminCAFile",
         "Authorities (PEM) that sign the proxies' certificates, whose names are then not checked; the system's when "

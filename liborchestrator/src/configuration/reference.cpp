@@ -12,7 +12,8 @@ constexpr std::string_view introduction = R"(# Configuration
 
 <!-- Made from the table of keys in liborchestrator/src/configuration; a test tells how to make it again. -->
 
-The server reads one JSON object from the file given with `-config FILE`, which has to exist. Without `-config` it
+The server reads one JSON object from the file given with `-config FILE` or `ORCHESTRATOR_CONFIG_FILE`, which has to
+exist. Without either it
 reads `/etc/orchestrator.conf.json`, `conf/orchestrator.conf.json` and `orchestrator.conf.json`, each on top of the
 former, and skips those that do not exist; with none of them it runs on the defaults.
 
@@ -22,7 +23,8 @@ former, and skips those that do not exist; with none of them it runs on the defa
 - Of a name that comes again the last value counts, with a warning that says which that is. Comments are members whose
   name begins with no letter (`"#"`, `"_comment"`) or has *comment* in it; they may come as often as you like.
 - A password or token whose whole value is `${NAME}` is taken from the environment, and one whose whole value is
-  `${file:/path}` from that file, without its final line break. A missing variable or file is an error.
+  `${file:/path}` from that file, without its final line break. A missing variable or file is an error. Unless the key is
+  marked *restart*, the file is read again every second.
 - A credentials file has the form of a MySQL option file: `user` and `password` in a `[client]` section. What it has
   replaces the keys of the configuration file; what it lacks leaves them alone.
 - Regular expressions have the RE2 syntax, that of the Go program, and match anywhere in the text unless anchored.

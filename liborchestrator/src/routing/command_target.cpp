@@ -224,8 +224,8 @@ asio::awaitable<kvstore::Result<kvstore::RoutingErrors>> CommandTarget::check_ro
   };
   net::WakeUp pause(tasks_.executor());
   while (std::ranges::any_of(jobs_, has_just_begun) && Clock::now() + 500ms < deadline) {
-      co_await pause.wait_for(20ms);
-    }
+    co_await pause.wait_for(20ms);
+  }
   kvstore::RoutingErrors errors;
   for (const auto& [alias, jobs] : jobs_) {
     for (const auto& job : jobs) {

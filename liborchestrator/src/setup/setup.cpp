@@ -136,7 +136,7 @@ constexpr auto keeping_state =
     "\nThe group must begin with the state of the single node, which has the history and the clusters that were added "
     "by "
     "command. Before you start the nodes:\n"
-    "  orchestrator-client raft-backup --file single.backup\n"
+    "  orchestrator-client backup --file single.backup\n"
     "Stop the single node. On one new node, with its files installed, run as the user orchestrator:\n"
     "  orchestrator -config /etc/orchestrator.conf.json restore single.backup\n";
 

@@ -5,10 +5,10 @@
 #include <fmt/ranges.h>
 
 #include "state/applier.hpp"
+#include "state/cluster_commands.hpp"
 #include "state/downgrade.hpp"
 #include "state/numbers.hpp"
 #include "state/proposal.hpp"
-#include "state/cluster_commands.hpp"
 
 namespace orchestrator::state {
 

@@ -203,7 +203,7 @@ TEST_CASE("A group of an earlier release fails over at each step of its upgrade"
     group[upgraded].start();
     REQUIRE(group.has_members(3));
     REQUIRE(group.let_lead(leader));
-    REQUIRE(group_shows(group, {"failover-readiness", "shop"}, 0, "(semi-sync)"));
+    REQUIRE(group_shows(group, {"failover-readiness", "shop"}, 0, "while semi-sync holds"));
     REQUIRE(client.makes_progress(10, patience));
     const std::size_t dead = master;
     cluster.servers[dead].kill();

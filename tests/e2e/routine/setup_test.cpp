@@ -94,8 +94,7 @@ void check_three_commands(sandbox::Flavour flavour) {
   CHECK_FALSE(std::filesystem::exists(user.here + "/out"));
 
   const auto applied = user.setup({"--account", "guard", "--apply"});
-  // No takeover works before the MariaDB replicas have been restarted with log_slave_updates.
-  REQUIRE(applied.exit_status == (flavour == sandbox::Flavour::mariadb ? 1 : 0));
+  REQUIRE(applied.exit_status == 0);
   const auto configuration = e2e::file_text(user.here + "/out/orchestrator.conf.json");
   CHECK_THAT(applied.output + configuration, !Contains(sandbox::root_account().password));
   CHECK_THAT(user.setup({"--account", "guard", "--apply"}).output, Contains("Nothing is left to change"));
@@ -174,7 +173,7 @@ TEST_CASE("setup adds clusters to a node and to the group that follows it, and t
   };
   CHECK_THAT(add(blog, "shop"), Contains("gives the alias shop to other servers"));
   CHECK_THAT(add(blog, "blog"), Contains("is protected now"));
-  REQUIRE(user.shows("raft-backup --file " + user.here + "/single.backup", ""));
+  REQUIRE(user.shows("backup --file " + user.here + "/single.backup", ""));
   user.nodes.clear();
 
   const sandbox::PortLease raft;
