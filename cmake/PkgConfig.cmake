@@ -106,6 +106,9 @@ Libs: -L\${libdir} ${link_flags}
   install(FILES "${file}" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
 endfunction()
 
+if(TARGET orchestrator_client)
+  orchestrator_install_pkg_config(orchestrator_client)
+endif()
 get_property(targets GLOBAL PROPERTY orchestrator_libraries_targets)
 foreach(target IN LISTS targets)
   get_target_property(headers ${target} INTERFACE_HEADER_SETS)

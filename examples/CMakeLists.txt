@@ -35,6 +35,12 @@ if(TARGET orchestrator::client)
   add_executable(example_take_over take_over.cpp)
   orchestrator_configure_target(example_take_over)
   target_link_libraries(example_take_over PRIVATE orchestrator::client)
+
+  foreach(example IN ITEMS rolling_patch watch_clusters)
+    add_executable(example_${example} ${example}.cpp)
+    orchestrator_configure_target(example_${example})
+    target_link_libraries(example_${example} PRIVATE orchestrator::control)
+  endforeach()
 endif()
 
 if(TARGET orchestrator::node)

@@ -28,6 +28,7 @@ orchestrator_add_component(topology core
     src/core/mysql_gtid_text.cpp
     src/core/problems.cpp
     src/core/refusal.cpp
+    src/core/report_names.cpp
     src/core/search.cpp
     src/core/server_identity.cpp
     src/core/server_version.cpp

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Builds three examples outside the checkout, and has TEST run them against real servers:
+# Builds examples outside the checkout, and has TEST run them against real servers:
 #   examples.sh find_package|git TEST SOURCE BUILD CXX [SANITIZE]
 set -euo pipefail
 way=$1 test_program=$2 source_dir=$3 build_dir=$4 compiler=$5 sanitize=${6:-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-cp "$source_dir"/tests/consumer/examples/CMakeLists.txt "$source_dir"/examples/{embed_node,list_lagging_replicas,take_over}.cpp "$work"
+cp "$source_dir"/tests/consumer/examples/CMakeLists.txt "$source_dir"/examples/{embed_node,list_lagging_replicas,rolling_patch,take_over,watch_clusters}.cpp "$work"
 arguments=(-G Ninja -S "$work" -B "$work/build" -DCMAKE_CXX_COMPILER="$compiler")
 if [[ -n $sanitize ]]; then
   arguments+=(-DCMAKE_CXX_FLAGS="-fsanitize=$sanitize" -DORCHESTRATOR_SANITIZE="$sanitize")
@@ -20,5 +20,5 @@ else
   arguments+=(-DCMAKE_PREFIX_PATH="$work/prefix")
 fi
 cmake "${arguments[@]}"
-cmake --build "$work/build" --parallel 2 --target embed_node list_lagging_replicas take_over
+cmake --build "$work/build" --parallel 2 --target embed_node list_lagging_replicas rolling_patch take_over watch_clusters
 EXAMPLE_PROGRAMS=$work/build "$test_program"

@@ -27,6 +27,37 @@ std::string first_line(const std::filesystem::path& file) {
 
 }  // namespace
 
+TEST_CASE("The watcher follows a rolling patch after an election") {
+  sandbox::Topology servers(e2e::mariadb_star(2));
+  e2e::GroupOfServers group(3, {{"MySQLTopologyUser", e2e::quoted(sandbox::recovery_account().name)},
+                                {"MySQLTopologyPassword", e2e::quoted(sandbox::recovery_account().password)},
+                                {"ReplicationUser", e2e::quoted(sandbox::replication_account().name)},
+                                {"ReplicationPassword", e2e::quoted(sandbox::replication_account().password)},
+                                {"DetectClusterAliasQuery", R"("SELECT 'billing'")"}});
+  group.start();
+  REQUIRE(group[0].discover(servers[0], 2));
+  const auto urls = group[0].url() + "," + group[1].url() + "," + group[2].url();
+  sandbox::ProcessOptions options;
+  options.command = {example("watch_clusters"), urls};
+  options.log = group[0].directory() / "watched";
+  const sandbox::Process watcher(options);
+  const auto prints_master = [&](const sandbox::Server& master) {
+    const auto has_line = [&] {
+      return e2e::contains(sandbox::last_lines(options.log, 1), "billing: master " + master.endpoint());
+    };
+    return support::wait_until(has_line, 30s);
+  };
+  REQUIRE(prints_master(servers[0]));
+  group[group.leader()].kill();
+
+  const auto stopped = e2e::run({{example("rolling_patch"), urls, "billing", "false"}, {}, 60s});
+  CHECK(stopped.errors == "the patch failed; " + servers[1].endpoint() + " stays drained\n");
+  const auto patched = e2e::run({{example("rolling_patch"), urls, "billing", "true"}, {}, 60s});
+  CHECK(patched.errors + patched.output ==
+        servers[1].endpoint() + " is patched\n" + servers[0].endpoint() + " is patched\n");
+  CHECK(prints_master(servers[1]));
+}
+
 TEST_CASE("An embedded node joins a group, leads, fails over and publishes to its own store") {
   sandbox::Topology servers(e2e::mariadb_star(3));
   const auto account = sandbox::recovery_account();

@@ -70,6 +70,12 @@ configure group_client "REQUIRED COMPONENTS client" "${without_node[@]}" || fail
 expect_text group_client "has orchestrator::client"
 expect_no_text group_client "has orchestrator::node"
 
+# A tool that only calls a group needs no MySQL library.
+configure control "REQUIRED COMPONENTS control" "${without_node[@]}" || fail "control needs too much"
+! grep -q 'MARIADB_LIBRARY\|MYSQL_LIBRARY' "$work/control/build/CMakeCache.txt" || fail "control looks for a MySQL library"
+flags=$(grep '^Libs:' "$(find "$work/libraries" -name orchestrator-control.pc)")
+[[ $flags == *topology_core* && ! $flags =~ mariadb|mysql|recovery ]] || fail "control links $flags"
+
 # Neither does a parent project that takes the sources in for libtopology or the client.
 for library in topology client; do
   mkdir "$work/parent_$library"

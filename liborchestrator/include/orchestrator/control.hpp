@@ -14,6 +14,7 @@
 
 #include "orchestrator/control_error.hpp"
 #include "orchestrator/control_types.hpp"
+#include "orchestrator/group_types.hpp"
 #include "topology/durability.hpp"
 #include "topology/operations/request.hpp"
 #include "topology/supervisor/order.hpp"
@@ -63,6 +64,14 @@ class Control {
   Pending<std::vector<topology::supervisor::WhatIf>> what_if(const std::vector<topology::InstanceKey>& dead);
   // The newest first, 20 on a page.
   Pending<std::vector<RecoverySummary>> recoveries(unsigned page = 0);
+  // Also while it runs. Errors of these two: not_found.
+  Pending<RecoveryDetails> recovery(std::string_view uid);
+  Pending<ClusterExplanation> explain(std::string_view cluster);
+  // The newest first.
+  Pending<std::vector<AuditSummary>> audit(AuditFilter filter = {});
+  // Returns when something has changed since the cursor was given, or without topics after the timeout. With an empty
+  // cursor, and after an election, all topics have changed. It occupies one of ClientOptions::concurrent_calls.
+  Pending<Changes> watch(std::string_view cursor, std::chrono::milliseconds timeout);
 
   // There is a Report only if the operation took effect; Report::errors and Report::replicas list the parts that
   // failed. Its members for the supervisor's own use are not filled in. A takeover is refused unless Request::instance
@@ -101,6 +110,31 @@ class Control {
   // Checks the configuration on every node in contact, then reloads them, the leader last.
   // Errors: refused (no node was reloaded); failed (also if a change needs a restart).
   Pending<void> reload();
+  // Ends the alert of a cluster that has lost automatic failover. Errors: not_found, refused.
+  Pending<void> acknowledge_lost_protection(std::string_view cluster, std::string_view comment);
+
+  // Any node answers if there is no leader.
+  Pending<GroupSummary> group();
+  // Members are named by their Raft address. A node joins by itself; add_member() fails unless it has done so.
+  Pending<void> add_member(std::string_view address);
+  Pending<void> remove_member(std::string_view address);
+  Pending<void> transfer_leadership(std::string_view address);
+  // The content of a file for `orchestrator restore`, verified. It contains the digests of tokens.
+  Pending<std::string> backup();
+
+  Pending<std::vector<StoreSummary>> stores();
+  Pending<std::vector<ProxySummary>> proxies();
+  // Writes the master of one cluster, or of all, to every store now. Errors: not_found, failed.
+  Pending<void> publish(std::string_view cluster = {});
+  // Stop updating a former key, and expecting a store that is no longer configured. Errors: failed.
+  Pending<void> retire_key(std::string_view key);
+  Pending<void> retire_store(std::string_view store);
+
+  Pending<std::vector<TokenSummary>> tokens();
+  // Errors: refused, if the name is in use.
+  Pending<CreatedToken> create_token(TokenRequest token);
+  // Errors: not_found.
+  Pending<void> revoke_token(std::string_view name);
 
   // Returns when this server has been probed; the rest of its cluster follows. Errors: failed.
   Pending<void> discover(Key instance);

@@ -108,6 +108,44 @@ struct RecoverySummary {
   [[nodiscard]] bool has_ended() const noexcept { return ended_at.has_value(); }
 };
 
+struct CandidateSummary {
+  topology::InstanceKey key{};
+  std::string verdict{};  // "successor", "eligible" or "excluded"
+  std::string reason{};
+};
+
+struct RecoveryDetails {
+  struct Step {
+    std::chrono::sys_seconds at{};
+    std::string name{};
+    std::string phase{};  // "begins", "running", "done", "failed" …
+    std::string message{};
+  };
+  RecoverySummary summary{};
+  std::string verdict_reason{};
+  std::string missing_transactions{};  // a GTID set
+  std::vector<topology::InstanceKey> lost_replicas{};
+  std::vector<CandidateSummary> candidates{};
+  std::vector<Step> steps{};
+};
+
+// What a recovery of a cluster would do now.
+struct ClusterExplanation {
+  struct Blocker {
+    std::string kind{};
+    std::string problem{};
+    std::string remedy{};
+  };
+  topology::ClusterInfo cluster{};
+  std::vector<FindingSummary> findings{};
+  std::optional<topology::InstanceKey> failed{};
+  bool is_hypothetical = false;  // `failed` is alive
+  std::optional<topology::InstanceKey> successor{};
+  std::string message{};  // why there is none
+  std::vector<CandidateSummary> candidates{};
+  std::vector<Blocker> blockers{};  // of an automatic recovery
+};
+
 using topology::supervisor::DrainOptions;
 using topology::supervisor::DrainReport;
 

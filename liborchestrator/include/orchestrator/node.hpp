@@ -12,6 +12,7 @@
 #include "kvstore/kv_store.hpp"
 #include "orchestrator/control.hpp"
 #include "orchestrator/log.hpp"
+#include "orchestrator/node_ports.hpp"
 #include "orchestrator/settings.hpp"
 
 namespace orchestrator {
@@ -74,6 +75,7 @@ struct NodeOptions {
   std::filesystem::path control_socket{};
   // False: probes only on request, and therefore never recovers automatically (the server's -discovery=false).
   bool discovers = true;
+  NodePorts ports{};
 };
 
 // What the server runs: the replicated state, a member of the group, discovery, failover, hooks, publishing and the
@@ -86,8 +88,8 @@ class Node {
   // Blocks until the node is ready. Errors: those of launch(), and cannot_start.
   [[nodiscard]] static NodeResult<std::unique_ptr<Node>> start(const Settings& settings, NodeOptions options = {});
   // Returns at once; NodeOptions::on_state and wait() report the outcome.
-  // Errors: invalid_argument for a bad store or token, and if the process ignores SIGCHLD, which would discard the exit
-  // statuses of hooks; cannot_start if there is no thread for it.
+  // Errors: invalid_argument for a bad store, hook or token, and if the process ignores SIGCHLD, which would discard
+  // the exit statuses of hooks; cannot_start if there is no thread for it.
   [[nodiscard]] static NodeResult<std::unique_ptr<Node>> launch(const Settings& settings, NodeOptions options = {});
 
   Node(const Node&) = delete;

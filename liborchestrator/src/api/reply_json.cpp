@@ -28,7 +28,9 @@ http::Response problem_of(unsigned status, const Reply& reply) {
 http::Response success_of(const Reply& reply) {
   JsonWriter out;
   out.begin_object().key("message").text(reply.message.value_or("Done"));
-  return json_response(finish_reply(out, reply));
+  auto response = json_response(finish_reply(out, reply));
+  if (reply.is_secret) response.headers.add("Cache-Control", "no-store");
+  return response;
 }
 
 }  // namespace orchestrator::api

@@ -5,9 +5,17 @@ target_link_libraries(orchestrator_transport PUBLIC orchestrator_shared Boost::h
 target_include_directories(orchestrator_transport PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/include")
 
 # Control and Client.
-add_library(orchestrator_client STATIC client.cpp control.cpp exchange.cpp results.cpp)
-orchestrator_configure_public(orchestrator_client client client.hpp control.hpp control_error.hpp control_types.hpp
-  health.hpp)
-target_link_libraries(orchestrator_client
-  PUBLIC orchestrator::boost topology::recovery
+add_library(orchestrator_control STATIC client.cpp control.cpp exchange.cpp group_calls.cpp group_results.cpp results.cpp)
+orchestrator_configure_public(orchestrator_control control client.hpp control.hpp control_error.hpp control_types.hpp
+  group_types.hpp health.hpp)
+set_target_properties(orchestrator_control PROPERTIES OUTPUT_NAME orchestrator_client)
+target_link_libraries(orchestrator_control
+  PUBLIC orchestrator::boost topology::core
   PRIVATE orchestrator_transport Boost::json)
+
+# Released programs name this target, and may rely on getting topology::recovery with it.
+add_library(orchestrator_client INTERFACE)
+add_library(orchestrator::client ALIAS orchestrator_client)
+set_target_properties(orchestrator_client PROPERTIES EXPORT_NAME client)
+target_link_libraries(orchestrator_client INTERFACE orchestrator_control topology::recovery)
+install(TARGETS orchestrator_client EXPORT client-targets)

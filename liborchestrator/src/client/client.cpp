@@ -21,9 +21,12 @@ struct Client::Impl {
   client::HttpOutcome ask(const client::ControlRequest& request, client::HttpClient::Clock::time_point deadline) {
     if (client::HttpClient::Clock::now() >= deadline) return client::HttpFailure{"timed out waiting for other calls"};
     const auto make_request = [&](const client::Endpoint& leader) {
-      return client::HttpRequest{leader, "v3/" + request.path, request.body};
+      return client::HttpRequest{leader, request.path_below_api(), request.body};
     };
     auto asked = client::ask_leader(http, endpoints, {deadline, client::WithoutLeader::denying_node}, make_request);
+    if (!asked && !request.needs_leader) {
+      asked = client::ask_leader(http, endpoints, {deadline, client::WithoutLeader::any_node}, make_request);
+    }
     if (!asked) return client::HttpFailure{asked.error().message};
     if (auto* const failure = std::get_if<client::HttpFailure>(&asked->outcome)) {
       failure->reason.insert(0, display(asked->leader) + ": ");

@@ -3,10 +3,8 @@
 
 #include <boost/algorithm/string/join.hpp>
 #include <boost/json/serialize.hpp>
-#include <type_traits>
 
-#include "client/results.hpp"
-#include "shared/http_encoding.hpp"
+#include "client/calls.hpp"
 #include "topology/operations/table.hpp"
 
 namespace orchestrator {
@@ -14,31 +12,9 @@ namespace {
 
 namespace json = boost::json;
 namespace operations = topology::operations;
+using namespace client::calls;
 using client::ControlRequest;
 using topology::InstanceKey;
-using Prepared = ControlResult<ControlRequest>;
-
-ControlError bad_argument(std::string message) {
-  return {ControlErrc::invalid_argument, std::move(message)};
-}
-
-template <class T>
-Control::Pending<T> perform(Control& control, Prepared request) {
-  if (!request) co_return request.error();
-  if (request->path.find("//") != std::string::npos) co_return bad_argument("a host, cluster or recovery has no name");
-  const auto outcome = co_await client::Exchange::run(control, *request);
-  const auto body = client::body_or_error(*request, outcome);
-  if (!body) co_return body.error();
-  ControlResult<T> result;
-  if constexpr (!std::is_void_v<T>) {
-    try {
-      client::decode(*body, *result);
-    } catch (const std::exception&) {
-      result = client::without_answer(*request, "the answer to " + request->path + " has an unexpected form");
-    }
-  }
-  co_return result;
-}
 
 Control::Pending<void> one_then_other(Control::Pending<void> first, Control::Pending<void> second) {
   auto result = co_await std::move(first);
@@ -46,24 +22,30 @@ Control::Pending<void> one_then_other(Control::Pending<void> first, Control::Pen
   co_return result;
 }
 
+// The summary is read first, so that one of an ended recovery comes with all its steps.
+Control::Pending<RecoveryDetails> read_recovery(Control& control, std::string encoded_uid) {
+  const auto path = "recoveries/" + encoded_uid;
+  auto reading_summary = perform<std::vector<RecoveryDetails>>(control, reading("recoveries?uid=" + encoded_uid));
+  auto reading_steps = perform<std::vector<RecoveryDetails::Step>>(control, reading(path + "/steps"));
+  auto reading_candidates = perform<std::vector<CandidateSummary>>(control, reading(path + "/candidates"));
+  auto found = co_await std::move(reading_summary);
+  if (found && found->empty()) found = ControlError{ControlErrc::not_found, "There is no recovery " + encoded_uid};
+  if (!found) co_return found.error();
+  auto steps = co_await std::move(reading_steps);
+  if (!steps) co_return steps.error();
+  auto candidates = co_await std::move(reading_candidates);
+  if (!candidates) co_return candidates.error();
+  found->front().steps = std::move(*steps);
+  found->front().candidates = std::move(*candidates);
+  co_return std::move(found->front());
+}
+
 std::string segments_of(const InstanceKey& key) {
   return "/" + percent_encode(key.hostname) + "/" + std::to_string(key.port);
 }
 
-ControlRequest reading(const std::string& what, std::string_view cluster = {}) {
-  return {cluster.empty() ? what : "clusters/" + percent_encode(cluster) + "/" + what};
-}
-
-ControlRequest action(std::string path, const json::object& body = {}) {
-  return {.path = std::move(path), .body = json::serialize(body), .changes = true};
-}
-
 ControlRequest action_on(const InstanceKey& instance, const char* name, const json::object& body = {}) {
   return action("instances" + segments_of(instance) + "/" + name, body);
-}
-
-ControlRequest cluster_action(std::string_view cluster, const char* name, const json::object& body = {}) {
-  return action("clusters/" + percent_encode(cluster) + "/" + name, body);
 }
 
 // Defaults are left out, since a node refuses a field that its release does not know.
@@ -132,6 +114,20 @@ Control::Pending<std::vector<topology::supervisor::WhatIf>> Control::what_if(con
 
 Control::Pending<std::vector<RecoverySummary>> Control::recoveries(unsigned page) {
   return perform<std::vector<RecoverySummary>>(*this, reading("recoveries?page=" + std::to_string(page)));
+}
+
+Control::Pending<RecoveryDetails> Control::recovery(std::string_view uid) {
+  return read_recovery(*this, percent_encode(uid));
+}
+
+Control::Pending<ClusterExplanation> Control::explain(std::string_view cluster) {
+  return perform<ClusterExplanation>(*this,
+                                     ControlRequest{.path = "clusters/" + percent_encode(cluster) + "/explanation",
+                                                    .form = ControlRequest::Form::object});
+}
+
+Control::Pending<void> Control::acknowledge_lost_protection(std::string_view cluster, std::string_view comment) {
+  return perform<void>(*this, cluster_action(cluster, "acknowledge-lost-protection", {{"comment", comment}}));
 }
 
 Control::Pending<operations::Report> Control::run(const operations::Request& request) {

@@ -11,10 +11,18 @@
 namespace orchestrator::client {
 
 struct ControlRequest {
-  std::string path{};  // below /api/v3/, encoded
+  enum class Api { v3, legacy };
+  enum class Form { list, object, bytes };  // of the answer to a GET
+
+  std::string path{};  // below /api/v3/ or /api/, encoded
   std::string body{};  // JSON of a POST; "" for a GET
   bool changes = false;
   bool takes_long = false;
+  Api api = Api::v3;
+  Form form = Form::list;
+  bool needs_leader = true;
+
+  [[nodiscard]] std::string path_below_api() const { return api == Api::v3 ? "v3/" + path : path; }
 };
 
 // The caller resumes with the outcome when the last reference is dropped. So a transport that discards its pending

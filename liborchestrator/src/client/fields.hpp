@@ -1,7 +1,9 @@
 // Reads the members of an answer. One that earlier releases lack gives a default.
 #pragma once
 
+#include <algorithm>
 #include <boost/json/value.hpp>
+#include <ctime>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,6 +27,20 @@ inline std::string text_at(const boost::json::value& from, std::string_view name
 
 inline bool flag_at(const boost::json::value& from, std::string_view name) {
   return field(from, name) == true;
+}
+
+// In UTC, with a blank or a T between date and time.
+inline std::optional<std::chrono::sys_seconds> time_at(const boost::json::value& from, std::string_view name) {
+  auto text = text_at(from, name);
+  std::ranges::replace(text, 'T', ' ');
+  std::tm parts{};
+  if (::strptime(text.c_str(), "%Y-%m-%d %H:%M:%S", &parts) == nullptr) return std::nullopt;
+  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&parts)));
+}
+
+template <class Number = std::uint64_t>
+std::optional<Number> number_at(const boost::json::value& from, std::string_view name) {
+  return field(from, name).is_number() ? std::optional(from.at(name).to_number<Number>()) : std::nullopt;
 }
 
 template <class Convert>

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <boost/json/parse.hpp>
-#include <ctime>
 
 #include "client/fields.hpp"
 
@@ -12,15 +11,6 @@ namespace {
 
 namespace json = boost::json;
 using topology::InstanceKey;
-
-// In UTC, with a blank or a T between date and time.
-std::optional<std::chrono::sys_seconds> time_at(const json::value& from, std::string_view name) {
-  auto text = text_at(from, name);
-  std::ranges::replace(text, 'T', ' ');
-  std::tm parts{};
-  if (::strptime(text.c_str(), "%Y-%m-%d %H:%M:%S", &parts) == nullptr) return std::nullopt;
-  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&parts)));
-}
 
 topology::operations::Statement statement_from(const json::value& from) {
   return {key_from(from.at("Key")), text_at(from, "Statement")};
@@ -61,11 +51,21 @@ ControlResult<json::value> body_or_error(const ControlRequest& request, const Ht
     return without_answer(request, failure->reason);
   }
   const auto& answer = std::get<HttpAnswer>(outcome);
+  if (request.form == ControlRequest::Form::bytes && answer.status == 200) return json::value(answer.body);
   json::parse_options parsing;
   parsing.allow_invalid_utf8 = true;
   boost::system::error_code ignored;  // the body is null then
   auto body = json::parse(answer.body, ignored, {}, parsing);
-  const bool is_expected = request.body.empty() ? body.is_array() : field(body, "message").is_string();
+  if (request.api == ControlRequest::Api::legacy && field(body, "Code") == "ERROR") {
+    // The legacy API has one status for all errors.
+    const auto text = text_at(body, "Message");
+    return ControlError{
+        text.find("Unauthorized") != std::string::npos ? ControlErrc::access_denied : ControlErrc::unavailable, text};
+  }
+  if (request.api == ControlRequest::Api::legacy && field(body, "Code") == "OK")
+    body = json::value(field(body, "Details"));
+  const bool has_form = request.form == ControlRequest::Form::list ? body.is_array() : body.is_object();
+  const bool is_expected = request.body.empty() ? has_form : field(body, "message").is_string();
   if ((answer.status == 200 && is_expected) || text_at(field(body, "report"), "End") == "partial") return body;
   auto message = text_at(body, "title");
   if (message.empty()) message = "unexpected answer with status " + std::to_string(answer.status) + " " + answer.reason;
@@ -152,6 +152,36 @@ void decode(const json::value& from, RecoverySummary& recovery) {
   recovery.ended_at = time_at(from, "RecoveryEndTimestamp");
   recovery.verdict = topology::recovery::parse_certificate_verdict(text_at(certificate, "Verdict"));
   recovery.is_provisional = !text_at(certificate, "ProvisionalUntil").empty();
+}
+
+void decode(const json::value& from, CandidateSummary& candidate) {
+  candidate = {key_from(from.at("Key")), text_at(from, "Verdict"), text_at(from, "Reason")};
+}
+
+void decode(const json::value& from, RecoveryDetails::Step& step) {
+  step = {time_at(from, "at").value(), text_at(from, "name"), text_at(from, "phase"), text_at(from, "message")};
+}
+
+void decode(const json::value& from, RecoveryDetails& recovery) {
+  decode(from, recovery.summary);
+  recovery.verdict_reason = text_at(field(from, "Certificate"), "Reason");
+  recovery.missing_transactions = text_at(field(from, "Certificate"), "Missing");
+  recovery.lost_replicas = list_at(from, "LostReplicas", key_from);
+}
+
+void decode(const json::value& from, ClusterExplanation& explanation) {
+  const auto blocker_from = [](const json::value& each) {
+    return ClusterExplanation::Blocker{text_at(each, "Kind"), text_at(each, "Reason"), text_at(each, "Remedy")};
+  };
+  const auto& plan = from.at("Plan");
+  explanation = {.cluster = cluster_from(from.at("Cluster")),
+                 .failed = key_at(from, "Key"),
+                 .is_hypothetical = flag_at(from, "IsHypothetical"),
+                 .successor = key_at(plan, "SuccessorKey"),
+                 .message = text_at(plan, "Message"),
+                 .blockers = list_at(plan, "Blockers", blocker_from)};
+  decode(field(from, "Analysis"), explanation.findings);
+  decode(field(plan, "Verdicts"), explanation.candidates);
 }
 
 void decode(const json::value& from, DrainReport& report) {

@@ -25,9 +25,22 @@ void decode(const boost::json::value& from, RecoverySummary& recovery);
 void decode(const boost::json::value& from, RecoverResult& result);
 void decode(const boost::json::value& from, DrainReport& report);
 void decode(const boost::json::value& from, topology::operations::Report& report);
+void decode(const boost::json::value& from, CandidateSummary& candidate);
+void decode(const boost::json::value& from, RecoveryDetails::Step& step);
+void decode(const boost::json::value& from, RecoveryDetails& recovery);
+void decode(const boost::json::value& from, ClusterExplanation& explanation);
+void decode(const boost::json::value& from, GroupSummary& summary);
+void decode(const boost::json::value& from, StoreSummary& store);
+void decode(const boost::json::value& from, ProxySummary& proxy);
+void decode(const boost::json::value& from, AuditSummary& entry);
+void decode(const boost::json::value& from, TokenSummary& token);
+void decode(const boost::json::value& from, CreatedToken& token);
+void decode(const boost::json::value& from, Changes& changes);
+void decode(const boost::json::value& from, std::string& bytes);
 
 template <class T>
 void decode(const boost::json::value& from, std::vector<T>& list) {
+  if (from.is_null()) return;
   for (const auto& element : from.as_array()) decode(element, list.emplace_back());
 }
 

@@ -1,6 +1,7 @@
 // The server's configuration as one plain value.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -9,6 +10,8 @@
 #include "configuration/topology_settings.hpp"
 
 namespace orchestrator {
+
+struct NodePorts;
 
 // A value-initialised Configuration holds the defaults and is usable: the server runs without any file. Parts are
 // handed to the components that need them; nothing reads a configuration from a global.
@@ -32,6 +35,7 @@ struct Configuration {
   GraphiteSettings graphite;
   AgentSettings agents;
   ClientCheckSettings client_check;
+  std::shared_ptr<const NodePorts> ports;  // of an embedded node; may be null
 };
 
 // Every key with its value as a JSON object, in the order of the reference page; secrets are redacted.

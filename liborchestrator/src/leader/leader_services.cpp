@@ -130,6 +130,7 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
   }
   leader_services->publishing_ = std::move(*publishing);
   self->hook_settings_ = configuration.hooks;
+  self->functions_ = configuration.ports;
   self->supervisor_ =
       std::make_unique<topology::Supervisor>(executor, *self->discovery_, supervisor_policy(configuration),
                                              self->supervisor_ports(executor, configuration, ports));
@@ -161,7 +162,7 @@ topology::SupervisorPorts LeaderServices::supervisor_ports(const asio::any_io_ex
   };
   result.pause_writes = [this](std::string alias) { return publishing_->routing().pause_writes(std::move(alias)); };
   result.resume_writes = [this](std::string alias) { return publishing_->routing().resume_writes(std::move(alias)); };
-  result.hooks = hook_port(hooks_, hook_settings_);
+  result.hooks = hook_port(hooks_, hook_settings_, functions_);
   result.events = supervisor_events(executor, ports.metrics, ports.operators);
   result.shared_monitor = &ports.monitor;
   result.hostname = machine_name();

@@ -72,6 +72,7 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   ReplicatedStore store_;
   HookRunner hooks_;
   HookSettings hook_settings_;
+  std::shared_ptr<const NodePorts> functions_;
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<topology::Discovery> discovery_;
   PublishingSettings publishing_settings_;

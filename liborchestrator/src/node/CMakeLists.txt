@@ -11,6 +11,7 @@ add_library(orchestrator_node STATIC
   go_state.cpp
   go_tables.cpp
   graphite_sender.cpp
+  embedded_ports.cpp
   fitness.cpp
   fitness_watch.cpp
   group_watch.cpp
@@ -46,7 +47,7 @@ target_link_libraries(orchestrator_node
 
 # Node and Settings. Whoever links only this target cannot include a private header.
 add_library(orchestrator_embedded STATIC node.cpp node_run.cpp own_request.cpp reloader.cpp settings.cpp)
-orchestrator_configure_public(orchestrator_embedded node diagnostic.hpp log.hpp node.hpp settings.hpp setup.hpp)
+orchestrator_configure_public(orchestrator_embedded node diagnostic.hpp log.hpp node.hpp node_ports.hpp settings.hpp setup.hpp)
 target_link_libraries(orchestrator_embedded
   PUBLIC orchestrator::client kvstore::kvstore
   PRIVATE orchestrator_node orchestrator_provisioning)

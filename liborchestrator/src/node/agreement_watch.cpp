@@ -8,6 +8,7 @@
 #include "http/forwarding.hpp"
 #include "logging/logged_tasks.hpp"
 #include "node/api_settings.hpp"
+#include "node/embedded_ports.hpp"
 
 namespace orchestrator {
 
@@ -53,6 +54,7 @@ void AgreementWatch::add_routes(api::RouteTable routes) {
 std::string AgreementWatch::own_report() const {
   boost::json::object report;
   report["Settings"] = boost::json::value_from(own_settings_);
+  report["Ports"] = port_names(parts_.configuration.ports.get());
   for (const auto& refused : parts_.monitor.refused_logins()) {
     report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
   }
@@ -65,6 +67,9 @@ void AgreementWatch::take_report(const std::string& member, std::string_view rep
   std::vector<std::string_view> keys;
   for (const auto& [key, digest] : own_settings_) {
     if (text_in(document, "/Settings/" + key).value_or(digest) != digest) keys.push_back(key);
+  }
+  if (text_in(document, "/Ports").value_or("") != port_names(parts_.configuration.ports.get())) {
+    keys.emplace_back("NodeOptions::ports");
   }
   if (keys.empty()) differs_since_.erase(member);
   const bool has_lasted =

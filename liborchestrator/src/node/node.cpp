@@ -15,6 +15,7 @@
 #include "logging/log.hpp"
 #include "net/tasks.hpp"
 #include "node/backend.hpp"
+#include "node/embedded_ports.hpp"
 #include "node/go_state.hpp"
 #include "node/node_run.hpp"
 #include "settings/group_settings.hpp"
@@ -173,6 +174,9 @@ NodeResult<std::unique_ptr<Node>> Node::launch(const Settings& settings, NodeOpt
   if (const auto checked = check_own_stores(data.configuration.kv); !checked) {
     return NodeError{NodeErrc::invalid_argument, checked.error().context};
   }
+  const auto ports = checked_ports(options.ports);
+  if (!ports) return ports.error();
+  data.configuration.ports = *ports;
   if (!client::is_one_word(options.token)) return NodeError{NodeErrc::invalid_argument, "the token must be one word"};
   if (discards_exit_statuses()) {
     return NodeError{NodeErrc::invalid_argument,

@@ -16,7 +16,8 @@ namespace {
 http::Request own_request(const client::ControlRequest& asked, const Configuration& configuration,
                           const std::string& token) {
   // Control encodes each part of the path, so it can be parsed.
-  auto target = http::parse_target(configuration.http.url_prefix + "/api/v3/" + asked.path).value_or(http::Target());
+  auto target =
+      http::parse_target(configuration.http.url_prefix + "/api/" + asked.path_below_api()).value_or(http::Target());
   http::Request request;
   request.method = asked.body.empty() ? http::Method::get : http::Method::post;
   request.target = std::move(target.text);

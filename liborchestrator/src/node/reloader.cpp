@@ -53,6 +53,7 @@ std::string Reloader::take_configuration(LoadOutcome loaded) {
     return SettingsError{outcome.diagnostics}.message();
   }
   outcome.configuration->kv.own_stores = current.kv.own_stores;
+  outcome.configuration->ports = current.ports;
   keep_previous_accounts(current, *outcome.configuration);
   current = *outcome.configuration;
   restart_keys_ = outcome.restart_keys;

@@ -42,6 +42,7 @@ std::string RequestDrain::waited_for(Which which, Clock::time_point begun) const
   std::string text;
   const auto now = Clock::now();
   for (const auto& request : application_.running()) {
+    if (which == Which::present && request.what.ends_with("/api/v3/changes")) continue;  // a watcher always has one
     const auto lasted = now - request.since;
     if (which == Which::all || request.since <= begun || lasted >= moment) {
       text += fmt::format("{}{} of {}, for {} s", text.empty() ? "" : "; ", request.what, request.client,

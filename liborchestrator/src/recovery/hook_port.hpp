@@ -3,6 +3,7 @@
 
 #include "hooks/hook_runner.hpp"
 #include "metrics/metrics.hpp"
+#include "orchestrator/node_ports.hpp"
 #include "state/records.hpp"
 #include "topology/supervisor/ports.hpp"
 
@@ -11,8 +12,9 @@ namespace orchestrator {
 // Logs and counts each command. The metrics outlive the runner.
 [[nodiscard]] HookRunnerOptions hook_options(Metrics& metrics);
 
-// Runner and settings outlive the port; the settings may change.
-[[nodiscard]] topology::supervisor::HookPort hook_port(HookRunner& runner, const HookSettings& settings);
+// Runner and settings outlive the port; the settings may change. The functions may be null.
+[[nodiscard]] topology::supervisor::HookPort hook_port(HookRunner& runner, const HookSettings& settings,
+                                                       const std::shared_ptr<const NodePorts>& functions = nullptr);
 
 // One for each command, dated when it began, with its exit status and the end of its output. The commands themselves,
 // which may hold secrets, are only numbered.

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "orchestrator/node_ports.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -121,6 +123,10 @@ std::shared_ptr<const topology::mysql::ProbeSettings> probe_settings(const Confi
   auto settings = std::make_shared<topology::mysql::ProbeSettings>();
   settings->credentials = {connection.user, connection.password.reveal()};
   settings->tls = tls_options(connection);
+  if (configuration.ports) {
+    settings->credentials_of = configuration.ports->credentials;
+    settings->promotion_rule_of = configuration.ports->promotion_rule;
+  }
   if (!connection.previous.user.empty()) {
     settings->previous_credentials = {connection.previous.user, connection.previous.password.reveal()};
   }

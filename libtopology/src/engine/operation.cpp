@@ -86,11 +86,6 @@ Error named(Error error) {
   return error;
 }
 
-std::string_view to_string(End end) noexcept {
-  constexpr std::array<std::string_view, 5> names{"done", "refused", "undone", "partial", "unfinished"};
-  return names.at(static_cast<std::size_t>(end));
-}
-
 Operation::Operation(const boost::asio::any_io_executor& executor, Request asked, std::shared_ptr<const Topology> fleet,
                      Options with, Ports from)
     : request(std::move(asked)),

@@ -160,6 +160,10 @@ class Decoder {
         decoded_.warnings.push_back(not_understood(Part::promotion_rule, rule, "a promotion rule"));
       }
     }
+    if (const auto& rule_of = context_.settings->promotion_rule_of) {
+      const auto rule = rule_of(instance().key);
+      attributes.promotion_rule = rule ? rule : attributes.promotion_rule;
+    }
     if (const auto priority = single_text(results_, Part::semi_sync_priority); !priority.empty()) {
       const auto value = to_double(priority);
       if (value && *value >= 0 && *value <= 1'000'000) {

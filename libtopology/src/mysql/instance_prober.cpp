@@ -59,6 +59,9 @@ const ProbeSettings& ProbeSettings::of(const InstanceKey& server) const {
 
 ConnectOptions ProbeSettings::connect_options(const InstanceKey& server) const {
   const auto& own = of(server);
+  if (auto account = own.credentials_of ? own.credentials_of(server) : std::nullopt) {
+    return {.server = server, .credentials = *std::move(account), .tls = own.tls};
+  }
   return {.server = server,
           .credentials = own.credentials,
           .tls = own.tls,

@@ -15,9 +15,6 @@
 namespace topology::recovery {
 namespace {
 
-// In the order of the enumeration.
-constexpr std::array<std::string_view, 3> verdict_names{"LOSSLESS", "BOUNDED", "UNKNOWN"};
-
 // What the master had committed when it was pinged; MariaDB's also has what still waited for an acknowledgement.
 // Nothing when transactions have no GTIDs, since a set then does not tell what is there.
 std::optional<TransactionSet> set_of(const MasterLastSeen& ping, const LostMaster& lost) {
@@ -257,16 +254,6 @@ class Examination {
 };
 
 }  // namespace
-
-std::string_view to_string(CertificateVerdict verdict) noexcept {
-  return verdict_names.at(static_cast<std::size_t>(verdict));
-}
-
-std::optional<CertificateVerdict> parse_certificate_verdict(std::string_view text) noexcept {
-  const auto* const found = std::find(verdict_names.begin(), verdict_names.end(), text);
-  return found == verdict_names.end() ? std::nullopt
-                                      : std::optional(static_cast<CertificateVerdict>(found - verdict_names.begin()));
-}
 
 Certificate certify(const CertificateEvidence& evidence) {
   Certificate certificate;

@@ -34,12 +34,35 @@ inline bool has_two_replicas(Control& control, const InstanceKey& master) {
       30s, 50ms);
 }
 
+// Needs an administrator's rights.
+inline void check_administration(Control& control) {
+  const auto group = blocking(control.group()).value();
+  CHECK(std::ranges::count(group.members, "leader", &orchestrator::GroupSummary::Member::role) == 1);
+  CHECK(kind_of(control.add_member(group.leader)) == "ok");
+  CHECK_FALSE(blocking(control.backup()).value().empty());
+
+  CHECK(kind_of(control.create_token({.name = "ci", .role = "viewer", .clusters = ""})) == "invalid-argument");
+  const auto token = blocking(control.create_token({.name = "ci", .role = "viewer", .clusters = "shop"})).value();
+  CHECK_THAT(token.secret, Catch::Contains("_ci_"));
+  CHECK(kind_of(control.create_token({.name = "ci", .role = "viewer"})) == "refused");
+  CHECK(blocking(control.tokens()).value().at(0).clusters == "shop");
+  CHECK(kind_of(control.revoke_token("ci")) == "ok");
+  CHECK(kind_of(control.revoke_token("ci")) == "not-found");
+}
+
 inline void check_contract(Control& control, const InstanceKey& master, const InstanceKey& one,
                            const InstanceKey& other) {
   CHECK(blocking(control.topology(master.to_string())).value().size() == 3);
   CHECK(blocking(control.readiness(master.to_string())).value().at(0).master == master);
   CHECK(blocking(control.what_if({one})).value().at(0).dead.at(0) == one);
   CHECK(kind_of(control.findings()) == "ok");
+  CHECK(blocking(control.explain(master.to_string())).value().candidates.size() == 2);
+  CHECK(kind_of(control.explain("nonsense")) == "not-found");
+  CHECK(kind_of(control.recovery("nonsense")) == "not-found");
+  CHECK(kind_of(control.publish("nonsense")) == "not-found");
+  CHECK(kind_of(control.retire_store("nonsense")) == "failed");
+  CHECK(kind_of(control.retire_key("nonsense")) == "failed");
+  CHECK(blocking(control.proxies()).value().empty());
   CHECK(kind_of(control.topology("nonsense")) == "not-found");
   CHECK(kind_of(control.acknowledge("nonsense", "seen")) == "not-found");
   CHECK(kind_of(control.forget({"127.0.0.1", 0})) == "invalid-argument");
@@ -53,7 +76,11 @@ inline void check_contract(Control& control, const InstanceKey& master, const In
   CHECK(blocking(control.run(move)).error().refusal == "maintenance");
   CHECK(kind_of(control.end_maintenance(one)) == "ok");
 
+  const auto before = blocking(control.watch("", 10s)).value();
+  CHECK(before.has("topology"));
   CHECK(kind_of(control.tag(one, "role=a/b")) == "ok");
+  CHECK(
+      support::wait_until([&] { return blocking(control.watch(before.cursor, 10s)).value().has("annotations"); }, 10s));
   CHECK(blocking(control.annotations()).value().at(0).tags.at(0) == "role=a/b");
   CHECK(kind_of(control.untag(one, "role")) == "ok");
   CHECK(kind_of(control.begin_downtime(one, "ann", "disk", 1h)) == "ok");

@@ -67,7 +67,15 @@ TEST_CASE("Control is the same through the leader and a follower of an HTTPS gro
   REQUIRE(has_two_replicas(*control, key(1)));
   CHECK_THAT(e2e::run(example).errors, Catch::StartsWith("refused: "));
   CHECK(kind_of(control->acknowledge(blocking(control->recoveries()).value().at(0).uid, "planned")) == "ok");
-  CHECK(blocking(control->recoveries()).value().at(0).is_acknowledged);
+  const auto takeover = blocking(control->recovery(blocking(control->recoveries()).value().at(0).uid)).value();
+  CHECK(takeover.summary.is_acknowledged);
+  CHECK_FALSE(takeover.steps.empty());
+  CHECK(kind_of(control->tokens()) == "access-denied");
+  CHECK(kind_of(control->backup()) == "access-denied");
+  CHECK(kind_of(control->create_token({.name = "more", .role = "admin"})) == "access-denied");
+
+  nodes.front().kill();
+  CHECK(support::wait_until([&] { return blocking(control->group()).value().leader.empty(); }, 30s));
 }
 
 TEST_CASE("A change without a clear answer has an unknown outcome and is sent once") {

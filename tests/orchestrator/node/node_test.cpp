@@ -2,6 +2,8 @@
 #include "orchestrator/node.hpp"
 
 #include <atomic>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <csignal>
 #include <deque>
 #include <future>
@@ -63,6 +65,16 @@ auto handler_of(int signal) {
   return action.sa_handler;
 }
 
+enum class HookBehavior { refuses, throws, hangs, agrees };
+
+boost::asio::awaitable<std::string> behave(HookBehavior behavior) {
+  const auto executor = co_await boost::asio::this_coro::executor;
+  boost::asio::steady_timer timer(executor, behavior == HookBehavior::hangs ? 1h : 0h);
+  co_await timer.async_wait(boost::asio::use_awaitable);
+  if (behavior == HookBehavior::throws) throw std::runtime_error("a bug in the hook");
+  co_return behavior == HookBehavior::refuses ? "change freeze" : "";
+}
+
 }  // namespace
 
 TEST_CASE("Three nodes in one process form a group, and Control works on its leader and a follower") {
@@ -90,6 +102,7 @@ TEST_CASE("Three nodes in one process form a group, and Control works on its lea
   REQUIRE(has_two_replicas(follower, key(0)));
   check_contract(nodes[leader]->control(), key(0), key(1), key(2));
   check_contract(follower, key(0), key(1), key(2));
+  check_administration(follower);
   for (std::size_t at = 0; at < 3; ++at) {
     CHECK(logs[at].has("serves on " + files[at].url()));
     CHECK_FALSE(logs[at].has("serves on " + files[(at + 1) % 3].url()));
@@ -100,6 +113,61 @@ TEST_CASE("Three nodes in one process form a group, and Control works on its lea
   CHECK_FALSE(logs[leader].has("nobody takes over"));
   CHECK(kind_of(nodes[leader]->control().disable_recoveries()) == "unavailable");
   CHECK(kind_of(nodes[(leader + 1) % 3]->control().disable_recoveries()) == "ok");
+
+  auto& rest = nodes[(leader + 1) % 3]->control();
+  CHECK(kind_of(rest.remove_member(files.raft_address(leader))) == "ok");
+  const auto next = files.raft_address((find_leader() == (leader + 1) % 3 ? leader + 2 : leader + 1) % 3);
+  CHECK(kind_of(rest.transfer_leadership(next)) == "ok");
+  CHECK(support::wait_until([&] { return blocking(rest.group()).value().leader == next; }, 30s));
+  CHECK(blocking(rest.group()).value().members.size() == 2);
+}
+
+TEST_CASE("A node takes accounts, promotion rules and hooks from functions, and names a voter without them") {
+  sandbox::Topology servers(e2e::mariadb_star(3));
+  const auto key = [&](std::size_t at) { return InstanceKey{servers[at].host(), servers[at].port()}; };
+  std::atomic behavior = HookBehavior::refuses;
+  Log log;
+  orchestrator::NodeOptions options{.log = log.sink(), .stores = {std::make_shared<kvstore::MemoryStore>("own")}};
+  options.ports.credentials = [account = sandbox::recovery_account()](const InstanceKey&) {
+    return topology::mysql::Credentials{account.name, account.password};
+  };
+  options.ports.promotion_rule = [preferred = key(2)](const InstanceKey& server) {
+    return server == preferred ? topology::PromotionRule::prefer : throw std::runtime_error("not in the inventory");
+  };
+  options.ports.hooks[topology::HookMoment::pre_graceful_takeover] = [&](const auto&) { return behave(behavior); };
+  e2e::GroupOfServers files(2, {{"MySQLTopologyUser", R"("nobody")"},
+                                {"ReplicationUser", e2e::quoted(sandbox::replication_account().name)},
+                                {"ReplicationPassword", e2e::quoted(sandbox::replication_account().password)},
+                                {"AuditToBackendDB", "true"},
+                                {"PreGracefulTakeoverProcessesTimeoutSeconds", "1"}});
+  const auto node = Node::start(settings_of(files[0]), options).value();
+  const auto plain = Node::start(settings_of(files[1]), {.log = log.sink()}).value();
+  auto& control = node->control();
+  REQUIRE(support::wait_until(
+      [&] {
+        if (!node->status().value().is_leader) kind_of(control.transfer_leadership(files.raft_address(0)));
+        return kind_of(control.discover(key(0))) == "ok";
+      },
+      30s, 100ms));
+  REQUIRE(has_two_replicas(control, key(0)));
+  REQUIRE(node->reload().has_value());
+
+  const Request takeover("graceful-master-takeover-auto", key(0));
+  for (const auto& [kind, text] :
+       {std::pair(HookBehavior::refuses, "change freeze"), std::pair(HookBehavior::throws, "a bug in the hook"),
+        std::pair(HookBehavior::hangs, "did not end within 1000 ms")}) {
+    behavior = kind;
+    CHECK_THAT(blocking(control.run(takeover)).error().message, Catch::Contains(text));
+  }
+  behavior = HookBehavior::agrees;
+  CHECK(blocking(control.run(takeover)).value().successor == key(2));
+  CHECK(log.has("NodePorts::promotion_rule threw an exception"));
+  CHECK(kind_of(control.publish(key(2).to_string())) == "ok");
+  CHECK(blocking(control.stores()).value().at(0).masters.at(0).value == key(2).to_string());
+  CHECK(blocking(control.audit({.instance = key(0).to_string()})).value().at(0).instance == key(0));
+  const auto names_ports = [](const auto& each) { return e2e::contains(each.problem, "NodeOptions::ports"); };
+  CHECK(support::wait_until(
+      [&] { return std::ranges::any_of(blocking(control.group()).value().problems, names_ports); }, 40s, 200ms));
 }
 
 TEST_CASE("A node reports its states, reloads, and leaves the signals of the process alone") {

@@ -87,6 +87,7 @@ asio::awaitable<Reply> create_api_token(const ApiServices& services, RequestCont
     co_return Reply::unconfirmed(applied.error());
   }
   auto reply = Reply::done("API token created; it is shown only once", json_text(secret));
+  reply.report = R"({"Token":)" + reply.details + "}";
   reply.is_secret = true;
   co_return reply;
 }

@@ -1,4 +1,4 @@
-// Streams of server-sent events.
+// Reports changes as a stream of server-sent events, or in answer to a request that waits.
 #include "api/legacy/routes_events.hpp"
 
 #include <boost/asio/steady_timer.hpp>
@@ -11,7 +11,9 @@
 #include <utility>
 
 #include "api/change_feed.hpp"
+#include "api/envelope.hpp"
 #include "api/request_values.hpp"
+#include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -93,6 +95,26 @@ class Stream {
   Clock::time_point spoke_at_ = Clock::now();
 };
 
+// The wait is short, so that it delays neither a stop nor the move to a new leader.
+asio::awaitable<http::Response> wait_for_change(std::shared_ptr<Streams> streams, http::RequestContext context) {
+  constexpr std::uint64_t most_milliseconds = 2000;
+  const auto asked = id_of(query_value(context, "wait")).value_or(0);
+  const auto deadline = Clock::now() + std::chrono::milliseconds(std::min<std::uint64_t>(asked, most_milliseconds));
+  const auto told = streams->sequence_of(query_value(context, "cursor"));
+  const auto executor = co_await asio::this_coro::executor;
+  asio::steady_timer timer(executor);
+  auto& feed = streams->feed;
+  co_await feed.look(Clock::now());
+  while (feed.latest() == told && Clock::now() < deadline) {
+    timer.expires_at(std::min(deadline, Clock::now() + pause_between_looks));
+    co_await timer.async_wait(asio::use_awaitable);
+    co_await feed.look(Clock::now());
+  }
+  JsonWriter out;
+  out.begin_object().key("cursor").text(streams->run + "." + std::to_string(feed.latest()));
+  co_return json_response(out.key("topics").raw(feed.changed_since(told)).end_object().take());
+}
+
 // The answer repeats the id from which the stream goes on.
 http::Response first_lines(const Streams& streams, const http::RequestContext& context) {
   if (streams.open >= most_streams) {
@@ -119,6 +141,8 @@ std::function<http::BodySource(const http::Response&, const http::Peer&)> add_ev
   const auto answer = [streams](const http::RequestContext& context) { return first_lines(*streams, context); };
   router.add({url_prefix + "/api/v3/events", http::Access::anyone, http::Effect::reads, http::SyncHandler(answer),
               http::Answers::here});
+  router.add({url_prefix + "/api/v3/changes", http::Access::anyone, http::Effect::reads,
+              http::AsyncHandler(std::bind_front(wait_for_change, streams))});
   return [streams](const http::Response& response, const http::Peer& peer) -> http::BodySource {
     const auto told = streams->sequence_of(response.headers.find(id_field).value_or(""));
     auto stream = std::make_shared<Stream>(streams, peer.is_there, told);

@@ -38,7 +38,7 @@ struct CommandRoute {
 };
 
 constexpr auto optional_texts = std::to_array<std::string_view>(
-    {"allow", "durability", "rebuild", "instances", "dc", "owner", "duration", "timeout", "tag"});
+    {"allow", "clusters", "durability", "rebuild", "instances", "dc", "owner", "duration", "timeout", "tag"});
 
 std::vector<CommandRoute> reading_routes() {
   return {
@@ -53,6 +53,12 @@ std::vector<CommandRoute> reading_routes() {
       {"recoveries", "audit-recovery", control::audit_recovery, {"uid", "id", "clusterName", "clusterAlias", "page"}},
       {"stores", "kv-status", control::kv_status},
       {"what-if", "what-if", control::what_if},
+  };
+}
+
+api::Command retirement(api::Retirement::Kind kind) {
+  return [kind](const api::ApiServices& services, RequestContext context) {
+    return control::retire(services, std::move(context), kind);
   };
 }
 
@@ -83,11 +89,13 @@ std::vector<CommandRoute> action_routes() {
        recovery_flags},
       {"clusters/:clusterHint/pause", "pause", control::pause_cluster, {}, {"reason"}, {"duration"}},
       {"clusters/:clusterHint/protect", "protect", control::protect_cluster, {}, {}, {"durability", "rebuild"}},
+      {"clusters/:clusterHint/publish", "submit-masters-to-kv-stores", control::submit_masters},
       {"clusters/:clusterHint/resume", "resume", control::resume_cluster},
       {"clusters/:clusterHint/unprotect", "unprotect", control::unprotect_cluster},
       {"clusters/:clusterName/set-alias", "set-cluster-alias", control::set_cluster_alias, {}, {"alias"}},
       {"discover", "discover", control::discover, {"host", "port"}},
       {"drain", "drain", control::drain, {}, {}, drain_flags},
+      {"group/members/:addr/add", "raft-add-peer", control::raft_add_peer},
       {"group/members/:addr/remove", "raft-remove-peer", control::raft_remove_peer},
       {"group/members/:node/lead", "raft-yield", control::raft_yield},
       {"group/reload", "reload-nodes", control::reload_nodes},
@@ -120,6 +128,10 @@ std::vector<CommandRoute> action_routes() {
       {"instances/:host/:port/untag", "untag", control::untag, {"tagName"}},
       {"recoveries/:uid/acknowledge", "ack-recovery", control::ack_one, {}, {"comment"}},
       {"stores/publish", "submit-masters-to-kv-stores", control::submit_masters},
+      {"stores/retire-key", "retire-kv-key", retirement(api::Retirement::Kind::key), {}, {"key"}},
+      {"stores/retire-store", "retire-kv-store", retirement(api::Retirement::Kind::store), {}, {"store"}},
+      {"tokens/create", "create-api-token", control::create_api_token, {}, {"name", "role"}, {"clusters", "duration"}},
+      {"tokens/revoke", "revoke-api-token", control::revoke_api_token, {}, {"name"}},
       {"undrain", "undrain", control::undrain, {}, {}, drain_flags},
   };
 }

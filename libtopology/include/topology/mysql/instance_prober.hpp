@@ -78,6 +78,10 @@ struct ProbeSettings {
     std::shared_ptr<const ProbeSettings> settings;
   };
   std::vector<Exception> exceptions{};
+  // These two may be empty. Where they give a value, it replaces the account of a new connection, and the result of
+  // queries.promotion_rule.
+  std::function<std::optional<Credentials>(const InstanceKey&)> credentials_of{};
+  std::function<std::optional<PromotionRule>(const InstanceKey&)> promotion_rule_of{};
 
   [[nodiscard]] const ProbeSettings& of(const InstanceKey& server) const;
   [[nodiscard]] ConnectOptions connect_options(const InstanceKey& server) const;

@@ -12,7 +12,6 @@ target_sources(topology_recovery PRIVATE
   replica_sessions.cpp
   replica_threads.cpp
   replica_waits.cpp
-  report.cpp
   rescue.cpp
   succession.cpp
   trial_login.cpp

@@ -1,8 +1,10 @@
-// The names of steps and ends.
-#include "topology/recovery/report.hpp"
-
+// The names of steps, ends and verdicts. A program that only reads reports needs no other component.
 #include <algorithm>
 #include <array>
+
+#include "topology/operations/request.hpp"
+#include "topology/recovery/certificate.hpp"
+#include "topology/recovery/report.hpp"
 
 namespace topology::recovery {
 namespace {
@@ -14,6 +16,7 @@ constexpr std::array<std::string_view, 17> step_names{
     "thaw",  "finish",        "post-hooks"};
 constexpr std::array<std::string_view, 7> end_names{"recovered",    "refused",    "outdated", "master-is-alive",
                                                     "no-successor", "unfinished", "failed"};
+constexpr std::array<std::string_view, 3> verdict_names{"LOSSLESS", "BOUNDED", "UNKNOWN"};
 
 }  // namespace
 
@@ -30,4 +33,23 @@ std::string_view to_string(RecoveryEnd end) noexcept {
   return end_names.at(static_cast<std::size_t>(end));
 }
 
+std::string_view to_string(CertificateVerdict verdict) noexcept {
+  return verdict_names.at(static_cast<std::size_t>(verdict));
+}
+
+std::optional<CertificateVerdict> parse_certificate_verdict(std::string_view text) noexcept {
+  const auto* const found = std::find(verdict_names.begin(), verdict_names.end(), text);
+  return found == verdict_names.end() ? std::nullopt
+                                      : std::optional(static_cast<CertificateVerdict>(found - verdict_names.begin()));
+}
+
 }  // namespace topology::recovery
+
+namespace topology::operations {
+
+std::string_view to_string(End end) noexcept {
+  constexpr std::array<std::string_view, 5> names{"done", "refused", "undone", "partial", "unfinished"};
+  return names.at(static_cast<std::size_t>(end));
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,38 @@
+// Runs PROGRAM HOST PORT for each server of a cluster while it is drained, the master last.
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstdlib>
+#include <iostream>
+#include <orchestrator/client.hpp>
+
+static bool patch(char* program, topology::InstanceKey server) {
+  auto port = std::to_string(server.port);
+  const std::array<char*, 4> arguments{program, server.hostname.data(), port.data(), nullptr};
+  pid_t child = 0;
+  int status = 1;
+  return ::posix_spawnp(&child, program, nullptr, nullptr, arguments.data(), environ) == 0 &&
+         ::waitpid(child, &status, 0) == child && status == 0;
+}
+
+int main(int argc, char** argv) try {
+  using orchestrator::blocking;
+  if (argc != 4) throw std::runtime_error("usage: [ORCHESTRATOR_TOKEN=...] rolling_patch URLS CLUSTER PROGRAM");
+  const char* const token = std::getenv("ORCHESTRATOR_TOKEN");
+  const auto group = orchestrator::Client::create({.urls = argv[1], .token = token ? token : ""}).value();
+
+  auto servers = blocking(group->health(argv[2])).value().at(0).members;  // the master is first
+  std::ranges::reverse(servers);
+  for (const auto& server : servers) {
+    const auto name = server.key.to_string();
+    blocking(group->drain({server.key})).value();  // refused if the cluster cannot do without it
+    if (!patch(argv[3], server.key)) throw std::runtime_error("the patch failed; " + name + " stays drained");
+    blocking(group->undrain({server.key})).value();  // waits until it has started and caught up
+    std::cout << name << " is patched" << std::endl;
+  }
+} catch (const std::exception& error) {
+  std::cerr << error.what() << '\n';
+  return 1;
+}

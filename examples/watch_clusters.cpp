@@ -1,0 +1,36 @@
+// Prints a line whenever the master or the health of a cluster changes, also across elections.
+#include <cstdlib>
+#include <iostream>
+#include <map>
+#include <orchestrator/client.hpp>
+#include <thread>
+
+int main(int argc, char** argv) try {
+  using namespace std::chrono_literals;
+  using orchestrator::blocking;
+  if (argc != 2) throw std::runtime_error("usage: [ORCHESTRATOR_TOKEN=...] watch_clusters URLS");
+  const char* const token = std::getenv("ORCHESTRATOR_TOKEN");
+  const auto group = orchestrator::Client::create({.urls = argv[1], .token = token ? token : ""}).value();
+
+  std::map<std::string, std::string> printed;
+  for (std::string cursor;;) {
+    const auto changes = blocking(group->watch(cursor, 1min));
+    const auto clusters = changes ? blocking(group->health()) : changes.error();
+    if (!clusters && clusters.error().is_retryable()) {  // the group has no leader
+      std::cerr << clusters.error() << '\n';
+      std::this_thread::sleep_for(1s);
+      continue;
+    }
+    for (const auto& health : clusters.value()) {
+      const auto master = health.master ? health.master->to_string() : "none";
+      const auto line = "master " + master + ", " + std::string(name_of(health.level));
+      if (std::exchange(printed[health.cluster.alias], line) != line) {
+        std::cout << health.cluster.alias << ": " << line << std::endl;
+      }
+    }
+    cursor = changes->cursor;
+  }
+} catch (const std::exception& error) {
+  std::cerr << error.what() << '\n';
+  return 1;
+}

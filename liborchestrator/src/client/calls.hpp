@@ -1,0 +1,48 @@
+// Makes and performs the requests of Control.
+#pragma once
+
+#include <boost/json/serialize.hpp>
+#include <type_traits>
+
+#include "client/results.hpp"
+#include "shared/http_encoding.hpp"
+
+namespace orchestrator::client::calls {
+
+using Prepared = ControlResult<ControlRequest>;
+
+inline ControlError bad_argument(std::string message) {
+  return {ControlErrc::invalid_argument, std::move(message)};
+}
+
+template <class T>
+Control::Pending<T> perform(Control& control, Prepared request) {
+  if (!request) co_return request.error();
+  if (request->path.find("//") != std::string::npos) co_return bad_argument("a host, cluster or recovery has no name");
+  const auto outcome = co_await Exchange::run(control, *request);
+  const auto body = body_or_error(*request, outcome);
+  if (!body) co_return body.error();
+  ControlResult<T> result;
+  if constexpr (!std::is_void_v<T>) {
+    try {
+      decode(*body, *result);
+    } catch (const std::exception&) {
+      result = without_answer(*request, "the answer to " + request->path + " has an unexpected form");
+    }
+  }
+  co_return result;
+}
+
+inline ControlRequest reading(const std::string& what, std::string_view cluster = {}) {
+  return {cluster.empty() ? what : "clusters/" + percent_encode(cluster) + "/" + what};
+}
+
+inline ControlRequest action(std::string path, const boost::json::object& body = {}) {
+  return {.path = std::move(path), .body = boost::json::serialize(body), .changes = true};
+}
+
+inline ControlRequest cluster_action(std::string_view cluster, const char* name, const boost::json::object& body = {}) {
+  return action("clusters/" + percent_encode(cluster) + "/" + name, body);
+}
+
+}  // namespace orchestrator::client::calls

@@ -1,0 +1,115 @@
+// The calls of Control that concern the group itself. Where the legacy API has an answer, no second route exists.
+#include "client/calls.hpp"
+#include "shared/backup_envelope.hpp"
+
+namespace orchestrator {
+namespace {
+
+using namespace client::calls;
+using client::ControlRequest;
+
+ControlRequest legacy_reading(std::string path, ControlRequest::Form form = ControlRequest::Form::list) {
+  return {.path = std::move(path), .api = ControlRequest::Api::legacy, .form = form};
+}
+
+ControlRequest member_action(std::string_view address, const char* name) {
+  return action("group/members/" + percent_encode(address) + "/" + name);
+}
+
+// The leader holds one request for a short time only.
+Control::Pending<Changes> await_changes(Control& control, std::string cursor, std::chrono::milliseconds timeout) {
+  using std::chrono::milliseconds;
+  const auto start = std::chrono::steady_clock::now();
+  auto left = std::max(timeout, milliseconds(0));
+  while (true) {
+    auto request = reading("changes?cursor=" + percent_encode(cursor) + "&wait=" + std::to_string(left.count()));
+    request.form = ControlRequest::Form::object;
+    request.takes_long = true;
+    auto asking = perform<Changes>(control, request);
+    auto changes = co_await std::move(asking);
+    left = timeout - std::chrono::floor<milliseconds>(std::chrono::steady_clock::now() - start);
+    if (!changes || !changes->topics.empty() || left.count() <= 0) co_return changes;
+  }
+}
+
+Control::Pending<std::string> verified_backup(Control::Pending<std::string> download) {
+  auto bytes = co_await std::move(download);
+  if (bytes && !group::backup_content(*bytes)) {
+    bytes = ControlError{ControlErrc::unavailable, "the answer is not a complete backup"};
+  }
+  co_return bytes;
+}
+
+}  // namespace
+
+Control::Pending<Changes> Control::watch(std::string_view cursor, std::chrono::milliseconds timeout) {
+  return await_changes(*this, std::string(cursor), timeout);
+}
+
+Control::Pending<std::vector<AuditSummary>> Control::audit(AuditFilter filter) {
+  return perform<std::vector<AuditSummary>>(
+      *this, reading("audit?cluster=" + percent_encode(filter.cluster) +
+                     "&instance=" + percent_encode(filter.instance) + "&actor=" + percent_encode(filter.actor) +
+                     "&page=" + std::to_string(filter.page) + "&size=" + std::to_string(filter.page_size)));
+}
+
+Control::Pending<GroupSummary> Control::group() {
+  auto request = legacy_reading("raft-status", ControlRequest::Form::object);
+  request.needs_leader = false;
+  return perform<GroupSummary>(*this, request);
+}
+
+Control::Pending<void> Control::add_member(std::string_view address) {
+  return perform<void>(*this, member_action(address, "add"));
+}
+
+Control::Pending<void> Control::remove_member(std::string_view address) {
+  return perform<void>(*this, member_action(address, "remove"));
+}
+
+Control::Pending<void> Control::transfer_leadership(std::string_view address) {
+  return perform<void>(*this, member_action(address, "lead"));
+}
+
+Control::Pending<std::string> Control::backup() {
+  auto request = legacy_reading("raft-backup", ControlRequest::Form::bytes);
+  request.takes_long = true;
+  return verified_backup(perform<std::string>(*this, request));
+}
+
+Control::Pending<std::vector<StoreSummary>> Control::stores() {
+  return perform<std::vector<StoreSummary>>(*this, reading("stores"));
+}
+
+Control::Pending<std::vector<ProxySummary>> Control::proxies() {
+  return perform<std::vector<ProxySummary>>(*this, legacy_reading("proxysql-servers"));
+}
+
+Control::Pending<void> Control::publish(std::string_view cluster) {
+  return perform<void>(*this, cluster.empty() ? action("stores/publish") : cluster_action(cluster, "publish"));
+}
+
+Control::Pending<void> Control::retire_key(std::string_view key) {
+  return perform<void>(*this, action("stores/retire-key", {{"key", key}}));
+}
+
+Control::Pending<void> Control::retire_store(std::string_view store) {
+  return perform<void>(*this, action("stores/retire-store", {{"store", store}}));
+}
+
+Control::Pending<std::vector<TokenSummary>> Control::tokens() {
+  return perform<std::vector<TokenSummary>>(*this, legacy_reading("api-tokens"));
+}
+
+Control::Pending<CreatedToken> Control::create_token(TokenRequest token) {
+  boost::json::object body{
+      {"name", token.name}, {"role", token.role}, {"duration", std::to_string(token.lifetime.count()) + "s"}};
+  if (token.clusters) body["clusters"] = *token.clusters;
+  return perform<CreatedToken>(*this, action("tokens/create", body));
+}
+
+Control::Pending<void> Control::revoke_token(std::string_view name) {
+  return perform<void>(*this, action("tokens/revoke", {{"name", name}}));
+}
+
+}  // namespace orchestrator
