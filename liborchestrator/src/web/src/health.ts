@@ -1,5 +1,5 @@
 // Joins the server's verdict on each cluster with the records that its problems are about. Pure.
-import type { ClusterOverview, Finding, FormerMaster, HealthProblem, Instance, Key, Readiness, ReadinessPoint, Recovery } from './api_types.ts';
+import type { ClusterOverview, Finding, FormerMaster, HealthProblem, Instance, Key, MemberStatus, Readiness, ReadinessPoint, Recovery } from './api_types.ts';
 import { codeOf, levelOf, rank } from './findings.ts';
 import { resultOf } from './recovery_result.ts';
 import { byName, clusterTitle, nameOf, words } from './text.ts';
@@ -8,6 +8,7 @@ import { errorOf, stateOf, type Level } from './topology/instance_state.ts';
 export type Problem = { level: Level; title: string; key: Key | null; cause: string } & (
   | { kind: 'finding'; finding: Finding }
   | { kind: 'instance'; instance: Instance }
+  | { kind: 'member'; member: MemberStatus }
   | { kind: 'former-master'; former: FormerMaster }
   | { kind: 'readiness'; point: ReadinessPoint }
   | { kind: 'recovery'; recovery: Recovery }
@@ -31,6 +32,8 @@ export interface Health extends ClusterOverview {
   level: Level;
 }
 
+export const isPause = ({ Remedy: remedy }: ReadinessPoint): boolean => remedy.startsWith('orchestrator-client -c resume ');
+
 export const needsAttention = ({ level }: { level: Level }): boolean => level === 'critical' || level === 'warning';
 
 function ofFinding(finding: Finding): Problem {
@@ -43,13 +46,17 @@ function ofInstance(instance: Instance): Problem {
   return { kind: 'instance', instance, level, title: words(text), key: instance.Key, cause: errorOf(instance) };
 }
 
+function ofMember(member: MemberStatus): Problem {
+  return { kind: 'member', member, level: member.Problem ? 'warning' : 'notice', title: words(member.State), key: member.Key, cause: member.Problem && `It ${member.Problem}.` };
+}
+
 const formerStates = {
-  fenced: { level: 'notice', title: 'Former master, fenced', cause: 'It is kept read-only until it rejoins as a replica.' },
-  unreachable: { level: 'notice', title: 'Former master, unreachable', cause: 'It is fenced as soon as it answers.' },
-  writable: { level: 'critical', title: 'Former master is writable', cause: 'Clients may be writing to two masters.' },
+  fenced: { level: 'notice', title: 'Old master, fenced', cause: 'It is kept read-only until it rejoins as a replica.' },
+  unreachable: { level: 'notice', title: 'Old master, unreachable', cause: 'It is fenced as soon as it answers.' },
+  writable: { level: 'critical', title: 'Old master is writable', cause: 'Clients may be writing to two masters.' },
 } as const;
 
-// The other aspects are shown with their finding, instance, former master or readiness point.
+// The other aspects are shown with their finding, instance, old master or readiness point.
 function titleOf({ Aspect: aspect, Code: code, Severity: level }: HealthProblem): string | undefined {
   if (aspect === 'writes') return code === 'not-probed' || code === 'UnreachableMaster' ? 'Writes unknown' : 'Takes no writes';
   if (aspect === 'protection') return level === 'critical' ? 'Protection lost' : undefined;
@@ -79,17 +86,20 @@ const other = (level: Level, title: string, cause: string): Problem => ({ kind: 
 function problemsOf({ cluster, durability }: ClusterOverview, evidence: Evidence, readiness: Readiness | undefined): Problem[] {
   const formerMasters = evidence.formerMasters.filter((former) => former.ClusterName === cluster.ClusterName);
   const formerNames = formerMasters.map((former) => nameOf(former.Key));
-  // Replicas that were left below a former master carry its name as that of their cluster.
+  // Replicas that were left below an old master carry its name as that of their cluster.
   const names = new Set([cluster.ClusterName, ...formerNames]);
   const findings = evidence.findings.filter((finding) => names.has(finding.ClusterDetails.ClusterName));
   const explained = new Set([...formerNames, ...findings.filter(({ Analysis: code }) => code !== 'NoProblem').map((finding) => nameOf(finding.AnalyzedInstanceKey))]);
   const latest = evidence.recoveries.find(({ AnalysisEntry: { ClusterDetails: of } }) => of.ClusterAlias === cluster.ClusterAlias || names.has(of.ClusterName));
   const judged = readiness?.Health?.Problems ?? [];
   const isReadOnly = judged.some(({ Code: code }) => code === 'read-only-master');
+  const members = (readiness?.Health?.Members ?? []).filter((each) => (each.Problem || each.State === 'drained') && !explained.has(nameOf(each.Key)));
+  for (const { Key: key } of members) explained.add(nameOf(key));
   return [
     ...formerMasters.map((former): Problem => ({ kind: 'former-master', former, key: former.Key, ...formerStates[former.State] })),
     ...findings.filter((finding) => !isReadOnly || codeOf(finding) !== 'NoWriteableMasterStructureWarning').map(ofFinding),
     ...judged.flatMap(ofVerdict),
+    ...members.map(ofMember),
     ...evidence.problems.filter((instance) => names.has(instance.ClusterName) && !explained.has(nameOf(instance.Key))).map(ofInstance),
     ...(latest && resultOf(latest).level !== 'ok' ? [ofRecovery(latest)] : []),
     ...(readiness?.Points ?? []).filter((point) => point.Severity === 'prevents').map((point) => ofPoint(point, judged)),

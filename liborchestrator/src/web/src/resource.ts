@@ -21,6 +21,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/automation': ['recoveries'],
   '/blocked-recoveries': ['recoveries', 'findings'],
   '/caller': ['group'],
+  '/changes': [],
   '/clusters': ['topology', 'annotations'],
   '/clusters/{clusterHint}': ['topology', 'annotations'],
   '/clusters/{clusterHint}/explanation': ['findings', 'annotations', 'recoveries'],

@@ -1,4 +1,4 @@
-// The operations that the pages offer. Source of the names: topology/operations/table.hpp.
+// The operations that the pages offer. Source of the names, apart from the drains: topology/operations/table.hpp.
 import type { Instance } from '../api_types.ts';
 import { isReplica } from '../topology/instance_state.ts';
 
@@ -21,7 +21,9 @@ const inspect = { group: 'Inspect', effect: 'reads' } as const;
 
 export const catalog = {
   relocate: { label: 'Move' },
-  'graceful-master-takeover-auto': { label: 'Take over' },
+  'graceful-master-takeover-auto': { label: 'Switch over' },
+  drain: { label: 'Drain' },
+  undrain: { label: 'Undrain' },
   rejoin: { label: 'Rejoin' },
   rebuild: { label: 'Rebuild', group: 'Server', effect: 'irreversible' },
   repair: { label: 'Repair', group: 'Server' },

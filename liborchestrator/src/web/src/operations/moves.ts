@@ -16,7 +16,7 @@ function chainOf(instance: TreeInstance, all: ReadonlyMap<string, TreeInstance>)
 function dropOf(moved: TreeInstance, target: TreeInstance, all: ReadonlyMap<string, TreeInstance>): Drop {
   const chain = chainOf(target, all);
   if (target === moved) return { text: 'Being moved' };
-  if (chain.some((each) => each.fence && !isReplica(each))) return { text: 'No: a former master, or below one' };
+  if (chain.some((each) => each.fence && !isReplica(each))) return { text: 'No: an old master, or below one' };
   if (!target.IsLastCheckValid) return { text: 'No: it is unreachable' };
   if (nameOf(moved.MasterKey) === nameOf(target.Key)) {
     if (isReplica(target)) return { text: 'No: it is already the source' };

@@ -20,6 +20,7 @@ export function OperationButton(request: OperationRequest) {
 
 function titleOf({ operation, instance, destination }: OperationRequest): string {
   if (!destination) return `${entryOf(operation).label}: ${nameOf(instance)}`;
+  if (operation === 'rebuild' || operation === 'rejoin') return `${entryOf(operation).label}: ${nameOf(instance)}, from ${nameOf(destination)}`;
   return operation === 'relocate' ? `Move ${nameOf(instance)} below ${nameOf(destination)}` : `Make ${nameOf(destination)} the master in place of ${nameOf(instance)}`;
 }
 
@@ -114,7 +115,7 @@ export function OperationDialog({ request }: { request: OperationRequest }) {
         class="action"
         onSubmit={(event) => {
           event.preventDefault();
-          if (stage.name === 'planned' && stage.answer.topology) void confirm(stage.answer.topology);
+          if (stage.name === 'planned') void confirm(stage.answer.topology);
         }}
       >
         {!isRunning && stage.name !== 'done' && <OverrideChoices refusal={'error' in stage ? stage.error : ''} chosen={overrides} onChange={setOverrides} />}

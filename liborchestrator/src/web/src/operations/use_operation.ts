@@ -1,7 +1,8 @@
 // Takes an operation from its dry run through the confirmation to its result.
 import { useEffect, useState } from 'preact/hooks';
-import type { Key, OperationAnswer, OperationStep } from '../api_types.ts';
+import type { DrainAnswer, Key, OperationAnswer, OperationStep } from '../api_types.ts';
 import { ask, messageOf, post } from '../server.ts';
+import { nameOf } from '../text.ts';
 import { entryOf, type OperationName } from './catalog.ts';
 
 export interface OperationRequest {
@@ -24,7 +25,14 @@ export type Stage =
 
 const pollMilliseconds = 250;
 
+// A drain checks each of its steps when it takes it, so it has no expected topology.
+async function sendDrain(path: '/drain' | '/undrain', instance: Key, body: object): Promise<OperationAnswer> {
+  const { message, report } = (await post(path, {}, { ...body, instances: nameOf(instance) })) as DrainAnswer;
+  return { message, report: { End: 'done', SuccessorKey: null, Lines: report.Steps, Warnings: report.Warnings, Errors: [], Steps: [], Statements: [], Tree: '' } };
+}
+
 async function send({ operation, instance, destination, options }: OperationRequest, body: object): Promise<OperationAnswer> {
+  if (operation === 'drain' || operation === 'undrain') return sendDrain(`/${operation}`, instance, body);
   const values = { operation, host: instance.Hostname, port: instance.Port, ...(destination && { designatedHost: destination.Hostname, designatedPort: destination.Port }) };
   const path = destination ? '/operations/{operation}/{host}/{port}/{designatedHost}/{designatedPort}' : '/operations/{operation}/{host}/{port}';
   return (await post(path, values, { ...options, ...body })) as OperationAnswer;
@@ -43,7 +51,7 @@ export function useOperation(request: OperationRequest, overrides: Overrides) {
     return () => void (isWanted = false);
   }, [request, overrides]);
 
-  const confirm = async (expectedTopology: string) => {
+  const confirm = async (expectedTopology: string | undefined) => {
     const tag = `web-${Math.random().toString(36).slice(2)}`;
     setStage({ name: 'running', steps: [] });
     const poll = async () => {

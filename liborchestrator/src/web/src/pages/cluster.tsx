@@ -12,7 +12,7 @@ import { ExplanationDetails } from '../parts/explanation_view.tsx';
 import { InstanceDrawer } from '../parts/instance_drawer.tsx';
 import { OpenRecoveries } from '../parts/open_recoveries.tsx';
 import { Checkbox, Heading, Loaded, ViewSwitch } from '../parts/page_parts.tsx';
-import { ReadinessFacts, Weaknesses } from '../parts/readiness_view.tsx';
+import { PresentState, ReadinessFacts, Weaknesses } from '../parts/readiness_view.tsx';
 import { WhatIf } from '../parts/what_if.tsx';
 import { preference } from '../preferences.ts';
 import { useResource } from '../resource.ts';
@@ -53,7 +53,7 @@ function Instances({ instances, view, first }: { instances: ShownInstance[]; vie
           {move.name ? (
             <>Choose a target for {shortName(move.name)} (arrow keys, Enter), or <button type="button" class="as-link" onClick={() => move.pickUp('')}>cancel</button> (Escape).</>
           ) : (
-            'Drag a replica onto another server to move it, or onto its master to take over. Keyboard: M.'
+            'Drag a replica onto another server to move it, or onto its master to switch over. Keyboard: M.'
           )}
         </p>
       )}
@@ -68,7 +68,7 @@ function Instances({ instances, view, first }: { instances: ShownInstance[]; vie
   );
 }
 
-// Marks the former masters; without current information, no instance is shown as healthy.
+// Marks the old masters; without current information, no instance is shown as healthy.
 function useShown(instances: Instance[] | undefined, isCurrent: boolean): ShownInstance[] {
   const formerMasters = useResource('/former-masters').value;
   return useMemo(() => {
@@ -96,16 +96,17 @@ export function ClusterPage({ at }: { at: Address }) {
       <Heading title={isAnonymous ? 'Cluster' : cluster ? clusterTitle(cluster) : at.hint}>
         {cluster && (
           <nav class="toolbar" aria-label="Records of the cluster">
-            <span class="quiet">{count(cluster.CountInstances, 'instance')}</span>
+            <span class="quiet">{count(cluster.CountInstances, 'server')}</span>
             <a href={`cluster-history/${encodeURIComponent(at.hint)}`}>History</a>
             <a href={recoveriesAddress(cluster)}>Its recoveries</a>
             <a href={`audit?cluster=${encodeURIComponent(clusterTitle(cluster))}`}>Its audit</a>
           </nav>
         )}
       </Heading>
+      {health && <PresentState health={health} />}
       {health && <ReadinessFacts health={health} />}
-      {cluster && <OpenRecoveries clusterName={cluster.ClusterName} />}
       {health && <ClusterProblems health={health} />}
+      {cluster && <OpenRecoveries clusterName={cluster.ClusterName} />}
       <div class="toolbar">
         {!isAnonymous && <ViewSwitch<View> views={['tree', 'table', 'pools', 'what-if']} current={view} onChange={setView} />}
         <Checkbox label="Color by data center" isOn={colouring.value === 'data-centre'} onChange={(isOn) => (colouring.value = isOn ? 'data-centre' : 'state')} />

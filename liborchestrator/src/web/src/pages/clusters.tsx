@@ -8,7 +8,7 @@ import { GroupNotice } from '../parts/group_notice.tsx';
 import { OpenRecoveries } from '../parts/open_recoveries.tsx';
 import { Empty, Heading, Host, Loaded, Tag, ViewSwitch } from '../parts/page_parts.tsx';
 import { ProblemList } from '../parts/problem_list.tsx';
-import { durabilityOf, failoverOf, ReadinessFacts, Successor, worstLagOf } from '../parts/readiness_view.tsx';
+import { durabilityOf, failoverOf, ReadinessFacts, Successor, TakesWrites, worstLagOf } from '../parts/readiness_view.tsx';
 import { Table } from '../parts/table.tsx';
 import { preference } from '../preferences.ts';
 import { useResource } from '../resource.ts';
@@ -16,7 +16,8 @@ import { clusterAddress, clusterTitle, count, instanceAddress, nameOf } from '..
 import { stateOf } from '../topology/instance_state.ts';
 import { HealthContext } from '../use_health.ts';
 
-const chosenView = preference('clusters-view', ['tiles', 'table']);
+const chosenView = preference('clusters-layout', ['by-size', 'tiles', 'table']);
+const mostTiles = 6;
 const problemsOnTile = 3;
 const mostMatches = 100;
 
@@ -28,7 +29,7 @@ function ClusterTile({ health }: { health: Health }) {
   return (
     <li class={`tile ${level}`}>
       <h2>
-        <a href={clusterAddress(cluster)}>{title === cluster.ClusterName ? shortName(title) : title}</a> <small>{count(cluster.CountInstances, 'instance')}</small>
+        <a href={clusterAddress(cluster)}>{title === cluster.ClusterName ? shortName(title) : title}</a> <small>{count(cluster.CountInstances, 'server')}</small>
       </h2>
       {title !== cluster.ClusterName && <p class="host quiet">{shortName(cluster.ClusterName)}</p>}
       <ReadinessFacts health={health} />
@@ -48,12 +49,12 @@ function ClusterTable({ rows }: { rows: Health[] }) {
         Cluster: ({ cluster }) => <a href={clusterAddress(cluster)}>{clusterTitle(cluster)}</a>,
         Master: ({ cluster }) => <span class="host">{shortName(cluster.ClusterName)}</span>,
         State: (health) => <WorstProblem health={health} />,
-        'Takes writes': ({ readiness }) => readiness?.Health?.TakesWrites ?? 'unknown',
+        'Takes writes': (health) => <TakesWrites health={health} />,
         Failover: failoverOf,
         Successor: (health) => <Successor health={health} />,
         Durability: durabilityOf,
         'Worst lag': worstLagOf,
-        Instances: ({ cluster }) => cluster.CountInstances,
+        Servers: ({ cluster }) => cluster.CountInstances,
       }}
     />
   );
@@ -62,12 +63,12 @@ function ClusterTable({ rows }: { rows: Health[] }) {
 function MatchingInstances({ instances }: { instances: Instance[] }) {
   return (
     <section>
-      <h2>{count(instances.length, 'matching instance')}{instances.length > mostMatches && `, the first ${mostMatches}`}</h2>
+      <h2>{count(instances.length, 'matching server')}{instances.length > mostMatches && `, the first ${mostMatches}`}</h2>
       <Table
         rows={instances.slice(0, mostMatches)}
         keyOf={({ Key: key }) => nameOf(key)}
         columns={{
-          Instance: ({ Key: key }) => <a href={instanceAddress(key)}><Host of={key} /></a>,
+          Server: ({ Key: key }) => <a href={instanceAddress(key)}><Host of={key} /></a>,
           State: (instance) => <Tag level={stateOf(instance).level}>{stateOf(instance).text}</Tag>,
           Source: (instance) => <Host of={instance.MasterKey} />,
           Version: (instance) => instance.Version,
@@ -118,13 +119,15 @@ function Fleet({ search, view }: { search: string; view: 'tiles' | 'table' | 'wa
 }
 
 export function ClustersPage({ search }: { search: string }) {
+  const isLarge = (useContext(HealthContext).value?.length ?? 0) > mostTiles;
+  const shown = chosenView.value !== 'by-size' ? chosenView.value : isLarge ? 'table' : 'tiles';
   return (
     <>
       <Heading title="Clusters">
         <div class="toolbar">
           <a href="discover">Discover</a>
           <a href="wall">Wallboard</a>
-          <ViewSwitch views={['tiles', 'table']} current={chosenView.value} onChange={(view) => (chosenView.value = view)} />
+          <ViewSwitch views={['tiles', 'table']} current={shown} onChange={(view) => (chosenView.value = view)} />
           <input
             id="search"
             type="search"
@@ -137,8 +140,8 @@ export function ClustersPage({ search }: { search: string }) {
         </div>
       </Heading>
       <GroupNotice />
+      <Fleet search={search} view={shown} />
       {search === '' && <OpenRecoveries />}
-      <Fleet search={search} view={chosenView.value} />
     </>
   );
 }
@@ -149,8 +152,8 @@ export function WallPage() {
     <>
       <Heading title="All clusters" />
       <GroupNotice />
-      <OpenRecoveries />
       <Fleet search="" view="wall" />
+      <OpenRecoveries />
     </>
   );
 }

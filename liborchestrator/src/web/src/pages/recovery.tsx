@@ -2,6 +2,7 @@
 import { useContext } from 'preact/hooks';
 import type { Key, Recovery } from '../api_types.ts';
 import { ActionForm, Field, Permitted } from '../parts/action_form.tsx';
+import { AftermathView } from '../parts/aftermath_view.tsx';
 import { CertificateView, LossVerdict } from '../parts/certificate_view.tsx';
 import { Verdicts } from '../parts/explanation_view.tsx';
 import { Empty, Heading, Loaded, Tag, Time } from '../parts/page_parts.tsx';
@@ -53,7 +54,7 @@ function Summary({ recovery }: { recovery: Recovery }) {
           <Time at={recovery.RecoveryStartTimestamp} />
         </dd>
       </div>
-      <Names title={isTakeover(recovery) ? 'Former master' : 'Failed'} keys={[analysis.AnalyzedInstanceKey]} />
+      <Names title={isTakeover(recovery) ? 'Old master' : 'Failed'} keys={[analysis.AnalyzedInstanceKey]} />
       {recovery.SuccessorKey && <Names title="Successor" keys={[recovery.SuccessorKey]} />}
       <Names title="Replicas below it" keys={recovery.ParticipatingInstanceKeys} />
       <Names title="Lost replicas" keys={recovery.LostReplicas} />
@@ -68,12 +69,15 @@ function Summary({ recovery }: { recovery: Recovery }) {
 function Steps({ recovery }: { recovery: Recovery }) {
   const steps = useResource('/recoveries/{uid}/steps', { uid: recovery.UID });
   return (
-    <section class="panel">
-      <h2>What happened</h2>
-      <Loaded from={steps}>
-        {(all) => (all.length > 0 ? <TimelineView steps={all} /> : <Empty>No step is recorded.</Empty>)}
-      </Loaded>
-    </section>
+    <>
+      {steps.value?.[0] && <AftermathView recovery={recovery} began={Math.min(...steps.value.map(({ at }) => Date.parse(at)))} />}
+      <section class="panel">
+        <h2>What happened</h2>
+        <Loaded from={steps}>
+          {(all) => (all.length > 0 ? <TimelineView steps={all} /> : <Empty>No step is recorded.</Empty>)}
+        </Loaded>
+      </section>
+    </>
   );
 }
 

@@ -102,7 +102,7 @@ export function InstanceDrawer({ instance, all, annotation, onMove, onClose }: P
         <button type="button" class="plain" aria-label="Close" onClick={onClose}>✕</button>
       </header>
       <p>
-        <Tag level={state.level}>{instance.fence && 'former master, '}{state.text}</Tag>
+        <Tag level={state.level}>{instance.fence && 'old master, '}{state.text}</Tag>
       </p>
       {errorOf(instance) && <Message level="warning">{errorOf(instance)}</Message>}
       <section>

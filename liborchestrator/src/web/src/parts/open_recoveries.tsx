@@ -16,6 +16,7 @@ export function OpenRecoveries({ clusterName = '' }: { clusterName?: string }) {
   if (all.length === 0) return null;
   return (
     <section class="panel" aria-label="Unacknowledged recoveries">
+      <h2>Recent recoveries</h2>
       <ul class="rows">
         {all.slice(0, mostShown).map((recovery) => {
           const { level, text } = resultOf(recovery);

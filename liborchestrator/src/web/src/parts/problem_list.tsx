@@ -1,8 +1,9 @@
 // Problems, each with its cause and the control that fixes it.
 import type { ComponentChildren } from 'preact';
 import type { ClusterInfo, Key, ReadinessPoint } from '../api_types.ts';
-import type { Problem } from '../health.ts';
+import { isPause, type Problem } from '../health.ts';
 import { OperationButton } from '../operations/operation_dialog.tsx';
+import { operationsIn } from '../operations/remedies.ts';
 import { recoveryAddress } from '../recovery_result.ts';
 import { clusterAddress, instanceAddress, nameOf, recoveriesAddress } from '../text.ts';
 import { ActionForm, Field, FoldedAction, useMayChange } from './action_form.tsx';
@@ -19,14 +20,15 @@ export function FormerMasterButtons({ of }: { of: Key }) {
   );
 }
 
-const remedyOperations = ['repair', 'set-writeable', 'start-replica', 'enable-gtid'] as const;
-
-// A button where one operation is the whole remedy, or `repair` can apply it.
+// A button for each operation of the remedy, and its text unless the button says it all.
 export function Remedy({ point: { Key: key, Remedy: remedy } }: { point: Pick<ReadinessPoint, 'Key' | 'Remedy'> }) {
-  const mayChange = useMayChange();
-  const operation = remedyOperations.find((name) => (name === 'repair' ? remedy.includes(`-c repair -i ${nameOf(key)}`) : remedy === `orchestrator-client -c ${name} -i ${nameOf(key)}`));
-  if (key && mayChange && operation) return <OperationButton operation={operation} instance={key} />;
-  return remedy ? <code>{remedy}</code> : null;
+  const found = useMayChange() && key ? operationsIn(remedy, key) : undefined;
+  return (
+    <>
+      {remedy && !found?.isWhole && <code>{remedy}</code>}
+      {found?.requests.map((request) => <OperationButton key={request.operation} {...request} />)}
+    </>
+  );
 }
 
 function AcceptLoss({ cluster }: { cluster: ClusterInfo }) {
@@ -45,6 +47,8 @@ function Fix({ problem, cluster }: { problem: Problem; cluster: ClusterInfo }) {
       return problem.finding.IsActionableRecovery && <Go to={clusterAddress(cluster)}>Recover …</Go>;
     case 'instance':
       return problem.instance.Problems?.includes('not_replicating') && <OperationButton operation="start-replica" instance={problem.instance.Key} />;
+    case 'member':
+      return problem.member.State === 'drained' ? <OperationButton operation="undrain" instance={problem.member.Key} /> : <Remedy point={problem.member} />;
     case 'former-master':
       if (problem.former.State === 'writable') return <OperationButton operation="set-read-only" instance={problem.former.Key} />;
       return problem.former.State === 'fenced' && <FormerMasterButtons of={problem.former.Key} />;
@@ -55,6 +59,7 @@ function Fix({ problem, cluster }: { problem: Problem; cluster: ClusterInfo }) {
       if (kind === 'recent-recovery') return <Go to={recoveriesAddress(cluster)}>Review and acknowledge</Go>;
       if (kind === 'store') return <Go to="stores">Show the stores</Go>;
       if (kind === 'global-switch' && mayChange) return <ActionForm path="/automation/enable" label="Enable automatic recovery" />;
+      if (isPause(problem.point) && mayChange) return <ActionForm path="/clusters/{clusterHint}/resume" values={{ clusterHint: cluster.ClusterName }} label="Resume" />;
       if (kind === 'downtime' && key && mayChange) return <ActionForm path="/instances/{host}/{port}/end-downtime" values={{ host: key.Hostname, port: key.Port }} label="End its downtime" />;
       return <Remedy point={problem.point} />;
     }

@@ -3,7 +3,7 @@ import type { FormerMaster, Instance } from '../api_types.ts';
 
 // What the pages know beside the server's document.
 interface Additions {
-  fence?: FormerMaster['State'] | undefined; // of a former master
+  fence?: FormerMaster['State'] | undefined; // of an old master
   isInMaintenance?: boolean;
   outcome?: State; // of a simulated failure
   note?: string; // shown on its card in place of an error
@@ -52,7 +52,7 @@ export function lagOf(instance: TreeInstance): string {
 export const isReplica = (instance: TreeInstance): boolean => instance.MasterKey.Hostname !== '';
 
 export function roleOf(instance: TreeInstance): string {
-  if (instance.fence) return 'former master';
+  if (instance.fence) return 'old master';
   if (instance.ReplicationGroupName && instance.ReplicationGroupMemberRole) return instance.ReplicationGroupMemberRole.toLowerCase();
   if (!isReplica(instance)) return 'master';
   return instance.IsCoMaster ? 'co-master' : '';

@@ -80,7 +80,7 @@ function masters(instances: Map<string, TreeInstance>): Map<string, string> {
   return masterOf;
 }
 
-// Members of a group stand together, its primary first. Former masters come last.
+// Members of a group stand together, its primary first. Old masters come last.
 const rankOf = ({ name, instance }: Branch): string => (instance?.ReplicationGroupName ? `${instance.ReplicationGroupName} ${instance.ReplicationGroupMemberRole ?? ''} ${name}` : name);
 
 function branches(instances: Map<string, TreeInstance>, masterOf: Map<string, string>): Branch {

@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Instance } from '../../src/api_types.ts';
 import { catalog } from '../../src/operations/catalog.ts';
-import { expectAccessible, launch, unfold } from './browser.ts';
+import { carryOut, expectAccessible, launch, unfold } from './browser.ts';
 import { execute, holdLocks, Orchestrator, startSandbox, until, type Sandbox } from './processes.ts';
 
 type Server = Sandbox['servers'][number];
@@ -100,7 +100,7 @@ test('a replica that is dropped on its master takes over, and the steps show whi
   await dialog().getByRole('heading', { name: 'Statements' }).waitFor();
   const unlock = await holdLocks(sandbox, 'LOCK TABLES app.t READ', second);
   execute(sandbox, 'INSERT INTO app.t VALUES (1)');
-  await press('Take over');
+  await press('Switch over');
   await dialog().filter({ hasText: 'Running' }).getByRole('list', { name: 'Steps' }).waitFor().finally(unlock);
   await dialog().locator('.message.ok').waitFor();
   await press('Close');
@@ -115,10 +115,48 @@ test('the keyboard makes a takeover too', async () => {
     await card(candidate).press('m');
     await card(master).getByText('Take over as master').waitFor();
     await card(master).press('Enter');
-    await finish('Take over');
+    await finish('Switch over');
     expect(sourcePortOf(master)).toBe(candidate.port);
   }
 }, 120_000);
+
+test('the master is drained and undrained, and a switchover brings its role back', async () => {
+  await isHealthy();
+  await openCluster();
+  const { Key: key } = await orchestrator.ask<Instance>('master/shop');
+  const master = sandbox.servers.find(({ port }) => port === key.Port) ?? first;
+  await card(master).click();
+  await page.getByRole('button', { name: 'Drain …', exact: true }).click();
+  await dialog().locator('pre').filter({ hasText: nameOf(master) }).waitFor();
+  expect(execute(sandbox, 'SELECT @@read_only', master)).toBe('0');
+  await finish('Drain');
+  expect(execute(sandbox, 'SELECT @@read_only', master)).toBe('1');
+  await openCluster();
+  await page.getByText('Drained', { exact: true }).waitFor();
+  await unfold(page, 'Change the cluster');
+  const switchover = await unfold(page, 'Switch over');
+  await expectAccessible(page, 'drained');
+  await page.setViewportSize({ width: 1440, height: 1000 });
+  await page.getByRole('button', { name: 'Undrain' }).click();
+  await finish('Undrain');
+  await switchover.getByLabel('Successor').selectOption(nameOf(master));
+  await switchover.getByRole('button').click();
+  await finish('Switch over');
+  expect(execute(sandbox, 'SELECT @@read_only', master)).toBe('0');
+  const [latest] = await orchestrator.ask<{ UID: string }[]>('v3/recoveries');
+  await page.goto(orchestrator.url(`/web/audit-recovery/uid/${latest?.UID}`));
+  await page.getByText('All servers were back in service after').waitFor();
+}, 120_000);
+
+test('a paused cluster says so, and resumes with its button', async () => {
+  await openCluster();
+  await unfold(page, 'Change the cluster');
+  await carryOut(page, 'Pause automatic recovery', { Reason: 'network work' });
+  const notice = page.getByRole('listitem').filter({ hasText: /paused by.*network work/ });
+  await notice.getByRole('button', { name: 'Resume' }).click();
+  await notice.waitFor({ state: 'detached' });
+  await openCluster();
+}, 60_000);
 
 test('a writable replica is repaired with its button', async () => {
   execute(sandbox, 'SET GLOBAL read_only = 0', third);
@@ -145,7 +183,7 @@ test('the drawer stops a replica, and the failures page starts it again', async 
   await page.getByRole('button', { name: 'Start replication' }).click();
   await finish('Start replication');
   await page.getByText('No failure is detected.').waitFor();
-  for (const name of Object.keys(catalog)) {
+  for (const name of Object.keys(catalog).filter((each) => !each.endsWith('drain'))) {
     const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"dryRun":true}' };
     expect.soft((await fetch(orchestrator.url(`/api/v3/operations/${name}/nowhere/1`), request)).status, name).toBe(422);
   }
@@ -171,7 +209,7 @@ test('a replaced master stays in its cluster, fenced, until it rejoins', async (
   await orchestrator.ask(`force-master-takeover/shop/${first.host}/${first.port}`);
   await orchestrator.ask(`end-downtime/${second.host}/${second.port}`);
   await openCluster();
-  await card(second).filter({ hasText: /former master.*fenced/ }).waitFor();
+  await card(second).filter({ hasText: /old master.*fenced/ }).waitFor();
   expect(await orchestrator.ask<unknown[]>('v3/clusters')).toHaveLength(1);
   expect(await orchestrator.ask<unknown[]>('clusters')).toHaveLength(2);
   await page.getByRole('link', { name: 'Clusters' }).click();
@@ -179,15 +217,15 @@ test('a replaced master stays in its cluster, fenced, until it rejoins', async (
   await dialog().locator('pre').filter({ hasText: nameOf(third) }).waitFor();
   await finish('Rejoin');
   expect(sourcePortOf(second)).toBe(first.port);
-  await page.getByText('Former master').waitFor({ state: 'detached' });
+  await page.getByText('Old master').waitFor({ state: 'detached' });
 }, 60_000);
 
-test('a former master with a transaction of its own is rebuilt only after that is shown and given up', async () => {
+test('an old master with a transaction of its own is rebuilt only after that is shown and given up', async () => {
   await isHealthy();
   await orchestrator.ask(`force-master-takeover/shop/${second.host}/${second.port}`);
   await orchestrator.ask(`end-downtime/${first.host}/${first.port}`);
   await openCluster();
-  await card(first).filter({ hasText: /former master.*fenced/ }).waitFor(); // the fence ends sessions
+  await card(first).filter({ hasText: /old master.*fenced/ }).waitFor(); // the fence ends sessions
   await page.getByRole('link', { name: 'Clusters' }).click();
   execute(sandbox, 'INSERT INTO app.t VALUES (2)', first);
   const own = execute(sandbox, 'SELECT @@gtid_binlog_pos', first);
@@ -199,7 +237,7 @@ test('a former master with a transaction of its own is rebuilt only after that i
   await finish('Rebuild');
   expect(sourcePortOf(first)).toBe(second.port);
   expect(execute(sandbox, 'SELECT GROUP_CONCAT(id ORDER BY id) FROM app.t', first)).toBe('1,3');
-  await page.getByText('Former master').waitFor({ state: 'detached' });
+  await page.getByText('Old master').waitFor({ state: 'detached' });
   await isHealthy();
   await orchestrator.ask(`graceful-master-takeover-auto/shop/${first.host}/${first.port}`);
 }, 120_000);
@@ -210,6 +248,7 @@ test('the card of a dead master says why it stays dead, and a failed hook is not
   process.kill(first.pid, 'SIGKILL');
   const failure = page.getByRole('article');
   await failure.getByText(/It will not be recovered automatically.*RecoverMasterClusterFilters/).waitFor();
+  await page.locator('.present-state .critical').getByText('The cluster takes no writes').waitFor();
   await expectAccessible(page, 'outage');
   await failure.getByLabel('Successor').selectOption(nameOf(third));
   await failure.getByLabel('to confirm').fill(nameOf(first));

@@ -23,7 +23,7 @@ test.each<[string, Partial<Evidence>, string, string | undefined]>([
   ['a broken replica', { problems: [instance('db2', 'db1', { ClusterName: 'db1:3306', Problems: ['not_replicating'] })] }, 'critical', 'Not replicating'],
   ['a failed hook', recovered({ AllErrors: ['hook'] }), 'warning', 'Recovered, 1 error'],
   ['a provisional verdict', recovered({ Certificate: { Verdict: 'LOSSLESS', ProvisionalUntil: 'soon' } }), 'warning', 'Recovered, verdict provisional'],
-  ['a writable former master', { formerMasters: [{ Key: keyOf('db0'), SuccessorKey: keyOf('db1'), ClusterName: 'db1:3306', State: 'writable' }] }, 'critical', 'Former master is writable'],
+  ['a writable old master', { formerMasters: [{ Key: keyOf('db0'), SuccessorKey: keyOf('db1'), ClusterName: 'db1:3306', State: 'writable' }] }, 'critical', 'Old master is writable'],
 ])('the level of a cluster with %s', (_, change, level, title) => {
   const [health] = healthOf({ ...healthy, ...change });
   expect([health?.level, health?.problems[0]?.title]).toEqual([level, title]);
