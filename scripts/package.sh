@@ -15,11 +15,13 @@ package_version() {
   printf '2:%s' "$version"
 }
 
-# make_packages BUILD DIRECTORY: packs what BUILD has; the packages are then in DIRECTORY. DEBFULLNAME and DEBEMAIL name
-# the maintainer, as for Debian's own tools.
+# The variables are those of Debian's own tools.
+package_maintainer() { printf '%s <%s>' "${DEBFULLNAME:-orchestrator packages}" "${DEBEMAIL:-packages@orchestrator.invalid}"; }
+
+# make_packages BUILD DIRECTORY: packs what BUILD has; the packages are then in DIRECTORY.
 make_packages() {
   local build=$1 target=$2 stage source maintainer date control boost
-  maintainer="${DEBFULLNAME:-orchestrator packages} <${DEBEMAIL:-packages@orchestrator.invalid}>"
+  maintainer=$(package_maintainer)
   date=$(git -C "$ROOT" log -1 --format=%cD 2>/dev/null || date -R)
   stage=$(mktemp -d)
   source=$stage/orchestrator
@@ -48,7 +50,11 @@ make_packages() {
 # package: builds and packs.
 package() {
   local file
-  (($# == 0)) || usage_error "package takes no options"
+  if [[ $* == --portable ]]; then
+    package_portable
+    return
+  fi
+  (($# == 0)) || usage_error "package takes only --portable"
   setup
   install_packages "${PACKAGE_PACKAGES[@]}"
   (cd "$ROOT" && OPTIMISE=fully build release orchestrator orchestrator-client libraries)
