@@ -26,7 +26,10 @@ count=0
 while IFS= read -r line; do
   command=${line/build\/bin\//$programs/}
   echo "+ $line"
-  eval "$command" >"$work/answer" 2>&1 || { cat "$work/answer"; exit 1; }
+  status=0 expected=0
+  [[ $line != *' status '* ]] || expected=1 # it warns of the dead master
+  eval "$command" >"$work/answer" 2>&1 || status=$?
+  [ "$status" = "$expected" ] || { cat "$work/answer"; exit 1; }
   [ -s "$work/answer" ] || { echo "no answer"; exit 1; }
   count=$((count + 1))
 done < <(grep -h '^build/bin/orchestrator-client' "$source_dir/docs/tutorial/first-topology.md")

@@ -53,7 +53,7 @@ struct AdvisedCluster {
 
   [[nodiscard]] e2e::ProgramRun attempt(const std::string& command) const {
     if (command == "doctor") return health::doctor(server);
-    std::vector<std::string> arguments{"-c"};
+    std::vector<std::string> arguments;
     std::istringstream words(command);
     for (std::string word; words >> word;)
       arguments.push_back(placeholders.contains(word) ? placeholders.at(word) : word);
@@ -235,36 +235,36 @@ TEST_CASE("the runbook leads from a broken replica and a dead master back to a r
   shop.await("explain -alias shop", "SQL error 1062");
   shop.servers[1].execute("SET sql_log_bin = 0");
   shop.servers[1].execute(text_after(shop.attempt("skip-query -i HOST").errors, "needed: ", ";"));
-  shop.run(from_runbook("Replication is broken", "skip-query -i HOST"));
-  shop.run(from_runbook("Replication is broken", "start-replica -i HOST"));
+  shop.run(from_runbook("Replication is broken", "skip-query HOST"));
+  shop.run(from_runbook("Replication is broken", "start-replica HOST"));
   shop.servers[0].execute("INSERT advice.t VALUES (2)");
   shop.servers[0].execute("SET GLOBAL read_only = 1");
   shop.await("explain -alias shop", "its master is read-only");
-  shop.run(from_runbook("The master takes no writes", "set-writeable -i db1:3306"));
+  shop.run(from_runbook("The master takes no writes", "set-writeable db1:3306"));
   shop.await("explain -alias shop", "Health: ok");
   REQUIRE(shop.servers.wait_caught_up(shop.servers[0], std::chrono::seconds(20)));
 
   shop.run("disable-global-recoveries");
   shop.servers[0].kill();
   shop.await("explain -alias shop", "To recover by hand");
-  shop.run(from_runbook("No recovery started", "recover -i db1:3306 --dry-run"));
-  CHECK(shop.attempt(from_runbook("No recovery started", "recover -i db1:3306")).exit_status != 0);
-  const auto failed = shop.await(from_runbook("The recovery failed", "audit-recovery -alias shop"), "not recovered");
+  shop.run(from_runbook("No recovery started", "recover db1:3306 --dry-run"));
+  CHECK(shop.attempt(from_runbook("No recovery started", "recover db1:3306")).exit_status != 0);
+  const auto failed = shop.await(from_runbook("The recovery failed", "audit-recovery shop"), "not recovered");
   shop.await("audit-recovery-steps" + text_after(failed, "audit-recovery-steps", "\n"), "PreFailoverProcesses");
   shop.run(from_runbook("The recovery failed", "recover-lite") + " -i OLD");
   const auto successor = shop.servers[shop.takes_writes(1) ? 1 : 2].endpoint();
-  shop.await(from_runbook("Clients use the old master", "kv-status -alias shop"), "shop: " + successor);
-  shop.run(from_runbook("Clients use the old master", "which-lost-in-recovery -alias shop"));
+  shop.await(from_runbook("Clients use the old master", "kv-status shop"), "shop: " + successor);
+  shop.run(from_runbook("Clients use the old master", "which-lost-in-recovery shop"));
 
   shop.servers[0].start();
   shop.await("failover-readiness -alias shop", "may write to two masters");
-  shop.run(from_runbook("Two masters", "set-read-only -i OLD"));
+  shop.run(from_runbook("Two masters", "set-read-only OLD"));
   CHECK_FALSE(shop.takes_writes(0));
-  shop.await(from_runbook("Two masters", "which-cluster-master -alias shop"), successor);
-  shop.run(from_runbook("Two masters", "rejoin -i OLD --dry-run"));
+  shop.await(from_runbook("Two masters", "which-cluster-master shop"), successor);
+  shop.run(from_runbook("Two masters", "rejoin OLD --dry-run"));
 
-  shop.run(from_runbook("Afterwards", "rejoin -i OLD"));
-  shop.run(from_runbook("Afterwards", "ack-cluster-recoveries -alias shop -r \"REASON\""));
-  shop.follow(shop.await(from_runbook("Afterwards", "failover-readiness -alias shop"), "recoveries are disabled"));
+  shop.run(from_runbook("Afterwards", "rejoin OLD"));
+  shop.run(from_runbook("Afterwards", "ack-cluster-recoveries shop -r \"REASON\""));
+  shop.follow(shop.await(from_runbook("Afterwards", "status shop"), "recoveries are disabled"));
   shop.await("failover-readiness -alias shop", "health: ok");
 }
