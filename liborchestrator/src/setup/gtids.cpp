@@ -173,6 +173,11 @@ Result<Steps> plan_gtids(Cluster& cluster, const Options& options) {
       steps.push_back(operation_step(cluster, server.key, "enable-gtid"));
     }
   }
+  // A replica without any GTID cannot be told from an empty server, and is not promoted beside one that has some.
+  if (const auto& master = cluster.master(); master.executed_gtid_set.empty() && !master.read_only) {
+    steps.push_back({master.key.to_string() + ": log a statement without effect, so that every server has a GTID",
+                     [&] { return cluster.change(cluster.master().key, topology::mysql::WriteMarker{"setup"}); }});
+  }
   return steps;
 }
 
