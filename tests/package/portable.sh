@@ -29,7 +29,7 @@ trap 'echo "FAILED at line $LINENO: $BASH_COMMAND"; tail -n 20 "$work/node.log"'
 set -o errtrace
 
 eventually() {
-  local end=$((SECONDS + 120))
+  local end=$((SECONDS + 60))
   until "$@" >/dev/null 2>&1; do
     ((SECONDS < end)) || { "$@" && return; return 1; }
     sleep 0.2

@@ -9,6 +9,7 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 #include <mutex>
 
 #include "mysql/client_library.hpp"
@@ -53,6 +54,19 @@ constexpr const char* hashing_plugins =
 
 const char* or_null(const std::string& text) noexcept {
   return text.empty() ? nullptr : text.c_str();
+}
+
+// The file of the system's authorities, where its directory has no hashed ones (HASH.0); otherwise "", since the whole
+// file would be parsed for each connection.
+std::string authority_bundle() {
+  std::error_code ignored;
+  for (std::filesystem::directory_iterator entry(X509_get_default_cert_dir(), ignored), end; entry != end;
+       entry.increment(ignored)) {
+    if (entry->path().extension() == ".0") {
+      return {};
+    }
+  }
+  return std::filesystem::exists(X509_get_default_cert_file(), ignored) ? X509_get_default_cert_file() : "";
 }
 
 class MariadbConnection final : public ClientConnection {
@@ -263,6 +277,8 @@ class MariadbConnection final : public ClientConnection {
       const bool verified = tls.mode == TlsMode::verify_ca || tls.mode == TlsMode::verify_identity;
       if (verified && tls.ca_file.empty() && tls.ca_path.empty()) {
         tls.ca_path = X509_get_default_cert_dir();  // without any the library would not verify the chain
+        static const std::string bundle = authority_bundle();
+        tls.ca_file = bundle;
       }
       mysql_ssl_set(&handle_, or_null(tls.key_file), or_null(tls.certificate_file), or_null(tls.ca_file),
                     or_null(tls.ca_path), nullptr);

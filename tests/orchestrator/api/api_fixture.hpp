@@ -315,6 +315,7 @@ class ApiFixture {
         [this] { return std::make_shared<const orchestrator::api::ApiSettings>(settings); },
         [this] { return group; },
         [this] { return trouble; },
+        {},
         recoveries,
         readiness,
         *operations});
