@@ -14,11 +14,12 @@ int main(int argc, char** argv) try {
 
   std::map<std::string, std::string> printed;
   for (std::string cursor;;) {
+    const auto earliest_retry = std::chrono::steady_clock::now() + 1s;
     const auto changes = blocking(group->watch(cursor, 1min));
     const auto clusters = changes ? blocking(group->health()) : changes.error();
     if (!clusters && clusters.error().is_retryable()) {  // the group has no leader
       std::cerr << clusters.error() << '\n';
-      std::this_thread::sleep_for(1s);
+      std::this_thread::sleep_until(earliest_retry);
       continue;
     }
     for (const auto& health : clusters.value()) {

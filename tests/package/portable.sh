@@ -2,7 +2,7 @@
 # portable.sh SOURCE BUILD: the portable packages fail over in a root with glibc 2.28 and in one of Debian 13, with host
 # names, certificates that the root's own store verifies, and the default authentication of MySQL 8.4.
 set -euo pipefail
-ROOT=$1 build=$2
+ROOT=$1 build_dir=$2
 
 skip() {
   echo "SKIPPED: $1"
@@ -15,7 +15,7 @@ if [[ ${3:-} != inside ]]; then
   work=$(mktemp -d -p /var/tmp)
   trap 'rm -rf --one-file-system "$work"' EXIT
   # All mounts and processes end with the namespaces.
-  unshare --mount --pid --fork --kill-child --mount-proc bash "$0" "$ROOT" "$build" inside "$work"
+  unshare --mount --pid --fork --kill-child --mount-proc bash "$0" "$ROOT" "$build_dir" inside "$work"
   exit
 fi
 cd "$4"
@@ -44,7 +44,7 @@ client() { inside orchestrator-client --api http://node:13000/api "$@"; }
 # fail_over SHELL: in $root.
 fail_over() {
   local server sandbox node
-  "$build/bin/orchestrator-sandbox" --mysql 8.4.2 --servers 2 --layout star --hosts --json </dev/null >servers.json &
+  "$build_dir/bin/orchestrator-sandbox" --mysql 8.4.2 --servers 2 --layout star --hosts --json </dev/null >servers.json &
   sandbox=$!
   eventually test -s servers.json
   { echo '127.0.0.1 localhost node' && fact '.servers | to_entries[] | "\(.value.host) db\(.key)"'; } | tee "$root/etc/hosts" >hosts
@@ -77,7 +77,7 @@ fail_over() {
   echo "ok: a failover in ${root##*/}"
 }
 
-make_portable_packages "$build" "$work/packages"
+make_portable_packages "$build_dir" "$work/packages"
 du -h packages/*
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -addext subjectAltName=DNS:db0,DNS:db1 -keyout db.key -out db.pem 2>/dev/null
 micromamba create --quiet --yes --root-prefix "$work/mamba" --prefix "$work/conda" --override-channels --channel conda-forge \

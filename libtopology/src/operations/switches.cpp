@@ -295,7 +295,7 @@ Done change_role(Operation& operation, Server& server) {
 Done repair(Operation& operation, Server& server) {
   const auto is_provisioning = [](const mysql::Change& change) {  // stays if a later change fails
     return std::holds_alternative<mysql::SetVariable>(change) || std::holds_alternative<mysql::InstallPlugin>(change) ||
-           std::holds_alternative<mysql::ProvideAccount>(change);
+           std::holds_alternative<mysql::ProvideAccount>(change) || std::holds_alternative<mysql::WriteMarker>(change);
   };
   const auto changes = operation.request.repair ? operation.request.repair(server.state) : Changes();
   if (changes.empty()) {

@@ -23,6 +23,18 @@ bool belongs_elsewhere(const Node& node, const Cluster& cluster, const Topology&
                                                   serving_master(topology, other) != nullptr));
 }
 
+std::vector<NodeIndex> left_with(const Node& old_master, const Topology& topology) {
+  auto servers = topology.cluster_of(old_master).members;
+  for (const auto& other : topology.clusters()) {
+    const auto& root = topology.node(other.root);
+    const auto* const channel = root.is_detached ? root.instance()->primary_channel() : nullptr;
+    if (channel != nullptr && channel->source.reattached() == old_master.key()) {
+      servers.insert(servers.end(), other.members.begin(), other.members.end());
+    }
+  }
+  return servers;
+}
+
 class MemberAssessment {
  public:
   MemberAssessment(const Cluster& cluster, const FleetView& view, const ViewPolicy& policy)
@@ -247,13 +259,13 @@ std::vector<MemberStatus> members_of(const Cluster& cluster, std::span<const Ins
                                      const FleetView& view, const ViewPolicy& policy) {
   auto keys = view.record_of(cluster.id).members;
   follow_members(keys, cluster, *view.topology);
-  // The replicas that a recovery has left with an old master may be newer than the record.
+  // The replicas that a recovery has left with an old master, or has detached from it, may be newer than the record.
   for (const auto& key : old_masters) {
     const auto old_master = view.topology->find(key);
     if (!old_master) {
       continue;
     }
-    for (const auto index : view.topology->cluster_of(view.topology->node(*old_master)).members) {
+    for (const auto index : left_with(view.topology->node(*old_master), *view.topology)) {
       const auto& node = view.topology->node(index);
       if ((index == *old_master || !belongs_elsewhere(node, cluster, *view.topology)) &&
           std::ranges::count(keys, node.key()) == 0) {

@@ -151,7 +151,7 @@ asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext con
   request.requested_by = context.user;
   request.is_wanted = context.request.peer.is_there;
   for (const auto& rejected :
-       {read_drain_options(context, request.options), read_drained_servers(call, context, request)}) {
+       {read_drained_servers(call, context, request), read_drain_options(context, request.options)}) {
     if (rejected) {
       co_return *rejected;
     }
