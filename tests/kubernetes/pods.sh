@@ -16,14 +16,14 @@ writer() {
     -e 'INSERT INTO app.t VALUES (NULL); SELECT @@hostname'
 }
 
-# Prints a line whenever the Service finds no leader. A node holds a request back during a handover.
+# Prints a line whenever the Service finds no leader twice, a second apart. During a handover a node answers with 503.
 watch_leader() {
   local password
   password=$(kubectl get secret orchestrator-auth -o 'jsonpath={.data.password}' | base64 -d)
   kubectl get secret orchestrator-tls -o 'jsonpath={.data.ca\.crt}' | base64 -d >"$work/ca.crt"
   while sleep 0.2; do
-    curl --fail-with-body -sS -o "$work/answer" --max-time 4 --cacert "$work/ca.crt" -u "admin:$password" \
-      https://orchestrator.shop.svc.cluster.local:3000/api/running-operations || echo "$(date +%T) $(<"$work/answer")"
+    curl --fail-with-body -s -o "$work/answer" --max-time 4 --retry 1 --retry-all-errors --cacert "$work/ca.crt" -u "admin:$password" \
+      https://orchestrator.shop.svc.cluster.local:3000/api/routed-leader-check || echo "$(date +%T) $(<"$work/answer")"
   done
 }
 

@@ -267,9 +267,8 @@ class HealthAssessment {
         add(Aspect::failover, Level::warning, point);
       } else if (point.kind == Point::Kind::semi_sync_lowered || point.kind == Point::Kind::events) {
         add(point.kind == Point::Kind::events ? Aspect::replication : Aspect::durability, Level::warning, point);
-      } else if (spoils_failover(point) && verdict_.readiness.cluster.has_automated_master_recovery) {
-        add(Aspect::failover, Level::notice, point);
-      } else if (point.kind == Point::Kind::filter || point.kind == Point::Kind::no_replica) {
+      } else if ((spoils_failover(point) && verdict_.readiness.cluster.has_automated_master_recovery) ||
+                 point.kind == Point::Kind::filter || point.kind == Point::Kind::no_replica) {
         add(Aspect::failover, Level::notice, point);
       } else if (prevents(point) && !is_listed(point)) {
         add(Aspect::failover, is_urgent && !suspends(point) ? Level::critical : Level::warning, point);

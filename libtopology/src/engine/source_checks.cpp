@@ -105,7 +105,9 @@ safety::Objections objections_to_source(Operation& operation, const Server& repl
       std::ranges::any_of(source.state.channels, [](const auto& each) { return is_started(each.sql_thread); })) {
     target = caught_up(std::move(target), *facts.position);  // the move waits for that
   }
-  auto found = may_replicate(described(operation, replica), target, facts);
+  auto moved = described(operation, replica);
+  moved.id_conflicts = safety::id_conflicts_of(*operation.topology, replica.key(), &source.key());
+  auto found = may_replicate(moved, target, facts);
   for (auto& objection : found) {
     objection.reason += objection.refusal == Refusal::version ? ": upgrade it, or set LowerReplicaVersionAllowed" : "";
   }

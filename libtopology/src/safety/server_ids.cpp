@@ -44,14 +44,16 @@ bool is_in_conflict(const Instance& other, const Instance& server) {
 }  // namespace
 
 // A server that does not answer may have been replaced by the one that now has its server_id.
-std::vector<std::shared_ptr<const Instance>> id_conflicts_of(const Topology& topology, const InstanceKey& server) {
+std::vector<std::shared_ptr<const Instance>> id_conflicts_of(const Topology& topology, const InstanceKey& server,
+                                                             const InstanceKey* source) {
   std::vector<std::shared_ptr<const Instance>> conflicts;
   const auto index = topology.find(server);
   const auto* const own = index ? topology.node(*index).instance() : nullptr;
   if (own == nullptr) {
     return conflicts;
   }
-  for (const auto member : topology.cluster(topology.node(*index).cluster).members) {
+  const auto neighbor = source == nullptr ? *index : topology.find(*source).value_or(*index);
+  for (const auto member : topology.cluster_of(topology.node(neighbor)).members) {
     const auto& seen = *topology.node(member).observation;
     if (member != *index && seen.check.last_check_valid && seen.instance != nullptr &&
         is_in_conflict(*seen.instance, *own) &&

@@ -13,9 +13,11 @@
 
 namespace topology::safety {
 
-// The value of Contender::id_conflicts; empty for an unknown server.
+// The value of Contender::id_conflicts; empty for an unknown server. With a source, the servers of that one's cluster
+// are compared.
 [[nodiscard]] std::vector<std::shared_ptr<const Instance>> id_conflicts_of(const Topology& topology,
-                                                                           const InstanceKey& server);
+                                                                           const InstanceKey& server,
+                                                                           const InstanceKey* source = nullptr);
 
 // The parts of may_take_writes() and may_replicate() that concern these conflicts. `master`, which the server
 // replaces, may be null.

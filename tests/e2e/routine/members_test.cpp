@@ -1,4 +1,5 @@
 // Health and drains, through Control.
+#include <iterator>
 #include <regex>
 
 #include "failover/watched_cluster.hpp"
