@@ -18,7 +18,7 @@ asio::awaitable<void> StandbyWatch::check() {
     co_return;
   }
   monitor_.try_logins();
-  if (state_.applied() != seen_) {
+  if (state_.applied() != seen_ && std::chrono::steady_clock::now() >= next_read_) {
     co_await watch_recorded_masters();
   }
 }
@@ -31,6 +31,9 @@ asio::awaitable<void> StandbyWatch::watch_recorded_masters() {
   }
   const auto picture = recorded_topology(std::move(*memory), discovery_policy(configuration_).alias_of_name);
   seen_ = applied;
+  // The state of a large fleet changes all the time, and reading it would fill the event loop.
+  constexpr std::chrono::microseconds pause_for_each_instance{1500};
+  next_read_ = std::chrono::steady_clock::now() + pause_for_each_instance * std::ssize(picture->nodes());
   monitor_.watch(*picture, supervisor_policy(configuration_));
 }
 

@@ -3,6 +3,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <chrono>
 #include <cstdint>
 
 #include "configuration/configuration.hpp"
@@ -14,7 +15,8 @@
 namespace orchestrator {
 
 // Confined to one executor, whose last handler it outlives; what it refers to outlives it. Knows the masters from the
-// state, which it reads a second after it has changed. While this node leads, the supervisor says whom to watch.
+// state, which it reads a second after it has changed, or later in a large fleet. While this node leads, the
+// supervisor says whom to watch.
 class StandbyWatch {
  public:
   StandbyWatch(const boost::asio::any_io_executor& executor, StateClient& state, const Configuration& configuration,
@@ -37,6 +39,7 @@ class StandbyWatch {
   MasterMonitor& monitor_;
   net::PeriodicTask task_;
   std::uint64_t seen_ = 0;  // up to where the state had been applied when it was read
+  std::chrono::steady_clock::time_point next_read_;
 };
 
 }  // namespace orchestrator
