@@ -37,7 +37,7 @@ if(NOT node IN_LIST ORCHESTRATOR_LIBRARIES)
 endif()
 
 set(component node)
-foreach(part IN ITEMS configuration logging state views group http api web api/v3 hooks metrics settings recovery routing leader setup node)
+foreach(part IN ITEMS configuration logging state views health group http api web api/v3 hooks metrics settings recovery routing leader setup node)
   add_subdirectory(src/${part})
 endforeach()
 

@@ -54,6 +54,7 @@ orchestrator_add_component(topology core
     topology/promotion_rule.hpp
     topology/durability.hpp
     topology/refusal.hpp
+    topology/remedy.hpp
     topology/replication_channel.hpp
     topology/search.hpp
     topology/semi_sync.hpp

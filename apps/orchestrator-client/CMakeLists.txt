@@ -29,12 +29,11 @@ add_library(orchestrator_shell STATIC
   src/client/server_program.cpp
   src/client/shell_reader.cpp
   src/client/shell_values.cpp
-  src/client/stores.cpp)
+  src/client/stores.cpp
+  src/client/typed_commands.cpp)
 orchestrator_configure_target(orchestrator_shell)
 target_include_directories(orchestrator_shell PUBLIC src)
-# For the table of operations, which is header-only: the client does not link the MySQL library.
-target_include_directories(orchestrator_shell PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/include")
-target_link_libraries(orchestrator_shell PUBLIC orchestrator_transport
+target_link_libraries(orchestrator_shell PUBLIC orchestrator::control orchestrator_transport
   PRIVATE orchestrator::net Boost::json Boost::program_options OpenSSL::Crypto re2::re2)
 set_source_files_properties(src/client/run.cpp PROPERTIES
   COMPILE_DEFINITIONS "ORCHESTRATOR_VERSION=\"${PROJECT_VERSION}\"")

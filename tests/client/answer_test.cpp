@@ -253,11 +253,9 @@ TEST_CASE("replicas for schema changes, host names and API tokens are listed", "
   CHECK(printed("active-nodes", envelope(R"({"AvailableNodes":[{"Hostname":"n1"}]})")) == "n1\n");
   CHECK(printed("show-resolve-hosts", envelope(R"({"a":{"Object":"b","Expiration":0}})")) == "a b\n");
   CHECK(printed("show-unresolve-hosts", R"([{"Key":{"Hostname":"a"},"UnresolvedHostname":"v"}])") == "a v\n");
-  CHECK(printed(
-            "api-tokens",
-            envelope(
-                R"([{"Name":"ci","Role":"viewer","Clusters":"","CreatedBy":"me","CreatedAt":"1","ExpiresAt":"2"}])")) ==
-        "ci\tviewer\t\tme\t1\t2\n");
+  CHECK(printed("api-tokens", envelope(R"([{"Name":"ci","Role":"viewer","Clusters":"","CreatedBy":"me",)"
+                                       R"("CreatedAt":"2026-01-02T03:04:05Z","ExpiresAt":"2026-04-02T03:04:05Z"}])")) ==
+        "ci\tviewer\t\tme\t2026-01-02T03:04:05Z\t2026-04-02T03:04:05Z\n");
 }
 
 TEST_CASE("the leader of the group is named, or it is a failure", "[client]") {
@@ -269,7 +267,7 @@ TEST_CASE("the leader of the group is named, or it is a failure", "[client]") {
         "error: Cannot determine raft state: it does not lead, and does not name the leader's host");
   CHECK(printed("raft-leader-hostname", envelope(R"({"IsRaftLeader":false,"RaftLeaderHostname":"node2"})")) ==
         "node2\n");
-  CHECK(printed("raft-status", R"({"Summary":"fine","Findings":[],"Members":[)"
+  CHECK(printed("raft-status", R"({"Leader":"a:1","Summary":"fine","Findings":[],"Members":[)"
                                R"({"Name":"a","Address":"a:1","Role":"leader","IsHeard":true}]})") ==
         "fine\n  a (a:1): leader, in contact\n");
   CHECK(printed("raft-elect-leader", envelope(R"("node2")")) == "node2\n");

@@ -6,7 +6,10 @@
 
 #include "catch.hpp"
 #include "client/option_check.hpp"
+#include "client/typed_commands.hpp"
 #include "client/usage.hpp"
+#include "shared/text.hpp"
+#include "topology/remedy.hpp"
 
 using namespace orchestrator::client;
 
@@ -295,6 +298,42 @@ TEST_CASE("a command is either available or not, once", "[client]") {
     CHECK(names.insert(name).second);
     CHECK(name.find("slave") == std::string_view::npos);
   }
+}
+
+// This list may only shrink: a new command is a call of Control, or a row in the table of operations.
+TEST_CASE("only the commands of the Go release have no typed call", "[client]") {
+  const auto legacy = orchestrator::words_of(
+      "access-token ack-all-recoveries ack-cluster-recoveries ack-instance-recoveries active-nodes "
+      "all-clusters-masters all-instances api async-discover begin-downtime begin-maintenance bulk-instances "
+      "bulk-promotion-rules check-global-recoveries cluster-pool-instances clusters clusters-alias "
+      "deregister-hostname-unresolve disable-global-recoveries discover dominant-dc downtimed "
+      "enable-global-recoveries end-downtime end-maintenance find force-master-failover force-master-takeover "
+      "forget forget-cluster get-cluster-heuristic-lag help in-maintenance instance instance-status "
+      "is-replicating is-replication-stopped make-master raft-add-peer raft-elect-leader raft-health raft-leader "
+      "raft-leader-hostname raft-remove-peer recover recover-lite register-candidate register-hostname-unresolve "
+      "replication-analysis reset-hostname-resolve-cache resolve search set-heuristic-domain-instance "
+      "show-resolve-hosts show-unresolve-hosts snapshot-topologies submit-masters-to-kv-stores "
+      "submit-pool-instances tag tag-value tagged tags topology topology-tabulated topology-tags untag untag-all "
+      "which-api which-broken-replicas which-cluster which-cluster-alias which-cluster-domain "
+      "which-cluster-gh-ost-replicas which-cluster-instances which-cluster-master which-cluster-osc-replicas "
+      "which-cluster-osc-running-replicas which-downtimed-instances which-gtid-errant "
+      "which-heuristic-cluster-pool-instances which-heuristic-domain-instance which-instance "
+      "which-lost-in-recovery which-master which-replicas ",
+      " ");
+  for (const Command& command : commands()) {
+    CAPTURE(command.name);
+    const bool is_typed = command.operation != nullptr || find_typed_command(command.name) != nullptr;
+    CHECK(std::ranges::count(legacy, command.name) == (is_typed ? 0 : 1));
+  }
+}
+
+TEST_CASE("a name in a remedy never becomes an option", "[client]") {
+  const std::string name = GENERATE("shop", "--api=http://other", "-f");
+  const auto line = topology::client_command("resume", name);
+  const auto words = orchestrator::words_of(line, " ");
+  const auto options = parse_options(std::vector<std::string>(words.begin() + 1, words.end()), {}).value();
+  CHECK(options.alias + options.instance == name);
+  CHECK(options.api == Options().api);
 }
 
 TEST_CASE("the example of each command is accepted without a warning", "[client]") {

@@ -19,7 +19,7 @@ constexpr std::string_view verdicts =
     R"({"Key":{"Hostname":"db2","Port":3306},"Verdict":"successor","Reason":""}])";
 constexpr std::string_view blockers =
     R"([{"Kind":"global-switch","Reason":"recoveries are disabled for all clusters",)"
-    R"("Remedy":"orchestrator-client -c enable-global-recoveries"},)"
+    R"("Remedy":"orchestrator-client enable-global-recoveries"},)"
     R"({"Kind":"downtime","Reason":"db1:3306 is downtimed by me: disk","Remedy":""}])";
 constexpr std::string_view steps =
     R"([{"Name":"claim","Key":null,"Message":"","Failed":false},)"
@@ -69,13 +69,13 @@ TEST_CASE("an explanation says what is wrong, what blocks the recovery, and who 
         "    db2:3306 and db10:3306 cannot connect to it: error 2003\n"
         "  [::1]:3306 ErrantGTIDStructureWarning\n"
         "Automatic recovery: BLOCKED\n"
-        "  recoveries are disabled for all clusters -> orchestrator-client -c enable-global-recoveries\n"
+        "  recoveries are disabled for all clusters -> orchestrator-client enable-global-recoveries\n"
         "  db1:3306 is downtimed by me: disk\n"
         "Recovery now: db2:3306 would take the place of db1:3306\n"
         "Candidates:\n"
         "  db2:3306   successor\n"
         "  db10:3306  excluded: log_bin is off\n"
-        "To recover by hand: orchestrator-client -c recover -i db1:3306\n");
+        "To recover by hand: orchestrator-client recover db1:3306\n");
 }
 
 TEST_CASE("a cluster without a candidate has a problem", "[client]") {
@@ -101,7 +101,7 @@ TEST_CASE("an explanation names broken replicas, old masters and a running recov
                   std::string(db2) + "}],") ==
         "Cluster db2:3306:\n"
         "  db1:3306 is an old master, replaced by db2:3306; it is kept read-only\n"
-        "    To make it a replica: orchestrator-client -c rejoin -i db1:3306\n");
+        "    To make it a replica: orchestrator-client rejoin db1:3306\n");
   CHECK_THAT(explained("", R"([{"Kind":"running-recovery","Reason":"r","Remedy":""}])"),
              Catch::Contains("A recovery is running") && !Catch::Contains("BLOCKED"));
 }
@@ -165,7 +165,7 @@ TEST_CASE("a dry run without a successor fails and still says why", "[client]") 
         "  claim\n"
         "  promote db2:3306: allow writes\n"
         "Automatic recovery is blocked:\n"
-        "  recoveries are disabled for all clusters -> orchestrator-client -c enable-global-recoveries\n"
+        "  recoveries are disabled for all clusters -> orchestrator-client enable-global-recoveries\n"
         "  db1:3306 is downtimed by me: disk\n");
   const auto refused = answered("recover", envelope("ERROR", db2), {.dry_run = true});
   CHECK(refused.error().output == std::string(db2) + "\n");

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "catch.hpp"
+#include "client/decoded.hpp"
 #include "client/json_access.hpp"
 
 using namespace orchestrator::client;
@@ -20,8 +21,9 @@ constexpr std::string_view not_ready =
     R"("MasterKey":{"Hostname":"db7","Port":3306},"SuccessorKey":null,"Points":[)"
     R"({"Severity":"prevents","Kind":"global-switch","Key":null,"Problem":"recoveries are disabled","Remedy":""}]})";
 
-boost::json::value list(std::string_view first, std::string_view second = "") {
-  return boost::json::parse("[" + std::string(first) + (second.empty() ? "" : ",") + std::string(second) + "]");
+auto list(std::string_view first, std::string_view second = "") {
+  return decoded_list<orchestrator::ReadinessSummary>(
+      boost::json::parse("[" + std::string(first) + (second.empty() ? "" : ",") + std::string(second) + "]"));
 }
 
 }  // namespace
@@ -30,7 +32,7 @@ TEST_CASE("a ready cluster is a line with its next master, and its weak points a
   CHECK(readiness_lines(list(ready)) ==
         "shop (db1:3306): ready, db2:3306 would take its master's place\n"
         "  weakens: db1:3306: read_only is not in its option file -> add it\n");
-  CHECK(readiness_lines(nullptr).empty());
+  CHECK(readiness_lines({}).empty());
 }
 
 TEST_CASE("one cluster that is not ready makes the command fail, with all lines on standard output", "[client]") {

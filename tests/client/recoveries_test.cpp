@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "catch.hpp"
+#include "client/decoded.hpp"
 
 using namespace orchestrator::client;
 
@@ -17,45 +18,49 @@ boost::json::value recovery(const std::string& more) {
       more + "}]");
 }
 
+std::string shown_recoveries(const boost::json::value& answer) {
+  return recovery_lines(decoded_list<orchestrator::RecoverySummary>(answer));
+}
+
 }  // namespace
 
 TEST_CASE("a recovery is a line with its outcome, what was lost, and where its steps are", "[client]") {
-  CHECK(recovery_lines(recovery(R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)"
-                                R"("Certificate":{"Verdict":"LOSSLESS","Reason":"db2 has all"})")) ==
+  CHECK(shown_recoveries(recovery(R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)"
+                                  R"("Certificate":{"Verdict":"LOSSLESS","Reason":"db2 has all"})")) ==
         "2026-12-18 19:05:12 UTC shop: DeadMaster of db1:3306: db2:3306 has taken its place\n"
         "  LOSSLESS: db2 has all\n"
-        "  steps: orchestrator-client -c audit-recovery-steps --uid ab12\n");
-  CHECK_THAT(recovery_lines(recovery(
+        "  steps: orchestrator-client audit-recovery-steps ab12\n");
+  CHECK_THAT(shown_recoveries(recovery(
                  R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)"
                  R"("Certificate":{"Verdict":"BOUNDED","Reason":"semi-sync was off","SurvivedBefore":"19:05:11Z"})")),
              Catch::Contains("  BOUNDED: what was committed before 19:05:11Z is there, later commits may be lost: "
                              "semi-sync was off\n"));
-  CHECK(recovery_lines(recovery(R"("IsSuccessful":false,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)"
-                                R"("AllErrors":["one","two"])")) ==
+  CHECK(shown_recoveries(recovery(R"("IsSuccessful":false,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)"
+                                  R"("AllErrors":["one","two"])")) ==
         "2026-12-18 19:05:12 UTC shop: DeadMaster of db1:3306: not recovered; one; two\n"
-        "  steps: orchestrator-client -c audit-recovery-steps --uid ab12\n");
-  CHECK(recovery_lines(recovery(R"("IsSuccessful":false,"RecoveryEndTimestamp":"")")) ==
+        "  steps: orchestrator-client audit-recovery-steps ab12\n");
+  CHECK(shown_recoveries(recovery(R"("IsSuccessful":false,"RecoveryEndTimestamp":"")")) ==
         "2026-12-18 19:05:12 UTC shop: DeadMaster of db1:3306: is being recovered\n"
-        "  steps: orchestrator-client -c audit-recovery-steps --uid ab12\n");
-  CHECK(recovery_lines(nullptr).empty());
+        "  steps: orchestrator-client audit-recovery-steps ab12\n");
+  CHECK(shown_recoveries(nullptr).empty());
 }
 
 TEST_CASE("failed parts, a provisional verdict and a reopened master are shown as such", "[client]") {
   const std::string ended = R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13",)";
-  CHECK_THAT(recovery_lines(recovery(ended + R"("AllErrors":["one","two"])")),
+  CHECK_THAT(shown_recoveries(recovery(ended + R"("AllErrors":["one","two"])")),
              Catch::Contains("db2:3306 has taken its place, with errors: one; two\n"));
-  CHECK_THAT(recovery_lines(recovery(
+  CHECK_THAT(shown_recoveries(recovery(
                  ended + R"("Certificate":{"Verdict":"LOSSLESS","Reason":"r","ProvisionalUntil":"19:05:22Z"})")),
              Catch::Contains("  LOSSLESS (provisional until 19:05:22Z): r\n"));
-  CHECK_THAT(recovery_lines(recovery(ended + R"("SuccessorKey":{"Hostname":"db1","Port":3306})")),
+  CHECK_THAT(shown_recoveries(recovery(ended + R"("SuccessorKey":{"Hostname":"db1","Port":3306})")),
              Catch::Contains("of db1:3306: it takes writes again\n"));
 }
 
 TEST_CASE("the steps of a recovery are a table", "[client]") {
-  CHECK(recovery_step_table(boost::json::parse(R"js([
+  CHECK(recovery_step_table(decoded_list<orchestrator::RecoveryDetails::Step>(boost::json::parse(R"js([
     {"at":"2026-12-18T19:05:12.345678Z","name":"freeze","phase":"begins","message":"stopping"},
     {"at":"2026-12-18T19:05:12.346Z","name":"","phase":"done","message":"freeze: 2 of 2 (after 35 ms)"},
-    {"at":"2026-12-18T19:05:13.000Z","name":"hook","phase":"failed","message":"exit\nstatus 3"}])js")) ==
+    {"at":"2026-12-18T19:05:13.000Z","name":"hook","phase":"failed","message":"exit\nstatus 3"}])js"))) ==
         "TIME (UTC)    STEP    RESULT  DETAILS\n"
         "19:05:12.346  freeze  done    2 of 2 (after 35 ms)\n"
         "19:05:13.000  hook    FAILED  exit\\nstatus 3\n");
@@ -65,10 +70,10 @@ TEST_CASE("the end of the line tells a takeover from a crash, and who asked", "[
   auto list = recovery(R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13")");
   auto& entry = list.as_array().front().as_object()["AnalysisEntry"].as_object();
   entry["RequestedCommand"] = "recover";
-  CHECK_THAT(recovery_lines(list), Catch::Contains("has taken its place (recover)\n"));
+  CHECK_THAT(shown_recoveries(list), Catch::Contains("has taken its place (recover)\n"));
   entry["CommandHint"] = "graceful-master-takeover";
   entry["RequestedBy"] = "alice";
   CHECK_THAT(
-      recovery_lines(list),
+      shown_recoveries(list),
       Catch::Contains("DeadMaster of db1:3306: db2:3306 has taken its place (planned takeover, requested by alice)\n"));
 }

@@ -244,7 +244,7 @@ TEST_CASE("without a leader each endpoint is named with its reason", "[client]")
   CHECK(finished.errors ==
         complaint(finished, "Cannot determine leader from " + first + " " + second + " " + third + " (" + first +
                                 ": 404 Not Found; " + second + ": Connection refused; " + third +
-                                ": no answer in time); if orchestrator has no leader, -c raft-status shows why"));
+                                ": no answer in time); if orchestrator has no leader, raft-status shows why"));
   CHECK(finished.took > 4s);  // they might have been choosing one
   CHECK(finished.took < 10s);
 }

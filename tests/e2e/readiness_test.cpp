@@ -107,7 +107,7 @@ TEST_CASE("Who is named takes the master's place, and the next failure waits for
   REQUIRE(support::wait_until([&] { return master() == named.endpoint() + "\n"; }, 20s));
   const auto is_blocked = [&] {
     const auto after = world.readiness({"-alias", "shop"});
-    return after.exit_status == 1 && contains(after.output, "ack-cluster-recoveries -alias shop");
+    return after.exit_status == 1 && contains(after.output, "ack-cluster-recoveries shop");
   };
   CHECK(support::wait_until(is_blocked, 20s));
   static_cast<void>(world.server.answer({"-c", "ack-cluster-recoveries", "-alias", "shop", "-r", "seen"}));

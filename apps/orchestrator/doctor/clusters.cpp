@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,22 +12,16 @@
 namespace orchestrator::doctor {
 namespace {
 
-namespace json = boost::json;
-
 // It asks every database server anew, and some of them may not answer.
 constexpr std::chrono::seconds readiness_timeout{15};
 
-std::string key_of(const json::value& key) {
-  const auto& port = member(key, "Port");
-  return key.is_object() ? text_of(key, "Hostname") + ":" + json::serialize(port) : std::string();
+std::string key_of(const std::optional<topology::InstanceKey>& key) {
+  return key ? key->to_string() : std::string();
 }
 
-Grade grade_of(const json::value& point) {
-  if (text_of(point, "Severity") == "note") {
-    return Grade::good;
-  }
-  const bool is_fault = text_of(point, "Severity") == "prevents" && member(point, "IsIntended") != true;
-  return is_fault ? Grade::bad : Grade::doubtful;
+Grade grade_of(const ReadinessSummary::Point& point) {
+  if (point.severity == "note") return Grade::good;
+  return point.severity == "prevents" && !point.is_intended ? Grade::bad : Grade::doubtful;
 }
 
 struct Fault {
@@ -39,11 +32,11 @@ struct Fault {
 };
 
 // The same fault of several servers is one: a GRANT is mostly missing everywhere.
-std::vector<Fault> faults_of(const json::value& cluster) {
+std::vector<Fault> faults_of(const ReadinessSummary& cluster) {
   std::vector<Fault> faults;
-  for (const auto& point : list_of(member(cluster, "Points"))) {
-    Fault fault{grade_of(point), text_of(point, "Problem"), text_of(point, "Remedy"), key_of(member(point, "Key"))};
-    if (text_of(member(cluster, "Health"), "Protection") == "acknowledged") {
+  for (const auto& point : cluster.points) {
+    Fault fault{grade_of(point), point.problem, point.remedy, key_of(point.instance)};
+    if (cluster.health && cluster.health->protection == "acknowledged") {
       fault.grade = std::min(fault.grade, Grade::doubtful);
     }
     const auto same = std::find_if(faults.begin(), faults.end(), [&](const Fault& known) {
@@ -58,32 +51,29 @@ std::vector<Fault> faults_of(const json::value& cluster) {
   return faults;
 }
 
-Grade grade_of_level(const std::string& level) {
-  return level == "critical" ? Grade::bad : level == "warning" ? Grade::doubtful : Grade::good;
+Grade grade_of_level(ClusterHealth::Level level) {
+  using enum ClusterHealth::Level;
+  return level == critical ? Grade::bad : level == warning ? Grade::doubtful : Grade::good;
 }
 
 // A server of an earlier release sends no verdict. Readiness points and stores have findings of their own.
-void add_verdict(const json::value& cluster, const std::string& subject, Findings& findings) {
-  const auto& health = member(cluster, "Health");
-  if (!health.is_object()) return;
-  findings.push_back({grade_of_level(text_of(health, "Level")), subject, "health: " + text_of(health, "Summary"), ""});
-  for (const auto& problem : list_of(member(health, "Problems"))) {
-    const auto text = text_of(problem, "Problem");
-    const auto is_same = [&](const json::value& point) { return text_of(point, "Problem") == text; };
-    if (std::ranges::any_of(list_of(member(cluster, "Points")), is_same) ||
-        text_of(problem, "Code").starts_with("endpoint-"))
-      continue;
-    const auto server = key_of(member(problem, "Key"));
-    findings.push_back({std::max(Grade::doubtful, grade_of_level(text_of(problem, "Severity"))), subject,
-                        fmt::format("{}{}{}", server, server.empty() ? "" : ": ", text), text_of(problem, "Remedy")});
+void add_verdict(const ReadinessSummary& cluster, const std::string& subject, Findings& findings) {
+  if (!cluster.health) return;
+  findings.push_back({grade_of_level(cluster.health->level), subject, "health: " + cluster.health->summary, ""});
+  for (const auto& each : cluster.health->problems) {
+    const bool is_point = std::ranges::count(cluster.points, each.problem, &ReadinessSummary::Point::problem) > 0;
+    if (is_point || each.code.starts_with("endpoint-")) continue;
+    findings.push_back({std::max(Grade::doubtful, grade_of_level(each.level)), subject,
+                        fmt::format("{}{}{}", key_of(each.instance), each.instance ? ": " : "", each.problem),
+                        each.remedy});
   }
 }
 
-void judge(const json::value& cluster, Findings& findings) {
-  const auto subject = "cluster " + text_of(member(cluster, "Cluster"), "ClusterAlias");
+void judge(const ReadinessSummary& cluster, Findings& findings) {
+  const auto subject = "cluster " + cluster.cluster.alias;
   add_verdict(cluster, subject, findings);
-  if (member(cluster, "IsReady") == true) {
-    const auto successor = key_of(member(cluster, "SuccessorKey"));
+  if (cluster.is_ready) {
+    const auto successor = key_of(cluster.successor);
     findings.push_back({Grade::good, subject, "could fail over" + (successor.empty() ? "" : " to " + successor), ""});
   }
   for (const auto& fault : faults_of(cluster)) {
@@ -95,9 +85,13 @@ void judge(const json::value& cluster, Findings& findings) {
 }  // namespace
 
 void examine_clusters(const Configuration& configuration, Findings& findings) {
-  const auto readiness = ask_server(configuration, "/api/failover-readiness?fresh=true", readiness_timeout);
-  if (!readiness.error.empty()) findings.push_back(not_checked("clusters", readiness.error));
-  for (const auto& cluster : list_of(member(readiness.body, "Details"))) judge(cluster, findings);
+  OwnServer server(configuration, readiness_timeout);
+  const auto readiness = blocking(server.check_readiness());
+  if (!readiness) {
+    findings.push_back(not_checked("clusters", readiness.error().message));
+    return;
+  }
+  for (const auto& cluster : *readiness) judge(cluster, findings);
 }
 
 }  // namespace orchestrator::doctor

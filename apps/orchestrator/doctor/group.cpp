@@ -1,7 +1,6 @@
 // Examines the group of a running server: what the server reports of it, and the clock against the leader's.
 #include <fmt/format.h>
 
-#include <boost/json.hpp>
 #include <cmath>
 #include <ctime>
 #include <optional>
@@ -43,41 +42,36 @@ Finding compare_clocks(const Configuration& configuration, const std::string& le
 }  // namespace
 
 Membership examine_group(const Configuration& configuration, Findings& findings) {
-  const auto status = ask_server(configuration, "/api/raft-status");
-  if (!status.error.empty()) {
-    findings.push_back(not_checked("group", status.error));
+  OwnServer server(configuration);
+  const auto status = blocking(server.group());
+  if (!status) {
+    findings.push_back(not_checked("group", status.error().message));
     return {};
   }
   Membership membership;
-  for (const auto& address : list_of(member(status.body, "Peers"))) {
-    if (address.is_string()) membership.voters.emplace(address.get_string());
-  }
-  const auto leader = text_of(status.body, "Leader");
+  membership.voters.insert(status->voters.begin(), status->voters.end());
+  const auto& leader = status->leader;
   if (!leader.empty()) {
-    const auto role = text_of(status.body, "State");
-    findings.push_back({Grade::good, "quorum", fmt::format("{} leads; this node is {}", leader, role), ""});
-  }
-  const auto& reported = member(status.body, "Findings");
-  if (reported.is_null() && leader.empty()) {
-    findings.push_back({Grade::bad, "quorum", "no leader is known to this node", "see its log"});
-  } else if (reported.is_null() && configuration.raft.enabled) {
-    findings.push_back(not_checked("group", "the running server does not report its members", "restart it"));
-  } else if (!reported.is_null() && !leader.empty()) {
-    const auto& tolerance = member(status.body, "FailureTolerance");
-    const bool is_alone = membership.voters.size() == 1;
-    const bool has_spare = !tolerance.is_null() && tolerance != 0;
     findings.push_back(
-        {has_spare || is_alone ? Grade::good : Grade::doubtful, "group", text_of(status.body, "Summary"), ""});
+        {Grade::good, "quorum", fmt::format("{} leads; this node is {}", leader, status->own_state), ""});
   }
-  for (const auto& entry : list_of(reported)) {
-    const auto kind = text_of(entry, "Kind");
-    findings.push_back({text_of(entry, "Severity") == "error" ? Grade::bad : Grade::doubtful,
-                        kind == "no-leader" ? "quorum" : "group", text_of(entry, "Message"), text_of(entry, "Remedy")});
-    if (kind == "second-group") membership.foreign.insert(text_of(entry, "Address"));
+  if (!status->has_member_list && leader.empty()) {
+    findings.push_back({Grade::bad, "quorum", "no leader is known to this node", "see its log"});
+  } else if (!status->has_member_list && configuration.raft.enabled) {
+    findings.push_back(not_checked("group", "the running server does not report its members", "restart it"));
+  } else if (status->has_member_list && !leader.empty()) {
+    const bool is_alone = membership.voters.size() == 1;
+    const bool has_spare = status->failure_tolerance.value_or(0) > 0;
+    findings.push_back({has_spare || is_alone ? Grade::good : Grade::doubtful, "group", status->summary, ""});
+  }
+  for (const auto& each : status->problems) {
+    findings.push_back({each.severity == "error" ? Grade::bad : Grade::doubtful,
+                        each.kind == "no-leader" ? "quorum" : "group", each.problem, each.remedy});
+    if (each.kind == "second-group") membership.foreign.insert(each.address);
   }
   const bool has_only_a_socket = !configuration.raft.enabled && !configuration.http.listen_socket.empty();
   if (!leader.empty() && !has_only_a_socket) {
-    findings.push_back(compare_clocks(configuration, text_of(status.body, "LeaderURI")));
+    findings.push_back(compare_clocks(configuration, status->leader_url));
   }
   return membership;
 }

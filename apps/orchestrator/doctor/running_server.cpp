@@ -3,6 +3,7 @@
 
 #include <boost/json.hpp>
 
+#include "client/fields.hpp"
 #include "doctor/examination.hpp"
 #include "doctor/server_question.hpp"
 #include "node/state_directories.hpp"
@@ -12,8 +13,9 @@ namespace {
 
 // ActiveNode may be another server; the list of available nodes has the one that was asked.
 Finding compare_versions(const boost::json::value& health, const std::string& version) {
-  const auto& nodes = list_of(member(member(health, "Details"), "AvailableNodes"));
-  const auto running = nodes.empty() ? std::string() : text_of(nodes.front(), "AppVersion");
+  const auto versions = client::list_at(client::field(health, "Details"), "AvailableNodes",
+                                        [](const auto& node) { return client::text_at(node, "AppVersion"); });
+  const auto running = versions.empty() ? std::string() : versions.front();
   if (running == version) {
     return {Grade::good, "version", "the server that runs is " + running + ", as this program is", ""};
   }
@@ -37,7 +39,7 @@ bool examine_server(const Configuration& configuration, const std::string& versi
   }
   findings.push_back(compare_versions(health.body, version));
   const bool is_healthy = health.error.empty();
-  findings.push_back({is_healthy ? Grade::good : Grade::bad, "server", text_of(health.body, "Message"),
+  findings.push_back({is_healthy ? Grade::good : Grade::bad, "server", client::text_at(health.body, "Message"),
                       is_healthy ? "" : "see its log"});
   return true;
 }

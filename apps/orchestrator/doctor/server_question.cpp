@@ -9,6 +9,8 @@
 #include <exception>
 #include <utility>
 
+#include "client/exchange.hpp"
+#include "client/fields.hpp"
 #include "configuration/address.hpp"
 #include "http/url_prefix.hpp"
 #include "node/api_settings.hpp"
@@ -84,7 +86,7 @@ ServerAnswer ask_server(const Configuration& configuration, const std::string& p
   boost::system::error_code code;
   ServerAnswer result{response->status, json::parse(response->body, code), ""};
   if (response->status != 200 || code) {
-    const auto message = text_of(result.body, "Message");
+    const auto message = client::text_at(result.body, "Message");
     result.error = message.empty() ? fmt::format("{} answers {} with status {} and no JSON", address.authority(), path,
                                                  response->status)
                                    : message;
@@ -97,20 +99,13 @@ http::LeaderAnswer ask_other_node(const Configuration& configuration, const Node
   return exchange(configuration, address, question_for(configuration, path), usual_timeout);
 }
 
-const json::value& member(const json::value& object, std::string_view key) {
-  static const json::value none;
-  const auto* found = object.is_object() ? object.as_object().if_contains(key) : nullptr;
-  return found != nullptr ? *found : none;
-}
-
-const json::array& list_of(const json::value& value) {
-  static const json::array none;
-  return value.is_array() ? value.as_array() : none;
-}
-
-std::string text_of(const json::value& object, std::string_view key) {
-  const auto* text = member(object, key).if_string();
-  return text != nullptr ? std::string(*text) : std::string();
+void OwnServer::send(std::shared_ptr<client::Exchange> call) {
+  const auto answer = ask_server(configuration_, "/api/" + call->request.path_below_api(), timeout_);
+  if (answer.body.is_null()) {
+    call->outcome = client::HttpFailure{answer.error};
+  } else {
+    call->outcome = client::HttpAnswer{static_cast<int>(answer.status), "", json::serialize(answer.body)};
+  }
 }
 
 }  // namespace orchestrator::doctor

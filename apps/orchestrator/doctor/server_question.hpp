@@ -8,6 +8,7 @@
 
 #include "configuration/configuration.hpp"
 #include "http/leader_client.hpp"
+#include "orchestrator/control.hpp"
 
 namespace orchestrator::doctor {
 
@@ -27,9 +28,18 @@ struct ServerAnswer {
 [[nodiscard]] http::LeaderAnswer ask_other_node(const Configuration& configuration, const http::NodeAddress& address,
                                                 const std::string& path);
 
-// null, an empty list and "" for what is missing or of another type.
-[[nodiscard]] const boost::json::value& member(const boost::json::value& object, std::string_view key);
-[[nodiscard]] const boost::json::array& list_of(const boost::json::value& value);
-[[nodiscard]] std::string text_of(const boost::json::value& object, std::string_view key);
+// The reading calls of the same server, for blocking(). Unlike a Client, it takes the address, account and
+// certificates from the configuration, and does not wait for a leader.
+class OwnServer final : public Control {
+ public:
+  explicit OwnServer(const Configuration& configuration, std::chrono::seconds timeout = usual_timeout)
+      : configuration_(configuration), timeout_(timeout) {}
+
+ private:
+  void send(std::shared_ptr<client::Exchange> call) override;
+
+  const Configuration& configuration_;
+  std::chrono::seconds timeout_;
+};
 
 }  // namespace orchestrator::doctor

@@ -39,7 +39,7 @@ constexpr std::array commands{
                        "if a changed key needs a restart"},
     CommandDescription{"[-config FILE] restore BACKUP", "restore",
                        "after all nodes are lost: make this stopped node, which has no log, the first of a new group "
-                       "with the state from a file that orchestrator-client -c backup wrote"},
+                       "with the state from a file that orchestrator-client backup wrote"},
     CommandDescription{"[-config FILE] refound", "refound",
                        "after the majority is lost for good: make this stopped node the first of a new group with the "
                        "state that it has; refused while a quorum answers"},
@@ -130,7 +130,7 @@ void add_command_flags(po::options_description& flags, Parsed& parsed) {
   add("statement", "SQL", "the statement for restart-replica-statements");
   add("promotion-rule", "RULE", "prefer (the default), neutral, prefer_not or must_not");
   add("channel", "NAME", "the replication channel");
-  add("expected-master", "HOST:PORT", "refuse a takeover of another master");
+  add("expected-master", "HOST:PORT", "refuse a switchover of another master");
   flags.add_options()("noop", boolean_flag([&parsed](bool is_on) { parsed.noop = is_on; }),
                       "change nothing; print what a recovery or an operation would do");
   add_switch("force", "override refusals that lose no transaction");

@@ -115,7 +115,7 @@ group::Result<std::string> restore_backup(const Configuration& configuration, co
   if (report) {
     *report +=
         "Warning: tokens that were revoked after the backup are valid again. List the API tokens with "
-        "orchestrator-client -c api-tokens, and remove such tokens with -c revoke-api-token.\n";
+        "orchestrator-client api-tokens, and remove such tokens with revoke-api-token.\n";
   }
   return report;
 }

@@ -29,6 +29,7 @@ class Exchange;
 struct ProtectOptions {
   topology::Durability durability = topology::Durability::undeclared;
   std::optional<bool> auto_rebuild{};
+  std::string_view owner{};  // shown by health unless the caller has logged in
 };
 
 // Get one from Client::create() or Node::control(). The leader runs each call with the checks, locks, hooks and audit
@@ -52,6 +53,8 @@ class Control {
 
   // Of one cluster or of all. A node that knows no leader answers from its recorded state. Errors: not_found.
   Pending<std::vector<InstanceSummary>> topology(std::string_view cluster = {});
+  // Any node answers if there is no leader.
+  Pending<std::vector<topology::ClusterInfo>> clusters();
   // Of the instances that have tags, pools or maintenance.
   Pending<std::vector<AnnotationSummary>> annotations();
   // Of one cluster or of all. Errors: not_found.
@@ -60,11 +63,16 @@ class Control {
   Pending<std::vector<FindingSummary>> findings();
   // Of one cluster or of all. Errors: not_found.
   Pending<std::vector<ReadinessSummary>> readiness(std::string_view cluster = {});
+  // The same after reading the servers' settings and privileges again.
+  Pending<std::vector<ReadinessSummary>> check_readiness(std::string_view cluster = {});
   // What the failure of these servers would do to each affected cluster. Errors: not_found.
   Pending<std::vector<topology::supervisor::WhatIf>> what_if(const std::vector<topology::InstanceKey>& dead);
+  Pending<std::vector<topology::supervisor::WhatIf>> what_if_outage(Outage outage);
   // The newest first, 20 on a page.
   Pending<std::vector<RecoverySummary>> recoveries(unsigned page = 0);
-  // Also while it runs. Errors of these two: not_found.
+  Pending<std::vector<RecoverySummary>> recoveries_of(std::string_view cluster, unsigned page = 0);
+  // Also while it runs. Errors of these three: not_found.
+  Pending<std::vector<RecoveryDetails::Step>> recovery_steps(std::string_view uid);
   Pending<RecoveryDetails> recovery(std::string_view uid);
   Pending<ClusterExplanation> explain(std::string_view cluster);
   // The newest first.
@@ -86,6 +94,9 @@ class Control {
   Pending<DrainReport> drain(const std::vector<topology::InstanceKey>& servers, const DrainOptions& options = {});
   // Returns when they have their earlier state and have caught up. Errors: the same.
   Pending<DrainReport> undrain(const std::vector<topology::InstanceKey>& servers, const DrainOptions& options = {});
+  // The same for all servers of a data center.
+  Pending<DrainReport> drain_data_center(std::string_view name, const DrainOptions& options = {});
+  Pending<DrainReport> undrain_data_center(std::string_view name, const DrainOptions& options = {});
 
   // Recovers a failed instance, regardless of filters, downtimes and earlier recoveries.
   // Errors: not_found, refused (also if it needs no recovery), failed.
@@ -103,7 +114,8 @@ class Control {
   Pending<void> protect(std::string_view cluster, ProtectOptions options = {});
   Pending<void> unprotect(std::string_view cluster);
   // Nothing in the cluster is recovered or repaired automatically for that long. Old masters stay fenced.
-  Pending<void> pause(std::string_view cluster, std::string_view reason, std::chrono::seconds duration);
+  Pending<void> pause(std::string_view cluster, std::string_view reason, std::chrono::seconds duration,
+                      std::string_view owner = {});
   Pending<void> resume(std::string_view cluster);
   // Takes the alias from any other cluster that has it.
   Pending<void> set_alias(std::string_view cluster, std::string_view alias);
@@ -122,7 +134,8 @@ class Control {
   // The content of a file for `orchestrator restore`, verified. It contains the digests of tokens.
   Pending<std::string> backup();
 
-  Pending<std::vector<StoreSummary>> stores();
+  // With the entries of one cluster or of all. Errors: not_found.
+  Pending<std::vector<StoreSummary>> stores(std::string_view cluster = {});
   Pending<std::vector<ProxySummary>> proxies();
   // Writes the master of one cluster, or of all, to every store now. Errors: not_found, failed.
   Pending<void> publish(std::string_view cluster = {});
@@ -161,7 +174,7 @@ class Control {
 
  private:
   friend class client::Exchange;
-  // Takes the request to the leader. Must not block.
+  // Takes the request to the leader. Must not block, unless every caller uses blocking().
   virtual void send(std::shared_ptr<client::Exchange> exchange) = 0;
 };
 

@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace orchestrator {
 
@@ -33,8 +34,10 @@ inline constexpr auto control_error_names = std::to_array<std::string_view>(
 
 struct ControlError {
   ControlErrc code = ControlErrc::failed;
-  std::string message{};  // never contains a secret
-  std::string refusal{};  // of a refused operation: its name in topology/refusal.hpp
+  std::string message{};             // never contains a secret
+  std::string refusal{};             // of a refused operation: its name in topology/refusal.hpp
+  std::vector<std::string> steps{};  // of a drain or undrain: those that were begun
+  std::vector<std::string> warnings{};
 
   [[nodiscard]] bool is_retryable() const noexcept { return code == ControlErrc::unavailable; }
   [[nodiscard]] bool is_outcome_unknown() const noexcept { return code == ControlErrc::outcome_unknown; }

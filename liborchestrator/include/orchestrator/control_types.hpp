@@ -4,6 +4,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "orchestrator/health.hpp"
@@ -51,6 +52,7 @@ struct FindingSummary {
   std::vector<std::string> evidence{};
   bool is_actionable = false;
   bool is_downtimed = false;
+  std::string description{};
 };
 
 struct ReadinessSummary {
@@ -60,12 +62,20 @@ struct ReadinessSummary {
     std::optional<topology::InstanceKey> instance{};
     std::string problem{};
     std::string remedy{};
+    bool is_intended = false;  // by an operator, such as a downtime
   };
   topology::ClusterInfo cluster{};
   bool is_ready = false;  // the master would be replaced automatically
   std::optional<topology::InstanceKey> master{};
   std::optional<topology::InstanceKey> successor{};
-  std::vector<Point> points{};  // the worst first
+  std::vector<Point> points{};            // the worst first
+  std::optional<ClusterHealth> health{};  // none from a leader before release 0.4
+};
+
+// Lists, separated by commas. A host without a port stands for all of its servers.
+struct Outage {
+  std::string_view servers{};
+  std::string_view data_centers{};
 };
 
 // Has a constructor, so that g++ 12 compiles it correctly inside co_await.
@@ -102,7 +112,15 @@ struct RecoverySummary {
   std::chrono::sys_seconds started_at{};
   std::optional<std::chrono::sys_seconds> ended_at{};
   std::optional<topology::recovery::CertificateVerdict> verdict{};  // of a master's failover
-  bool is_provisional = false;  // the verdict holds only if the old master is fenced in time
+  bool is_provisional = false;      // the verdict holds only if the old master is fenced in time
+  std::string provisional_until{};  // as text, like the next one
+  std::string survived_before{};    // with a bounded verdict: no earlier commit is lost
+  std::string verdict_reason{};
+  std::string rescued_transactions{};  // a GTID set
+  std::string cause{};                 // "DeadMaster" …
+  bool is_forced = false;              // the master was alive, or may have been
+  std::string requested_command{};     // "" for an automatic recovery
+  std::string requested_by{};
 
   // is_successful says nothing until then.
   [[nodiscard]] bool has_ended() const noexcept { return ended_at.has_value(); }
@@ -116,13 +134,12 @@ struct CandidateSummary {
 
 struct RecoveryDetails {
   struct Step {
-    std::chrono::sys_seconds at{};
+    std::chrono::sys_time<std::chrono::milliseconds> at{};
     std::string name{};
     std::string phase{};  // "begins", "running", "done", "failed" …
     std::string message{};
   };
   RecoverySummary summary{};
-  std::string verdict_reason{};
   std::string missing_transactions{};  // a GTID set
   std::vector<topology::InstanceKey> lost_replicas{};
   std::vector<CandidateSummary> candidates{};
@@ -136,6 +153,12 @@ struct ClusterExplanation {
     std::string problem{};
     std::string remedy{};
   };
+  struct OldMaster {
+    topology::InstanceKey key{};
+    topology::InstanceKey successor{};
+    std::string cluster_name{};  // of the successor
+    std::string state{};         // "fenced", "writable" or "unreachable"
+  };
   topology::ClusterInfo cluster{};
   std::vector<FindingSummary> findings{};
   std::optional<topology::InstanceKey> failed{};
@@ -144,6 +167,9 @@ struct ClusterExplanation {
   std::string message{};  // why there is none
   std::vector<CandidateSummary> candidates{};
   std::vector<Blocker> blockers{};  // of an automatic recovery
+  std::vector<OldMaster> old_masters{};
+  std::vector<std::string> member_problems{};
+  std::optional<ClusterHealth> health{};  // without master and successor
 };
 
 using topology::supervisor::DrainOptions;

@@ -34,6 +34,10 @@ struct GroupSummary {
   std::optional<unsigned> failure_tolerance{};
   std::vector<Member> members{};  // none without RaftEnabled
   std::vector<Problem> problems{};
+  bool has_member_list = false;       // false without RaftEnabled, and before release 0.3
+  std::vector<std::string> voters{};  // their Raft addresses
+  std::string leader_url{};
+  std::string own_state{};  // of the node that answered: "Leader", "Follower" …
 };
 
 // A key-value store, proxy or publishing command, as read now.
@@ -46,12 +50,14 @@ struct StoreSummary {
     std::uint64_t epoch = 0;
     bool is_in_sync = false;
     std::string problem{};
+    bool is_former = false;  // the key is of an earlier alias or prefix
   };
   std::string name{};
   std::string error{};       // why it cannot be read
   std::string last_error{};  // of a write
   std::vector<Entry> masters{};
   std::vector<Entry> replica_lists{};
+  std::chrono::sys_seconds last_error_at{};
 };
 
 struct ProxySummary {
@@ -101,6 +107,7 @@ struct TokenSummary {
   std::string clusters{};
   std::string created_by{};
   std::chrono::sys_seconds expires_at{};
+  std::chrono::sys_seconds created_at{};
 };
 
 struct Changes {

@@ -40,6 +40,8 @@ struct ClusterHealth {
   std::vector<Problem> problems{};                            // the worst first
   std::vector<topology::supervisor::MemberStatus> members{};  // the master first; none from a leader of release 0.4
   std::vector<std::string> origins{};                         // for people: what is set for this cluster, and where
+  std::string summary{};                                      // the level and the answers in one line
+  std::string protection{};                                   // "none", "active", "suspended", "lost" or "acknowledged"
 };
 
 // In the order of the enumerators.

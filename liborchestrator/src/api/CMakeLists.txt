@@ -3,11 +3,8 @@ add_library(orchestrator_json STATIC
   discovery_metrics.cpp
   group_findings.cpp
   group_json.cpp
-  health_verdict.cpp
-  health_words.cpp
   instance_json.cpp
   objects.cpp
-  problem_notices.cpp
   quoted_message.cpp
   record_json.cpp
   recovery_json.cpp)
@@ -41,7 +38,6 @@ add_library(orchestrator_api STATIC
   control/tags.cpp
   control/tokens.cpp
   envelope.cpp
-  health_events.cpp
   health_query.cpp
   legacy/master_view.cpp
   legacy/missing_routes.cpp
@@ -80,9 +76,8 @@ add_library(orchestrator_api STATIC
   legacy/routes_schema_change.cpp
   legacy/routes_stores.cpp
   legacy/routes_tag.cpp
-  simple_duration.cpp
   tag_expression.cpp
   token_scope.cpp)
 orchestrator_configure_part(orchestrator_api)
-target_link_libraries(orchestrator_api PUBLIC orchestrator_http orchestrator_json orchestrator_state topology::core
+target_link_libraries(orchestrator_api PUBLIC orchestrator_health orchestrator_http orchestrator_json orchestrator_state topology::core
   PRIVATE orchestrator_configuration orchestrator_logging Boost::json topology::mysql OpenSSL::Crypto)

@@ -80,7 +80,7 @@ std::string reason_for_no_analysis(const Call& call) {
   return call.services.recoveries.is_analyzing()
              ? ""
              : "orchestrator has no leader, so failures are neither detected nor recovered; "
-               "orchestrator-client -c raft-status shows which nodes are missing";
+               "orchestrator-client raft-status shows which nodes are missing";
 }
 
 }  // namespace orchestrator::api

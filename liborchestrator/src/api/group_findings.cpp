@@ -97,7 +97,7 @@ class Examination {
     const auto api = group_.leader_uri.empty()
                          ? ""
                          : " -U " + topology::shell_word(group_.leader_uri + group_.leader_prefix + "/api");
-    return fmt::format("orchestrator-client{} -c raft-remove-peer -H {}", api, topology::shell_word(member.address));
+    return fmt::format("orchestrator-client raft-remove-peer {}{}", topology::shell_word(member.address), api);
   }
 
   void count_voters() {

@@ -10,29 +10,13 @@
 namespace orchestrator::api {
 namespace {
 
-constexpr std::string_view protection_prefix = "protection/";
-constexpr std::string_view master_prefix = "protection/master/";
-
 boost::asio::awaitable<topology::Result<FleetHealth>> read_protection(OperatorStore& operators) {
   std::string prefix(protection_prefix);
   const auto rows = co_await operators.stored_values(std::move(prefix));
   if (!rows) {
     co_return topology::Error{rows.error().code, rows.error().context};
   }
-  FleetHealth health;
-  for (const auto& row : *rows) {
-    if (row.key.starts_with(master_prefix)) {
-      if (const auto master = topology::parse_instance_key(row.value)) {
-        health.masters.emplace(row.key.substr(master_prefix.size()), *master);
-      }
-    }
-    for (const auto each : {Protection::active, Protection::suspended, Protection::lost, Protection::acknowledged}) {
-      if (row.value == name_of(each)) {
-        health.records.emplace(row.key.substr(protection_prefix.size()), each);
-      }
-    }
-  }
-  co_return health;
+  co_return recorded_health(*rows);
 }
 
 Protection recorded_protection(const ProtectionRecords& records, const topology::ClusterId& cluster) {
@@ -139,22 +123,6 @@ std::vector<HealthVerdict> judge_clusters(const Call& call, FailoverReadiness::C
 }
 
 }  // namespace
-
-state::Command record_protection(const topology::ClusterId& cluster, Protection protection) {
-  const auto key = std::string(protection_prefix) + cluster;
-  if (protection == Protection::none) {
-    return state::DeleteKeyValue{key};
-  }
-  return state::PutKeyValue{{key, std::string(name_of(protection))}};
-}
-
-state::Command record_master(const topology::ClusterId& cluster, const topology::InstanceKey& master) {
-  const auto key = std::string(master_prefix) + cluster;
-  if (!master.is_valid()) {
-    return state::DeleteKeyValue{key};
-  }
-  return state::PutKeyValue{{key, master.to_string()}};
-}
 
 boost::asio::awaitable<topology::Result<FleetHealth>> read_health(const ApiServices& services, HealthQuery query) {
   auto question = query.is_protected_only ? services.readiness.readiness_of_recovered_clusters()

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "api/health_verdict.hpp"
 #include "api/readiness.hpp"
+#include "health/verdict.hpp"
 #include "topology/supervisor/order.hpp"
 
 namespace orchestrator::api {

@@ -1,11 +1,11 @@
-# Blocking HTTP requests to the leader of a group. The shell client links only this.
-add_library(orchestrator_transport STATIC endpoint.cpp health.cpp http.cpp leader.cpp)
+# Blocking HTTP requests to the leader of a group.
+add_library(orchestrator_transport STATIC endpoint.cpp http.cpp leader.cpp)
 orchestrator_configure_part(orchestrator_transport)
 target_link_libraries(orchestrator_transport PUBLIC orchestrator_shared Boost::headers PRIVATE orchestrator::net Boost::json)
-target_include_directories(orchestrator_transport PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/include")
 
 # Control and Client.
-add_library(orchestrator_control STATIC client.cpp control.cpp exchange.cpp group_calls.cpp group_results.cpp results.cpp)
+add_library(orchestrator_control STATIC client.cpp control.cpp exchange.cpp group_calls.cpp group_results.cpp health.cpp
+  results.cpp)
 orchestrator_configure_public(orchestrator_control control client.hpp control.hpp control_error.hpp control_types.hpp
   group_types.hpp health.hpp)
 set_target_properties(orchestrator_control PROPERTIES OUTPUT_NAME orchestrator_client)

@@ -37,6 +37,10 @@ inline ControlRequest reading(const std::string& what, std::string_view cluster 
   return {cluster.empty() ? what : "clusters/" + percent_encode(cluster) + "/" + what};
 }
 
+inline ControlRequest legacy_reading(std::string path, ControlRequest::Form form = ControlRequest::Form::list) {
+  return {.path = std::move(path), .api = ControlRequest::Api::legacy, .form = form};
+}
+
 inline ControlRequest action(std::string path, const boost::json::object& body = {}) {
   return {.path = std::move(path), .body = boost::json::serialize(body), .changes = true};
 }

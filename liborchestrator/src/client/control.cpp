@@ -58,10 +58,14 @@ ControlRequest long_action(std::string path, json::object body, const Options& o
   return {.path = std::move(path), .body = json::serialize(body), .changes = !is_dry_run, .takes_long = true};
 }
 
-Prepared drain_request(std::string path, const std::vector<InstanceKey>& servers, const DrainOptions& options) {
+std::string key_list(const std::vector<InstanceKey>& servers) {
   std::string names;
   for (const auto& key : servers) names += (names.empty() ? "" : ",") + key.to_string();
-  json::object body{{"instances", names},
+  return names;
+}
+
+Prepared drain_request(std::string path, const char* selector, std::string_view selected, const DrainOptions& options) {
+  json::object body{{selector, selected},
                     {"owner", options.owner},
                     {"tag", options.tag},
                     {"duration", std::to_string(options.duration.count()) + "s"},
@@ -106,10 +110,36 @@ Control::Pending<std::vector<ReadinessSummary>> Control::readiness(std::string_v
 }
 
 Control::Pending<std::vector<topology::supervisor::WhatIf>> Control::what_if(const std::vector<InstanceKey>& dead) {
-  std::string names;
-  for (const auto& key : dead) names += (names.empty() ? "" : ",") + percent_encode(key.to_string());
+  const auto names = key_list(dead);
+  return what_if_outage({.servers = names});
+}
+
+Control::Pending<std::vector<topology::supervisor::WhatIf>> Control::what_if_outage(Outage outage) {
+  std::string query;
+  if (!outage.servers.empty()) query += "&kill=" + percent_encode(outage.servers);
+  if (!outage.data_centers.empty()) query += "&kill-dc=" + percent_encode(outage.data_centers);
   return perform<std::vector<topology::supervisor::WhatIf>>(
-      *this, dead.empty() ? Prepared(bad_argument("what_if needs a server")) : reading("what-if?kill=" + names));
+      *this, query.empty() ? Prepared(bad_argument("what_if needs a server")) : reading("what-if?" + query.substr(1)));
+}
+
+Control::Pending<std::vector<ReadinessSummary>> Control::check_readiness(std::string_view cluster) {
+  return perform<std::vector<ReadinessSummary>>(*this, reading("readiness?fresh=true", cluster));
+}
+
+Control::Pending<std::vector<topology::ClusterInfo>> Control::clusters() {
+  auto request = legacy_reading("clusters-info");
+  request.needs_leader = false;
+  return perform<std::vector<topology::ClusterInfo>>(*this, request);
+}
+
+// A token for some clusters may use only a route that has the cluster in its path.
+Control::Pending<std::vector<RecoverySummary>> Control::recoveries_of(std::string_view cluster, unsigned page) {
+  return perform<std::vector<RecoverySummary>>(
+      *this, legacy_reading("audit-recovery/alias/" + percent_encode(cluster) + "/" + std::to_string(page)));
+}
+
+Control::Pending<std::vector<RecoveryDetails::Step>> Control::recovery_steps(std::string_view uid) {
+  return perform<std::vector<RecoveryDetails::Step>>(*this, reading("recoveries/" + percent_encode(uid) + "/steps"));
 }
 
 Control::Pending<std::vector<RecoverySummary>> Control::recoveries(unsigned page) {
@@ -166,11 +196,19 @@ Control::Pending<std::vector<ClusterHealth>> Control::health(std::string_view cl
 }
 
 Control::Pending<DrainReport> Control::drain(const std::vector<InstanceKey>& servers, const DrainOptions& options) {
-  return perform<DrainReport>(*this, drain_request("drain", servers, options));
+  return perform<DrainReport>(*this, drain_request("drain", "instances", key_list(servers), options));
 }
 
 Control::Pending<DrainReport> Control::undrain(const std::vector<InstanceKey>& servers, const DrainOptions& options) {
-  return perform<DrainReport>(*this, drain_request("undrain", servers, options));
+  return perform<DrainReport>(*this, drain_request("undrain", "instances", key_list(servers), options));
+}
+
+Control::Pending<DrainReport> Control::drain_data_center(std::string_view name, const DrainOptions& options) {
+  return perform<DrainReport>(*this, drain_request("drain", "dc", name, options));
+}
+
+Control::Pending<DrainReport> Control::undrain_data_center(std::string_view name, const DrainOptions& options) {
+  return perform<DrainReport>(*this, drain_request("undrain", "dc", name, options));
 }
 
 Control::Pending<void> Control::acknowledge_errant(Key replica, std::string_view comment) {
@@ -182,6 +220,7 @@ Control::Pending<void> Control::protect(std::string_view cluster, ProtectOptions
   if (options.durability != topology::Durability::undeclared) {
     body["durability"] = options.durability == topology::Durability::wait ? "wait" : "lose";
   }
+  if (!options.owner.empty()) body["owner"] = options.owner;
   if (options.auto_rebuild) body["rebuild"] = *options.auto_rebuild ? "auto" : "manual";
   return perform<void>(*this, cluster_action(cluster, "protect", body));
 }
@@ -190,11 +229,11 @@ Control::Pending<void> Control::unprotect(std::string_view cluster) {
   return perform<void>(*this, cluster_action(cluster, "unprotect"));
 }
 
-Control::Pending<void> Control::pause(std::string_view cluster, std::string_view reason,
-                                      std::chrono::seconds duration) {
-  return perform<void>(
-      *this,
-      cluster_action(cluster, "pause", {{"reason", reason}, {"duration", std::to_string(duration.count()) + "s"}}));
+Control::Pending<void> Control::pause(std::string_view cluster, std::string_view reason, std::chrono::seconds duration,
+                                      std::string_view owner) {
+  json::object body{{"reason", reason}, {"duration", std::to_string(duration.count()) + "s"}};
+  if (!owner.empty()) body["owner"] = owner;
+  return perform<void>(*this, cluster_action(cluster, "pause", body));
 }
 
 Control::Pending<void> Control::resume(std::string_view cluster) {

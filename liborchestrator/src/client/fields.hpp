@@ -70,8 +70,8 @@ inline topology::ClusterInfo cluster_from(const boost::json::value& from) {
           .name = text_at(from, "ClusterName"),
           .alias = text_at(from, "ClusterAlias"),
           .domain = text_at(from, "ClusterDomain"),
-          .count_instances = from.at("CountInstances").to_number<std::size_t>(),
-          .heuristic_lag = std::chrono::seconds(from.at("HeuristicLag").as_int64()),
+          .count_instances = number_at<std::size_t>(from, "CountInstances").value_or(0),
+          .heuristic_lag = std::chrono::seconds(number_at<std::int64_t>(from, "HeuristicLag").value_or(0)),
           .has_automated_master_recovery = flag_at(from, "HasAutomatedMasterRecovery"),
           .has_automated_intermediate_master_recovery = flag_at(from, "HasAutomatedIntermediateMasterRecovery")};
 }

@@ -8,10 +8,6 @@ namespace {
 using namespace client::calls;
 using client::ControlRequest;
 
-ControlRequest legacy_reading(std::string path, ControlRequest::Form form = ControlRequest::Form::list) {
-  return {.path = std::move(path), .api = ControlRequest::Api::legacy, .form = form};
-}
-
 ControlRequest member_action(std::string_view address, const char* name) {
   return action("group/members/" + percent_encode(address) + "/" + name);
 }
@@ -77,8 +73,8 @@ Control::Pending<std::string> Control::backup() {
   return verified_backup(perform<std::string>(*this, request));
 }
 
-Control::Pending<std::vector<StoreSummary>> Control::stores() {
-  return perform<std::vector<StoreSummary>>(*this, reading("stores"));
+Control::Pending<std::vector<StoreSummary>> Control::stores(std::string_view cluster) {
+  return perform<std::vector<StoreSummary>>(*this, reading("stores", cluster));
 }
 
 Control::Pending<std::vector<ProxySummary>> Control::proxies() {

@@ -21,7 +21,11 @@ void decode(const json::value& from, GroupSummary& summary) {
              .summary = text_at(from, "Summary"),
              .failure_tolerance = number_at<unsigned>(from, "FailureTolerance"),
              .members = list_at(from, "Members", member_from),
-             .problems = list_at(from, "Findings", problem_from)};
+             .problems = list_at(from, "Findings", problem_from),
+             .has_member_list = !field(from, "Members").is_null(),
+             .voters = texts_at(from, "Peers"),
+             .leader_url = text_at(from, "LeaderURI"),
+             .own_state = text_at(from, "State")};
 }
 
 void decode(const json::value& from, StoreSummary& store) {
@@ -33,11 +37,13 @@ void decode(const json::value& from, StoreSummary& store) {
                                  .expected = text_at(each, expected),
                                  .epoch = number_at(each, "Epoch").value_or(0),
                                  .is_in_sync = flag_at(each, "IsInStep"),
-                                 .problem = text_at(each, "Problem")};
+                                 .problem = text_at(each, "Problem"),
+                                 .is_former = flag_at(each, "IsFormer")};
     });
   };
-  store = {text_at(from, "Store"), text_at(from, "Error"), text_at(from, "LastError"), entries("Clusters", "Master"),
-           entries("Replicas", "Healthy")};
+  store = {text_at(from, "Store"),         text_at(from, "Error"),
+           text_at(from, "LastError"),     entries("Clusters", "Master"),
+           entries("Replicas", "Healthy"), time_at(from, "LastErrorTimestamp").value_or(std::chrono::sys_seconds())};
 }
 
 void decode(const json::value& from, ProxySummary& proxy) {
@@ -58,8 +64,12 @@ void decode(const json::value& from, AuditSummary& entry) {
 }
 
 void decode(const json::value& from, TokenSummary& token) {
-  token = {text_at(from, "Name"), text_at(from, "Role"), text_at(from, "Clusters"), text_at(from, "CreatedBy"),
-           time_at(from, "ExpiresAt").value()};
+  token = {text_at(from, "Name"),
+           text_at(from, "Role"),
+           text_at(from, "Clusters"),
+           text_at(from, "CreatedBy"),
+           time_at(from, "ExpiresAt").value(),
+           time_at(from, "CreatedAt").value()};
 }
 
 void decode(const json::value& from, CreatedToken& token) {

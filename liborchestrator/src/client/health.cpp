@@ -1,10 +1,10 @@
 // A name that only a later release knows leaves the member's default, which never means that all is well.
-#include "client/health.hpp"
 
 #include <algorithm>
 #include <span>
 
 #include "client/fields.hpp"
+#include "client/results.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -56,6 +56,8 @@ void decode(const boost::json::value& from, ClusterHealth& health) {
             .members = list_at(verdict, "Members", member_from),
             .origins = list_at(
                 verdict, "Origins", +[](const boost::json::value& each) { return std::string(each.as_string()); })};
+  health.summary = text_at(verdict, "Summary");
+  health.protection = text_at(verdict, "Protection");
   read_name(field(verdict, "Level"), health_level_names, health.level);
   read_name(field(verdict, "TakesWrites"), health_answer_names, health.takes_writes);
   read_name(field(verdict, "CanFailOver"), health_answer_names, health.can_fail_over);

@@ -81,7 +81,7 @@ Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endp
   if (node != outcomes.end() && fallback == WithoutLeader::any_node) {
     return endpoints[static_cast<std::size_t>(node - outcomes.begin())];
   }
-  const char* const hint = node == outcomes.end() ? "" : "; if orchestrator has no leader, -c raft-status shows why";
+  const char* const hint = node == outcomes.end() ? "" : "; if orchestrator has no leader, raft-status shows why";
   std::string names;
   std::string reasons;
   for (std::size_t at = 0; at < endpoints.size(); ++at) {

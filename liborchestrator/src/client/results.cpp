@@ -25,6 +25,16 @@ topology::recovery::StepReport step_from(const json::value& from) {
           .failed = flag_at(from, "Failed")};
 }
 
+// The steps of a drain are texts, unlike those of an operation.
+std::vector<std::string> only_texts(const json::value& list) {
+  std::vector<std::string> texts;
+  if (!list.is_array()) return texts;
+  for (const auto& each : list.get_array()) {
+    if (each.is_string()) texts.emplace_back(each.get_string());
+  }
+  return texts;
+}
+
 // Nothing if the answer does not say whether the request took effect. A proxy may send a 503 after passing it on.
 std::optional<ControlErrc> kind_of_problem(int status, const json::value& problem) {
   if (const auto* const named = std::ranges::find(control_error_names, text_at(problem, "kind"));
@@ -73,7 +83,13 @@ ControlResult<json::value> body_or_error(const ControlRequest& request, const Ht
   // Earlier releases name no kind.
   if (!kind && answer.status == 422 && !request.changes) kind = ControlErrc::refused;
   if (!kind || kind == ControlErrc::outcome_unknown) return without_answer(request, message);
-  return ControlError{*kind, message, text_at(body, "refusal")};
+  const auto report = field(body, "report");
+  return ControlError{*kind, message, text_at(body, "refusal"), only_texts(field(report, "Steps")),
+                      only_texts(field(report, "Warnings"))};
+}
+
+void decode(const json::value& from, topology::ClusterInfo& cluster) {
+  cluster = cluster_from(from);
 }
 
 void decode(const json::value& from, InstanceSummary& instance) {
@@ -110,19 +126,21 @@ void decode(const json::value& from, FindingSummary& finding) {
              .structure_warnings = texts_at(from, "StructureAnalysis"),
              .evidence = texts_at(from, "Evidence"),
              .is_actionable = flag_at(from, "IsActionableRecovery"),
-             .is_downtimed = flag_at(from, "IsDowntimed")};
+             .is_downtimed = flag_at(from, "IsDowntimed"),
+             .description = text_at(from, "Description")};
 }
 
 void decode(const json::value& from, ReadinessSummary& readiness) {
   const auto point_from = [](const json::value& point) {
-    return ReadinessSummary::Point{text_at(point, "Severity"), text_at(point, "Kind"), key_at(point, "Key"),
-                                   text_at(point, "Problem"), text_at(point, "Remedy")};
+    return ReadinessSummary::Point{text_at(point, "Severity"), text_at(point, "Kind"),   key_at(point, "Key"),
+                                   text_at(point, "Problem"),  text_at(point, "Remedy"), flag_at(point, "IsIntended")};
   };
   readiness = {.cluster = cluster_from(from.at("Cluster")),
                .is_ready = flag_at(from, "IsReady"),
                .master = key_at(from, "MasterKey"),
                .successor = key_at(from, "SuccessorKey"),
                .points = list_at(from, "Points", point_from)};
+  if (field(from, "Health").is_object()) decode(from, readiness.health.emplace());
 }
 
 void decode(const json::value& from, topology::supervisor::WhatIf& prediction) {
@@ -151,7 +169,17 @@ void decode(const json::value& from, RecoverySummary& recovery) {
   recovery.started_at = time_at(from, "RecoveryStartTimestamp").value_or(std::chrono::sys_seconds());
   recovery.ended_at = time_at(from, "RecoveryEndTimestamp");
   recovery.verdict = topology::recovery::parse_certificate_verdict(text_at(certificate, "Verdict"));
-  recovery.is_provisional = !text_at(certificate, "ProvisionalUntil").empty();
+  recovery.provisional_until = text_at(certificate, "ProvisionalUntil");
+  recovery.is_provisional = !recovery.provisional_until.empty();
+  recovery.survived_before = text_at(certificate, "SurvivedBefore");
+  recovery.verdict_reason = text_at(certificate, "Reason");
+  recovery.rescued_transactions = text_at(certificate, "Rescued");
+  recovery.cause = text_at(analysis, "Analysis");
+  // An operator's request is recorded as the death of the master, with this evidence; see Supervisor::recover().
+  const auto evidence = texts_at(analysis, "Evidence");
+  recovery.is_forced = !evidence.empty() && evidence.front().starts_with("presumed dead");
+  recovery.requested_command = text_at(analysis, "RequestedCommand");
+  recovery.requested_by = text_at(analysis, "RequestedBy");
 }
 
 void decode(const json::value& from, CandidateSummary& candidate) {
@@ -160,18 +188,28 @@ void decode(const json::value& from, CandidateSummary& candidate) {
 
 void decode(const json::value& from, RecoveryDetails::Step& step) {
   step = {time_at(from, "at").value(), text_at(from, "name"), text_at(from, "phase"), text_at(from, "message")};
+  const auto time = text_at(from, "at");  // 2026-12-18T19:05:12.345678Z
+  if (const auto point = time.find('.'); point != std::string::npos) {
+    auto digits = time.substr(point + 1, time.find('Z') - point - 1);
+    digits.resize(3, '0');
+    step.at += std::chrono::milliseconds(std::stoi(digits));
+  }
 }
 
 void decode(const json::value& from, RecoveryDetails& recovery) {
   decode(from, recovery.summary);
-  recovery.verdict_reason = text_at(field(from, "Certificate"), "Reason");
   recovery.missing_transactions = text_at(field(from, "Certificate"), "Missing");
   recovery.lost_replicas = list_at(from, "LostReplicas", key_from);
 }
 
+void decode(const json::value& from, ClusterExplanation::Blocker& blocker) {
+  blocker = {text_at(from, "Kind"), text_at(from, "Reason"), text_at(from, "Remedy")};
+}
+
 void decode(const json::value& from, ClusterExplanation& explanation) {
-  const auto blocker_from = [](const json::value& each) {
-    return ClusterExplanation::Blocker{text_at(each, "Kind"), text_at(each, "Reason"), text_at(each, "Remedy")};
+  const auto old_master_from = [](const json::value& each) {
+    return ClusterExplanation::OldMaster{key_from(each.at("Key")), key_from(each.at("SuccessorKey")),
+                                         text_at(each, "ClusterName"), text_at(each, "State")};
   };
   const auto& plan = from.at("Plan");
   explanation = {.cluster = cluster_from(from.at("Cluster")),
@@ -179,7 +217,10 @@ void decode(const json::value& from, ClusterExplanation& explanation) {
                  .is_hypothetical = flag_at(from, "IsHypothetical"),
                  .successor = key_at(plan, "SuccessorKey"),
                  .message = text_at(plan, "Message"),
-                 .blockers = list_at(plan, "Blockers", blocker_from)};
+                 .old_masters = list_at(from, "FormerMasters", old_master_from),
+                 .member_problems = texts_at(from, "Problems")};
+  if (field(from, "Health").is_object()) decode(from, explanation.health.emplace());
+  decode(field(plan, "Blockers"), explanation.blockers);
   decode(field(from, "Analysis"), explanation.findings);
   decode(field(plan, "Verdicts"), explanation.candidates);
 }

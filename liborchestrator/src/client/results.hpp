@@ -4,7 +4,6 @@
 #include <boost/json/value.hpp>
 
 #include "client/exchange.hpp"
-#include "client/health.hpp"
 
 namespace orchestrator::client {
 
@@ -17,6 +16,9 @@ ControlResult<boost::json::value> body_or_error(const ControlRequest& request, c
 
 // These throw if the JSON has another shape.
 void decode(const boost::json::value& from, InstanceSummary& instance);
+void decode(const boost::json::value& from, topology::ClusterInfo& cluster);
+void decode(const boost::json::value& from, ClusterHealth& health);
+void decode(const boost::json::value& from, ClusterExplanation::Blocker& blocker);
 void decode(const boost::json::value& from, AnnotationSummary& annotation);
 void decode(const boost::json::value& from, FindingSummary& finding);
 void decode(const boost::json::value& from, ReadinessSummary& readiness);

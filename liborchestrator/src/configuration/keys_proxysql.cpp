@@ -74,8 +74,8 @@ constexpr Key proxysql_keys[] = {
         "ProxySQLWriterHostgroup", "Hostgroup for the master of the one cluster whose servers are in it; 0 is none."),
     proxysql<&ProxySqlSettings::reader_hostgroup>("ProxySQLReaderHostgroup",
                                                   "Hostgroup for that cluster's healthy replicas; 0 is none."),
-    proxysql<&ProxySqlSettings::drain>("ProxySQLPreFailoverAction",
-                                       "How a takeover holds back new statements before the master becomes read-only."),
+    proxysql<&ProxySqlSettings::drain>(
+        "ProxySQLPreFailoverAction", "How a switchover holds back new statements before the master becomes read-only."),
     Key{"ProxySQLHostgroups", field<&Configuration::proxysql, &ProxySqlSettings::hostgroups>,
         "Hostgroups by cluster alias; Reader is optional."},
     proxysql<&ProxySqlSettings::ca_file>(

@@ -141,7 +141,7 @@ constexpr Key attribute_keys[] = {
     Key{"ReplicationLagQuery", attributes<&AttributeSettings::replication_lag_query>,
         "Query that gives the replication lag in seconds, from a heartbeat table for example."},
     Key{"ReplicationUser", attributes<&AttributeSettings::replication_user>,
-        "Replication account for a server that has none, such as the old master after a takeover."},
+        "Replication account for a server that has none, such as the old master after a switchover."},
     Key{"ReplicationPassword", attributes<&AttributeSettings::replication_password>,
         "Its password; \"${NAME}\" takes it from the environment."},
     Key{"ReplicationCredentialsQuery", attributes<&AttributeSettings::replication_credentials_query>,

@@ -35,11 +35,15 @@ former, and skips those that do not exist; with none of them it runs on the defa
   of connections to the topology's servers and to Consul, also where the key itself is marked *restart*. Connections to
   the servers are reopened at once; what Consul's agent is asked goes over a new connection. A Consul TLS file that
   cannot be used is named in the log, and the one read before stays in use.
-- *Effect* tells what this release does with a key: *none* means that it is accepted, listed at start, and changes
-  nothing.
 
-Where this differs from the Go program: a file that sets only `RecoveryPeriodBlockMinutes` is honoured; of two names of
-one setting, either one counts, also to say `false`; the default state database is SQLite.
+Most deployments need only the keys that [`orchestrator setup`](../how-to/protect.md) writes:
+
+| For | Keys |
+|---|---|
+| Accounts | `MySQLTopologyUser`, `MySQLTopologyPassword`, `ReplicationUser`, `ReplicationPassword` |
+| Clusters | `Clusters`, `DiscoverySeeds`, `ClusterNameToAlias`, `RecoverMasterClusterFilters`, `RecoverIntermediateMasterClusterFilters` |
+| Rebuilds | `RebuildProcesses`, `RebuildCheckProcesses`, `RebuildSaveDirectory` |
+| A group | `RaftEnabled`, `RaftNodes`, `RaftBind`, `RaftDataDir`, `HTTPAdvertise`, and the keys for TLS and authentication |
 )";
 
 std::string escape_cell(std::string_view text) {
@@ -49,16 +53,6 @@ std::string escape_cell(std::string_view text) {
     cell += c;
   }
   return cell;
-}
-
-std::string_view name_of(Effect effect) {
-  switch (effect) {
-    case Effect::honoured:
-      return "yes";
-    case Effect::none:
-      return "none";
-  }
-  return "";
 }
 
 std::string type_of(const Key& key) {
@@ -74,19 +68,32 @@ std::string row_of(const Key& key) {
   static const Configuration defaults;
   std::string value;
   key.field.print(defaults, value);
-  return fmt::format("| {} | {} | `{}` | {} | {} | {} |\n", key.name, escape_cell(type_of(key)), escape_cell(value),
-                     key.reload == Reload::live ? "reload" : "restart", name_of(key.effect), escape_cell(key.meaning));
+  return fmt::format("| {} | {} | `{}` | {} | {} |\n", key.name, escape_cell(type_of(key)), escape_cell(value),
+                     key.reload == Reload::live ? "reload" : "restart", escape_cell(key.meaning));
 }
 
 }  // namespace
 
 std::string configuration_reference() {
   std::string page(introduction);
+  std::string without_effect;
   for (const Section& section : configuration_sections()) {
-    page += fmt::format("\n## {}\n\n| Key | Type | Default | Changed by | Effect | Meaning |\n", section.title);
-    page += "|---|---|---|---|---|---|\n";
-    for (const Key& key : section.keys) page += row_of(key);
+    std::string rows;
+    for (const Key& key : section.keys) {
+      if (key.effect == Effect::none) {
+        without_effect += fmt::format("| {} | {} |\n", key.name, escape_cell(key.meaning));
+      } else {
+        rows += row_of(key);
+      }
+    }
+    if (rows.empty()) continue;
+    page += fmt::format("\n## {}\n\n| Key | Type | Default | Changed by | Meaning |\n|---|---|---|---|---|\n{}",
+                        section.title, rows);
   }
+  page +=
+      "\n## Keys without effect\n\nThese keys of the Go program are accepted, and listed at start.\n\n"
+      "| Key | Meaning |\n|---|---|\n" +
+      without_effect;
   page += "\n## Names that no longer exist\n\nAccepted with a warning, and ignored:";
   const char* separator = " ";
   for (const auto name : deprecated_keys()) {

@@ -70,8 +70,8 @@ std::string rival_text(const StoreRepair& repair, const std::string& prefix) {
   }
   const topology::InstanceKey master{repair.master.hostname, repair.master.port};
   return "another writer has published " + repair.stored + ", which may accept writes too; not replacing it with " +
-         master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores -alias " +
-         repair.master.alias + " is run";
+         master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores " + repair.master.alias +
+         " is run";
 }
 
 const topology::Cluster* rightful_cluster(const StoreRepair& repair, const topology::InstanceKey& rival,

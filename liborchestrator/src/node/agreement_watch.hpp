@@ -30,6 +30,8 @@ class AgreementWatch {
 
   // By which a leader asks this node.
   void add_routes(api::RouteTable routes);
+  // Also runs periodically.
+  [[nodiscard]] boost::asio::awaitable<void> compare();
   // See ApiServices::reload_nodes.
   [[nodiscard]] boost::asio::awaitable<api::ApiServices::Reloaded> reload_nodes(const http::Request& request);
 
@@ -38,7 +40,6 @@ class AgreementWatch {
 
   [[nodiscard]] std::string own_report() const;
   void take_report(const std::string& member, std::string_view report);
-  boost::asio::awaitable<void> compare();
   [[nodiscard]] boost::asio::awaitable<std::string> order(std::string member, std::string step,
                                                           const http::Request& request);
 

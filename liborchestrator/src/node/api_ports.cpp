@@ -28,7 +28,7 @@ constexpr std::chrono::seconds group_patience{10};
 
 topology::Error not_leading() {
   return {consensus::make_error_code(consensus::Errc::not_leader),
-          "orchestrator has no leader (see orchestrator-client -c raft-status); this node"};
+          "orchestrator has no leader (see orchestrator-client raft-status); this node"};
 }
 
 // A coroutine keeps the services it began with, also when this node is deposed meanwhile.

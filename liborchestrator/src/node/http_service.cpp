@@ -80,6 +80,7 @@ std::shared_ptr<const api::ApiServices> HttpService::make_services() {
   services.settings = [this] { return settings_; };
   services.group = [this] { return parts_.health.group_status(); };
   services.reload_nodes = [this](const http::Request& request) { return agreement_.reload_nodes(request); };
+  services.compare_nodes = [this] { return agreement_.compare(); };
   services.trouble = [this] { return parts_.health.trouble(); };
   return std::make_shared<const api::ApiServices>(std::move(services));
 }

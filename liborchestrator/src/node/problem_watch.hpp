@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "api/problem_notices.hpp"
+#include "health/problem_notices.hpp"
 #include "hooks/hook_runner.hpp"
 #include "net/periodic_task.hpp"
 #include "node/api_ports.hpp"

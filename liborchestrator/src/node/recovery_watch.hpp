@@ -5,7 +5,8 @@
 #include <boost/asio/awaitable.hpp>
 #include <utility>
 
-#include "api/health_events.hpp"
+#include "api/health_query.hpp"
+#include "health/protection_events.hpp"
 #include "logging/logged_tasks.hpp"
 #include "metrics/node_figures.hpp"
 #include "net/periodic_task.hpp"

@@ -27,7 +27,7 @@ constexpr std::array<ZeroVariable, 2> zero_variables{{
     {"mysql-query_retries_on_failure",
      "a statement that runs during a failover is sent again, and may be applied twice"},
     {"mysql-auto_increment_delay_multiplex",
-     "a session stays on the master after an AUTO_INCREMENT insert, and gets errors in a takeover"},
+     "a session stays on the master after an AUTO_INCREMENT insert, and gets errors in a switchover"},
 }};
 
 // The certificate that ProxySQL generates names no host, so its own authority is all that can be checked.

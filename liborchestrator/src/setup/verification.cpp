@@ -64,9 +64,9 @@ Result<void> verify(Cluster& administered, const Options& options, const Account
     return failure("a failover would not work yet: {}", failover.error().context);
   }
   if (const auto takeover = cluster.dry_run_takeover(); !takeover) {
-    return failure("a takeover would not work yet: {}", takeover.error().context);
+    return failure("a switchover would not work yet: {}", takeover.error().context);
   }
-  print("Dry runs of a failover and a takeover have passed.\n");
+  print("Dry runs of a failover and a switchover have passed.\n");
   return {};
 }
 

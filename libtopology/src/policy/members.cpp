@@ -9,6 +9,7 @@
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "recovery/transactions.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -87,9 +88,8 @@ class MemberAssessment {
     }
     if (view_.note_on(key).drain && downtime == nullptr) {
       return {State::drained, "is still drained, and its downtime has ended",
-              node.observation->check.last_check_valid
-                  ? "orchestrator-client -c undrain -i " + shell_word(key.to_string())
-                  : "start it and use undrain, or repeat the drain"};
+              node.observation->check.last_check_valid ? client_command("undrain", key)
+                                                       : "start it and use undrain, or repeat the drain"};
     }
     if (!node.observation->check.last_check_valid) {
       return {State::unreachable, describe(Problem::last_check_invalid, node, topology_),

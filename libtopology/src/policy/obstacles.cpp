@@ -3,6 +3,7 @@
 
 #include "core/format.hpp"
 #include "policy/recovered_kind.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -25,15 +26,14 @@ std::string filter_remedy(const ClusterInfo& cluster, std::string_view setting) 
   if (cluster.alias != cluster.name) {
     return format("add \"alias={}\" to {}", cluster.alias, setting);
   }
-  return format("orchestrator-client -c set-cluster-alias -i {} --name NAME, then add \"alias=NAME\" to {}",
-                shell_word(cluster.name), setting);
+  return format("{} NAME, then add \"alias=NAME\" to {}", client_command("set-cluster-alias", cluster.name), setting);
 }
 
 std::vector<Blocker> obstacles_to(const Finding& finding, GlobalRecoveries recoveries) {
   std::vector<Blocker> blockers;
   if (recoveries == GlobalRecoveries::disabled) {
     blockers.push_back({Blocker::Kind::global_switch, "recoveries are disabled for all clusters",
-                        "orchestrator-client -c enable-global-recoveries"});
+                        "orchestrator-client enable-global-recoveries"});
   }
   if (recoveries == GlobalRecoveries::unknown) {
     blockers.push_back({Blocker::Kind::state_unavailable,
@@ -52,13 +52,13 @@ std::vector<Blocker> obstacles_to(const Finding& finding, GlobalRecoveries recov
                         filter_remedy(finding.cluster, key)});
   }
   if (!finding.cluster.pause.empty()) {
-    blockers.push_back({Blocker::Kind::downtime, finding.cluster.pause,
-                        "orchestrator-client -c resume -alias " + shell_word(finding.cluster.alias)});
+    blockers.push_back(
+        {Blocker::Kind::downtime, finding.cluster.pause, client_command("resume", finding.cluster.alias)});
   } else if (finding.downtime) {
     blockers.push_back({Blocker::Kind::downtime,
                         format("{} is downtimed by {}: {}", finding.key.to_string(), finding.downtime->owner,
                                finding.downtime->reason),
-                        format("orchestrator-client -c end-downtime -i {}", finding.key.to_string())});
+                        client_command("end-downtime", finding.key)});
   } else if (finding.skippable_due_to_downtime) {
     blockers.push_back(
         {Blocker::Kind::downtime, format("all replicas of {} are downtimed", finding.key.to_string()), ""});

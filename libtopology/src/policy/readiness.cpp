@@ -19,6 +19,7 @@
 #include "recovery/master_history.hpp"
 #include "safety/rules.hpp"
 #include "safety/server_ids.hpp"
+#include "topology/remedy.hpp"
 #include "topology/replication_links.hpp"
 #include "topology/text.hpp"
 
@@ -64,10 +65,9 @@ Point rehearsal_point(const InstanceKey& master, const MemberNote& note) {
   const bool has_failed = !note.rescue_error.empty();
   const auto history = has_worked ? format("a rehearsed rescue last worked at {} UTC", timestamp(note.rescue_worked))
                                   : "no rehearsed rescue has worked yet";
-  return {
-      has_failed ? Severity::weakens : Severity::note, Kind::rescue, master,
-      history + (has_failed ? "; the latest one failed: " + note.rescue_error : ""),
-      has_worked && !has_failed ? "" : "orchestrator-client -c rehearse-rescue -i " + shell_word(master.to_string())};
+  return {has_failed ? Severity::weakens : Severity::note, Kind::rescue, master,
+          history + (has_failed ? "; the latest one failed: " + note.rescue_error : ""),
+          has_worked && !has_failed ? "" : client_command("rehearse-rescue", master)};
 }
 
 class Assessment {
@@ -151,12 +151,12 @@ class Assessment {
           "the recovery of " + recent->key.to_string() +
               " is not acknowledged; it blocks the next automatic one until " +
               timestamp(recent->ended_at + own_.recovery_block.value_or(facts_.policy.recovery_block)) + " UTC",
-          "orchestrator-client -c ack-cluster-recoveries -alias " + shell_word(cluster_.alias) + " -r TEXT");
+          client_command("ack-cluster-recoveries", cluster_.alias) + " -r TEXT");
     }
     if (const auto* maintenance = maintenance_of(*facts_.view.annotations, master_.key(), facts_.view.now)) {
       add(Severity::prevents, Kind::downtime, master_.key(),
           "it is in maintenance by " + maintenance->owner + ", so its failure is not analyzed",
-          "orchestrator-client -c end-maintenance -i " + master_.key().to_string());
+          client_command("end-maintenance", master_.key()));
     }
     if (master_.matches(facts_.policy.analysis.ignore)) {
       add(Severity::prevents, Kind::filter, master_.key(), "RecoveryIgnoreHostnameFilters matches its name",
@@ -271,7 +271,7 @@ class Assessment {
       if (key == choice.successor && channel != nullptr && !is_started(channel->sql_thread)) {
         add(Severity::weakens, Kind::stopped_applier, key,
             "it is the first choice, but its SQL thread is stopped, so nothing shows that it can apply its relay log",
-            "orchestrator-client -c start-replica -i " + shell_word(key.to_string()));
+            client_command("start-replica", key));
       }
     }
   }
@@ -384,7 +384,7 @@ class Assessment {
     if (std::ranges::none_of(replicas_on_any_channel(master_), would_connect)) {
       add(Severity::prevents, Kind::not_receiving, master_.key(),
           "the receivers of all its replicas are stopped, so none could confirm its death",
-          "start replication on one of them with orchestrator-client -c start-replica");
+          "start replication on one of them with orchestrator-client start-replica");
     }
   }
 

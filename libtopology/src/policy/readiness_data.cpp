@@ -9,6 +9,7 @@
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -40,10 +41,6 @@ class DataPoints {
   using Kind = ReadinessPoint::Kind;
   using Severity = ReadinessPoint::Severity;
 
-  static std::string command(std::string_view name, const InstanceKey& server) {
-    return format("orchestrator-client -c {} -i {}", name, shell_word(server.to_string()));
-  }
-
   // A replica that was probed later may have what the master wrote just before it became read-only; the next probe
   // corrects that.
   void add_lost_history() {
@@ -54,7 +51,7 @@ class DataPoints {
     if (const auto lost = recovery::describe_lost_history(observed_state(master_), states, {lost_.holders.baseline});
         !lost.empty()) {
       points_.push_back({Severity::weakens, Kind::lost_history, master_.key, "it " + lost,
-                         command("force-master-failover", master_.key)});
+                         client_command("force-master-failover", master_.key)});
     }
   }
 
@@ -79,7 +76,7 @@ class DataPoints {
   [[nodiscard]] std::string remedy_for_proof() const {
     const auto& role = master_.semi_sync;
     if (!role.master_enabled) {
-      return std::ranges::any_of(replicas_, is_connected) ? command("enable-semi-sync-master", master_.key)
+      return std::ranges::any_of(replicas_, is_connected) ? client_command("enable-semi-sync-master", master_.key)
                                                           : "start or attach a semi-sync replica";
     }
     if (role.master_status && !waits_indefinitely(role)) {
@@ -137,7 +134,7 @@ class DataPoints {
                                 channel->sql_delay.count() > 0 ? "waits for the delay" : "needs --accept-data-loss");
     if (master_.semi_sync.master_enabled && replica.state.semi_sync.replica_status) {
       points_.push_back({Severity::weakens, Kind::semi_sync_replicas, key, "it acknowledges and " + problem,
-                         command("disable-semi-sync-replica", key)});
+                         client_command("disable-semi-sync-replica", key)});
     } else if (!master_.semi_sync.master_enabled && choice_.successor.value_or(key) != key && replica.trouble.empty() &&
                is_started(channel->io_thread)) {
       points_.push_back({Severity::weakens, Kind::only_copy, key, "it " + problem,

@@ -104,7 +104,7 @@ std::optional<ReadinessPoint> missing_account(const Node& master, const std::vec
   }
   return ReadinessPoint{
       ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::replication_account, master.key(),
-      "it has no replication account, so it could not follow its successor after a takeover, or rejoin after "
+      "it has no replication account, so it could not follow its successor after a switchover, or rejoin after "
       "a failover",
       "set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery"};
 }

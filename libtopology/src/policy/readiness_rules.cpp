@@ -5,6 +5,7 @@
 
 #include "core/format.hpp"
 #include "recovery/following.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -33,14 +34,12 @@ std::optional<Point> missing_grants(const JudgedServer& server) {
 // The restart of a master starts a failover. Without a binary log it has no replica to hand over to.
 std::string restart_with(const JudgedServer& server, std::string_view option) {
   auto restart = format("add {} to its option file and restart it", option);
-  const auto name = shell_word(server.instance.key.to_string());
   if (!server.is_master()) {
     return restart;
   }
   return server.instance.log_bin
-             ? format("after the replicas, run orchestrator-client -c graceful-master-takeover-auto -i {}, then {}",
-                      name, restart)
-             : format("orchestrator-client -c begin-downtime -i {} -r restart, then {}", name, restart);
+             ? format("after the replicas, run {}, then {}", client_command("switchover", server.instance.key), restart)
+             : format("{} -r restart, then {}", client_command("begin-downtime", server.instance.key), restart);
 }
 
 std::optional<Point> binary_log(const JudgedServer& server) {
@@ -84,8 +83,8 @@ std::optional<Point> not_receiving(const JudgedServer& server) {
   return point(*server.if_unfit, Kind::not_receiving,
                format("it does not receive from {}{}", channel->source,
                       channel->last_io_errno == 0 ? "" : format(" (error {})", channel->last_io_errno)),
-               format("{}orchestrator-client -c start-replica -i {}",
-                      channel->last_io_errno == 0 ? "" : "correct that, then ", server.instance.key));
+               (channel->last_io_errno == 0 ? "" : "correct that, then ") +
+                   client_command("start-replica", server.instance.key));
 }
 
 std::optional<Point> events_on_replica(const JudgedServer& server) {
@@ -109,7 +108,7 @@ std::optional<Point> no_gtid(const JudgedServer& server) {
   }
   const auto remedy =
       is_mariadb || instance.supports_mysql_gtid()
-          ? "orchestrator-client -c enable-gtid -i " + shell_word(instance.key.to_string())
+          ? client_command("enable-gtid", instance.key)
           : "set gtid_mode=ON on all servers of the cluster, then SOURCE_AUTO_POSITION=1 on it, or use AutoPseudoGTID; "
             "until then it follows only from exactly the successor's position";
   return point(server.cluster_uses_gtids ? Severity::weakens : Severity::prevents, Kind::no_gtid,

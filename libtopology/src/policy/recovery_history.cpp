@@ -10,6 +10,7 @@
 
 #include "core/format.hpp"
 #include "topology/recovery/report.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -123,8 +124,7 @@ asio::awaitable<std::vector<Blocker>> past_blockers(OperationStore& store, std::
       const auto left = std::chrono::ceil<std::chrono::minutes>(recovery.ended_at + recovery_block - now).count();
       blockers.push_back({Blocker::Kind::recent_recovery,
                           format("automatic recovery of this cluster is blocked for another {} minutes", left),
-                          format("orchestrator-client -c ack-cluster-recoveries -alias {} -r REASON",
-                                 shell_word(recovery.cluster_alias))});
+                          client_command("ack-cluster-recoveries", recovery.cluster_alias) + " -r REASON"});
       break;
     }
   }

@@ -4,6 +4,7 @@
 #include "core/format.hpp"
 #include "detection/receiver_restart.hpp"
 #include "recovery/assessment.hpp"
+#include "topology/remedy.hpp"
 
 namespace topology::supervisor {
 
@@ -86,7 +87,7 @@ class RepairRules {
 
   Repair& add(Kind kind, const Node& node, std::string problem, bool is_automatic) {
     ReadinessPoint point{ReadinessPoint::Severity::weakens, kind, node.key(), std::move(problem),
-                         "orchestrator-client -c repair -i " + node.key().to_string()};
+                         client_command("repair", node.key())};
     return repairs_.emplace_back(Repair{.point = std::move(point), .is_automatic = is_automatic});
   }
 
@@ -244,7 +245,7 @@ class RepairRules {
     };
     if (!instance.primary_channel()->is_replicating()) {
       repair.changes = nullptr;
-      repair.point.remedy = "orchestrator-client -c set-read-only -i " + node.key().to_string();
+      repair.point.remedy = client_command("set-read-only", node.key());
     }
   }
 

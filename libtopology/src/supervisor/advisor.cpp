@@ -6,6 +6,7 @@
 #include "core/format.hpp"
 #include "core/pause.hpp"
 #include "policy/members.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -54,8 +55,8 @@ std::string advice_for(const operations::Request& request, const operations::Rep
   if (prediction.end != operations::End::done) {
     return format("{} would be refused: {}", request.operation, prediction.message);
   }
-  return format("orchestrator-client -c {} -i {}{}{}{}", request.operation, shell_word(request.instance.to_string()),
-                request.destination ? " -d " + shell_word(request.destination->to_string()) : "",
+  return format("{}{}{}{}", client_command(request.operation, request.instance),
+                request.destination ? client_argument(request.destination->to_string(), "destination") : "",
                 request.allow.empty() ? "" : " --allow " + join(request.allow, ","),
                 request.accept_data_loss ? " --accept-data-loss" : "");
 }

@@ -5,6 +5,7 @@
 #include "supervisor/recovery_model.hpp"
 #include "supervisor/server_settings.hpp"
 #include "supervisor/supervisor_impl.hpp"
+#include "topology/remedy.hpp"
 
 namespace topology::supervisor {
 
@@ -33,9 +34,8 @@ asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervis
   }
   for (auto& each : *clusters) {
     if (auto reason = active->reason_not_to_replace(each.master); !reason.empty()) {
-      each.points.insert(each.points.begin(),
-                         {ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::old_master, each.master,
-                          std::move(reason), "orchestrator-client -c rejoin -i " + each.master.to_string()});
+      each.points.insert(each.points.begin(), {ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::old_master,
+                                               each.master, std::move(reason), client_command("rejoin", each.master)});
     }
   }
   co_return clusters;

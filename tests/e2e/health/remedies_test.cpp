@@ -80,7 +80,7 @@ struct AdvisedCluster {
       return !output.empty() && !e2e::contains(output, text);
     }));
   }
-  void follow(const std::string& advice) const { run(text_after(advice, "orchestrator-client -c ", ",;\n")); }
+  void follow(const std::string& advice) const { run(text_after(advice, "orchestrator-client ", ",;\n")); }
   void restart(const e2e::Settings& settings) {
     REQUIRE(server.stop() == 0);
     server.configure(settings);
@@ -192,9 +192,9 @@ TEST_CASE("the commands and statements that readiness prints remove their points
     shop.await_no(problem);
   }
   shop.servers[2].kill();
-  const auto advice = shop.await("failover-readiness", "a takeover would leave it behind");
+  shop.await("failover-readiness", "downtime it to leave it below");
   CHECK(shop.attempt("graceful-master-takeover-auto -alias shop --dry-run").exit_status != 0);
-  shop.follow(advice);
+  shop.run("begin-downtime " + shop.servers[2].endpoint() + " -r dead");
   shop.await("failover-readiness", "can switch over: yes");
   shop.follow(shop.await("failover-readiness", "log_slave_updates is off"));
   CHECK(shop.takes_writes(1));

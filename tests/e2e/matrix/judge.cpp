@@ -284,7 +284,7 @@ void Judge::follow_remedy() {
   std::smatch remedy;
   if (!std::regex_search(
           status, remedy,
-          std::regex("-> orchestrator-client -c ((rejoin|relocate|attach-replica|start-replica|set-read-only) .*)")))
+          std::regex("-> orchestrator-client ((rejoin|relocate|attach-replica|start-replica|set-read-only) .*)")))
     return;
   const auto ran = cell_.command(remedy[1]);
   expect(ran.exit_status == 0, "remedy: " + remedy.str(1) + ": " + ran.errors);

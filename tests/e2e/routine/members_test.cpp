@@ -124,8 +124,9 @@ void check_pair_is_patched(sandbox::Flavour flavour) {
              Contains("turn semi-sync off"));
   CHECK(blocking(shop.control->recoveries()).value().at(0).kind == "Takeover");
   group[group.leader()].kill();
-  shop.await(
-      [&] { return shop.health.members.size() == 2 && e2e::contains(shop.health.members[1].remedy, "-c undrain"); });
+  shop.await([&] {
+    return shop.health.members.size() == 2 && e2e::contains(shop.health.members[1].remedy, "client undrain");
+  });
   CHECK(group[group.leader()]
             .get("replica-check/" + shop.servers[0].host() + "/" + std::to_string(shop.servers[0].port()))
             .status == 503);

@@ -117,7 +117,7 @@ void Rounds::follow_status() {
   std::smatch command;
   if (!std::regex_search(
           status, command,
-          std::regex(R"(orchestrator-client (-c (?!explain|ack-|kv-status|failover-readiness)[^\n;,]+))")))
+          std::regex(R"(orchestrator-client ((?!explain|raft-|ack-|kv-status|failover-readiness)[^\n;,]+))")))
     return;
   if (sites_.order_with_restarts(command[1]).exit_status != 0)
     throw std::runtime_error("a remedy of status has failed: " + command.str(1));

@@ -59,7 +59,7 @@ TEST_CASE("a replaced voter is silent and unlisted, and the command is safe for 
   CHECK(outline(group) ==
         "error silent-member [::3]:10008\nwarning unlisted-voter [::3]:10008\nwarning not-a-member host3:10008\n");
   CHECK_THAT(examine_group(group).findings.front().remedy,
-             EndsWith("orchestrator-client -U http://host1:3000/orc/api -c raft-remove-peer -H '[::3]:10008'"));
+             EndsWith("orchestrator-client raft-remove-peer '[::3]:10008' -U http://host1:3000/orc/api"));
 }
 
 TEST_CASE("a follower without the leader's view calls nobody silent") {

@@ -1,15 +1,16 @@
 // The health verdict on a cluster, and the events of its protection.
-#include "api/health_verdict.hpp"
-
-#include "api/health_events.hpp"
 #include "catch.hpp"
 #include "fleet.hpp"
+#include "health/protection_events.hpp"
+#include "health/verdict.hpp"
 
 namespace orchestrator::api {
 namespace {
 
 using Catch::Matchers::Contains;
 using topology::Severity;
+using topology::supervisor::ClusterReadiness;
+using topology::supervisor::ReadinessPoint;
 using topology_test::key;
 using Kind = ReadinessPoint::Kind;
 
@@ -49,14 +50,14 @@ TEST_CASE("every write outage of a protected cluster is critical and has a remed
   std::string remedy;
   SECTION("read-only") {
     cluster.fleet["db1"].read_only = true;
-    remedy = "set-writeable -i db1:3306";
+    remedy = "set-writeable db1:3306";
     SECTION("master") {}
     SECTION("co-masters") {
       topology_test::Fleet::replicate(cluster.fleet["db1"], "db2");
     }
     SECTION("beside a writable replica") {
       cluster.fleet["db2"].read_only = false;
-      remedy = "set-read-only -i db2:3306";
+      remedy = "set-read-only db2:3306";
     }
   }
   SECTION("dead") {

@@ -1,9 +1,9 @@
 // Durations as operators write them and as they are printed.
-#include "api/simple_duration.hpp"
+#include "shared/simple_duration.hpp"
 
 #include "catch.hpp"
 
-using namespace orchestrator::api;
+using namespace orchestrator;
 using namespace std::chrono_literals;
 
 TEST_CASE("a duration is a number and a unit") {

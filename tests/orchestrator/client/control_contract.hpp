@@ -69,6 +69,14 @@ inline void check_contract(Control& control, const InstanceKey& master, const In
   CHECK(kind_of(control.run(Request("relocat", one, other))) == "invalid-argument");
   CHECK(kind_of(control.tag(one, std::string(2000, 'x'))) == "invalid-argument");
   CHECK(kind_of(control.recover(master)) == "refused");
+  CHECK(kind_of(control.run(Request("relocate", one))) == "invalid-argument");
+  Request delay("delay-replication", one);
+  delay.value = "-5";
+  CHECK(kind_of(control.run(delay)) == "invalid-argument");
+  CHECK(kind_of(control.stores("nonsense")) == "not-found");
+  CHECK(kind_of(control.drain_data_center("nonsense")) == "not-found");
+  CHECK(blocking(control.clusters()).value().at(0).count_instances == 3);
+  CHECK(blocking(control.check_readiness()).value().at(0).health.value().members.size() == 3);
 
   const Request move("relocate", one, other);
   CHECK_FALSE(blocking(control.dry_run(move)).value().statements.empty());

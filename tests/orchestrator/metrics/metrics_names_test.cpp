@@ -77,12 +77,12 @@ TEST_CASE("the dashboard and the alert rules ask for what there is") {
 }
 
 TEST_CASE("the manual lists every metric, and no other") {
-  CHECK(matches(text_of("how-to/monitor.md"), "\n\\| `((?:orchestrator|process)_[a-z_]+)") == served());
+  CHECK(matches(text_of("reference/metrics.md"), "\n\\| `((?:orchestrator|process)_[a-z_]+)") == served());
 }
 
 TEST_CASE("the manual explains every alert") {
   const auto alerts = matches(text_of("monitoring/alerts.yml"), "alert: ([A-Za-z]+)");
-  CHECK(matches(text_of("how-to/monitor.md"), "\n\\| (Orchestrator[A-Za-z]+) ") == alerts);
+  CHECK(matches(text_of("reference/metrics.md"), "\n\\| (Orchestrator[A-Za-z]+) ") == alerts);
 }
 
 TEST_CASE("every analysis code raises an alert of its severity") {

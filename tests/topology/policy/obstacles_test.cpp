@@ -41,7 +41,7 @@ TEST_CASE("Each obstacle is named with its remedy") {
   finding = dead_master();
   finding.downtime = topology::Downtime{.owner = "ann", .reason = "new disk"};
   CHECK(to_text(obstacles_to(finding, GlobalRecoveries::enabled)) ==
-        "db1:3306 is downtimed by ann: new disk (orchestrator-client -c end-downtime -i db1:3306)");
+        "db1:3306 is downtimed by ann: new disk (orchestrator-client end-downtime db1:3306)");
 }
 
 TEST_CASE("The filter of intermediate masters counts for these, not that of masters") {

@@ -9,7 +9,7 @@
 #include <cctype>
 #include <map>
 
-#include "client/backup.hpp"
+#include "client/decoded.hpp"
 #include "client/explanation.hpp"
 #include "client/group.hpp"
 #include "client/instance_argument.hpp"
@@ -64,20 +64,6 @@ std::string field_between_tabs(const json::value& value, std::string_view name) 
 std::string pool_line(const json::value& entry) {
   return field_between_tabs(entry, "ClusterName") + "\t" + field_between_tabs(entry, "ClusterAlias") + "\t" +
          field_between_tabs(entry, "Pool") + "\t" + key_text(entry);
-}
-
-std::string token_line(const json::value& token) {
-  std::string line = text_member(token, "Name");
-  for (const char* name : {"Role", "Clusters", "CreatedBy", "CreatedAt", "ExpiresAt"}) {
-    line += "\t" + text_member(token, name);
-  }
-  return line;
-}
-
-std::string audit_line(const json::value& entry) {
-  const json::value& key = member(entry, "AuditInstanceKey");
-  return text_member(entry, "AuditTimestamp") + "\t" + text_member(entry, "AuditType") + "\t" +
-         (text_member(key, "Hostname").empty() ? "-" : key_text(key)) + "\t" + text_member(entry, "Message");
 }
 
 std::string resolved_lines(const json::value& cache) {
@@ -181,17 +167,17 @@ std::string lines_of(const Command& command, const Options& options, const json:
       return line_each(list_of(member(value, "Details")),
                        [&](const auto& finding) { return analysis_line(finding, options.dialect); });
     case Output::explanation:
-      return explanation_lines(member(value, "Details"));
+      return explanation_lines(decoded<ClusterExplanation>(member(value, "Details")));
     case Output::recoveries:
-      return recovery_lines(value);
+      return recovery_lines(decoded_list<RecoverySummary>(value));
     case Output::recovery_steps:
-      return recovery_step_table(value);
+      return recovery_step_table(decoded_list<RecoveryDetails::Step>(value));
     case Output::readiness:
-      return readiness_lines(member(value, "Details"));
+      return readiness_lines(decoded_list<ReadinessSummary>(member(value, "Details")));
     case Output::what_if:
-      return what_if_lines(member(value, "Details"));
+      return what_if_lines(decoded_list<topology::supervisor::WhatIf>(member(value, "Details")));
     case Output::stores:
-      return store_lines(member(value, "Details"));
+      return store_lines(decoded_list<StoreSummary>(member(value, "Details")));
     case Output::details_key:
       return key_of(member(value, "Details")) + "\n";
     case Output::asked_key: {
@@ -257,7 +243,7 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::leader_hostname:
       return leader_hostname(value);
     case Output::group:
-      return group_lines(value);
+      return group_lines(decoded<GroupSummary>(value));
     case Output::message:
       return text_member(value, "Message") + "\n";
     case Output::keys_replicating:
@@ -270,12 +256,12 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::unresolved_names:
       return unresolved_lines(value);
     case Output::tokens:
-      return line_each(list_of(member(value, "Details")), token_line);
+      return token_lines(decoded_list<TokenSummary>(member(value, "Details")));
     case Output::audit:
-      return line_each(list_of(value), audit_line);
+      return audit_lines(decoded_list<AuditSummary>(value));
     case Output::proxies:
     case Output::proxy_servers:
-      return proxy_lines(member(value, "Details"), command.output == Output::proxy_servers);
+      return proxy_lines(decoded_list<ProxySummary>(member(value, "Details")), command.output == Output::proxy_servers);
     case Output::report: {
       std::string lines = report_lines(*command.operation, options, value);
       if (command.name != "switchover" || options.dry_run) return lines;
@@ -420,7 +406,6 @@ std::vector<std::string> notes_in(const Command& command, const Options& options
 }
 
 Result<std::string> render(const Command& command, const Options& options, const HttpAnswer& answer) {
-  if (command.output == Output::backup && answer.status == 200) return save_backup(options.file, answer.body);
   const bool is_success = answer.status >= 200 && answer.status < 300;
   json::parse_options parsing;
   parsing.max_depth = deepest_json;
@@ -436,7 +421,7 @@ Result<std::string> render(const Command& command, const Options& options, const
   try {
     if (is_error_envelope(value)) return server_failure(command, options, value);
     if (const json::value& title = member_or_null(value, "title"); !is_success && title.is_string()) {
-      return Failure{.message = text_of(title), .speaker = Speaker::server};
+      return Failure{.message = one_line(raw_text_of(title)), .speaker = Speaker::server};
     }
     if (!is_success) return Failure{status_text(answer)};
     return lines_of(command, options, value);

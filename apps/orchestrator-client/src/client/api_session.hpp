@@ -1,36 +1,58 @@
-// ApiSession: the requests of one command, within one time limit.
+// ApiSession: the Control of one command, with the client's connection options and one time limit.
 #pragma once
 
 #include <boost/json/value.hpp>
 #include <chrono>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "client/json_access.hpp"
 #include "client/leader.hpp"
 #include "client/options.hpp"
+#include "orchestrator/control.hpp"
 
 namespace orchestrator::client {
 
 Failure cannot_access(const Endpoint& endpoint, const std::string& reason);
 
-// Its functions stop (client/json_access.hpp) where they return no Result.
-class ApiSession {
+// Its functions block, and stop (client/json_access.hpp) where they have no result.
+class ApiSession final : public Control {
  public:
-  ApiSession(const Options& options, std::chrono::milliseconds limit, WithoutLeader fallback = WithoutLeader::fail);
+  ApiSession(const Options& options, std::chrono::milliseconds limit, WithoutLeader fallback);
 
-  // The answer's JSON. A failure is the server's own error (Speaker::server), or says why there is no answer.
-  Result<boost::json::value> try_get(const std::string& path);
-  boost::json::value get(const std::string& path);
+  template <class T>
+  T wait(Pending<T> call) {
+    auto result = blocking(std::move(call));
+    if (!result) throw Stop{failure_of(result.error())};
+    return std::move(result).value();
+  }
+  // What the leader says of the change, as a line.
+  std::string message_of(Pending<void> call);
 
+  // The error of the latest call, in the words of any other command.
+  [[nodiscard]] Failure failure_of(const ControlError& error) const;
+  // Whether that call was rejected for its route, so that a legacy route may still work: the node is of an earlier
+  // release, a proxy passes only GET, or a token for some clusters needs the cluster in the path.
+  [[nodiscard]] bool needs_legacy_route() const;
+  [[nodiscard]] boost::json::value latest_answer() const;
+
+  Endpoint leader();
   // From now on, asks only the node that has answered last.
   void stay_with_node() { endpoints_ = {asked_}; }
-  [[nodiscard]] HttpClient::Clock::time_point deadline() const noexcept { return search_.deadline; }
 
  private:
+  void send(std::shared_ptr<Exchange> exchange) override;
+
   HttpClient http_;
+  std::string socket_path_;
   std::vector<Endpoint> endpoints_;
-  Endpoint asked_;
   LeaderSearch search_;
+  // Of the latest call:
+  Endpoint asked_;
+  bool was_action_ = false;
+  HttpAnswer answer_;
+  std::optional<Failure> no_answer_;
 };
 
 }  // namespace orchestrator::client

@@ -1,15 +1,13 @@
-// Checks a backup and writes it.
+// Writes a backup.
 #include "client/backup.hpp"
 
 #include <filesystem>
 
-#include "shared/backup_envelope.hpp"
 #include "shared/durable_file.hpp"
 
 namespace orchestrator::client {
 
 Result<std::string> save_backup(const std::string& file, std::string_view backup) {
-  if (!group::backup_content(backup)) return Failure{"the answer is not a complete backup; nothing was written"};
   // Renaming would replace a device, a pipe or a link such as /dev/stdout.
   std::error_code ignored;
   const auto existing = std::filesystem::symlink_status(file, ignored);

@@ -8,8 +8,7 @@
 
 namespace orchestrator::client {
 
-// Checks the backup's checksum and writes it atomically, with mode 0600. Returns the line to print. After a failure
-// the file is as it was.
+// Writes atomically, with mode 0600. Returns the line to print. After a failure the file is as it was.
 Result<std::string> save_backup(const std::string& file, std::string_view backup);
 
 }  // namespace orchestrator::client

@@ -4,73 +4,84 @@
 #include <boost/json/serialize.hpp>
 #include <set>
 
-#include "client/answer.hpp"
-#include "client/api_session.hpp"
-#include "client/connection.hpp"
-#include "client/json_access.hpp"
 #include "client/progress.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::client {
 namespace {
 
-HttpAnswer await_drain(const Options& options, const std::string& path, const Warn& show) {
-  using namespace std::chrono_literals;
-  auto http = value_or_stop(make_http_client(options));
-  // The leader gives up first, so that it can say what it has waited for.
-  const auto timeout = std::max(1s, std::chrono::floor<std::chrono::seconds>(options.recovery_timeout));
-  const LeaderSearch search{HttpClient::Clock::now() + timeout + 3s, WithoutLeader::fail};
-  std::optional<Progress> progress;
-  const auto [leader, outcome] =
-      value_or_stop(ask_leader(http, value_or_stop(parse_endpoints(options.api)), search, [&](const Endpoint& node) {
-        return HttpRequest{node, path + "&timeout=" + std::to_string(timeout.count()) +
-                                     "s&tag=" + progress.emplace(options, node, show).tag()};
-      }));
-  if (const auto* failure = std::get_if<HttpFailure>(&outcome)) {
-    throw Stop{cannot_access(leader, failure->reason + "; the finished steps remain, and the command can be repeated")};
+enum class Direction { drain, undrain };
+
+ControlResult<DrainReport> await_drain(const Invocation& in, Direction direction, const Warn& show) {
+  using std::chrono::seconds;
+  const Options& options = in.options;
+  DrainOptions wanted;
+  wanted.dry_run = options.dry_run;
+  wanted.force = options.force;
+  wanted.accept_data_loss = options.accept_data_loss;
+  for (const auto name : words_of(options.allow, ", ")) wanted.allow.emplace_back(name);
+  wanted.owner = options.owner;
+  wanted.duration = in.duration_or(wanted.duration);
+  wanted.timeout = std::max(seconds(1), std::chrono::floor<seconds>(options.recovery_timeout));
+  const Progress progress(options, in.api.leader(), show);
+  wanted.tag = progress.tag();
+  const bool drains = direction == Direction::drain;
+  if (const auto& site = options.data_center; !site.empty()) {
+    return blocking(drains ? in.api.drain_data_center(site, wanted) : in.api.undrain_data_center(site, wanted));
   }
-  const auto& answer = std::get<HttpAnswer>(outcome);
-  if (answer.status == 404) {
-    throw Stop{cannot_access(
-        leader, "it has no such route; while a node of release 0.4 leads, use the client of that release")};
+  std::vector<topology::InstanceKey> servers;
+  for (const auto name : words_of(options.instance, ", \t\r\n")) servers.push_back(in.server(name));
+  return blocking(drains ? in.api.drain(servers, wanted) : in.api.undrain(servers, wanted));
+}
+
+Failure drain_failure(const ApiSession& api, const ControlError& error) {
+  const char* const advice =
+      api.needs_legacy_route()     ? "; while a node of release 0.4 leads, use the client of that release"
+      : error.is_outcome_unknown() ? "; the finished steps remain, and the command can be repeated"
+                                   : "";
+  return Failure{api.failure_of(error).message + advice};
+}
+
+std::string drain_lines(const Invocation& in, Direction direction) {
+  const Options& options = in.options;
+  const bool shows_steps = in.warn && !options.dry_run;
+  std::set<std::string> shown;
+  const auto report = await_drain(in, direction, [&](const std::string& line) {
+    const auto text = line.substr(line.find(": ") + 2);  // without the name of the step
+    if (shows_steps) in.warn(*shown.insert(text).first);
+  });
+  const auto steps = report ? report->steps : report.error().steps;
+  const auto warnings = report ? report->warnings : report.error().warnings;
+  std::string planned;
+  for (const auto& step : steps) {
+    planned += "would " + escaped(step) + "\n";
+    if (shows_steps && !shown.contains(escaped(step))) in.warn(escaped(step));
   }
-  return answer;
+  for (const auto& warning : warnings) {
+    if (in.warn) in.warn(escaped(warning));
+  }
+  if (!report) throw Stop{drain_failure(in.api, report.error())};
+  boost::json::array names;
+  std::string lines;
+  for (const auto& server : report->servers) {
+    names.emplace_back(key_text(server));
+    lines += key_text(server) + (direction == Direction::drain ? " can be stopped\n" : " is in service\n");
+  }
+  if (options.json) {
+    const boost::json::array taken(steps.begin(), steps.end());
+    return serialize(boost::json::object{{"Servers", names}, {"Steps", taken}, {"IsDryRun", options.dry_run}}) + "\n";
+  }
+  return !options.dry_run ? lines : planned.empty() ? "There is nothing to do\n" : planned;
 }
 
 }  // namespace
 
-std::string ask_to_drain(const Options& options, const std::string& path, const std::string& outcome,
-                         const Warn& warn) {
-  std::set<std::string> shown;
-  const Warn show = [&](const std::string& line) {
-    const auto text = line.substr(line.find(": ") + 2);  // without the name of the step
-    if (warn && !options.dry_run) warn(*shown.insert(text).first);
-  };
-  const auto answer = await_drain(options, path, show);
-  const auto envelope = json_of(answer);
-  const auto report = member_or_null(envelope, "Details");
-  std::string planned;
-  for (const auto& step : list_of(member_or_null(report, "Steps"))) {
-    planned += "would " + text_of(step) + "\n";
-    if (warn && !options.dry_run && !shown.contains(text_of(step))) warn(text_of(step));
-  }
-  for (const auto& warning : list_of(member_or_null(report, "Warnings"))) {
-    if (warn) warn(text_of(warning));
-  }
-  if (const auto checked = render({"", "", Effect::reads, "", Output::nothing, "", ""}, {}, answer); !checked) {
-    throw Stop{Failure{checked.error().message}};
-  }
-  boost::json::array names;
-  std::string lines;
-  for (const auto& server : list_of(member(report, "Servers"))) {
-    names.emplace_back(key_text(server));
-    lines += key_text(server) + " " + outcome + "\n";
-  }
-  if (options.json) {
-    return serialize(boost::json::object{
-               {"Servers", names}, {"Steps", member(report, "Steps")}, {"IsDryRun", options.dry_run}}) +
-           "\n";
-  }
-  return !options.dry_run ? lines : planned.empty() ? "There is nothing to do\n" : planned;
+std::string drain_servers(const Invocation& in) {
+  return drain_lines(in, Direction::drain);
+}
+
+std::string undrain_servers(const Invocation& in) {
+  return drain_lines(in, Direction::undrain);
 }
 
 }  // namespace orchestrator::client

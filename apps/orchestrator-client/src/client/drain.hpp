@@ -1,14 +1,14 @@
-// The commands `drain` and `undrain`.
+// The commands drain and undrain, which the leader carries out.
 #pragma once
 
 #include <string>
 
-#include "client/run.hpp"
+#include "client/typed_commands.hpp"
 
 namespace orchestrator::client {
 
-// Asks the leader, and gives its steps and warnings to `warn`. Returns a line for each server, which ends with
-// `outcome`, or the steps of a dry run. Stops (client/json_access.hpp) after a failure.
-std::string ask_to_drain(const Options& options, const std::string& path, const std::string& outcome, const Warn& warn);
+// The steps go to Invocation::warn.
+std::string drain_servers(const Invocation& in);
+std::string undrain_servers(const Invocation& in);
 
 }  // namespace orchestrator::client

@@ -4,12 +4,13 @@
 #include <boost/json/value.hpp>
 #include <string>
 
+#include "orchestrator/control_types.hpp"
+
 namespace orchestrator::client {
 
-// Of the Details that `explain` answers. Stops (client/json_access.hpp) when they are something else.
-std::string explanation_lines(const boost::json::value& explanation);
+std::string explanation_lines(const ClusterExplanation& explanation);
 
-// Of the Details that an order with dry-run answers.
+// Of the Details of a recovery's dry run. Stops (client/json_access.hpp) when they are something else.
 std::string plan_lines(const boost::json::value& plan);
 
 }  // namespace orchestrator::client

@@ -1,42 +1,44 @@
-// A summary, a line for each member, and the findings.
+// A line for each member, problem, token or audit entry.
 #include "client/group.hpp"
 
-#include <boost/json/object.hpp>
-#include <utility>
-
 #include "client/json_access.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::client {
-namespace {
 
-// "  orc2 (10.0.0.2:10008): follower, in contact"
-std::string member_line(const boost::json::value& entry) {
-  const std::string name = text_member(entry, "Name");
-  const std::string address = text_member(entry, "Address");
-  std::string line =
-      "  " + (name == address ? address : name + " (" + address + ")") + ": " + text_member(entry, "Role");
-  const auto& heard = member(entry, "IsHeard");
-  if (!heard.is_null()) line += heard == true ? ", in contact" : ", silent";
-  return line + "\n";
-}
-
-}  // namespace
-
-std::string group_lines(const boost::json::value& status) {
-  if (status.is_object() && !status.get_object().contains("Members")) {
+std::string group_lines(const GroupSummary& summary) {
+  if (!summary.has_member_list) {
     throw Stop{Failure{.message = "the server reports no members: RaftEnabled is off, or it runs an older release",
-                       .output = {},
                        .speaker = Speaker::server}};
   }
-  std::string lines = text_member(status, "Summary") + "\n";
-  for (const auto& entry : list_of(member(status, "Members"))) lines += member_line(entry);
-  bool has_error = false;
-  for (const auto& finding : list_of(member(status, "Findings"))) {
-    const std::string severity = text_member(finding, "Severity");
-    lines += severity + ": " + text_member(finding, "Message") + "\n  -> " + text_member(finding, "Remedy") + "\n";
-    has_error = has_error || severity == "error";
+  std::string lines = escaped(summary.summary) + "\n";
+  for (const auto& each : summary.members) {
+    lines += "  " + escaped(each.name == each.address ? each.address : each.name + " (" + each.address + ")") + ": " +
+             escaped(each.role);
+    lines += !each.is_in_contact ? "\n" : *each.is_in_contact ? ", in contact\n" : ", silent\n";
   }
-  if (has_error) throw Stop{Failure{.message = {}, .output = std::move(lines), .speaker = Speaker::server}};
+  for (const auto& each : summary.problems) {
+    lines += escaped(each.severity + ": " + each.problem) + "\n  -> " + escaped(each.remedy) + "\n";
+  }
+  return lines_or_stop(lines, std::ranges::count(summary.problems, "error", &GroupSummary::Problem::severity) == 0);
+}
+
+std::string token_lines(const std::vector<TokenSummary>& tokens) {
+  std::string lines;
+  for (const auto& each : tokens) {
+    for (const auto& text : {each.name, each.role, each.clusters, each.created_by}) lines += escaped(text) + "\t";
+    lines += topology::rfc3339(each.created_at) + "\t" + topology::rfc3339(each.expires_at) + "\n";
+  }
+  return lines;
+}
+
+std::string audit_lines(const std::vector<AuditSummary>& entries) {
+  std::string lines;
+  for (const auto& each : entries) {
+    lines += topology::timestamp(each.at) + "\t" + escaped(each.type) + "\t" +
+             (each.instance ? key_text(*each.instance) : "-") + "\t" + escaped(each.message);
+    lines += each.actor.empty() ? "\n" : " (by " + escaped(each.actor) + ")\n";
+  }
   return lines;
 }
 

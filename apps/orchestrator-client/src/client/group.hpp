@@ -1,12 +1,18 @@
-// Prints the members of the Raft group and what is wrong with it.
+// Prints what the group says about itself.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <string>
+#include <vector>
+
+#include "orchestrator/group_types.hpp"
 
 namespace orchestrator::client {
 
-// Of the answer of raft-status. Throws Stop, with the same lines as its output, when a finding is an error.
-[[nodiscard]] std::string group_lines(const boost::json::value& status);
+// Throws Stop, with the same lines as its output, when a problem is an error.
+[[nodiscard]] std::string group_lines(const GroupSummary& summary);
+
+// These have tabs between their fields.
+[[nodiscard]] std::string token_lines(const std::vector<TokenSummary>& tokens);
+[[nodiscard]] std::string audit_lines(const std::vector<AuditSummary>& entries);
 
 }  // namespace orchestrator::client

@@ -2,6 +2,7 @@
 #include "client/help.hpp"
 
 #include <algorithm>
+#include <array>
 #include <sstream>
 #include <string>
 
@@ -140,22 +141,38 @@ std::string_view output_text(const Command& command) {
   return {};
 }
 
-constexpr std::string_view usage = R"(Usage: orchestrator-client COMMAND [CLUSTER | HOST[:PORT]...] [options]
+// The option that may stand for an argument, and describes it.
+struct PositionalOption {
+  std::string_view word;
+  std::string_view option;
+};
+constexpr auto positional_options = std::to_array<PositionalOption>({{"SERVER", "i"},
+                                                                     {"CLUSTER", "alias"},
+                                                                     {"DESTINATION", "d"},
+                                                                     {"POOL", "l"},
+                                                                     {"NAME", "name"},
+                                                                     {"RULE", "R"},
+                                                                     {"TAG", "t"},
+                                                                     {"HOST", "H"},
+                                                                     {"UID", "uid"},
+                                                                     {"PATH", "P"}});
+
+constexpr std::string_view usage = R"(Usage: orchestrator-client COMMAND [CLUSTER | SERVER...] [options]
        orchestrator-client -c COMMAND [-i HOST[:PORT]] [-alias ALIAS] [options]
 
 Daily work:
   status [CLUSTER]             Is everything all right? Shows each problem and what to do about it
   topology CLUSTER             Show the replication tree
   explain CLUSTER              Show what is wrong, and what a recovery would do
-  switchover CLUSTER [HOST]    Make a replica the master without losing a write
-  drain HOST...                Prepare servers to be stopped
-  undrain HOST...              Return them to service
-  relocate HOST SOURCE         Move a replica below another server
-  discover HOST                Begin to monitor a server and its cluster
-  recover HOST                 Replace a failed master now
-  rejoin HOST                  Make an old master a replica
+  switchover CLUSTER [SERVER]  Make a replica the master without losing a write
+  drain SERVER...              Prepare servers to be stopped
+  undrain SERVER...            Return them to service
+  relocate SERVER DESTINATION  Move a replica below another server
+  discover SERVER              Begin to monitor a server and its cluster
+  recover SERVER               Replace a failed master now
+  rejoin SERVER                Make an old master a replica
   audit-recovery [CLUSTER]     List the recent recoveries and their data loss verdicts
-  audit [HOST]                 List the latest changes and who made them
+  audit [SERVER]               List the latest changes and who made them
 
 ORCHESTRATOR_API names the nodes. Options and an example of one command: orchestrator-client COMMAND --help
 )";
@@ -168,11 +185,13 @@ constexpr std::string_view page_head =
     "export ORCHESTRATOR_API=\"http://localhost:3000\"\n"
     "orchestrator-client discover db1:3306\n"
     "orchestrator-client status\n"
-    "orchestrator-client -c topology -alias shop\n"
+    "orchestrator-client topology shop\n"
     "```\n\n"
     "## Rules\n\n"
-    "- Give the command as the first word, followed by its cluster or instance and its destination or name, or with\n"
-    "  `-c` and options only. Everything else is an option.\n"
+    "- Give the command, its arguments, and then options. A CLUSTER is an alias or one of its servers.\n"
+    "- The form of the Go release works too: `-c COMMAND`, with `-i` for SERVER, `-alias` or `-i` for CLUSTER, `-d` "
+    "for\n"
+    "  DESTINATION, and the options below for the other arguments.\n"
     "- `--json` prints the server's answer. A command that selects from the answer, such as `find`, prints a list of\n"
     "  its lines; `status`, `drain` and `undrain` print an object.\n"
     "- Exit status 0: the command was carried out; a question answered with \"no\" is that too. 1: anything else.\n"
@@ -196,7 +215,7 @@ constexpr std::string_view page_head =
     "  never sent twice. The whole command ends within `--timeout`.\n"
     "- Redirects are errors, and `http_proxy` and the like are not used.\n"
     "- A password on the command line is overwritten as soon as it is read. The variables are the better place.\n"
-    "- Control characters in the server's texts are printed as `\\n`, `\\t`, `\\r` or `\\xHH`; `-c api` prints exact "
+    "- Control characters in the server's texts are printed as `\\n`, `\\t`, `\\r` or `\\xHH`; `api` prints exact "
     "values.\n"
     "- A command that changes something is refused before it is sent if it does not use a given `-i`, `-d`, `-alias`,\n"
     "  `-pattern`, `--channel`, `--dry-run`, `--force` or `--accept-data-loss`. With both `-i` and `-alias`, the "
@@ -241,7 +260,7 @@ constexpr std::string_view page_head =
     "the\n"
     "cluster's name (the two differ only after a failover); `async-discover` prints the instance rather than `:null`;\n"
     "`-h` works; `recover` asks once, not twice; every part of a path is percent-encoded; IPv6 addresses work; a\n"
-    "stray argument, an unknown option and a value that cannot be right are refused; `-c api` exits 1 for any HTTP\n"
+    "stray argument, an unknown option and a value that cannot be right are refused; `api` exits 1 for any HTTP\n"
     "error status; `restart-replica-statements` prints lines, not JSON;\n"
     "nothing is sent twice; curl and jq are not needed.\n";
 
@@ -255,7 +274,7 @@ std::string help_text() {
 }
 
 std::string help_text(const Command& command) {
-  std::string text = "Usage: orchestrator-client -c " + std::string(command.name);
+  std::string text = "Usage: orchestrator-client " + std::string(command.name);
   if (const std::string arguments = argument_text(command); !arguments.empty()) text += " " + arguments;
   if (command.has("{&channel}")) text += " [--channel]";
   if (command.has("{&expected-master}")) text += " [--expected-master]";
@@ -264,11 +283,14 @@ std::string help_text(const Command& command) {
   std::string options;
   std::istringstream words(text.substr(0, text.find('\n')));
   for (std::string word; words >> word;) {
-    if (word == "-c" || !(word.starts_with('-') || word.starts_with("[-"))) continue;
+    const bool is_option = word.starts_with('-') || word.starts_with("[-");
     const auto first = word.find_first_not_of("[-");
-    const auto name = word.substr(first, word.find(']') - first);
+    const auto name = word.substr(first, word.find_first_of("].") - first);
+    const auto* const positional = std::ranges::find(positional_options, name, &PositionalOption::word);
+    if (!is_option && positional == positional_options.end()) continue;
+    const std::string_view wanted = is_option ? std::string_view(name) : positional->option;
     for (const OptionDescription& option : describe_options()) {
-      if (name == option.name || name == std::string(1, option.letter)) options += option_line(option);
+      if (wanted == option.name || wanted == std::string(1, option.letter)) options += option_line(option);
     }
   }
   return text + (options.empty() ? "" : "\nOptions:\n" + options) + "\nExample:\n  " + example_line(command) + "\n";
@@ -276,7 +298,7 @@ std::string help_text(const Command& command) {
 
 std::string command_list() {
   constexpr std::size_t command_width = 40;
-  constexpr std::size_t argument_width = 20;
+  constexpr std::size_t argument_width = 24;
   std::string text;
   std::string_view section;
   for (const Command& command : commands()) {
@@ -327,7 +349,7 @@ std::string manual_page(std::string_view version) {
                    .version = version,
                    .summary = "inspect and change MySQL replication topologies through orchestrator"});
   page.section("Synopsis");
-  page.paragraph("orchestrator-client COMMAND [CLUSTER | HOST[:PORT]...] [options]");
+  page.paragraph("orchestrator-client COMMAND [CLUSTER | SERVER...] [options]");
   page.paragraph("orchestrator-client -c COMMAND [-i HOST[:PORT]] [-alias ALIAS] [options]");
   page.section("Options");
   page.paragraph("Long names take one dash or two, and may be shortened while they are unambiguous.");
@@ -353,8 +375,8 @@ std::string manual_page(std::string_view version) {
   page.section("Examples");
   page.example(
       "export ORCHESTRATOR_API=http://orchestrator1:3000,http://orchestrator2:3000\n"
-      "orchestrator-client -c discover -i db1:3306\n"
-      "orchestrator-client -c topology -alias mycluster");
+      "orchestrator-client discover db1:3306\n"
+      "orchestrator-client topology mycluster");
   page.section("See also");
   page.paragraph("orchestrator(8)");
   return page.source();

@@ -77,6 +77,15 @@ std::string text_member(const json::value& value, std::string_view name) {
   return text_of(member(value, name));
 }
 
+std::string lines_or_stop(std::string lines, bool is_success) {
+  if (!is_success) throw Stop{Failure{.message = {}, .output = std::move(lines), .speaker = Speaker::server}};
+  return lines;
+}
+
+std::string key_text(const topology::InstanceKey& key) {
+  return display_key(escaped(key.hostname), std::to_string(key.port));
+}
+
 std::string key_text(const json::value& key) {
   return display_key(text_member(key, "Hostname"), text_member(key, "Port"));
 }

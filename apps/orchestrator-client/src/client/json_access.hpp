@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "client/failure.hpp"
+#include "topology/instance_key.hpp"
 
 namespace orchestrator::client {
 
@@ -39,5 +40,9 @@ std::string text_of(const boost::json::value& value);
 std::string text_member(const boost::json::value& value, std::string_view name);
 // host:port of an InstanceKey.
 std::string key_text(const boost::json::value& key);
+std::string key_text(const topology::InstanceKey& key);
+
+// The lines, or a Stop that prints them and exits with 1.
+std::string lines_or_stop(std::string lines, bool is_success);
 
 }  // namespace orchestrator::client

@@ -5,9 +5,6 @@
 #include <array>
 #include <boost/json/serialize.hpp>
 
-#include "client/api_session.hpp"
-#include "client/health.hpp"
-#include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
 
 namespace orchestrator::client {
@@ -15,20 +12,20 @@ namespace {
 
 namespace json = boost::json;
 
-enum Level { ok, warning, critical, unknown };
-constexpr std::array level_names{"ok", "warning", "critical", "unknown"};
+enum Level { ok, warning, critical };
+constexpr std::array level_names{"ok", "warning", "critical"};
 
-Level level_of(const json::value& severity) {
+Level level_of(std::string_view severity) {
   if (severity == "critical" || severity == "error") return critical;
   return severity == "warning" ? warning : ok;
 }
 
 Level cluster_level(const ClusterHealth& cluster) {
-  return level_of(json::value(name_of(cluster.level)));
+  return level_of(name_of(cluster.level));
 }
 
 std::string shown_key(const std::optional<topology::InstanceKey>& key, const char* otherwise) {
-  return key ? display_key(escaped(key->hostname), std::to_string(key->port)) : otherwise;
+  return key ? key_text(*key) : otherwise;
 }
 
 std::string shown_lag(std::optional<std::chrono::seconds> lag) {
@@ -38,14 +35,6 @@ std::string shown_lag(std::optional<std::chrono::seconds> lag) {
 std::string problem_lines(std::string_view level, const std::string& subject, const std::string& problem,
                           const std::string& remedy) {
   return std::string(level) + ": " + subject + ": " + problem + "\n" + (remedy.empty() ? "" : "  -> " + remedy + "\n");
-}
-
-std::vector<ClusterHealth> read_clusters(const json::array& list) try {
-  std::vector<ClusterHealth> clusters;
-  for (const auto& each : list) decode(each, clusters.emplace_back());
-  return clusters;
-} catch (const std::exception&) {
-  throw Stop{Failure{"the health of a cluster has an unexpected form"}};
 }
 
 using StatusRow = std::vector<std::string>;
@@ -87,16 +76,11 @@ struct Screen {
   std::string problems;
   Level level = ok;
 
-  void add_group(const json::value& group) {
-    if (member_or_null(group, "Members").is_null()) {
-      text += "orchestrator: a single node\n";
-      return;
-    }
-    text += "orchestrator: " + text_member(group, "Summary") + "\n";
-    for (const auto& finding : list_of(member(group, "Findings"))) {
-      problems += problem_lines(text_member(finding, "Severity"), "orchestrator", text_member(finding, "Message"),
-                                text_member(finding, "Remedy"));
-      level = std::max(level, level_of(member(finding, "Severity")));
+  void add_group(const GroupSummary& group) {
+    text += "orchestrator: " + (group.has_member_list ? escaped(group.summary) : "a single node") + "\n";
+    for (const auto& each : group.problems) {
+      problems += problem_lines(escaped(each.severity), "orchestrator", escaped(each.problem), escaped(each.remedy));
+      level = std::max(level, level_of(each.severity));
     }
   }
 
@@ -132,55 +116,41 @@ struct Screen {
     }
   }
 
-  void add_last_known(const json::value& error, const json::array& masters) {
+  void add_last_known(const std::vector<topology::ClusterInfo>& clusters) {
     level = critical;
-    problems += "critical: no cluster is monitored or recovered: " + text_of(error) + "\n";
-    text += masters.empty() ? "" : "\nLast known masters, which may be out of date:\n";
-    for (const auto& master : masters) {
-      text += "  " + text_member(master, "ClusterAlias") + ": " + text_member(master, "ClusterName") + "\n";
-    }
+    problems += "critical: no cluster is monitored or recovered: orchestrator has no leader\n";
+    text += clusters.empty() ? "" : "\nLast known masters, which may be out of date:\n";
+    for (const auto& each : clusters) text += "  " + escaped(each.alias) + ": " + escaped(each.name) + "\n";
   }
 };
 
 }  // namespace
 
-Result<std::string> render_status(json::object facts, bool as_json, StatusDetail detail) {
-  Screen screen;
-  screen.add_group(facts["Group"]);
-  if (facts.contains("Error")) {
-    screen.add_last_known(facts.at("Error"), list_of(facts.at("LastKnownMasters")));
-  } else {
-    const auto clusters = read_clusters(list_of(facts["Clusters"]));
-    screen.add_clusters(clusters);
-    if (detail == StatusDetail::servers && clusters.size() == 1) screen.add_members(clusters.front());
-  }
-  facts["Level"] = level_names.at(screen.level);
-  std::string output =
-      as_json ? json::serialize(facts) + "\n" : screen.text + (screen.problems.empty() ? "" : "\n") + screen.problems;
-  if (screen.level == ok) return output;
-  return Failure{.message = {}, .output = std::move(output), .speaker = Speaker::server, .exit_status = screen.level};
-}
-
-Result<std::string> show_status(const Options& options, const std::string& path) try {
-  ApiSession api(options, options.timeout, WithoutLeader::any_node);
-  const auto group = api.try_get("raft-status");
-  if (!group && group.error().speaker == Speaker::client) throw Stop{group.error()};
-  json::object facts{{"Group", group ? *group : json::value()}};
+std::string show_status(const Invocation& in) {
+  auto& api = in.api;
+  const auto group = blocking(api.group());
+  if (!group && api.failure_of(group.error()).speaker == Speaker::client) throw Stop{api.failure_of(group.error())};
+  json::object answers{{"Group", group ? api.latest_answer() : json::value()}};
   api.stay_with_node();
-  const bool lacks_leader = group && !member_or_null(*group, "Members").is_null() && member(*group, "Leader") == "";
-  if (lacks_leader) {
-    const auto known = api.try_get("clusters-info");
-    facts["Error"] = "orchestrator has no leader";
-    facts["LastKnownMasters"] = known ? *known : json::value();
+  Screen screen;
+  screen.add_group(group ? *group : GroupSummary());
+  if (group && group->has_member_list && group->leader.empty()) {
+    const auto known = blocking(api.clusters());
+    answers["Error"] = "orchestrator has no leader";
+    answers["LastKnownMasters"] = known ? api.latest_answer() : json::value();
+    screen.add_last_known(known ? *known : std::vector<topology::ClusterInfo>());
   } else {
-    facts["Clusters"] = member(api.get(path), "Details");
+    const auto clusters = api.wait(api.health(in.cluster()));
+    if (in.options.json) answers["Clusters"] = api.latest_answer();
+    screen.add_clusters(clusters);
+    if (!in.cluster().empty() && clusters.size() == 1) screen.add_members(clusters.front());
   }
-  return render_status(std::move(facts), options.json,
-                       path.find('/') == std::string::npos ? StatusDetail::clusters : StatusDetail::servers);
-} catch (const Stop& stop) {
-  Failure failure = stop.failure;
-  failure.exit_status = unknown;
-  return failure;
+  answers["Level"] = level_names.at(screen.level);
+  std::string output = in.options.json ? json::serialize(answers) + "\n"
+                                       : screen.text + (screen.problems.empty() ? "" : "\n") + screen.problems;
+  if (screen.level == ok) return output;
+  throw Stop{
+      Failure{.message = {}, .output = std::move(output), .speaker = Speaker::server, .exit_status = screen.level}};
 }
 
 }  // namespace orchestrator::client

@@ -8,63 +8,51 @@
 namespace orchestrator::client {
 namespace {
 
-namespace json = boost::json;
-
-bool is_ready(const json::value& cluster) {
-  return member(cluster, "IsReady") == true;
+bool takes_no_writes(const ReadinessSummary& entry) {
+  return entry.health && entry.health->takes_writes == ClusterHealth::Answer::no;
 }
 
 // "shop (db1:3306): ready, db2:3306 would take its master's place"
-std::string cluster_line(const json::value& entry) {
-  const json::value& cluster = member(entry, "Cluster");
-  const std::string alias = text_member(cluster, "ClusterAlias");
-  const std::string name = text_member(cluster, "ClusterName");
-  const json::value& successor = member(entry, "SuccessorKey");
-  std::string line = alias == name ? name : alias + " (" + name + ")";
-  line += is_ready(entry) ? ": ready" : ": not ready";
-  if (is_ready(entry) && !successor.is_null()) line += ", " + key_text(successor) + " would take its master's place";
-  if (member_or_null(member_or_null(entry, "Health"), "TakesWrites") == "no") line += "; it takes no writes now";
-  return line + "\n";
+std::string cluster_line(const ReadinessSummary& entry) {
+  const auto& cluster = entry.cluster;
+  std::string line = escaped(cluster.alias == cluster.name ? cluster.name : cluster.alias + " (" + cluster.name + ")");
+  line += entry.is_ready ? ": ready" : ": not ready";
+  if (entry.is_ready && entry.successor) line += ", " + key_text(*entry.successor) + " would take its master's place";
+  return line + (takes_no_writes(entry) ? "; it takes no writes now\n" : "\n");
 }
 
-// A server of an earlier release sends no verdict.
-std::string health_lines(const json::value& cluster) {
-  const json::value& health = member_or_null(cluster, "Health");
-  if (health.is_null()) return {};
-  std::string lines = "  health: " + text_member(health, "Summary") + "\n";
-  for (const json::value& problem : list_of(member(health, "Problems"))) {
-    const auto is_same = [&](const json::value& point) {
-      return member(point, "Problem") == member(problem, "Problem");
-    };
-    if (std::ranges::none_of(list_of(member(cluster, "Points")), is_same)) lines += point_line(problem);
+std::string point_line(const ReadinessSummary::Point& point) {
+  return "  " + escaped(point.severity) + ": " + (point.instance ? key_text(*point.instance) + ": " : "") +
+         escaped(point.problem + (point.remedy.empty() ? "" : " -> " + point.remedy)) + "\n";
+}
+
+std::string health_lines(const ReadinessSummary& entry) {
+  if (!entry.health) return {};
+  std::string lines = "  health: " + escaped(entry.health->summary) + "\n";
+  for (const auto& each : entry.health->problems) {
+    if (std::ranges::count(entry.points, each.problem, &ReadinessSummary::Point::problem) == 0)
+      lines += problem_line(each);
   }
   return lines;
-}
-
-bool has_write_outage(const json::value& cluster) {
-  const json::value& health = member_or_null(cluster, "Health");
-  return member_or_null(health, "TakesWrites") == "no" && member(health, "Level") == "critical";
 }
 
 }  // namespace
 
-std::string point_line(const json::value& point) {
-  const json::value& key = member(point, "Key");
-  const std::string remedy = text_member(point, "Remedy");
-  return "  " + text_member(point, "Severity") + ": " + (key.is_null() ? "" : key_text(key) + ": ") +
-         text_member(point, "Problem") + (remedy.empty() ? "" : " -> " + remedy) + "\n";
+std::string problem_line(const ClusterHealth::Problem& problem) {
+  return point_line(
+      {std::string(name_of(problem.level)), problem.code, problem.instance, problem.problem, problem.remedy});
 }
 
-std::string readiness_lines(const json::value& clusters) {
+std::string readiness_lines(const std::vector<ReadinessSummary>& clusters) {
   std::string lines;
   bool all_ready = true;
-  for (const json::value& cluster : list_of(clusters)) {
-    lines += cluster_line(cluster) + health_lines(cluster);
-    for (const json::value& point : list_of(member(cluster, "Points"))) lines += point_line(point);
-    all_ready = all_ready && is_ready(cluster) && !has_write_outage(cluster);
+  for (const auto& entry : clusters) {
+    lines += cluster_line(entry) + health_lines(entry);
+    for (const auto& point : entry.points) lines += point_line(point);
+    const bool has_outage = takes_no_writes(entry) && entry.health->level == ClusterHealth::Level::critical;
+    all_ready = all_ready && entry.is_ready && !has_outage;
   }
-  if (!all_ready) throw Stop{Failure{.message = {}, .output = std::move(lines), .speaker = Speaker::server}};
-  return lines;
+  return lines_or_stop(lines, all_ready);
 }
 
 }  // namespace orchestrator::client

@@ -9,7 +9,6 @@
 #include "client/api_session.hpp"
 #include "client/commands.hpp"
 #include "client/connection.hpp"
-#include "client/drain.hpp"
 #include "client/endpoint.hpp"
 #include "client/help.hpp"
 #include "client/instance_argument.hpp"
@@ -18,6 +17,7 @@
 #include "client/option_check.hpp"
 #include "client/overview.hpp"
 #include "client/progress.hpp"
+#include "client/typed_commands.hpp"
 #include "shared/text.hpp"
 #include "shared/user_name.hpp"
 
@@ -57,7 +57,9 @@ bool prints_whole_answer(Output output) {
                               Output::status,           Output::keys_matching,
                               Output::keys_lost,        Output::keys_broken,
                               Output::keys_replicating, Output::key_if_replicating,
-                              Output::key_if_stopped,   Output::most_frequent_field};
+                              Output::key_if_stopped,   Output::most_frequent_field,
+                              Output::overview,         Output::drained,
+                              Output::undrained};
   return std::ranges::count(others, output) == 0;
 }
 
@@ -77,22 +79,46 @@ std::string lines_as_json(const std::string& text) {
   return boost::json::serialize(lines) + "\n";
 }
 
+std::chrono::milliseconds time_limit(const Command& command, const Options& options) {
+  if (command.name == "rebuild" && !options.is_timeout_given) return std::chrono::weeks(1);  // it copies all data
+  // The leader gives up first, so that it can say what it has waited for.
+  if (command.has("{servers}")) return options.recovery_timeout + std::chrono::seconds(3);
+  const bool takes_long =
+      command.effect == Effect::recovers || command.output == Output::backup || command.output == Output::report;
+  return takes_long ? options.recovery_timeout : options.timeout;
+}
+
+WithoutLeader fallback_of(const Command& command) {
+  return command.output == Output::group || command.output == Output::overview ? WithoutLeader::any_node
+                                                                               : WithoutLeader::fail;
+}
+
+// Nothing if the legacy route is needed. Its answer is also what --json has always printed.
+std::optional<Result<std::string>> call_control(const Command& command, const Options& options, const Warn& warn) {
+  const auto typed = find_typed_command(command.name);
+  const bool has_legacy_form = prints_whole_answer(command.output);
+  if (typed == nullptr || (options.json && has_legacy_form)) return std::nullopt;
+  std::optional<ApiSession> api;
+  try {
+    const auto lines = typed({api.emplace(options, time_limit(command, options), fallback_of(command)), options, warn});
+    return options.json && command.output == Output::backup ? lines_as_json(lines) : lines;
+  } catch (const Stop& stop) {
+    if (has_legacy_form && api && api->needs_legacy_route()) return std::nullopt;
+    Failure failure = stop.failure;
+    if (command.output == Output::overview && failure.output.empty()) failure.exit_status = status_is_unknown;
+    return failure;
+  }
+}
+
 Result<std::string> send(const Command& command, const Options& options, const std::string& path, const Warn& warn) {
   const auto endpoints = parse_endpoints(options.api);
   if (!endpoints) return endpoints.error();
-  const auto start = HttpClient::Clock::now();
-  const bool takes_long =
-      command.effect == Effect::recovers || command.output == Output::backup || command.output == Output::report;
-  constexpr std::chrono::milliseconds rebuild_timeout = std::chrono::weeks(1);  // it copies all data
-  const bool copies_data = command.name == "rebuild" && !options.is_timeout_given;
-  const auto deadline = start + (copies_data  ? rebuild_timeout
-                                 : takes_long ? options.recovery_timeout
-                                              : options.timeout);
+  const auto deadline = HttpClient::Clock::now() + time_limit(command, options);
   auto http = make_http_client(options);
   if (!http) return http.error();
   const bool shows_progress = options.progress && warn && !options.dry_run && command.output == Output::report &&
                               command.effect != Effect::reads;
-  const LeaderSearch search{deadline, command.output == Output::group ? WithoutLeader::any_node : WithoutLeader::fail};
+  const LeaderSearch search{deadline, fallback_of(command)};
   if (command.output == Output::api_url) {
     const auto leader = find_leader(*http, *endpoints, search);
     if (!leader) return leader.error();
@@ -112,7 +138,6 @@ Result<std::string> send(const Command& command, const Options& options, const s
   if (options.json && prints_whole_answer(command.output)) result = as_json(result, answer);
   if (warn) std::ranges::for_each(notes_in(command, options, answer), warn);
   if (options.strict && has_ended_with_errors(answer)) return with_strict_status(result);
-  if (command.output == Output::backup && answer.status == 200) return result;  // the file failed, not the server
   if (result || result.error().speaker == Speaker::server) return result;
   return answer.status == 404 ? no_such_path(leader, path) : cannot_access(leader, result.error().message);
 }
@@ -183,9 +208,7 @@ Result<std::string> run(const Options& options, const Warn& warn) try {
   if (checked->needs_membership_check) {
     if (auto failure = check_membership(*command, options)) return *std::move(failure);
   }
-  if (command->output == Output::overview) return show_status(options, *path);
-  if (command->output == Output::drained) return ask_to_drain(options, *path, "can be stopped", warn);
-  if (command->output == Output::undrained) return ask_to_drain(options, *path, "is in service", warn);
+  if (auto called = call_control(*command, complete, warn)) return *std::move(called);
   auto result = send(*command, options, *path, warn);
   if (result && command->output == Output::status) result = status_of(trimmed(*result), options);
   return result && options.json && !prints_whole_answer(command->output) ? lines_as_json(*result) : result;

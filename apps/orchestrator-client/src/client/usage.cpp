@@ -9,32 +9,34 @@ namespace {
 struct Argument {
   std::string_view placeholder;
   std::string_view synopsis;
-  std::string_view option{};  // of the example; "" leaves it out
-  std::string_view value{};
+  std::string_view option{};  // of the example; "" for an argument by position
+  std::string_view value{};   // "" leaves it out of the example
 };
 
+// Those by position come first, in the order of positional.cpp.
 constexpr std::array argument_table{
-    Argument{"{instance}", "-i", "-i", "db2:3306"},
-    Argument{"{instances}", "-i", "-i", "db2:3306,db3:3306"},
-    Argument{"{servers}", "-i or --dc", "-i", "db2:3306"},
-    Argument{"{/instance/}", "[-i]", "-i", "db2:3306"},
-    Argument{"{cluster}", "-alias or -i", "-alias", "shop"},
-    Argument{"{/cluster}", "[-alias or -i]", "-alias", "shop"},
-    Argument{"{/alias}", "[-alias]", "-alias", "shop"},
-    Argument{"{/alias/}", "[-alias]", "-alias", "shop"},
-    Argument{"{destination}", "-d", "-d", "db3:3306"},
-    Argument{"{/destination}", "[-d]", "-d", "db3:3306"},
-    Argument{"{search}", "-i or -pattern", "-pattern", "db2"},
-    Argument{"{path}", "-P", "-P", "clusters-info"},
+    Argument{"{instance}", "SERVER", "", "db2:3306"},
+    Argument{"{/instance/}", "[SERVER]", "", "db2:3306"},
+    Argument{"{search}", "TEXT", "", "db2"},
+    Argument{"{cluster}", "CLUSTER", "", "shop"},
+    Argument{"{/cluster}", "[CLUSTER]", "", "shop"},
+    Argument{"{/alias", "[CLUSTER]", "", "shop"},
+    Argument{"{destination}", "DESTINATION", "", "db3:3306"},
+    Argument{"{/destination}", "[DESTINATION]", "", "db3:3306"},
+    Argument{"{pool}", "POOL", "", "readers"},
+    Argument{"{/pool}", "[POOL]", "", "readers"},
+    Argument{"{?cluster,pool}", "[POOL] [-alias]", "", "readers"},
+    Argument{"{name}", "NAME", "", "deploy"},
+    Argument{"{rule}", "RULE", "", "prefer"},
+    Argument{"{tag}", "TAG", "", "role=backup"},
+    Argument{"{hostname}", "HOST", "", "host.example.com"},
+    Argument{"{uid}", "UID", "", "UID"},
+    Argument{"{path}", "PATH", "", "clusters-info"},
+    Argument{"{instances}", "SERVER...", "", "db2:3306"},
+    Argument{"{servers}", "SERVER... or --dc", "", "db2:3306"},
     Argument{"{owner}", "[-o]"},
     Argument{"{reason}", "-r", "-r", "disk replaced"},
     Argument{"{duration}", "[-u]", "-u", "2h"},
-    Argument{"{rule}", "-R", "-R", "prefer"},
-    Argument{"{tag}", "-t", "-t", "role=backup"},
-    Argument{"{pool}", "-l", "-l", "readers"},
-    Argument{"{/pool}", "[-l]", "-l", "readers"},
-    Argument{"{?cluster,pool}", "[-alias or -i] [-l]", "-alias", "shop"},
-    Argument{"{hostname}", "-H", "-H", "host.example.com"},
     Argument{"{seconds}", "-S", "-S", "3600"},
     Argument{"{binlog}", "-n", "-n", "mysql-bin.000042"},
     Argument{"{coordinates}", "-n", "-n", "mysql-bin.000042:4"},
@@ -45,17 +47,15 @@ constexpr std::array argument_table{
     Argument{"{&pattern}", "[-pattern]"},
     Argument{"{key}", "--key", "--key", "mysql/master/shop"},
     Argument{"{store}", "--store", "--store", "dc2"},
-    Argument{"{name}", "--name", "--name", "deploy"},
     Argument{"{role}", "--role", "--role", "operator"},
     Argument{"{?kill}", "--kill or --kill-dc", "--kill", "db1:3306,db2:3306"},
-    Argument{"{uid}", "--uid", "--uid", "UID"},
     Argument{"{&clusters}", "[--clusters]"},
     Argument{"{&duration}", "[-u]"},
     Argument{"{&protection}", "[--durability] [--rebuild]"},
 };
 
 std::vector<Argument> arguments_of(const Command& command) {
-  if (command.output == Output::keys_matching) return {{"", "-pattern or -i", "-pattern", "db2"}};
+  if (command.output == Output::keys_matching) return {{"", "REGEX", "", "db2"}};
   if (command.output == Output::backup) return {{"", "--file", "--file", "state.backup"}};
   std::vector<Argument> taken;
   for (const Argument& argument : argument_table) {
@@ -75,11 +75,11 @@ std::string argument_text(const Command& command) {
 }
 
 std::vector<std::string> example_arguments(const Command& command) {
-  std::vector<std::string> words{"-c", std::string(command.name)};
+  std::vector<std::string> words{std::string(command.name)};
   for (const Argument& argument : arguments_of(command)) {
-    if (argument.option.empty()) continue;
-    words.emplace_back(argument.option);
-    words.emplace_back(command.name == "tag-value" && argument.option == "-t" ? "role" : argument.value);
+    if (argument.value.empty()) continue;
+    if (!argument.option.empty()) words.emplace_back(argument.option);
+    words.emplace_back(command.name == "tag-value" && argument.placeholder == "{tag}" ? "role" : argument.value);
   }
   if (command.has("recovery}")) words.emplace_back("--dry-run");
   return words;

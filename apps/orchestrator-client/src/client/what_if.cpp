@@ -5,28 +5,25 @@
 
 namespace orchestrator::client {
 
-std::string what_if_lines(const boost::json::value& outcomes) {
+std::string what_if_lines(const std::vector<topology::supervisor::WhatIf>& outcomes) {
   std::string lines;
   bool all_survive = true;
-  for (const auto& outcome : list_of(outcomes)) {
-    const bool survives = member(outcome, "Survives") == true;
-    const auto& successor = member(outcome, "SuccessorKey");
-    const std::string verdict = text_member(outcome, "Verdict");
-    lines += text_member(member(outcome, "Cluster"), "ClusterAlias") + ": ";
-    if (!survives) {
+  for (const auto& outcome : outcomes) {
+    lines += escaped(outcome.cluster.alias) + ": ";
+    if (!outcome.survives()) {
       lines += "would have NO MASTER\n";
-    } else if (successor.is_null()) {
-      lines += "would keep its master " + key_text(member(outcome, "MasterKey")) + "\n";
+    } else if (!outcome.successor) {
+      lines += "would keep its master " + key_text(outcome.master) + "\n";
     } else {
-      lines += "would fail over to " + key_text(successor) + (verdict.empty() ? "" : ", at best " + verdict) + "\n";
+      lines += "would fail over to " + key_text(*outcome.successor) +
+               (outcome.verdict ? ", at best " + std::string(to_string(*outcome.verdict)) : "") + "\n";
     }
-    for (const auto& blocker : list_of(member(outcome, "Obstacles"))) lines += "  blocker: " + text_of(blocker) + "\n";
-    for (const auto& key : list_of(member(outcome, "LostReplicas"))) lines += "  lost: " + key_text(key) + "\n";
-    for (const auto& warning : list_of(member(outcome, "Warnings"))) lines += "  warning: " + text_of(warning) + "\n";
-    all_survive = all_survive && survives;
+    for (const auto& blocker : outcome.obstacles) lines += "  blocker: " + escaped(blocker) + "\n";
+    for (const auto& key : outcome.lost_replicas) lines += "  lost: " + key_text(key) + "\n";
+    for (const auto& warning : outcome.warnings) lines += "  warning: " + escaped(warning) + "\n";
+    all_survive = all_survive && outcome.survives();
   }
-  if (!all_survive) throw Stop{Failure{.message = {}, .output = std::move(lines), .speaker = Speaker::server}};
-  return lines;
+  return lines_or_stop(lines, all_survive);
 }
 
 }  // namespace orchestrator::client

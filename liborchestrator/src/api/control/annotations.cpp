@@ -5,7 +5,7 @@
 #include "api/audit_line.hpp"
 #include "api/control/commands.hpp"
 #include "api/request_values.hpp"
-#include "api/simple_duration.hpp"
+#include "shared/simple_duration.hpp"
 
 namespace orchestrator::api::control {
 

@@ -104,7 +104,8 @@ ControlErrc kind_of_failure(const operations::Report& report) {
   if (report.end != operations::End::refused) {
     return report.end == operations::End::unfinished ? ControlErrc::outcome_unknown : ControlErrc::failed;
   }
-  return ControlErrc::refused;
+  return report.refusal_kind == operations::RefusalKind::argument ? ControlErrc::invalid_argument
+                                                                  : ControlErrc::refused;
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include "api/control/operation_order.hpp"
 #include "api/health_query.hpp"
 #include "api/request_values.hpp"
-#include "api/simple_duration.hpp"
+#include "shared/simple_duration.hpp"
 #include "shared/text.hpp"
 #include "state/cluster_commands.hpp"
 #include "topology/text.hpp"
@@ -95,6 +95,9 @@ PlannedChange plan_resume(const Call& /*call*/, const RequestContext& /*context*
 
 asio::awaitable<Reply> change_cluster(const ApiServices& services, RequestContext context, const char* name,
                                       PlanChange plan) {
+  if (services.compare_nodes) {  // a new leader has not asked them yet
+    co_await services.compare_nodes();
+  }
   const Call call(services, context.user);
   const auto index = exact_cluster_index(context.parameters, services.fleet, *call.topology);
   if (!index) {

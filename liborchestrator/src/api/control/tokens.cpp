@@ -6,8 +6,8 @@
 #include "api/audit_line.hpp"
 #include "api/control/commands.hpp"
 #include "api/request_values.hpp"
-#include "api/simple_duration.hpp"
 #include "configuration/pattern.hpp"
+#include "shared/simple_duration.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::api::control {

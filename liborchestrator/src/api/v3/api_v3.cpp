@@ -161,7 +161,7 @@ topology::Result<state::AuditQuery> audit_query(const api::ApiServices& services
     if (!key) {
       return key.error();
     }
-    query.instance = services.fleet.resolved(*key);
+    query.instance = api::known_key(*key, services.fleet, *services.fleet.topology());
   }
   return query;
 }

@@ -5,7 +5,7 @@
 
 #include "api/addressing.hpp"
 #include "api/cluster_health.hpp"
-#include "api/health_verdict.hpp"
+#include "health/verdict.hpp"
 #include "http/problem.hpp"
 #include "views/analysis_json.hpp"
 

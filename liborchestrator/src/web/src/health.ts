@@ -32,7 +32,7 @@ export interface Health extends ClusterOverview {
   level: Level;
 }
 
-export const isPause = ({ Remedy: remedy }: ReadinessPoint): boolean => remedy.startsWith('orchestrator-client -c resume ');
+export const isPause = ({ Remedy: remedy }: ReadinessPoint): boolean => remedy.startsWith('orchestrator-client resume ');
 
 export const needsAttention = ({ level }: { level: Level }): boolean => level === 'critical' || level === 'warning';
 

@@ -6,7 +6,7 @@ import type { State } from './topology/instance_state.ts';
 export const isTakeover = ({ AnalysisEntry: entry }: Recovery): boolean => entry.CommandHint === 'graceful-master-takeover';
 
 export function resultOf(recovery: Recovery): State {
-  const kind = isTakeover(recovery) ? 'takeover' : 'recovery';
+  const kind = isTakeover(recovery) ? 'switchover' : 'recovery';
   if (recovery.RecoveryEndTimestamp === '') return { level: 'notice', text: `${kind} running` };
   if (!recovery.IsSuccessful) return { level: 'critical', text: `${kind} failed` };
   const { AllErrors: errors, LostReplicas: lost, Certificate: certificate } = recovery;
@@ -16,14 +16,14 @@ export function resultOf(recovery: Recovery): State {
     certificate?.ProvisionalUntil && 'verdict provisional',
     certificate?.Verdict === 'UNKNOWN' && 'data loss unknown',
   ].filter(Boolean);
-  return { level: reservations.length > 0 ? 'warning' : 'ok', text: [isTakeover(recovery) ? 'taken over' : 'recovered', ...reservations].join(', ') };
+  return { level: reservations.length > 0 ? 'warning' : 'ok', text: [isTakeover(recovery) ? 'switched over' : 'recovered', ...reservations].join(', ') };
 }
 
 // Earlier releases recorded an operator's order only in the evidence.
 const isForced = ({ AnalysisEntry: entry }: Recovery): boolean => Boolean(entry.CommandHint) || (entry.Evidence?.[0] ?? '').startsWith('presumed dead');
 
 export function causeOf(recovery: Recovery): string {
-  if (isTakeover(recovery)) return 'Planned takeover';
+  if (isTakeover(recovery)) return 'Switchover';
   return isForced(recovery) ? 'Forced by an operator' : words(recovery.AnalysisEntry.Analysis);
 }
 

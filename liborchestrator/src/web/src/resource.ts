@@ -46,6 +46,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/recoveries/{uid}/candidates': ['recoveries'],
   '/recoveries/{uid}/steps': ['recoveries', 'progress', 'state'],
   '/stores': ['stores'],
+  '/clusters/{clusterHint}/stores': ['stores'],
   '/what-if': ['topology', 'annotations', 'recoveries'],
 };
 

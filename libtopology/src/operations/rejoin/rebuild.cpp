@@ -366,11 +366,10 @@ Done rebuild(Operation& operation, Server& server) {
                    losses;
   co_return done
       ? done
-      : refusal(
-            "{}; {} is left without a source; {}to try again run rebuild -i {} -d {} --force", text_of(done.error()),
-            server.key(),
-            is_copied ? format("to keep the copy run attach-replica -i {} -d {}, or ", server.key(), master.key()) : "",
-            server.key(), master.key());
+      : refusal("{}; {} is left without a source; {}to try again run rebuild {} {} --force", text_of(done.error()),
+                server.key(),
+                is_copied ? format("to keep the copy run attach-replica {} {}, or ", server.key(), master.key()) : "",
+                server.key(), master.key());
 }
 
 }  // namespace topology::operations

@@ -20,7 +20,7 @@ function dropOf(moved: TreeInstance, target: TreeInstance, all: ReadonlyMap<stri
   if (!target.IsLastCheckValid) return { text: 'No: it is unreachable' };
   if (nameOf(moved.MasterKey) === nameOf(target.Key)) {
     if (isReplica(target)) return { text: 'No: it is already the source' };
-    return moved.LogBinEnabled ? { operation: 'graceful-master-takeover-auto', text: 'Take over as master' } : { text: 'No takeover: the replica has log_bin off' };
+    return moved.LogBinEnabled ? { operation: 'graceful-master-takeover-auto', text: 'Switch over' } : { text: 'No switchover: the replica has log_bin off' };
   }
   if (chain.includes(moved)) return { text: 'No: it replicates from the moved server' };
   if (!target.LogBinEnabled) return { text: 'No: log_bin is off' };

@@ -5,7 +5,7 @@ import { catalog, entryOf, type OperationName } from './catalog.ts';
 import type { OperationRequest } from './use_operation.ts';
 
 // Overrides are not taken over: the dry run shows the refusal, and offers them.
-const commandForm = /orchestrator-client -c ([a-z-]+) -i ([\w.-]+:\d+)(?: -d ([\w.-]+):(\d+))?(?: --allow [a-z,-]*[a-z])?(?: --accept-data-loss)?(?! -|\w)/g;
+const commandForm = /orchestrator-client ([a-z-]+) ([\w.-]+:\d+)(?: ([\w.-]+):(\d+))?(?: --allow [a-z,-]*[a-z])?(?: --accept-data-loss)?(?! [-']| \S+:\d|\w)/g;
 const mentionForm = /\buse ([a-z-]+)/g;
 
 const isOffered = (name: string): name is OperationName => Object.hasOwn(catalog, name) && !entryOf(name as OperationName).value?.isRequired;

@@ -119,7 +119,7 @@ export function RecoveryPage({ filter }: { filter: Record<string, string> }) {
         const result = resultOf(recovery);
         return (
           <>
-            <Heading title={`${isTakeover(recovery) ? 'Takeover from' : 'Recovery of'} ${nameOf(recovery.AnalysisEntry.AnalyzedInstanceKey)}`}>
+            <Heading title={`${isTakeover(recovery) ? 'Switchover from' : 'Recovery of'} ${nameOf(recovery.AnalysisEntry.AnalyzedInstanceKey)}`}>
               <Tag level={result.level}>{result.text}</Tag>
             </Heading>
             {(recovery.AllErrors ?? []).map((error) => (

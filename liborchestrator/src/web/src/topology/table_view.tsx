@@ -41,7 +41,7 @@ export function PoolTables({ instances, annotations, onSelect }: Props & { annot
   if (pools.length === 0) {
     return (
       <Empty>
-        No instance of this cluster is in a pool: <code>orchestrator-client -c submit-pool-instances</code>
+        No instance of this cluster is in a pool: <code>orchestrator-client submit-pool-instances</code>
       </Empty>
     );
   }

@@ -80,7 +80,7 @@ test('the keyboard picks a replica up, and an invalid target says why', async ()
   await page.locator('[aria-level="3"]').waitFor();
   await card(second).press('m');
   await card(third).getByText('No: it replicates from the moved server').waitFor();
-  await card(first).getByText('Take over as master').waitFor();
+  await card(first).getByText('Switch over').waitFor();
   await expectAccessible(page, 'moving');
   await card(third).press('Enter');
   await page.keyboard.press('Escape');
@@ -113,7 +113,7 @@ test('the keyboard makes a takeover too', async () => {
     await page.locator(`.card[aria-level="1"][data-name="${nameOf(master)}"]`).waitFor();
     await isHealthy();
     await card(candidate).press('m');
-    await card(master).getByText('Take over as master').waitFor();
+    await card(master).getByText('Switch over').waitFor();
     await card(master).press('Enter');
     await finish('Switch over');
     expect(sourcePortOf(master)).toBe(candidate.port);

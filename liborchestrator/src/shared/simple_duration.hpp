@@ -7,7 +7,7 @@
 
 #include "topology/error.hpp"
 
-namespace orchestrator::api {
+namespace orchestrator {
 
 // At most a hundred years, so that it can be added to any time of today. Errors: Errc::parse_error, in the legacy
 // words.
@@ -16,4 +16,4 @@ namespace orchestrator::api {
 // "1.234567ms", "2.5s", "850ns"; below a minute only.
 [[nodiscard]] std::string go_duration(std::chrono::nanoseconds duration);
 
-}  // namespace orchestrator::api
+}  // namespace orchestrator

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "api/health_verdict.hpp"
+#include "health/verdict.hpp"
 #include "state/command.hpp"
 
 namespace orchestrator::api {

@@ -1,5 +1,5 @@
 // A record has three lines: the id, the fingerprint that was sent last, and the alias.
-#include "api/problem_notices.hpp"
+#include "health/problem_notices.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,5 +1,5 @@
 // Compares the verdicts with the stored records.
-#include "api/health_events.hpp"
+#include "health/protection_events.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "api/health_query.hpp"
+#include "health/records.hpp"
 
 namespace orchestrator::api {
 

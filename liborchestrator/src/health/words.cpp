@@ -1,5 +1,5 @@
 // The words for the parts of a health verdict.
-#include "api/health_verdict.hpp"
+#include "health/verdict.hpp"
 
 namespace orchestrator::api {
 

@@ -1,10 +1,11 @@
 // One step for each question of the verdict.
-#include "api/health_verdict.hpp"
+#include "health/verdict.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "topology/durability.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::api {
@@ -45,10 +46,10 @@ class HealthAssessment {
   using Point = topology::supervisor::ReadinessPoint;
 
   static std::string command_for(const topology::Node& server, const std::string& command) {
-    return "orchestrator-client -c " + command + " -i " + topology::shell_word(server.key().to_string());
+    return topology::client_command(command, server.key());
   }
   [[nodiscard]] std::string cluster_command(const std::string& command) const {
-    return "orchestrator-client -c " + command + " -alias " + topology::shell_word(cluster_.alias);
+    return topology::client_command(command, cluster_.alias);
   }
   static bool answers(const topology::Node& node) {
     return node.instance() != nullptr && node.observation->check.last_check_valid;

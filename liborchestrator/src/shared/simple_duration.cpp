@@ -1,12 +1,12 @@
 // Reads and prints durations.
-#include "api/simple_duration.hpp"
+#include "shared/simple_duration.hpp"
 
 #include <array>
 #include <charconv>
 #include <cstdint>
 #include <utility>
 
-namespace orchestrator::api {
+namespace orchestrator {
 
 using std::chrono::seconds;
 
@@ -72,4 +72,4 @@ std::string go_duration(std::chrono::nanoseconds duration) {
   return std::to_string(count) + "ns";
 }
 
-}  // namespace orchestrator::api
+}  // namespace orchestrator

@@ -1,0 +1,122 @@
+// Each row makes a call of the options, and lines of its result.
+#include "client/typed_commands.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "client/backup.hpp"
+#include "client/drain.hpp"
+#include "client/explanation.hpp"
+#include "client/group.hpp"
+#include "client/instance_argument.hpp"
+#include "client/overview.hpp"
+#include "client/readiness.hpp"
+#include "client/recoveries.hpp"
+#include "client/stores.hpp"
+#include "client/what_if.hpp"
+#include "shared/simple_duration.hpp"
+
+namespace orchestrator::client {
+namespace {
+
+std::string protect_cluster(const Invocation& in) {
+  using enum topology::Durability;
+  const auto& durability = in.options.durability;
+  const auto& rebuild = in.options.rebuild;
+  ProtectOptions wanted{.durability = durability == "wait"   ? wait
+                                      : durability == "lose" ? lose
+                                                             : undeclared,
+                        .owner = in.options.owner};
+  if (rebuild == "auto" || rebuild == "manual") wanted.auto_rebuild = rebuild == "auto";
+  if ((!durability.empty() && wanted.durability == undeclared) || (!rebuild.empty() && !wanted.auto_rebuild)) {
+    throw Stop{Failure{"durability is wait or lose, and rebuild is auto or manual; nothing was done"}};
+  }
+  return in.api.message_of(in.api.protect(in.cluster(), wanted));
+}
+
+std::string pause_cluster(const Invocation& in) {
+  return in.api.message_of(
+      in.api.pause(in.cluster(), in.options.reason, in.duration_or(std::chrono::hours(1)), in.options.owner));
+}
+
+std::string create_token(const Invocation& in) {
+  TokenRequest token{.name = in.options.name, .role = in.options.role};
+  if (!in.options.clusters.empty()) token.clusters = in.options.clusters;
+  token.lifetime = in.duration_or(token.lifetime);
+  return escaped(in.api.wait(in.api.create_token(token)).secret) + "\n";
+}
+
+std::string revoke_token(const Invocation& in) {
+  in.api.wait(in.api.revoke_token(in.options.name));
+  return escaped(in.options.name) + "\n";
+}
+
+std::string show_audit(const Invocation& in) {
+  const auto server = in.options.instance.empty() ? "" : key_text(in.server(in.options.instance));
+  return audit_lines(in.api.wait(in.api.audit({.instance = server})));
+}
+
+std::string show_recoveries(const Invocation& in) {
+  return recovery_lines(
+      in.api.wait(in.options.alias.empty() ? in.api.recoveries() : in.api.recoveries_of(in.options.alias)));
+}
+
+struct TypedRow {
+  std::string_view name;
+  TypedCommand run;
+};
+
+using In = const Invocation&;
+
+// clang-format off
+constexpr auto typed_rows = std::to_array<TypedRow>({
+  {"ack-errant-transactions", [](In in) { return in.api.message_of(in.api.acknowledge_errant(in.server(in.options.instance), in.options.reason)); }},
+  {"ack-lost-protection", [](In in) { return in.api.message_of(in.api.acknowledge_lost_protection(in.cluster(), in.options.reason)); }},
+  {"api-tokens", [](In in) { return token_lines(in.api.wait(in.api.tokens())); }},
+  {"audit", show_audit},
+  {"audit-recovery", show_recoveries},
+  {"audit-recovery-steps", [](In in) { return recovery_step_table(in.api.wait(in.api.recovery_steps(in.options.uid))); }},
+  {"backup", [](In in) { return value_or_stop(save_backup(in.options.file, in.api.wait(in.api.backup()))); }},
+  {"create-api-token", create_token},
+  {"drain", drain_servers},
+  {"explain", [](In in) { return explanation_lines(in.api.wait(in.api.explain(in.cluster()))); }},
+  {"failover-readiness", [](In in) { return readiness_lines(in.api.wait(in.api.check_readiness(in.cluster()))); }},
+  {"kv-status", [](In in) { return store_lines(in.api.wait(in.api.stores(in.cluster()))); }},
+  {"pause", pause_cluster},
+  {"protect", protect_cluster},
+  {"proxysql-servers", [](In in) { return proxy_lines(in.api.wait(in.api.proxies()), true); }},
+  {"proxysql-test", [](In in) { return proxy_lines(in.api.wait(in.api.proxies()), false); }},
+  {"raft-status", [](In in) { return group_lines(in.api.wait(in.api.group())); }},
+  {"reload", [](In in) { return in.api.message_of(in.api.reload()); }},
+  {"resume", [](In in) { return in.api.message_of(in.api.resume(in.cluster())); }},
+  {"retire-kv-key", [](In in) { return in.api.message_of(in.api.retire_key(in.options.key)); }},
+  {"retire-kv-store", [](In in) { return in.api.message_of(in.api.retire_store(in.options.store)); }},
+  {"revoke-api-token", revoke_token},
+  {"set-cluster-alias", [](In in) { return in.api.message_of(in.api.set_alias(in.cluster(), in.options.name)); }},
+  {"status", show_status},
+  {"undrain", undrain_servers},
+  {"unprotect", [](In in) { return in.api.message_of(in.api.unprotect(in.cluster())); }},
+  {"what-if", [](In in) { return what_if_lines(in.api.wait(in.api.what_if_outage({in.options.kill, in.options.kill_dc}))); }},
+});
+// clang-format on
+
+}  // namespace
+
+std::chrono::seconds Invocation::duration_or(std::chrono::seconds usual) const {
+  if (!options.is_duration_given || options.duration.empty()) return usual;
+  const auto given = parse_simple_duration(options.duration);
+  if (!given) throw Stop{Failure{escaped(given.error().context)}};
+  return *given;
+}
+
+topology::InstanceKey Invocation::server(std::string_view name) const {
+  const auto parsed = value_or_stop(parse_instance(name, options.default_port));
+  return {parsed.host, parsed.port};
+}
+
+TypedCommand find_typed_command(std::string_view name) {
+  const auto* const row = std::ranges::find(typed_rows, name, &TypedRow::name);
+  return row == typed_rows.end() ? nullptr : row->run;
+}
+
+}  // namespace orchestrator::client
