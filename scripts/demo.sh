@@ -151,7 +151,7 @@ start_demo_servers() {
   wait_for 10 has_leader || demo_failed "no server leads"
   if (($1 > 1)); then
     wait_for 10 group_is_whole || demo_failed "the nodes did not become one group"
-    say "$1 servers are one group, led by $(client -c raft-leader) ($(seconds_since "$started"))"
+    say "$1 servers are one group, led by $(client raft-leader) ($(seconds_since "$started"))"
   else
     say "the server is at http://127.0.0.1:${demo_ports[0]} ($(seconds_since "$started"))"
   fi
@@ -185,23 +185,23 @@ discover_demo() {
   started=$(now)
   seed=$(sandbox_says .seed)
   count=$(sandbox_says '.servers | length')
-  say "discovering from one seed: orchestrator-client -c discover -i $seed"
-  client -c discover -i "$seed" || demo_failed "discover failed"
-  knows_all() { [[ $(client -c all-instances 2>/dev/null | grep -c .) == "$count" ]]; }
+  say "discovering from one seed: orchestrator-client discover $seed"
+  client discover "$seed" || demo_failed "discover failed"
+  knows_all() { [[ $(client all-instances 2>/dev/null | grep -c .) == "$count" ]]; }
   wait_for 30 knows_all ||
-    demo_failed "not all $count servers were found, but: $(client -c all-instances 2>&1 | tr '\n' ' ')"
-  tree_is_whole() { [[ $(client -c topology -alias "$DEMO_ALIAS" 2>/dev/null | grep -c .) == "$count" ]]; }
-  wait_for 10 tree_is_whole || demo_failed "the tree does not show all $count servers: $(client -c topology -i "$seed" 2>&1)"
-  say "found $count servers ($(seconds_since "$started")); orchestrator-client -c topology -alias $DEMO_ALIAS"
-  client -c topology -alias "$DEMO_ALIAS"
+    demo_failed "not all $count servers were found, but: $(client all-instances 2>&1 | tr '\n' ' ')"
+  tree_is_whole() { [[ $(client topology "$DEMO_ALIAS" 2>/dev/null | grep -c .) == "$count" ]]; }
+  wait_for 10 tree_is_whole || demo_failed "the tree does not show all $count servers: $(client topology "$seed" 2>&1)"
+  say "found $count servers ($(seconds_since "$started")); orchestrator-client topology $DEMO_ALIAS"
+  client topology "$DEMO_ALIAS"
 }
 
 publish_demo() {
   local consul published wanted
   consul=$(sandbox_says '.consul // empty')
   [[ -n $consul ]] || return 0
-  say "publishing the master: orchestrator-client -c submit-masters-to-kv-stores -alias $DEMO_ALIAS"
-  client -c submit-masters-to-kv-stores -alias "$DEMO_ALIAS" || demo_failed "submit-masters-to-kv-stores failed"
+  say "publishing the master: orchestrator-client submit-masters-to-kv-stores $DEMO_ALIAS"
+  client submit-masters-to-kv-stores "$DEMO_ALIAS" || demo_failed "submit-masters-to-kv-stores failed"
   say "what Consul holds now: curl http://$consul/v1/kv/$DEMO_PREFIX/?recurse"
   curl -fs --max-time 5 "http://$consul/v1/kv/$DEMO_PREFIX/?recurse" | jq -r '.[] | "\(.Key) = \(.Value // "" | @base64d)"' ||
     demo_failed "nothing is in Consul"
@@ -221,25 +221,25 @@ fail_over_demo() {
   kill -KILL "$process"
   successor=''
   has_successor() {
-    successor=$(client -c which-cluster-master -alias "$DEMO_ALIAS" 2>/dev/null) && [[ -n $successor && $successor != "$master" ]]
+    successor=$(client which-cluster-master "$DEMO_ALIAS" 2>/dev/null) && [[ -n $successor && $successor != "$master" ]]
   }
   wait_for 30 has_successor || demo_failed "nobody took the place of $master"
   say "$successor is the master now ($(seconds_since "$started")); what happened, since the recovery began:"
   recovery_has_ended() {
-    uid=$(client -c api -path audit-recovery 2>/dev/null | jq -er '.[0] | select(.RecoveryEndTimestamp != "") | .UID')
+    uid=$(client api audit-recovery 2>/dev/null | jq -er '.[0] | select(.RecoveryEndTimestamp != "") | .UID')
   }
   wait_for 30 recovery_has_ended || demo_failed "the recovery did not end"
-  client -c api -path "audit-recovery-steps/$uid" | jq -r '.[] | .Message | select(contains("(after "))' | sed 's/^/    /'
-  say "what clients may have lost: orchestrator-client -c audit-recovery -alias $DEMO_ALIAS"
-  client -c audit-recovery -alias "$DEMO_ALIAS"
+  client api "audit-recovery-steps/$uid" | jq -r '.[] | .Message | select(contains("(after "))' | sed 's/^/    /'
+  say "what clients may have lost: orchestrator-client audit-recovery $DEMO_ALIAS"
+  client audit-recovery "$DEMO_ALIAS"
   tree_has_moved() {
     local tree
-    tree=$(client -c topology -alias "$DEMO_ALIAS" 2>/dev/null)
+    tree=$(client topology "$DEMO_ALIAS" 2>/dev/null)
     [[ $tree == "$successor"* && $tree != *nonreplicating* ]]
   }
   wait_for 10 tree_has_moved || demo_failed "the others do not follow $successor"
-  say "orchestrator-client -c topology -alias $DEMO_ALIAS"
-  client -c topology -alias "$DEMO_ALIAS"
+  say "orchestrator-client topology $DEMO_ALIAS"
+  client topology "$DEMO_ALIAS"
   [[ -n $consul ]] || return 0
   published=$(curl -fs --max-time 5 "http://$consul/v1/kv/$DEMO_PREFIX/$DEMO_ALIAS?raw" || true)
   [[ $published == "$successor" ]] || demo_failed "Consul says the master is '$published', but it is $successor"
@@ -257,8 +257,8 @@ survive_demo() {
   wait "${demo_servers[$number]}" 2>/dev/null || true
   wait_for 10 has_leader || demo_failed "nobody took over"
   other=$(leader_number)
-  say "node$other leads ($(seconds_since "$started")); orchestrator-client -c topology -alias $DEMO_ALIAS"
-  client -c topology -alias "$DEMO_ALIAS"
+  say "node$other leads ($(seconds_since "$started")); orchestrator-client topology $DEMO_ALIAS"
+  client topology "$DEMO_ALIAS"
   started=$(now)
   start_node "$number"
   wait_for 10 group_is_whole || demo_failed "node$number did not come back"
@@ -270,7 +270,7 @@ survive_demo() {
   start_node "$number"
   wait_for 10 group_is_whole || demo_failed "node$number did not come back without its data"
   say "node$number lost its disk and is back, provisioned by the others ($(seconds_since "$started"))"
-  knows_all() { [[ $(client -c all-instances 2>/dev/null | grep -c .) == "$count" ]]; }
+  knows_all() { [[ $(client all-instances 2>/dev/null | grep -c .) == "$count" ]]; }
   wait_for 10 knows_all || demo_failed "not all $count servers are known any more"
 }
 
@@ -286,9 +286,9 @@ suggest_next() {
 Try next, in another terminal:
   export ORCHESTRATOR_API="$ORCHESTRATOR_API"
   cd $ROOT
-  build/bin/orchestrator-client -c topology-tabulated -alias $DEMO_ALIAS
-  build/bin/orchestrator-client -c which-replicas -i $master_host:$master_port
-  build/bin/orchestrator-client -c clusters-alias
+  build/bin/orchestrator-client status $DEMO_ALIAS
+  build/bin/orchestrator-client which-replicas $master_host:$master_port
+  build/bin/orchestrator-client clusters-alias
   curl -s http://127.0.0.1:${demo_ports[0]}/api/masters | jq .
   mariadb --defaults-extra-file=$directory/root.cnf -h $master_host -P $master_port
 Configuration: $demo_directory/node0/orchestrator.conf.json

@@ -98,8 +98,8 @@ take_over_demo() {
   local number master way
   for number in 1 0; do
     master=$(sandbox_says ".servers[$number]"' | "\(.host):\(.port)"')
-    say "a planned switch: orchestrator-client -c graceful-master-takeover-auto -alias $DEMO_ALIAS -d $master"
-    client -c graceful-master-takeover-auto -alias "$DEMO_ALIAS" -d "$master" || demo_failed "the takeover failed"
+    say "a planned switch: orchestrator-client switchover $DEMO_ALIAS $master"
+    client switchover "$DEMO_ALIAS" "$master" || demo_failed "the switchover failed"
     for way in "${HAPROXY_WAYS[@]}"; do
       : >"$demo_directory/$way/writes"
       wait_for 10 grep -q " ${master##*:}\$" "$demo_directory/$way/writes" || demo_failed "HAProxy did not follow by a $way"

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus; docs/how-to/monitor.md tells what to do about each.
+# Alert rules for Prometheus; docs/reference/metrics.md tells what to do about each.
 # They expect that the scrape job's name contains "orchestrator". Page for severity critical only.
 groups:
   - name: orchestrator
