@@ -111,6 +111,15 @@ double failover_milliseconds(const e2e::RunningServer& server, sandbox::Topology
   return is_replaced ? time : -1;
 }
 
+void measure_what_if(const e2e::RunningServer& server, std::size_t clusters) {
+  let_pass(2s);  // an overloaded node admits one such request a second
+  const auto start = Clock::now();
+  const auto answer = server.get("what-if?kill-dc=101");
+  const auto outcome =
+      answer.status == 200 ? fmt::format("{} keep a master", count_of(answer.body, R"("Survives":true)")) : "no result";
+  std::printf("  what-if for %zu clusters: %s after %.0f ms\n", clusters, outcome.c_str(), milliseconds_since(start));
+}
+
 // The successor loads the whole fleet at once.
 void measure_successor(e2e::GroupOfServers& group) {
   const auto old_leader = group.leader();
@@ -149,12 +158,9 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   let_pass(100s);
   std::printf("%zu instances, replayed traffic, polled every %zu s: %s\n", clusters * cluster_size, slowdown,
               idle_cost(server, std::max<std::chrono::seconds>(20s, std::chrono::seconds(2 * slowdown))).c_str());
-  const auto start = Clock::now();
-  const auto answer = server.get("what-if?kill-dc=101").body;
-  std::printf("  what-if for %zu clusters, of which %zu keep a master: %.0f ms\n", clusters,
-              count_of(answer, R"("Survives":true)"), milliseconds_since(start));
   std::printf("  failover of a real cluster while 8 clients read all-instances: %.0f ms\n",
               failover_milliseconds(server, real));
+  measure_what_if(server, clusters);
   const auto log = server.log();
   std::printf("  masters judged dead, of which one was: %zu; times overloaded: %zu\n",
               count_of(log, " is dead, judged in"), count_of(log, "this node is overloaded"));

@@ -316,6 +316,7 @@ class ApiFixture {
         [this] { return group; },
         [this] { return trouble; },
         {},
+        {},
         recoveries,
         readiness,
         *operations});
