@@ -58,7 +58,8 @@ make_portable_packages() (
   install -m 644 "$ROOT/LICENSE" "$tree/share/licenses/orchestrator"
   install -m 644 "$ROOT"/apps/orchestrator/systemd/{orchestrator.service,strict.conf,orchestrator.conf.json} "$tree/share/orchestrator"
   install "$source/integrate.sh" "$tree/integrate"
-  cp -r "$ROOT/docs" "$ROOT/CHANGELOG.md" "$tree/share/orchestrator"
+  mkdir -p "$tree/share/doc/orchestrator"
+  cp -r "$ROOT/docs" "$ROOT/CHANGELOG.md" "$tree/share/doc/orchestrator"
   rm -rf "$target"
   mkdir -p "$target"
   tar -C "${tree%/*}" --owner=0 --group=0 -czf "$target/orchestrator-portable-$version.$(uname -m).tar.gz" orchestrator

@@ -1,10 +1,12 @@
 #!/bin/sh
-# integrate add: creates the service, its user and its configuration, and links the programs into /usr/bin. Restarts a
+# integrate add: creates the service, its user and its configuration, and links programs and manuals into /usr. Restarts a
 # running service. integrate remove: removes the service and the links; the user, configuration and state stay.
 set -eu
 prefix=/opt/orchestrator
 unit=/usr/lib/systemd/system/orchestrator.service
-links='bin/orchestrator bin/orchestrator-client bin/orchestrator-rebuild-mariadb share/orchestrator'
+links='bin/orchestrator bin/orchestrator-client bin/orchestrator-rebuild-mariadb share/orchestrator share/doc/orchestrator
+  share/man/man1/orchestrator-client.1 share/man/man5/orchestrator.conf.json.5 share/man/man8/orchestrator.8
+  share/bash-completion/completions/orchestrator share/bash-completion/completions/orchestrator-client'
 
 fail() {
   echo "integrate: $1" >&2
@@ -28,7 +30,10 @@ case ${1:-} in
       [ -d "$directory" ] || install -d -m 0750 -o orchestrator -g orchestrator "$directory"
     done
     [ -e /etc/orchestrator.conf.json ] || install -m 0640 -g orchestrator "$prefix/share/orchestrator/orchestrator.conf.json" /etc/
-    for link in $links; do ln -sfn "$prefix/$link" "/usr/$link"; done
+    for link in $links; do
+      (umask 022 && mkdir -p "/usr/${link%/*}")
+      ln -sfn "$prefix/$link" "/usr/$link"
+    done
     install -D -m 0644 "$prefix/share/orchestrator/orchestrator.service" "$unit"
     if has_systemd; then
       systemctl daemon-reload

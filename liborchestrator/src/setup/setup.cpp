@@ -137,8 +137,9 @@ constexpr auto keeping_state =
     "by "
     "command. Before you start the nodes:\n"
     "  orchestrator-client backup --file single.backup\n"
-    "Stop the single node. On one new node, with its files installed, run as the user orchestrator:\n"
-    "  orchestrator -config /etc/orchestrator.conf.json restore single.backup\n";
+    "Stop the single node. On one new node, with its files installed, run:\n"
+    "  install -m 0600 -o orchestrator single.backup /var/lib/orchestrator/\n"
+    "  cd /var/lib/orchestrator && runuser -u orchestrator -- orchestrator restore single.backup\n";
 
 Result<void> carry_out(const Steps& steps, const Print& print) {
   for (const auto& step : steps) {

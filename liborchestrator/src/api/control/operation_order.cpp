@@ -211,8 +211,12 @@ boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& servi
     for (const auto& name : order.request.allow) {
       overrides += " (allowed: " + name + ")";
     }
+    // The answer to a switchover keeps the words of the Go program, which suggest a failure.
+    constexpr std::string_view legacy_words = "Master failed over";
+    auto message = report.message;
+    if (message.starts_with(legacy_words)) message.replace(0, legacy_words.size(), "Master switched over");
     auto line = audit_line(before, order.request.operation, order.request.instance,
-                           topology::log_text(outcome + report.message + successor + overrides));
+                           topology::log_text(outcome + message + successor + overrides));
     co_await record_audit(services, std::move(line));
   }
   co_return answer;
