@@ -1,5 +1,6 @@
 // The timeline of a cluster's servers around a recovery.
 import type { Recovery } from '../api_types.ts';
+import { isTakeover } from '../recovery_result.ts';
 import { useResource } from '../resource.ts';
 import { clusterTitle, duration, nameOf } from '../text.ts';
 import { aftermathOf } from '../topology/aftermath.ts';
@@ -7,13 +8,14 @@ import { Message } from './page_parts.tsx';
 
 const mostChanges = 30;
 
-export function AftermathView({ recovery: { AnalysisEntry: entry }, began }: { recovery: Recovery; began: number }) {
+export function AftermathView({ recovery, began }: { recovery: Recovery; began: number }) {
+  const entry = recovery.AnalysisEntry;
   const cluster = useResource('/clusters/{clusterHint}', { clusterHint: clusterTitle(entry.ClusterDetails) }).value;
   const events = useResource('/clusters/{clusterHint}/history', cluster ? { clusterHint: cluster.ClusterName } : null).value;
   const aftermath = events && aftermathOf(events, nameOf(entry.AnalyzedInstanceKey), began);
   if (!aftermath?.changes.length) return null;
   const { changes, missing, wholeAt } = aftermath;
-  const milestones = [{ at: began, text: 'The recovery began' }, ...changes.slice(0, mostChanges)].sort((one, other) => one.at - other.at);
+  const milestones = [...changes.slice(0, mostChanges), { at: began, text: isTakeover(recovery) ? 'The switchover began' : 'The recovery began' }].sort((one, other) => one.at - other.at);
   const start = milestones[0]?.at ?? began;
   return (
     <section class="panel">

@@ -26,7 +26,9 @@ export function aftermathOf(events: TopologyEvent[], failed: string, began: numb
   let before = original;
   for (const moment of moments.slice(moments.indexOf(calm) + 1)) {
     const [at, now] = [Date.parse(moment), membersAt(events, moment)];
-    result.changes.push(...differences(before, now).map(({ name, text }) => ({ at, text: `${name} ${text}` })));
+    // A failure is recorded after the next probe, when its recovery may have begun.
+    const isFailure = (name: string) => before === original && name === failed && now.get(name)?.isReachable === false;
+    result.changes.push(...differences(before, now).map(({ name, text }) => ({ at: isFailure(name) ? Math.min(at, began) : at, text: `${name} ${text}` })));
     result.missing = expected.filter((name) => !isInService(now.get(name), now));
     const masters = [...now.values()].filter((each) => nameOf(each.master) === '').length;
     if (result.missing.length === 0 && masters <= 1 && result.changes.length > 0) return { ...result, wholeAt: at };

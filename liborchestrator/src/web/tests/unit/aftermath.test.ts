@@ -17,6 +17,10 @@ test('a cluster is whole only when the old master replicates', () => {
   expect(aftermath?.changes[0]).toEqual({ at: 900, text: 'db1:3306 became unreachable' });
 });
 
+test('a failure that was recorded late comes before its recovery', () => {
+  expect(aftermathOf(failover, 'db1:3306', 850)?.changes[0]).toEqual({ at: 850, text: 'db1:3306 became unreachable' });
+});
+
 test('a history that begins after the failure gives no result', () => {
   expect(aftermathOf(failover.slice(2), 'db1:3306', 1000)).toBeUndefined();
 });
