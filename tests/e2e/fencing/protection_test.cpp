@@ -102,9 +102,9 @@ TEST_CASE("drift is repaired, but not on a downtimed server nor against an opera
   shop[2].execute("SET GLOBAL read_only = 0");
   shop[3].execute("STOP SLAVE");
   shop[3].execute("SET GLOBAL read_only = 0");
-  CHECK(shows(server, "failover-readiness", "set-read-only -i " + shop[3].endpoint()));
+  CHECK(shows(server, "failover-readiness", "set-read-only " + shop[3].endpoint()));
   shop[1].execute("SET GLOBAL read_only = 0");
-  CHECK(shows(server, "failover-readiness", "repair -i " + shop[1].endpoint()));
+  CHECK(shows(server, "failover-readiness", "repair " + shop[1].endpoint()));
   CHECK_THAT(shop.order("repair", {1}, "?dry-run=true"), Contains("SET GLOBAL read_only = 1"));
   CHECK(support::wait_until([&] { return !shop.is_writable(1); }, 30s));
   INFO(server.log());

@@ -95,7 +95,7 @@ void Cell::refresh() const {
 }
 
 ProgramRun Cell::command(const std::string& line) {
-  ProgramCall call{{program("orchestrator-client"), "-c"}, {{"ORCHESTRATOR_API", orchestrator.url()}}, 120s};
+  ProgramCall call{{program("orchestrator-client")}, {{"ORCHESTRATOR_API", orchestrator.url()}}, 120s};
   transcript += "$";
   for (const auto& word : split(line, ' ')) {
     const auto role = static_cast<std::size_t>(std::ranges::find(role_names, word) - role_names.begin());

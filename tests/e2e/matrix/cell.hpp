@@ -44,7 +44,7 @@ struct Cell {
   void await_writes() const;
   // Makes the orchestrator probe every server, which saves waiting for its next poll.
   void refresh() const;
-  // Runs orchestrator-client -c LINE, in which the name of a role stands for its server.
+  // Runs orchestrator-client LINE, in which the name of a role stands for its server.
   ProgramRun command(const std::string& line);
   // The same; throws if it fails.
   void require(const std::string& line);
