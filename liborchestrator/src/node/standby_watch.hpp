@@ -5,6 +5,8 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include "configuration/configuration.hpp"
 #include "group/state_client.hpp"
@@ -15,8 +17,8 @@
 namespace orchestrator {
 
 // Confined to one executor, whose last handler it outlives; what it refers to outlives it. Knows the masters from the
-// state, which it reads a second after it has changed, or later in a large fleet. While this node leads, the
-// supervisor says whom to watch.
+// state, which it reads a second after it has changed; in a large fleet, that soon only if a cluster has another
+// master. While this node leads, the supervisor says whom to watch.
 class StandbyWatch {
  public:
   StandbyWatch(const boost::asio::any_io_executor& executor, StateClient& state, const Configuration& configuration,
@@ -40,6 +42,7 @@ class StandbyWatch {
   net::PeriodicTask task_;
   std::uint64_t seen_ = 0;  // up to where the state had been applied when it was read
   std::chrono::steady_clock::time_point next_read_;
+  std::vector<std::string> cluster_names_;  // as of that read
 };
 
 }  // namespace orchestrator
