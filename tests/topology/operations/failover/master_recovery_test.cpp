@@ -18,7 +18,7 @@ sandbox::Topology small_topology() {
 sandbox::Topology semi_sync_topology() {
   auto layout = of_flavour(sandbox::star(3));
   layout.semi_sync = sandbox::SemiSync::on;
-  for (const std::size_t replica : {1, 2}) {
+  for (const std::size_t replica : {1U, 2U}) {
     layout.nodes[replica].settings.emplace_back(is_mysql ? "rpl-semi-sync-source-enabled=OFF"
                                                          : "rpl-semi-sync-master-enabled=OFF");
   }
