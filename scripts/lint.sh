@@ -33,46 +33,21 @@ lint_shell() {
   (cd "$ROOT" && shellcheck --external-sources --exclude=SC2034,SC2317 "${scripts[@]}")
 }
 
-# list_includers HEADER…: the files that include one of them, also through other headers. Only file names are compared.
-list_includers() {
-  local names found='' before=none
-  (($# > 0)) || return 0
-  while [[ $found != "$before" ]]; do
-    before=$found
-    names=$(printf '%s\n' "$@" "$found" | sed -n 's|.*/\(.*\)\.hpp$|\1|p' | sort -u | paste -sd '|')
-    found=$(git -C "$ROOT" grep -lE "^#include [\"<](.*/)?($names)\.hpp" -- '*.cpp' '*.hpp' || true)
-  done
-  printf '%s\n' "$found"
-}
-
-# list_changed_sources COMMIT: the sources that differ from it, the source beside each header that does, and the users of
-# each header that has lost an include.
-list_changed_sources() {
-  local changed file
-  local -a thinner=()
-  changed=$(git -C "$ROOT" diff --name-only --diff-filter=d "$1" -- '*.[ch]pp' &&
-    git -C "$ROOT" ls-files -o --exclude-standard '*.[ch]pp') || return 1
-  for file in $changed; do
-    if [[ $file == *.hpp && $(git -C "$ROOT" diff "$1" -- "$file") == *$'\n-#include'* ]]; then thinner+=("$file"); fi
-  done
-  { printf '%s\n' "${changed//.hpp/.cpp}" && list_includers "${thinner[@]}"; } | sed -n '/\.cpp$/p' | sort -u
-}
-
-# lint_tidy [COMMIT]: all sources, or those that have changed since COMMIT. Each is compiled alone, as a project that takes
-# the sources in does, so this also finds a missing include that the unity build hides.
+# lint_tidy [COMMIT]: all sources, or those that changes since COMMIT affect. Each is compiled alone, as in a project that
+# includes the sources, so this also finds a missing include that the unity build hides.
 lint_tidy() {
-  local sources
+  local checks
   install_packages "${BUILD_PACKAGES[@]}" "${TIDY_PACKAGES[@]}"
   (cd "$ROOT" && build dev build.ninja) || return 1
   if [[ -z $1 ]]; then
-    sources=$(list_sources '\.cpp$')
+    checks=$(list_sources '\.cpp$' | sed 's/^/tidy /')
   else
-    sources=$(list_changed_sources "$1") ||
+    checks=$(cd "$ROOT" && scripts/affected_sources.sh "$1") ||
       { complain "$1 is no commit here; a shallow clone needs: git fetch --unshallow"; return 1; }
   fi
-  say "clang-tidy-19 on up to $(wc -w <<<"$sources") files; seconds for each that has changed since it was clean"
+  say "clang-tidy-19 on $(grep -c ^tidy <<<"$checks") files, and the includes of $(grep -c ^syntax <<<"$checks") more"
   mkdir -p "$CACHE_DIR/tidy"
-  (cd "$ROOT" && xargs -r -n 1 -P "$(job_count)" scripts/tidy_unit.sh build-dev "$CACHE_DIR/tidy" <<<"$sources")
+  (cd "$ROOT" && xargs -r -n 2 -P "$(job_count)" scripts/tidy_unit.sh build-dev "$CACHE_DIR/tidy" <<<"$checks")
 }
 
 # lint [--tidy [COMMIT]]

@@ -22,7 +22,7 @@ BUILD_PACKAGES=("${DEMO_PACKAGES[@]}" catch2)
 TEST_PACKAGES=(chromium clang-19 galera-4 mariadb-backup openssh-client pkgconf socat sudo zookeeper)
 LINT_PACKAGES=(clang-format-19 shellcheck)
 CLANG_PACKAGES=(clang-19 libclang-rt-19-dev)
-TIDY_PACKAGES=(clang-19 clang-tidy-19)
+TIDY_PACKAGES=(clang-19 clang-tidy-19 clang-tools-19)
 # What libconsensus is measured against; only ./dev bench installs them.
 BENCH_PACKAGES=(golang-go golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev)
 

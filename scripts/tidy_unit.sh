@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# tidy_unit.sh BUILD CACHE FILE: clang-tidy on one source, if BUILD compiles it; run it from the root of the checkout.
+# tidy_unit.sh BUILD CACHE tidy|syntax FILE: checks one source, if BUILD compiles it; run it from the root of the checkout.
 # CACHE remembers which contents were clean.
 set -euo pipefail
-build=$1 cache=$2 file=$PWD/$3
+build=$1 cache=$2 kind=$3 file=$PWD/$4
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -15,7 +15,12 @@ contents+=$command
 stamp=$cache/$(printf '%s\n' "$contents" | sed "s|$PWD||g" | sha256sum | cut -d ' ' -f 1)
 [[ -e $stamp ]] && exit 0
 
-if ! clang-tidy-19 -p "$work" --quiet --config-file=.clang-tidy --extra-arg=-w "$file" >"$work/findings" 2>&1; then
+check=(clang-tidy-19 --quiet --config-file=.clang-tidy)
+if [[ $kind == syntax ]]; then
+  check=(clang-check-19) stamp+=.syntax
+  [[ -e $stamp ]] && exit 0
+fi
+if ! "${check[@]}" -p "$work" --extra-arg=-w "$file" >"$work/findings" 2>&1; then
   cat "$work/findings"
   exit 1
 fi

@@ -168,9 +168,8 @@ void DicedActions::choose_change(const World& world, Action& action) {
   action.node = member();
   if (kind == MembershipChange::replace || kind == MembershipChange::replace_stepwise) action.other = member();
   if (kind == MembershipChange::add_learner || kind == MembershipChange::replace ||
-      kind == MembershipChange::replace_stepwise) {
-    choose_new_member(world, action);
-  } else if (kind == MembershipChange::add_voter && (now.learners.empty() || random_.chance(300))) {
+      kind == MembershipChange::replace_stepwise ||
+      (kind == MembershipChange::add_voter && (now.learners.empty() || random_.chance(300)))) {
     choose_new_member(world, action);
   } else if (kind == MembershipChange::add_voter) {
     action.node = world.number_of(random_.pick(now.learners).id);
