@@ -8,6 +8,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <exception>
+#include <mutex>
 #include <thread>
 
 #include "net/http_connection.hpp"
@@ -127,7 +128,16 @@ struct HttpClient::State {
   Credentials credentials;
   net::CertificateCheck check = net::CertificateCheck::required;
   std::shared_ptr<asio::ssl::context> tls;
+  std::once_flag tls_is_ready;
   std::string socket_path;
+
+  // Reading the system's authorities takes longer than most requests, so it is put off until one of them uses https.
+  std::shared_ptr<asio::ssl::context> tls_context() {
+    std::call_once(tls_is_ready, [this] {
+      if (!tls) tls = net::make_tls_context({.check = check}).value();
+    });
+    return tls;
+  }
 
   // Ends when all requests have their outcome, or one has an answer that is enough.
   std::vector<HttpOutcome> ask(const std::vector<HttpRequest>& requests, net::Deadline connect_deadline,
@@ -136,7 +146,7 @@ struct HttpClient::State {
     for (const HttpRequest& request : requests) {
       const Endpoint& endpoint = request.endpoint;
       net::HttpServer server{.address = {endpoint.host, endpoint.port}, .check = check, .socket_path = socket_path};
-      if (endpoint.scheme == Scheme::https) server.tls = tls;
+      if (endpoint.scheme == Scheme::https) server.tls = tls_context();
       attempts.push_back({std::move(server), make_message(request, credentials)});
     }
     asio::io_context loop{1};  // destroyed first: its coroutines refer to the rest
@@ -166,6 +176,9 @@ Result<HttpClient> HttpClient::create(const HttpOptions& options) {
   state->socket_path = options.socket_path;
   const bool verifies = options.certificate_check != CertificateCheck::skipped;
   if (!verifies) state->check = net::CertificateCheck::none;
+  if (options.ca_file.empty() && options.certificate_file.empty() && options.key_file.empty()) {
+    return HttpClient(std::move(state));
+  }
   auto tls = net::make_tls_context({.check = state->check,
                                     .ca_file = verifies ? options.ca_file : std::string(),
                                     .certificate_file = options.certificate_file,
