@@ -12,6 +12,7 @@ add_library(orchestrator_shell STATIC
   src/client/instance_argument.cpp
   src/client/json_access.cpp
   src/client/nearest.cpp
+  src/client/operation_call.cpp
   src/client/operation_commands.cpp
   src/client/option_check.cpp
   src/client/options.cpp

@@ -11,7 +11,7 @@ target_compile_definitions(client_reference_page_test PRIVATE
 
 orchestrator_add_test(client_program_test LABELS e2e TIMEOUT 120
   SOURCES operations_test.cpp program.cpp program_test.cpp server_program_test.cpp tls_test.cpp transport_test.cpp
-  DEPENDS orchestrator::boost)
+  DEPENDS orchestrator::boost Boost::json)
 add_dependencies(client_program_test orchestrator orchestrator-client)
 target_compile_definitions(client_program_test PRIVATE CLIENT_PROGRAM="$<TARGET_FILE:orchestrator-client>"
   SERVER_PROGRAM="$<TARGET_FILE:orchestrator>")

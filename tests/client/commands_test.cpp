@@ -318,11 +318,23 @@ TEST_CASE("only the commands of the Go release have no typed call", "[client]") 
       "which-cluster-gh-ost-replicas which-cluster-instances which-cluster-master which-cluster-osc-replicas "
       "which-cluster-osc-running-replicas which-downtimed-instances which-gtid-errant "
       "which-heuristic-cluster-pool-instances which-heuristic-domain-instance which-instance "
-      "which-lost-in-recovery which-master which-replicas ",
+      "which-lost-in-recovery which-master which-replicas "
+      // Planned operations:
+      "can-replicate-from can-replicate-from-gtid change-master-credentials correlate-binlog-pos "
+      "correlate-relaylog-pos delay-replication detach-replica-master-host disable-gtid disable-semi-sync-master "
+      "disable-semi-sync-replica enable-gtid enable-semi-sync-master enable-semi-sync-replica find-binlog-entry "
+      "flush-binary-logs get-candidate-replica graceful-master-takeover graceful-master-takeover-auto "
+      "gtid-errant-inject-empty gtid-errant-reset-master kill-query last-executed-relay-entry last-pseudo-gtid "
+      "locate-gtid-errant make-co-master make-local-master master-equivalent master-pos-wait match match-replicas "
+      "match-up match-up-replicas move-below move-equivalent move-gtid move-replicas-gtid move-up move-up-replicas "
+      "purge-binary-logs reattach-replica-master-host regroup-replicas regroup-replicas-gtid regroup-replicas-pgtid "
+      "relocate relocate-replicas rematch repoint repoint-replicas reset-replica restart-replica "
+      "restart-replica-statements set-read-only set-writeable skip-query start-replica stop-replica "
+      "stop-replica-nice take-master take-siblings ",
       " ");
   for (const Command& command : commands()) {
     CAPTURE(command.name);
-    const bool is_typed = command.operation != nullptr || find_typed_command(command.name) != nullptr;
+    const bool is_typed = find_typed_command(command.name) != nullptr;
     CHECK(std::ranges::count(legacy, command.name) == (is_typed ? 0 : 1));
   }
 }

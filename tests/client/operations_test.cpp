@@ -1,4 +1,9 @@
 // Tests of planned operations and of unused options, with the program and a scripted server.
+#include <boost/algorithm/string/erase.hpp>
+#include <boost/algorithm/string/trim.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
 #include "catch.hpp"
 #include "http_server.hpp"
 #include "program.hpp"
@@ -12,10 +17,53 @@ Finished order(const HttpServer& server, std::vector<std::string> arguments) {
   return run({std::move(arguments), {"ORCHESTRATOR_API=" + server.url()}});
 }
 
+// As a release that has only the legacy routes.
+Answering without_v3(Answering legacy) {
+  return [legacy = std::move(legacy)](const std::string& target) -> Reply {
+    return target.starts_with("/api/v3/") ? reply("404 Not Found", "") : legacy(target);
+  };
+}
+
 }  // namespace
 
+TEST_CASE("an operation prints the same through Control as on its legacy route", "[client]") {
+  struct Ending {
+    std::string end;
+    bool is_ok = false;
+    int strict_status = 0;
+  };
+  const std::string command = GENERATE("switchover", "rejoin", "rebuild", "repair", "rehearse-rescue");
+  const std::string flag = GENERATE("--strict", "--dry-run");
+  const auto ending = GENERATE(Ending{"done", true, 0}, Ending{"refused", false, 1}, Ending{"undone", false, 1},
+                               Ending{"partial", false, 3}, Ending{"partial", true, 3}, Ending{"unfinished", false, 3});
+  CAPTURE(command, flag, ending.end, ending.is_ok);
+  auto envelope = boost::json::parse(report(ending.is_ok ? "OK" : "ERROR", ending.end, "words")).as_object();
+  envelope["HasErrors"] = ending.strict_status == 3;
+  envelope["Details"].as_object()["IsPromoted"] = ending.is_ok;
+  const auto body = serialize(boost::json::object{
+      {ending.is_ok ? "message" : "title", ending.is_ok ? "words" : "words\ntext"}, {"report", envelope["Details"]}});
+  const HttpServer current(
+      [&](const std::string&) { return reply(ending.is_ok ? "200 OK" : "422 Unprocessable", body); });
+  const HttpServer earlier(without_v3([&](const std::string&) { return json(serialize(envelope)); }));
+  const auto printed = [&](const HttpServer& server) {
+    const auto finished = order(server, {command, "db2", flag});
+    CHECK(finished.exit_status == (flag == "--strict" ? ending.strict_status : ending.is_ok ? 0 : 1));
+    return finished.output + "--\n" + boost::erase_all_copy(finished.errors, boost::trim_copy(complaint(finished, "")));
+  };
+  CHECK(printed(current) == printed(earlier));
+  REQUIRE(current.requests().size() == 1);
+  CHECK_THAT(current.requests().front(), Catch::StartsWith("POST /api/v3/"));
+}
+
+TEST_CASE("an operation that may have arrived is not repeated on its legacy route", "[client]") {
+  const std::string answer = GENERATE(std::string(), reply("502 Bad Gateway", ""), json("{}"));
+  const HttpServer server([&](const std::string&) -> Reply { return answer; });
+  CHECK(order(server, {"switchover", "shop"}).exit_status == 1);
+  CHECK(server.requests().size() == 1);
+}
+
 TEST_CASE("an operation prints the legacy output from its report", "[client]") {
-  HttpServer server([](const std::string&) { return json(report("OK", "done", "true")); });
+  HttpServer server(without_v3([](const std::string&) { return json(report("OK", "done", "true")); }));
   const std::vector<std::pair<std::vector<std::string>, std::string>> cases{
       {{"-c", "stop-slave"}, "db2:3306\n"},
       {{"-c", "relocate", "-s", "db3"}, "db2:3306<db3:3306\n"},
@@ -40,8 +88,23 @@ TEST_CASE("an operation prints the legacy output from its report", "[client]") {
   }
 }
 
+TEST_CASE("a switchover works behind a proxy that passes only the legacy routes", "[client]") {
+  const std::string status = GENERATE("403 Forbidden", "405 Method Not Allowed");
+  const HttpServer server([&](const std::string& target) {
+    return target.starts_with("/api/v3/") ? reply(status, "") : json(report("OK", "done", ""));
+  });
+  CHECK(order(server, {"switchover", "shop"}).output == "db9:3306 is now the master\n");
+}
+
+TEST_CASE("a missing server is reported with an example", "[client]") {
+  const HttpServer server([](const std::string&) { return json("{}"); });
+  CHECK_THAT(order(server, {"relocate", "db2"}).errors,
+             Catch::Contains("; example: orchestrator-client relocate db2:3306 db3:3306"));
+  CHECK(server.requests().empty());
+}
+
 TEST_CASE("a dry run prints the statements and the tree", "[client]") {
-  HttpServer server([](const std::string&) { return json(report("OK", "done", "moved")); });
+  HttpServer server(without_v3([](const std::string&) { return json(report("OK", "done", "moved")); }));
   const std::string plan =
       "Dry run, nothing was changed: moved\nStatements:\n  db2:3306: CHANGE MASTER TO MASTER_HOST='db3'\n"
       "Resulting topology:\ndb3:3306\n+ db2:3306\n";
@@ -52,10 +115,10 @@ TEST_CASE("a dry run prints the statements and the tree", "[client]") {
 }
 
 TEST_CASE("a failed operation prints what was moved, or what refuses a rejoin", "[client]") {
-  HttpServer server([](const std::string& target) {
+  HttpServer server(without_v3([](const std::string& target) {
     const bool is_partial = target.starts_with("/api/relocate-replicas/");
     return reply("500 Internal Server Error", report("ERROR", is_partial ? "partial" : "refused", "no"));
-  });
+  }));
   const auto partial = order(server, {"-c", "relocate-replicas", "-i", "db2", "-d", "db3"});
   CHECK(partial.exit_status == 1);
   CHECK(partial.output == "db4:3306\n");
@@ -71,7 +134,7 @@ TEST_CASE("each step of a slow operation is shown once", "[client]") {
       tag = target.substr(target.find("&tag=") + 5);
       return std::nullopt;
     }
-    return json(R"({"Details":[{"Tag":"other","Steps":[{"Name":"no","Key":null,"Message":""}]},{"Tag":")" + tag +
+    return json(R"({"Code":"OK","Details":[{"Tag":"other","Steps":[{"Name":"no"}]},{"Tag":")" + tag +
                 R"(","Steps":[{"Name":"catch-up","Key":null,"Message":"waiting","Failed":false}]}]})");
   });
   const auto finished = order(server, {"-c", "stop-replica-nice", "-i", "db2", "--progress", "--timeout=3"});

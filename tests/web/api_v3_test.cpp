@@ -101,6 +101,14 @@ TEST_CASE("an operation gets its options from the body, and an unknown one chang
   CHECK(send(fixture, takeover, {.body = R"({"expectedMaster":"db1.example.com:3306"})"}).status == 200);
   CHECK(port.asked == "graceful-master-takeover-auto ");
 
+  const auto token = boost::json::parse(fixture.get("/api/create-api-token?name=a&role=operator&clusters=other").body);
+  port.asked.clear();
+  Sent foreign;
+  foreign.headers.add("Authorization", "Bearer " + std::string(token.at("Details").as_string()));
+  CHECK(send(fixture, "switchover/db2.example.com:3306", foreign).status == 403);
+  CHECK(send(fixture, "switchover/db2.example.com:3306", {.body = R"({"dryRun":true})"}).status == 200);
+  CHECK(port.asked == "graceful-master-takeover-auto  dry");
+
   // A confirmed dry run applies only to the topology that it was made for.
   const auto dry_run = boost::json::parse(send(fixture, delay, {.body = R"({"value":"60","dryRun":true})"}).body);
   const Sent confirmed{.body = R"({"value":"60","expectedTopology":")" +

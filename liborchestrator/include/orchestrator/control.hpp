@@ -88,6 +88,11 @@ class Control {
   Pending<topology::operations::Report> run(const topology::operations::Request& request);
   // The same on a model; changes nothing.
   Pending<topology::operations::Report> dry_run(const topology::operations::Request& request);
+  // A takeover from the cluster's current master. Errors: those of run(); not_found from a leader of release 0.4.
+  Pending<topology::operations::Report> switchover(std::string_view cluster, const SwitchoverOptions& options = {});
+  // The operations and drains that have not ended, with their steps so far. Each request has only its operation,
+  // instance and tag.
+  Pending<std::vector<topology::supervisor::RunningOperation>> running();
 
   // Returns when the servers can be stopped: the master role, replicas and published clients have moved away. After an
   // error the finished steps remain, and the call can be repeated. Errors: not_found, refused, failed.

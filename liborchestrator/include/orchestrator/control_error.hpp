@@ -4,11 +4,16 @@
 #include <array>
 #include <boost/system/result.hpp>
 #include <cstddef>
+#include <memory>
 #include <ostream>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
+
+namespace topology::operations {
+struct Report;
+}
 
 namespace orchestrator {
 
@@ -38,6 +43,8 @@ struct ControlError {
   std::string refusal{};             // of a refused operation: its name in topology/refusal.hpp
   std::vector<std::string> steps{};  // of a drain or undrain: those that were begun
   std::vector<std::string> warnings{};
+  // Of an operation that the leader has checked or attempted, else null. It has the steps, and what refuses a rejoin.
+  std::shared_ptr<const topology::operations::Report> report{};
 
   [[nodiscard]] bool is_retryable() const noexcept { return code == ControlErrc::unavailable; }
   [[nodiscard]] bool is_outcome_unknown() const noexcept { return code == ControlErrc::outcome_unknown; }

@@ -89,6 +89,14 @@ struct RecoverOptions {
   std::vector<std::string> allow;  // names in topology/refusal.hpp
 };
 
+struct SwitchoverOptions : RecoverOptions {
+  SwitchoverOptions() = default;
+
+  std::string expected_master;         // host:port; if it is not empty, any other master refuses the switchover
+  std::optional<std::string> channel;  // as in topology::operations::Request
+  std::string tag;                     // the caller's name for it in Control::running()
+};
+
 // A recovery that has succeeded or, in a dry run, would.
 struct RecoverResult {
   std::string message{};

@@ -168,6 +168,22 @@ Control::Pending<operations::Report> Control::dry_run(const operations::Request&
   return perform<operations::Report>(*this, operation_request(request, true));
 }
 
+Control::Pending<operations::Report> Control::switchover(std::string_view cluster, const SwitchoverOptions& options) {
+  if (cluster.empty()) return perform<operations::Report>(*this, bad_argument("a switchover needs a cluster"));
+  json::object body;
+  if (!options.expected_master.empty()) body["expectedMaster"] = options.expected_master;
+  if (options.channel) body["channel"] = *options.channel;
+  if (!options.tag.empty()) body["tag"] = options.tag;
+  const auto path =
+      "switchover/" + percent_encode(cluster) + (options.candidate ? segments_of(*options.candidate) : "");
+  return perform<operations::Report>(*this, long_action(path, std::move(body), options, options.dry_run));
+}
+
+// This route also accepts a token for some clusters.
+Control::Pending<std::vector<topology::supervisor::RunningOperation>> Control::running() {
+  return perform<std::vector<topology::supervisor::RunningOperation>>(*this, legacy_reading("running-operations"));
+}
+
 Control::Pending<RecoverResult> Control::recover(Key failed, const RecoverOptions& options) {
   const auto path =
       "instances" + segments_of(failed) + "/recover" + (options.candidate ? segments_of(*options.candidate) : "");

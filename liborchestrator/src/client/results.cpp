@@ -12,17 +12,24 @@ namespace {
 namespace json = boost::json;
 using topology::InstanceKey;
 
-topology::operations::Statement statement_from(const json::value& from) {
-  return {key_from(from.at("Key")), text_at(from, "Statement")};
+// Null unless the problem has the report of an operation.
+std::shared_ptr<const topology::operations::Report> report_of_problem(const json::value& problem) try {
+  if (!field(field(problem, "report"), "End").is_string()) return nullptr;
+  auto report = std::make_shared<topology::operations::Report>();
+  decode(problem, *report);
+  return report;
+} catch (const std::exception&) {
+  return nullptr;
 }
 
-topology::recovery::StepReport step_from(const json::value& from) {
-  return {.step = topology::recovery::parse_step(text_at(from, "Name")).value_or(topology::recovery::Step::apply),
-          .instance = key_at(from, "Key").value_or(InstanceKey()),
-          .begun_after = std::chrono::microseconds(from.at("OffsetMicroseconds").as_int64()),
-          .lasted = std::chrono::microseconds(from.at("DurationMicroseconds").as_int64()),
-          .message = text_at(from, "Message"),
-          .failed = flag_at(from, "Failed")};
+// The title of a problem repeats the report's errors and lines after the message.
+std::string without_details(std::string title, const topology::operations::Report& report) {
+  for (const auto* const details : {&report.lines, &report.errors}) {
+    for (auto detail = details->rbegin(); detail != details->rend(); ++detail) {
+      if (title.ends_with("\n" + *detail)) title.resize(title.size() - detail->size() - 1);
+    }
+  }
+  return title;
 }
 
 // The steps of a drain are texts, unlike those of an operation.
@@ -82,10 +89,14 @@ ControlResult<json::value> body_or_error(const ControlRequest& request, const Ht
   auto kind = kind_of_problem(answer.status, body);
   // Earlier releases name no kind.
   if (!kind && answer.status == 422 && !request.changes) kind = ControlErrc::refused;
-  if (!kind || kind == ControlErrc::outcome_unknown) return without_answer(request, message);
+  if (!kind || kind == ControlErrc::outcome_unknown) kind = without_answer(request, message).code;
   const auto report = field(body, "report");
-  return ControlError{*kind, message, text_at(body, "refusal"), only_texts(field(report, "Steps")),
-                      only_texts(field(report, "Warnings"))};
+  return ControlError{*kind,
+                      message,
+                      text_at(body, "refusal"),
+                      only_texts(field(report, "Steps")),
+                      only_texts(field(report, "Warnings")),
+                      report_of_problem(body)};
 }
 
 void decode(const json::value& from, topology::ClusterInfo& cluster) {
@@ -236,21 +247,41 @@ void decode(const json::value& from, RecoverResult& result) {
             .uid = text_at(report, "UID"),
             .successor = key_at(report, "SuccessorKey"),
             .errors = texts_at(report, "Errors"),
-            .statements = list_at(report, "Statements", statement_from),
             .tree = text_at(report, "Tree")};
+  decode(field(report, "Statements"), result.statements);
   if (report.is_null() && result.message.find(", with errors: ") != std::string::npos) {
     result.errors = {result.message};  // from an earlier release
   }
 }
 
+void decode(const json::value& from, topology::operations::Statement& statement) {
+  statement = {key_from(from.at("Key")), text_at(from, "Statement")};
+}
+
+void decode(const json::value& from, topology::recovery::StepReport& step) {
+  step = {.step = topology::recovery::parse_step(text_at(from, "Name")).value_or(topology::recovery::Step::apply),
+          .instance = key_at(from, "Key").value_or(InstanceKey()),
+          .begun_after = std::chrono::microseconds(number_at<std::int64_t>(from, "OffsetMicroseconds").value_or(0)),
+          .lasted = std::chrono::microseconds(number_at<std::int64_t>(from, "DurationMicroseconds").value_or(0)),
+          .message = text_at(from, "Message"),
+          .failed = flag_at(from, "Failed")};
+}
+
+void decode(const json::value& from, topology::supervisor::RunningOperation& operation) {
+  operation.request = {text_at(from, "Operation"), key_at(from, "Key").value_or(InstanceKey())};
+  operation.request.tag = text_at(from, "Tag");
+  decode(field(from, "Steps"), operation.steps);
+}
+
 void decode(const json::value& from, topology::operations::Report& report) {
   using topology::operations::End;
   const auto& details = from.at("report");
-  const auto end = text_at(details, "End");
-  report.end = end == to_string(End::done)         ? End::done
-               : end == to_string(End::unfinished) ? End::unfinished
-                                                   : End::partial;
-  report.message = text_at(from, "message") + text_at(from, "title");
+  report.end = End::partial;
+  for (const auto end : {End::done, End::refused, End::undone, End::unfinished}) {
+    if (text_at(details, "End") == to_string(end)) report.end = end;
+  }
+  report.instance = key_at(details, "Key");
+  report.source = key_at(details, "MasterKey");
   report.successor = key_at(details, "SuccessorKey");
   if (const auto coordinates = topology::parse_binlog_coordinates(text_at(details, "Coordinates"))) {
     report.coordinates = *coordinates;
@@ -262,8 +293,9 @@ void decode(const json::value& from, topology::operations::Report& report) {
   report.lines = texts_at(details, "Lines");
   report.warnings = texts_at(details, "Warnings");
   report.errors = texts_at(details, "Errors");
-  report.statements = list_at(details, "Statements", statement_from);
-  report.steps = list_at(details, "Steps", step_from);
+  report.message = text_at(from, "message") + without_details(text_at(from, "title"), report);
+  decode(field(details, "Statements"), report.statements);
+  decode(field(details, "Steps"), report.steps);
   report.tree = text_at(details, "Tree");
   report.is_promoted = flag_at(details, "IsPromoted");
 }

@@ -82,6 +82,12 @@ inline void check_contract(Control& control, const InstanceKey& master, const In
   CHECK_FALSE(blocking(control.dry_run(move)).value().statements.empty());
   REQUIRE(kind_of(control.begin_maintenance(one, "ann", "disk")) == "ok");
   CHECK(blocking(control.run(move)).error().refusal == "maintenance");
+  const auto refused = blocking(control.run(move)).error().report;
+  REQUIRE(refused != nullptr);
+  CHECK(refused->end == topology::operations::End::refused);
+  CHECK(refused->instance == one);
+  CHECK(refused->source == master);
+  CHECK(kind_of(control.running()) == "ok");
   CHECK(kind_of(control.end_maintenance(one)) == "ok");
 
   const auto before = blocking(control.watch("", 10s)).value();
@@ -98,10 +104,17 @@ inline void check_contract(Control& control, const InstanceKey& master, const In
   CHECK(kind_of(control.disable_recoveries()) == "ok");
   CHECK(kind_of(control.enable_recoveries()) == "ok");
 
-  orchestrator::RecoverOptions plan;
+  orchestrator::SwitchoverOptions plan;
   plan.dry_run = true;
   plan.candidate = other;
   CHECK(blocking(control.force_failover(master.to_string(), plan)).value().successor == other);
+  CHECK(kind_of(control.switchover("nonsense", plan)) == "not-found");
+  CHECK(kind_of(control.switchover("", plan)) == "invalid-argument");
+  plan.allow = {"replication-account"};  // these nodes have none
+  plan.expected_master = one.to_string();
+  CHECK(kind_of(control.switchover(master.to_string(), plan)) == "refused");
+  plan.expected_master = master.to_string();
+  CHECK(blocking(control.switchover(one.to_string(), plan)).value().successor == other);
   CHECK(has_two_replicas(control, master));
 }
 

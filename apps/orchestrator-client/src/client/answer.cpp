@@ -11,6 +11,7 @@
 
 #include "client/decoded.hpp"
 #include "client/explanation.hpp"
+#include "client/fields.hpp"
 #include "client/group.hpp"
 #include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
@@ -19,6 +20,7 @@
 #include "client/report.hpp"
 #include "client/stores.hpp"
 #include "client/what_if.hpp"
+#include "topology/operations/table.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -146,6 +148,34 @@ bool is_lost(const json::value& instance) {
   return text_member(instance, "DowntimeReason") == "lost-in-recovery";
 }
 
+// Nothing from a server that does not know report=true, and sends the legacy Details.
+std::optional<topology::operations::Report> report_in(const json::value& envelope) {
+  const auto& details = member_or_null(envelope, "Details");
+  if (!member_or_null(details, "End").is_string()) return std::nullopt;
+  return decoded<topology::operations::Report>(
+      json::object{{"message", member_or_null(envelope, "Message")}, {"report", details}});
+}
+
+std::string operation_lines(const Command& command, const Options& options, const json::value& envelope) {
+  if (const auto report = report_in(envelope)) return report_lines(command, options, *report);
+  const auto& row = *command.operation;
+  const auto& details = member(envelope, "Details");
+  if (row.name == "rejoin") return key_text(details) + "\n";
+  if (options.dry_run && row.changes_servers()) {
+    stop_at_shape("no plan in it; the server may not know dry runs, and may have carried the command out");
+  }
+  // The legacy Details of most operations have the keys under the same names as a report.
+  using enum topology::operations::Answer;
+  const topology::operations::Report report{.message = text_at(envelope, "Message"),
+                                            .successor = key_at(details, "SuccessorKey"),
+                                            .instance = key_at(details, "Key"),
+                                            .source = key_at(details, "MasterKey")};
+  const bool is_enough = row.answer == yes_or_no || (row.answer == recovery && report.successor) ||
+                         ((row.answer == instance || row.answer == moved) && report.instance);
+  if (!is_enough) stop_at_shape("no report in it");
+  return report_lines(command, options, report);
+}
+
 std::string lines_of(const Command& command, const Options& options, const json::value& value) {
   switch (command.output) {
     case Output::help:
@@ -189,7 +219,7 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::details_line_if_any:
       return line_if_any(text_member(value, "Details"));
     case Output::details_text:
-      return block_of(member(value, "Details")) + "\n";
+      return escaped_block(raw_text_of(member(value, "Details"))) + "\n";
     case Output::details_line:
       return text_member(value, "Details") + "\n";
     case Output::details_pairs:
@@ -218,7 +248,7 @@ std::string lines_of(const Command& command, const Options& options, const json:
       return key_text(member(value, "MasterKey")) + "\n";
     case Output::field:
       // A GTID set has a line for each source.
-      if (command.field == "GtidErrant") return block_of(member(value, command.field)) + "\n";
+      if (command.field == "GtidErrant") return escaped_block(raw_text_of(member(value, command.field))) + "\n";
       return text_member(value, command.field) + "\n";
     case Output::field_of_each:
       return line_each(list_of(value), [&](const auto& element) { return text_member(element, command.field); });
@@ -262,11 +292,8 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::proxies:
     case Output::proxy_servers:
       return proxy_lines(decoded_list<ProxySummary>(member(value, "Details")), command.output == Output::proxy_servers);
-    case Output::report: {
-      std::string lines = report_lines(*command.operation, options, value);
-      if (command.name != "switchover" || options.dry_run) return lines;
-      return std::string(trimmed(lines)) + " is now the master\n";
-    }
+    case Output::report:
+      return operation_lines(command, options, value);
   }
   return {};
 }
@@ -324,9 +351,11 @@ bool is_error_envelope(const json::value& value) {
 }
 
 // A dry run that finds no successor is an error, too, and its details say why.
-std::string failure_output(const Command& command, const Options& options, const json::value& details) {
-  if (command.operation != nullptr && is_report(details))
-    return failed_report_lines(*command.operation, options, details);
+std::string failure_output(const Command& command, const Options& options, const json::value& envelope) {
+  if (const auto report = command.operation != nullptr ? report_in(envelope) : std::nullopt) {
+    return failed_report_lines(*command.operation, options, *report);
+  }
+  const auto& details = member(envelope, "Details");
   const json::object* object = details.if_object();
   const bool is_plan = options.dry_run && object != nullptr && object->contains("Verdicts");
   return is_plan ? plan_lines(details) : json::serialize(details) + "\n";
@@ -339,7 +368,7 @@ Failure server_failure(const Command& command, const Options& options, const jso
   Failure failure{
       .message = message == nullptr ? std::string("error without a message") : one_line(raw_text_of(*message)),
       .speaker = Speaker::server};
-  if (details != nullptr && !details->is_null()) failure.output = failure_output(command, options, *details);
+  if (details != nullptr && !details->is_null()) failure.output = failure_output(command, options, envelope);
   failure.is_output_json = failure.output.starts_with('{') || failure.output.starts_with("[{");
   return failure;
 }
@@ -377,6 +406,10 @@ Result<std::string> raw(const HttpAnswer& answer, const json::value& value) {
 
 }  // namespace
 
+Failure server_error(std::string_view message, std::string output) {
+  return {one_line(message), std::move(output), Speaker::server};
+}
+
 json::value json_of(const HttpAnswer& answer) {
   json::parse_options parsing;
   parsing.max_depth = deepest_json;
@@ -399,7 +432,8 @@ std::vector<std::string> notes_in(const Command& command, const Options& options
     return warning.empty() ? std::vector<std::string>() : std::vector{warning};
   }
   try {
-    return report_notes(*command.operation, options, json_of(answer));
+    const auto report = report_in(json_of(answer));
+    return report ? report_notes(*command.operation, options, *report) : std::vector<std::string>();
   } catch (const Stop& stop) {
     return {stop.failure.message};
   }
@@ -421,7 +455,7 @@ Result<std::string> render(const Command& command, const Options& options, const
   try {
     if (is_error_envelope(value)) return server_failure(command, options, value);
     if (const json::value& title = member_or_null(value, "title"); !is_success && title.is_string()) {
-      return Failure{.message = one_line(raw_text_of(title)), .speaker = Speaker::server};
+      return server_error(raw_text_of(title));
     }
     if (!is_success) return Failure{status_text(answer)};
     return lines_of(command, options, value);

@@ -26,6 +26,12 @@ std::string warning_in(const Command& command, const HttpAnswer& answer);
 // What goes to standard error beside the result or the failure: that warning, and an operation's warnings and errors.
 std::vector<std::string> notes_in(const Command& command, const Options& options, const HttpAnswer& answer);
 
+// The exit status with --strict if parts of an operation or a recovery have failed.
+inline constexpr int status_with_errors = 3;
+
+// An error in the server's words, on one line.
+Failure server_error(std::string_view message, std::string output = {});
+
 // The body as JSON; null when it is none.
 boost::json::value json_of(const HttpAnswer& answer);
 

@@ -59,8 +59,9 @@ Failure ApiSession::failure_of(const ControlError& error) const {
 
 bool ApiSession::needs_legacy_route() const {
   const bool is_from_command = !member_or_null(latest_answer(), "kind").is_null();
+  const bool is_from_node = member_or_null(latest_answer(), "title").is_string();
   return (answer_.status == 404 && !is_from_command) || answer_.status == 405 ||
-         (answer_.status == 403 && !was_action_);
+         (answer_.status == 403 && !(was_action_ && is_from_node));
 }
 
 boost::json::value ApiSession::latest_answer() const {

@@ -40,6 +40,11 @@ class ApiSession final : public Control {
   Endpoint leader();
   // From now on, asks only the node that has answered last.
   void stay_with_node() { endpoints_ = {asked_}; }
+  // From now on, asks only this node, with a new time limit.
+  void redirect(const Endpoint& node, std::chrono::milliseconds limit) {
+    endpoints_ = {node};
+    search_.deadline = HttpClient::Clock::now() + limit;
+  }
 
  private:
   void send(std::shared_ptr<Exchange> exchange) override;

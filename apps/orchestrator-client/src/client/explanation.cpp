@@ -118,9 +118,11 @@ std::string plan_lines(const boost::json::value& plan) {
   lines += candidate_lines(decoded_list<CandidateSummary>(member(plan, "Verdicts")));
   const auto steps = list_of(member(plan, "Steps"));
   lines += steps.empty() ? "" : "Steps:\n";
-  for (const auto& step : steps) lines += "  " + step_line(step) + "\n";
+  for (const auto& step : steps) lines += "  " + step_line(decoded<topology::recovery::StepReport>(step)) + "\n";
   const std::string blockers = blocker_lines(decoded_list<ClusterExplanation::Blocker>(member(plan, "Blockers")));
-  return lines + effect_lines(plan) + (blockers.empty() ? "" : "Automatic recovery is blocked:\n" + blockers);
+  const auto statements = decoded_list<topology::operations::Statement>(member_or_null(plan, "Statements"));
+  return lines + effect_lines(statements, text_at(plan, "Tree")) +
+         (blockers.empty() ? "" : "Automatic recovery is blocked:\n" + blockers);
 }
 
 }  // namespace orchestrator::client

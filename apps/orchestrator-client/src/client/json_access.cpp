@@ -53,9 +53,8 @@ std::string escaped(std::string_view text) {
   return shown;
 }
 
-std::string block_of(const json::value& value) {
-  const std::string raw = raw_text_of(value);
-  std::string_view rest = raw;
+std::string escaped_block(std::string_view text) {
+  std::string_view rest = text;
   std::string block;
   for (auto end = rest.find('\n'); end != std::string_view::npos; end = rest.find('\n')) {
     block += escaped(rest.substr(0, end)) + "\n";

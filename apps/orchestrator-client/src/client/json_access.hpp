@@ -31,10 +31,10 @@ const boost::json::value& member(const boost::json::value& value, std::string_vi
 const boost::json::value& member_or_null(const boost::json::value& value, std::string_view name);
 // Control characters become \n, \t, \r or \xHH, so that users' text cannot forge a line or steer a terminal.
 std::string escaped(std::string_view text);
+// The same, except for line feeds.
+std::string escaped_block(std::string_view text);
 // A text as it is, anything else as JSON.
 std::string raw_text_of(const boost::json::value& value);
-// The same, escaped except for its line feeds.
-std::string block_of(const boost::json::value& value);
 // The same, escaped.
 std::string text_of(const boost::json::value& value);
 std::string text_member(const boost::json::value& value, std::string_view name);

@@ -4,8 +4,7 @@
 #include <chrono>
 #include <random>
 
-#include "client/connection.hpp"
-#include "client/json_access.hpp"
+#include "client/api_session.hpp"
 #include "client/report.hpp"
 
 namespace orchestrator::client {
@@ -32,19 +31,15 @@ Progress::~Progress() {
 
 void Progress::poll(const Options& options, const Endpoint& endpoint, const Warn& show) const try {
   if (finished_.wait_for(first_poll) == std::future_status::ready) return;
-  auto http = make_http_client(options);
-  if (!http) return;
+  ApiSession api(options, poll_timeout, WithoutLeader::fail);
   std::size_t shown = 0;
   do {
-    const auto deadline = HttpClient::Clock::now() + poll_timeout;
-    const HttpOutcome outcome = http->send({endpoint, "running-operations"}, deadline, deadline);
-    const auto* answer = std::get_if<HttpAnswer>(&outcome);
-    if (answer == nullptr || answer->status != 200) continue;
-    const boost::json::value envelope = json_of(*answer);
-    for (const auto& operation : list_of(member(envelope, "Details"))) {
-      if (text_member(operation, "Tag") != tag_) continue;
-      for (const auto& steps = list_of(member(operation, "Steps")); shown < steps.size(); ++shown) {
-        show(step_line(steps[shown]) + (member_or_null(steps[shown], "Failed") == true ? " (failed)" : ""));
+    api.redirect(endpoint, poll_timeout);
+    const auto running = blocking(api.running());
+    if (!running) continue;
+    for (const auto& [request, steps] : *running) {
+      for (; request.tag == tag_ && shown < steps.size(); ++shown) {
+        show(step_line(steps[shown]) + (steps[shown].failed ? " (failed)" : ""));
       }
     }
   } while (finished_.wait_for(poll_interval) != std::future_status::ready);

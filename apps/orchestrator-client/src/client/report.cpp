@@ -11,96 +11,87 @@
 namespace orchestrator::client {
 namespace {
 
-namespace json = boost::json;
 using topology::operations::Answer;
+using topology::operations::End;
 using topology::operations::Kind;
 using topology::operations::OperationRow;
+using topology::operations::Report;
 using topology::operations::Variant;
 
-const json::array& list_in(const json::value& report, std::string_view name) {
-  return list_of(member_or_null(report, name));
-}
-
-bool has_moved(const json::value& replica) {
-  return text_member(replica, "Error").empty();
-}
-
 // `:0` for none, as the Go release prints it.
-std::string key_in(const json::value& report, std::string_view name) {
-  const json::value& key = member(report, name);
-  return key.is_null() ? ":0" : key_text(key);
+std::string key_or_zero(const std::optional<topology::InstanceKey>& key) {
+  return key ? key_text(*key) : ":0";
 }
 
-std::string moved_replica_lines(const OperationRow& row, const Options& options, const json::value& report) {
+std::string coordinates_of(const Report& report) {
+  return report.coordinates.file.empty() ? "" : escaped(report.coordinates.to_string());
+}
+
+std::string moved_replica_lines(const OperationRow& row, const Options& options, const Report& report) {
   const bool with_source = options.dialect == Dialect::server_program && row.kind == Kind::repoint_replicas;
   std::string lines;
-  for (const json::value& replica : list_of(member(report, "Replicas"))) {
-    if (!has_moved(replica)) continue;
-    lines += key_in(replica, "Key") + (with_source ? "<" + key_in(replica, "MasterKey") : "") + "\n";
+  for (const auto& replica : report.replicas) {
+    if (!replica.error.empty()) continue;
+    lines += key_text(replica.key) + (with_source ? "<" + key_text(replica.source) : "") + "\n";
   }
   return lines;
 }
 
-std::string regroup_lines(const OperationRow& row, const json::value& report) {
+std::string regroup_lines(const OperationRow& row, const Report& report) {
   std::size_t lost = 0;
   std::size_t matched = 0;
   std::size_t others = 0;
-  for (const json::value& replica : list_in(report, "Replicas")) {
-    if (member(replica, "Key") == member(report, "SuccessorKey")) continue;
-    const bool is_matched = text_member(replica, "Method").starts_with("by Pseudo-GTID");
-    ++(!has_moved(replica) ? lost : is_matched ? matched : others);
+  for (const auto& replica : report.replicas) {
+    if (replica.key == report.successor) continue;
+    ++(!replica.error.empty() ? lost : replica.method.starts_with("by Pseudo-GTID") ? matched : others);
   }
-  const std::string chosen = key_in(report, "SuccessorKey");
+  const std::string chosen = key_or_zero(report.successor);
   const std::string counts = chosen + " lost: " + std::to_string(lost);
   if (row.variant == Variant::gtid) return counts + ", moved: " + std::to_string(others) + "\n";
   return chosen + "\n" + counts + ", trivial: " + std::to_string(others) + ", pseudo-gtid: " + std::to_string(matched) +
          "\n";
 }
 
-std::string answer_lines(const json::value& report, bool with_keys) {
-  const json::array& texts = list_of(member(report, "Lines"));
-  const json::array& replicas = list_in(report, "Replicas");
-  if (with_keys && replicas.size() < texts.size()) stop_at_shape("coordinates without a server");
+std::string answer_lines(const Report& report, bool with_keys) {
+  if (with_keys && report.replicas.size() < report.lines.size()) stop_at_shape("coordinates without a server");
   std::string lines;
-  for (std::size_t at = 0; at < texts.size(); ++at) {
-    lines += (with_keys ? key_in(replicas[at], "Key") + " " : "") + block_of(texts[at]) + "\n";
+  for (std::size_t at = 0; at < report.lines.size(); ++at) {
+    lines += (with_keys ? key_text(report.replicas[at].key) + " " : "") + escaped_block(report.lines[at]) + "\n";
   }
   return lines;
 }
 
-std::string legacy_lines(const OperationRow& row, const Options& options, const json::value& envelope) {
-  const json::value& report = member(envelope, "Details");
+std::string legacy_lines(const OperationRow& row, const Options& options, const Report& report) {
   const bool is_server_program = options.dialect == Dialect::server_program;
   switch (row.answer) {
     case Answer::instance:
-      return key_in(report, "Key") + "\n";
+      return key_or_zero(report.instance) + "\n";
     case Answer::moved: {
       const bool is_exchange =
           row.kind == Kind::take_siblings || row.kind == Kind::take_master || row.kind == Kind::make_co_master;
-      return key_in(report, "Key") + (is_server_program && is_exchange ? "" : "<" + key_in(report, "MasterKey")) + "\n";
+      return key_or_zero(report.instance) + (is_server_program && is_exchange ? "" : "<" + key_or_zero(report.source)) +
+             "\n";
     }
     case Answer::instances:
     case Answer::destination_key:
       return moved_replica_lines(row, options, report);
     case Answer::source_key:
-      if (!is_report(report)) return key_text(report) + "\n";
-      return key_in(report, member(report, "SuccessorKey").is_null() ? "MasterKey" : "SuccessorKey") + "\n";
+      return key_or_zero(report.successor ? report.successor : report.source) + "\n";
     case Answer::promoted:
       if (is_server_program && row.kind == Kind::regroup) return regroup_lines(row, report);
-      return key_in(report, "SuccessorKey") + "\n";
+      return key_or_zero(report.successor) + "\n";
     case Answer::recovery:
-      return key_in(report, "SuccessorKey") + "\n" +
-             (is_server_program ? text_member(report, "Coordinates") + "\n" : "");
+      return key_or_zero(report.successor) + "\n" + (is_server_program ? coordinates_of(report) + "\n" : "");
     case Answer::value:
-      return text_member(report, "Value") + "\n";
+      return escaped(options.seconds) + "\n";
     case Answer::lines:
     case Answer::equivalents:
       return answer_lines(report, row.answer == Answer::equivalents);
     case Answer::marker:
-      return (is_server_program ? text_member(report, "Coordinates") + ":" : "") + answer_lines(report, false);
+      return (is_server_program ? coordinates_of(report) + ":" : "") + answer_lines(report, false);
     case Answer::yes_or_no: {
       // PrependMessagesWithOrcIdentity may put a name in front.
-      if (!text_member(envelope, "Message").ends_with("true")) return {};
+      if (!report.message.ends_with("true")) return {};
       const auto asked = parse_instance(options.destination, options.default_port);
       return asked ? display_key(asked->host, std::to_string(asked->port)) + "\n" : std::string();
     }
@@ -108,55 +99,48 @@ std::string legacy_lines(const OperationRow& row, const Options& options, const 
   return {};
 }
 
-std::string dry_run_lines(const json::value& envelope) {
+std::string dry_run_lines(const Report& report) {
   constexpr std::string_view opening = "Dry run, nothing was changed";
-  const std::string message = text_member(envelope, "Message");
+  const std::string message = escaped(report.message);
   const bool says_so = message.find(opening) != std::string::npos;
-  return (says_so ? message : std::string(opening) + ": " + message) + "\n" + effect_lines(member(envelope, "Details"));
+  return (says_so ? message : std::string(opening) + ": " + message) + "\n" +
+         effect_lines(report.statements, report.tree);
 }
 
 }  // namespace
 
-bool is_report(const json::value& details) {
-  return member_or_null(details, "End").is_string();
-}
-
-std::string report_lines(const OperationRow& row, const Options& options, const json::value& envelope) {
+std::string report_lines(const Command& command, const Options& options, const Report& report) {
+  const auto& row = *command.operation;
   // Scripts read the master from the dry run of a rejoin, too.
-  if (!options.dry_run || !row.changes_servers() || row.name == "rejoin") return legacy_lines(row, options, envelope);
-  if (!is_report(member(envelope, "Details"))) {
-    stop_at_shape("no plan in it; the server may not know dry runs, and may have carried the command out");
-  }
-  return dry_run_lines(envelope);
+  if (options.dry_run && row.changes_servers() && row.name != "rejoin") return dry_run_lines(report);
+  const auto lines = legacy_lines(row, options, report);
+  return command.name == "switchover" ? std::string(trimmed(lines)) + " is now the master\n" : lines;
 }
 
-std::string failed_report_lines(const OperationRow& row, const Options& options, const json::value& report) {
+std::string failed_report_lines(const OperationRow& row, const Options& options, const Report& report) {
   if (row.kind == Kind::rejoin) {
-    const json::array& transactions = list_in(report, "Lines");
-    return transactions.empty() ? std::string() : json::serialize(transactions) + "\n";
+    return report.lines.empty() ? "" : serialize(boost::json::array(report.lines.begin(), report.lines.end())) + "\n";
   }
-  if (member(report, "End") != "partial") return {};
-  if (options.dry_run) return effect_lines(report);
+  if (report.end != End::partial) return {};
+  if (options.dry_run) return effect_lines(report.statements, report.tree);
   if (row.answer == Answer::instances || row.answer == Answer::destination_key) {
     return moved_replica_lines(row, options, report);
   }
-  if (row.kind != Kind::regroup || member(report, "SuccessorKey").is_null()) return {};
-  return options.dialect == Dialect::client ? key_in(report, "SuccessorKey") + "\n" : regroup_lines(row, report);
+  if (row.kind != Kind::regroup || !report.successor) return {};
+  return options.dialect == Dialect::client ? key_text(*report.successor) + "\n" : regroup_lines(row, report);
 }
 
-std::vector<std::string> report_notes(const OperationRow& row, const Options& options, const json::value& envelope) {
-  const json::value& report = member_or_null(envelope, "Details");
+std::vector<std::string> report_notes(const OperationRow& row, const Options& options, const Report& report) {
   std::vector<std::string> notes;
-  if (!is_report(report)) return notes;
-  if (options.dry_run && row.name == "rejoin" && member(report, "End") == "done") {
-    notes.emplace_back(trimmed(dry_run_lines(envelope)));
+  if (options.dry_run && row.name == "rejoin" && report.end == End::done) {
+    notes.emplace_back(trimmed(dry_run_lines(report)));
   }
-  for (const json::value& warning : list_in(report, "Warnings")) notes.push_back("warning: " + text_of(warning));
-  for (const json::value& error : list_in(report, "Errors")) notes.push_back("error: " + text_of(error));
-  for (const json::value& replica : list_in(report, "Replicas")) {
-    if (has_moved(replica)) continue;
-    const std::string key = key_in(replica, "Key");
-    const std::string error = text_member(replica, "Error");
+  for (const auto& warning : report.warnings) notes.push_back("warning: " + escaped(warning));
+  for (const auto& error : report.errors) notes.push_back("error: " + escaped(error));
+  for (const auto& replica : report.replicas) {
+    if (replica.error.empty()) continue;
+    const std::string key = key_text(replica.key);
+    const std::string error = escaped(replica.error);
     const bool is_told = std::ranges::any_of(
         notes, [&](const std::string& note) { return note.find(key) != std::string::npos && note.ends_with(error); });
     if (!is_told) notes.push_back("error: " + key + ": " + error);
@@ -164,23 +148,17 @@ std::vector<std::string> report_notes(const OperationRow& row, const Options& op
   return notes;
 }
 
-std::string effect_lines(const json::value& plan) {
-  const json::array& statements = list_in(plan, "Statements");
+std::string effect_lines(const std::vector<topology::operations::Statement>& statements, std::string_view tree) {
   std::string lines = statements.empty() ? "" : "Statements:\n";
-  for (const json::value& each : statements) {
-    lines += "  " + key_in(each, "Key") + ": " + text_member(each, "Statement") + "\n";
-  }
-  const json::value& tree = member_or_null(plan, "Tree");
-  if (!tree.is_string() || tree.get_string().empty()) return lines;
-  lines += "Resulting topology:\n" + block_of(tree);
+  for (const auto& each : statements) lines += "  " + key_text(each.server) + ": " + escaped(each.text) + "\n";
+  if (tree.empty()) return lines;
+  lines += "Resulting topology:\n" + escaped_block(tree);
   return lines.ends_with('\n') ? lines : lines + "\n";
 }
 
-std::string step_line(const json::value& step) {
-  const json::value& key = member(step, "Key");
-  const std::string message = text_member(step, "Message");
-  return text_member(step, "Name") + (key.is_null() ? "" : " " + key_text(key)) +
-         (message.empty() ? "" : ": " + message);
+std::string step_line(const topology::recovery::StepReport& step) {
+  return std::string(to_string(step.step)) + (step.instance.hostname.empty() ? "" : " " + key_text(step.instance)) +
+         (step.message.empty() ? "" : ": " + escaped(step.message));
 }
 
 std::string_view describe_report(const OperationRow& row) {
@@ -203,7 +181,7 @@ std::string_view describe_report(const OperationRow& row) {
     case Answer::lines:
       return "one line each";
     case Answer::yes_or_no:
-      return "`host:port` of -d if so, else nothing (exit 0)";
+      return "`host:port` of DESTINATION if so, else nothing (exit 0)";
     case Answer::equivalents:
       return "`host:port file:position` lines";
   }

@@ -18,6 +18,7 @@
 #include "client/overview.hpp"
 #include "client/progress.hpp"
 #include "client/typed_commands.hpp"
+#include "client/usage.hpp"
 #include "shared/text.hpp"
 #include "shared/user_name.hpp"
 
@@ -47,7 +48,7 @@ bool has_ended_with_errors(const HttpAnswer& answer) {
 // Prints the same as without --strict.
 Failure with_strict_status(const Result<std::string>& result) {
   auto failure = result ? Failure{"", *result, Speaker::server} : result.error();
-  failure.exit_status = 3;
+  failure.exit_status = status_with_errors;
   return failure;
 }
 
@@ -100,7 +101,8 @@ std::optional<Result<std::string>> call_control(const Command& command, const Op
   if (typed == nullptr || (options.json && has_legacy_form)) return std::nullopt;
   std::optional<ApiSession> api;
   try {
-    const auto lines = typed({api.emplace(options, time_limit(command, options), fallback_of(command)), options, warn});
+    const auto lines =
+        typed({api.emplace(options, time_limit(command, options), fallback_of(command)), command, options, warn});
     return options.json && command.output == Output::backup ? lines_as_json(lines) : lines;
   } catch (const Stop& stop) {
     if (has_legacy_form && api && api->needs_legacy_route()) return std::nullopt;
@@ -140,6 +142,13 @@ Result<std::string> send(const Command& command, const Options& options, const s
   if (options.strict && has_ended_with_errors(answer)) return with_strict_status(result);
   if (result || result.error().speaker == Speaker::server) return result;
   return answer.status == 404 ? no_such_path(leader, path) : cannot_access(leader, result.error().message);
+}
+
+std::string example_if_incomplete(const Command& command, const Options& options) {
+  const bool needs_instance = command.has("{instance}") || (command.has("{cluster}") && options.alias.empty());
+  const bool is_incomplete =
+      (needs_instance && options.instance.empty()) || (command.has("{destination}") && options.destination.empty());
+  return is_incomplete && options.dialect == Dialect::client ? "; example: " + example_line(command) : "";
 }
 
 // The output of a command that reads a cluster.
@@ -201,7 +210,7 @@ Result<std::string> run(const Options& options, const Warn& warn) try {
   if (complete.owner.empty()) complete.owner = user_name();
   if (command->output == Output::overview && options.is_instance_default) complete.instance.clear();
   const auto path = request_path(*command, complete);
-  if (!path) return path.error();
+  if (!path) return Failure{path.error().message + example_if_incomplete(*command, options)};
   const auto checked = check_options(*command, options);
   if (!checked) return checked.error();
   if (warn) std::ranges::for_each(checked->warnings, warn);

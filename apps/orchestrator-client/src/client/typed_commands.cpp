@@ -9,6 +9,7 @@
 #include "client/explanation.hpp"
 #include "client/group.hpp"
 #include "client/instance_argument.hpp"
+#include "client/operation_call.hpp"
 #include "client/overview.hpp"
 #include "client/readiness.hpp"
 #include "client/recoveries.hpp"
@@ -73,6 +74,7 @@ constexpr auto typed_rows = std::to_array<TypedRow>({
   {"ack-errant-transactions", [](In in) { return in.api.message_of(in.api.acknowledge_errant(in.server(in.options.instance), in.options.reason)); }},
   {"ack-lost-protection", [](In in) { return in.api.message_of(in.api.acknowledge_lost_protection(in.cluster(), in.options.reason)); }},
   {"api-tokens", [](In in) { return token_lines(in.api.wait(in.api.tokens())); }},
+  {"attach-replica", run_operation},
   {"audit", show_audit},
   {"audit-recovery", show_recoveries},
   {"audit-recovery-steps", [](In in) { return recovery_step_table(in.api.wait(in.api.recovery_steps(in.options.uid))); }},
@@ -87,13 +89,18 @@ constexpr auto typed_rows = std::to_array<TypedRow>({
   {"proxysql-servers", [](In in) { return proxy_lines(in.api.wait(in.api.proxies()), true); }},
   {"proxysql-test", [](In in) { return proxy_lines(in.api.wait(in.api.proxies()), false); }},
   {"raft-status", [](In in) { return group_lines(in.api.wait(in.api.group())); }},
+  {"rebuild", run_operation},
+  {"rehearse-rescue", run_operation},
+  {"rejoin", run_operation},
   {"reload", [](In in) { return in.api.message_of(in.api.reload()); }},
+  {"repair", run_operation},
   {"resume", [](In in) { return in.api.message_of(in.api.resume(in.cluster())); }},
   {"retire-kv-key", [](In in) { return in.api.message_of(in.api.retire_key(in.options.key)); }},
   {"retire-kv-store", [](In in) { return in.api.message_of(in.api.retire_store(in.options.store)); }},
   {"revoke-api-token", revoke_token},
   {"set-cluster-alias", [](In in) { return in.api.message_of(in.api.set_alias(in.cluster(), in.options.name)); }},
   {"status", show_status},
+  {"switchover", run_operation},
   {"undrain", undrain_servers},
   {"unprotect", [](In in) { return in.api.message_of(in.api.unprotect(in.cluster())); }},
   {"what-if", [](In in) { return what_if_lines(in.api.wait(in.api.what_if_outage({in.options.kill, in.options.kill_dc}))); }},

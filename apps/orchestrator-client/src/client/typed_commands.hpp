@@ -5,12 +5,14 @@
 #include <string_view>
 
 #include "client/api_session.hpp"
+#include "client/commands.hpp"
 #include "client/run.hpp"
 
 namespace orchestrator::client {
 
 struct Invocation {
   ApiSession& api;
+  const Command& command;
   const Options& options;  // request_path() has accepted them
   const Warn& warn;
 
@@ -24,7 +26,7 @@ struct Invocation {
 // Returns the output, or stops (client/json_access.hpp).
 using TypedCommand = std::string (*)(const Invocation&);
 
-// Null for the commands of the Go release and for the table of operations, which use the legacy routes.
+// Null for the commands of the Go release, which use the legacy routes.
 TypedCommand find_typed_command(std::string_view name);
 
 }  // namespace orchestrator::client

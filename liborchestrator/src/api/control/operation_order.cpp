@@ -110,17 +110,10 @@ ControlErrc kind_of_failure(const operations::Report& report) {
 
 }  // namespace
 
-bool OperationAnswer::has_errors() const noexcept {
-  using operations::End;
-  const auto& report = result.report;
-  return report.end == End::partial || report.end == End::unfinished ||
-         (report.end == End::done && !report.errors.empty());
-}
-
 Reply OperationAnswer::reply() const {
   return {.error = is_ok ? std::nullopt : std::optional(kind_of_failure(result.report)),
           .message = message,
-          .has_errors = has_errors(),
+          .has_errors = result.report.has_errors(),
           .refusal = std::string(result.report.error.refusal)};
 }
 
@@ -212,9 +205,10 @@ boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& servi
       overrides += " (allowed: " + name + ")";
     }
     // The answer to a switchover keeps the words of the Go program, which suggest a failure.
-    constexpr std::string_view legacy_words = "Master failed over";
     auto message = report.message;
-    if (message.starts_with(legacy_words)) message.replace(0, legacy_words.size(), "Master switched over");
+    if (order.row->kind == operations::Kind::takeover && message.starts_with(order.row->done)) {
+      message.replace(0, order.row->done.size(), "Master switched over");
+    }
     auto line = audit_line(before, order.request.operation, order.request.instance,
                            topology::log_text(outcome + message + successor + overrides));
     co_await record_audit(services, std::move(line));

@@ -28,8 +28,6 @@ struct OperationAnswer {
   bool is_ok = false;  // also of a takeover that has promoted with errors
   std::string message;
 
-  // It was neither refused nor undone, and a part has failed or is left to do.
-  [[nodiscard]] bool has_errors() const noexcept;
   [[nodiscard]] Reply reply() const;
 };
 

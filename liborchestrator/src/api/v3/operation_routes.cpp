@@ -161,12 +161,17 @@ boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& ser
   }
   api::JsonWriter out;
   out.begin_object().key("message").text(answer->message);
-  out.key("hasErrors").raw(answer->has_errors() ? "true" : "false");
+  out.key("hasErrors").raw(answer->result.report.has_errors() ? "true" : "false");
   out.key("report").raw(reply.report);
   if (order->mode == api::RunMode::dry_run) {
     out.key("topology").text(topology_version(before, order->request));
   }
   co_return api::json_response(out.end_object().take());
+}
+
+boost::asio::awaitable<http::Response> run_switchover(const api::ApiServices& services, http::RequestContext context) {
+  context.parameters.add("operation", "graceful-master-takeover-auto");
+  return run_operation(services, std::move(context));
 }
 
 }  // namespace
@@ -175,6 +180,8 @@ void add_operation_actions(api::RouteTable& routes) {
   for (const std::string destination : {"", "/:designatedHost/:designatedPort"}) {
     routes.add_async("operations/:operation/:host/:port" + destination, http::Access::authorized, http::Effect::writes,
                      run_operation);
+    routes.add_async("switchover/:clusterHint" + destination, http::Access::authorized, http::Effect::writes,
+                     run_switchover);
   }
   routes.read("operations", [](const api::Call& call, const http::RequestContext&) {
     return api::json_response(api::running_json(call.services.operations.running()));

@@ -153,6 +153,15 @@ struct Report {
 
   RefusalKind refusal_kind = RefusalKind::none;  // set with End::refused
   std::string saved_to{};                        // of a rebuild: the file with the transactions that it destroys
+
+  // Only orchestrator::Control fills these in.
+  std::optional<InstanceKey> instance{};  // Request::instance under the name that the leader uses
+  std::optional<InstanceKey> source{};    // of that server, at the end
+
+  // Whether it has taken effect, or may have, and parts of it have failed.
+  [[nodiscard]] bool has_errors() const noexcept {
+    return end == End::partial || end == End::unfinished || (end == End::done && !errors.empty());
+  }
 };
 
 }  // namespace topology::operations
