@@ -330,8 +330,23 @@ operations::Request Repairs::completed(operations::Request request) const {
   return request;
 }
 
+// An operation may take a server out of its cluster before any check has seen it there.
+void Repairs::record_members(const InstanceKey& server) {
+  const auto topology = tools_.parts.discovery.topology();
+  const auto index = topology->find(server);
+  if (!is_loaded_ || !index) {
+    return;
+  }
+  const auto& cluster = topology->cluster_of(topology->node(*index));
+  const auto* const master = serving_master(*topology, cluster);
+  if (master != nullptr && !is_busy(cluster.id) && !active_->may_be_deposed(master->key())) {
+    follow_members(records_[cluster.id].members, cluster, *topology);
+  }
+}
+
 asio::awaitable<OperationResult> Repairs::run(operations::Request request) {
   const net::Tasks::Guest guest(tools_.parts.tasks);
+  record_members(request.instance);
   request = completed(std::move(request));
   auto result = co_await operations_->run(request);
   const auto topology = tools_.parts.discovery.topology();

@@ -48,6 +48,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   Task follow(const Cluster& cluster, const Topology& topology);
   [[nodiscard]] boost::asio::awaitable<Result<void>> save();
   void file_notes();
+  void record_members(const InstanceKey& server);
   void consider(const Cluster& cluster, const FleetView& view, Repair repair);
   static Task attempt(std::shared_ptr<Repairs> self, ClusterInfo cluster, Repair repair);
   void note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events);

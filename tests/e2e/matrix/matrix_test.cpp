@@ -259,6 +259,7 @@ const Names sample{
     "mariadb/async/table-lock@master/takeover",
     "mariadb/semi-sync/rotated-password@master/takeover",
     "mariadb/async/filtered@sibling/setup",
+    "mariadb/async/detached@candidate/setup",
     "mariadb/async/second-channel@sibling,receiver-stopped@candidate/kill-master",
 
     "mariadb/async/current-pos@candidate,errant@candidate/kill-master",
