@@ -89,12 +89,19 @@ struct RecoverOptions {
   std::vector<std::string> allow;  // names in topology/refusal.hpp
 };
 
-struct SwitchoverOptions : RecoverOptions {
+// Not derived from RecoverOptions: force_failover() would then accept it, and ignore expected_master.
+struct SwitchoverOptions {
   SwitchoverOptions() = default;
 
-  std::string expected_master;         // host:port; if it is not empty, any other master refuses the switchover
-  std::optional<std::string> channel;  // as in topology::operations::Request
-  std::string tag;                     // the caller's name for it in Control::running()
+  std::optional<topology::InstanceKey> candidate;  // promote this replica or none
+  std::string expected_master;  // host:port; if set, the switchover is refused unless this is the master
+  bool dry_run = false;
+  // As in topology::operations::Request:
+  bool force = false;
+  bool accept_data_loss = false;
+  std::vector<std::string> allow;
+  std::optional<std::string> channel;
+  std::string tag;
 };
 
 // A recovery that has succeeded or, in a dry run, would.

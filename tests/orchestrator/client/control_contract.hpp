@@ -104,10 +104,14 @@ inline void check_contract(Control& control, const InstanceKey& master, const In
   CHECK(kind_of(control.disable_recoveries()) == "ok");
   CHECK(kind_of(control.enable_recoveries()) == "ok");
 
+  orchestrator::RecoverOptions failover;
+  failover.dry_run = true;
+  failover.candidate = other;
+  CHECK(blocking(control.force_failover(master.to_string(), failover)).value().successor == other);
+
   orchestrator::SwitchoverOptions plan;
   plan.dry_run = true;
   plan.candidate = other;
-  CHECK(blocking(control.force_failover(master.to_string(), plan)).value().successor == other);
   CHECK(kind_of(control.switchover("nonsense", plan)) == "not-found");
   CHECK(kind_of(control.switchover("", plan)) == "invalid-argument");
   plan.allow = {"replication-account"};  // these nodes have none
