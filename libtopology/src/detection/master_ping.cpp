@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include "mysql/decode.hpp"
 #include "mysql/dialect.hpp"
@@ -71,10 +72,10 @@ void MasterPing::learn(const mysql::ResultSet& variable_names) {
   // Its status comes first: what is acknowledged between the two is then among the transactions that are read, and
   // what is acknowledged later falls under the status.
   with_status_ = std::string(semi_sync_status) + "; " + without_status_;
-  semi_sync_enabled_ = true;  // the first answer tells
+  semi_sync_enabled_.reset();
 }
 
-MasterLastSeen MasterPing::decode(const mysql::StatementResults& answer, SystemTime at) {
+std::optional<MasterLastSeen> MasterPing::decode(const mysql::StatementResults& answer, SystemTime at) {
   MasterLastSeen seen{.at = at};
   if (answer.results.empty() || answer.results.back().empty()) {
     return seen;
@@ -95,7 +96,10 @@ MasterLastSeen MasterPing::decode(const mysql::StatementResults& answer, SystemT
   seen.orders_commits = row.flag("binlog_order_commits") || !row.get("binlog_order_commits");
   seen.waiting_sessions = status_number<std::uint32_t>(status, "_wait_sessions");
   seen.acknowledged = status_number<std::uint64_t>(status, "_yes_tx").value_or(0);
-  semi_sync_enabled_ = seen.semi_sync.master_enabled;
+  const bool was_enabled = std::exchange(semi_sync_enabled_, seen.semi_sync.master_enabled).value_or(false);
+  if (!was_enabled && seen.semi_sync.master_enabled && !seen.semi_sync.master_status) {
+    return std::nullopt;
+  }
   return seen;
 }
 

@@ -1,6 +1,7 @@
 // The statement by which a master is pinged, and what its answer says.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "topology/master_watch.hpp"
@@ -18,15 +19,16 @@ class MasterPing {
   void learn(const mysql::ResultSet& variable_names);
 
   [[nodiscard]] const std::string& statement() const noexcept {
-    return semi_sync_enabled_ ? with_status_ : without_status_;
+    return semi_sync_enabled_.value_or(true) ? with_status_ : without_status_;
   }
-  // Results of the statement; at is when it was asked.
-  [[nodiscard]] MasterLastSeen decode(const mysql::StatementResults& answer, SystemTime at);
+  // Results of the statement; at is when it was asked. Returns nothing if the ping must be repeated, because semi-sync
+  // has just been enabled and its status was not read after that.
+  [[nodiscard]] std::optional<MasterLastSeen> decode(const mysql::StatementResults& answer, SystemTime at);
 
  private:
   std::string without_status_;
   std::string with_status_;
-  bool semi_sync_enabled_ = true;
+  std::optional<bool> semi_sync_enabled_;  // in the previous answer
 };
 
 }  // namespace topology

@@ -222,8 +222,7 @@ asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::
   const auto asked = Clock::now();
   const auto asked_at = std::chrono::system_clock::now();
   const auto deadline = asked + self->context_->policy.ping_timeout + self->settings_->connect_timeout;
-  const bool was_learned = self->learned_;
-  auto statement = was_learned ? self->ping_.statement() : MasterPing::first_statement();
+  auto statement = self->learned_ ? self->ping_.statement() : MasterPing::first_statement();
   const auto answer = co_await session->query(std::move(statement), deadline);
   if (self->retired_ || session != self->session_) {
     co_return;
@@ -233,8 +232,8 @@ asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::
   self->turn_.cancel();
   if (answer) {
     self->ping_times_ = {self->ping_times_[1], Clock::now() - asked};
+    self->next_ping_ = asked + self->context_->policy.ping_interval;
     self->pinged(*answer, asked_at);
-    self->next_ping_ = !was_learned && self->learned_ ? asked : asked + self->context_->policy.ping_interval;
   } else {
     const bool ended = answer.error().code == Errc::connection_lost;
     self->session_.reset();
@@ -259,12 +258,15 @@ void MasterWatch::pinged(const mysql::StatementResults& answer, SystemTime asked
     ping_.learn(answer.results.front());
     identity_ = mysql::decode_identity(answer.results.front());
     learned_ = true;
-  } else {
+    next_ping_ = Clock::now();
+  } else if (auto seen = ping_.decode(answer, asked_at)) {
     const auto server_id = last_seen_ ? last_seen_->server_id : 0;
-    remember(ping_.decode(answer, asked_at));
+    remember(std::move(*seen));
     if (last_seen_->server_id != server_id) {
       follow_replicas();
     }
+  } else {
+    next_ping_ = Clock::now();
   }
   if (suspicion_) {
     add_attempt({.contact = Contact::answered});

@@ -52,6 +52,23 @@ TEST_CASE("A master without free connections is alive") {
   CHECK(detection.dead.empty());
 }
 
+TEST_CASE("The first ping after semi-sync is enabled has its status") {
+  auto layout = of_flavour(sandbox::star(1));
+  layout.semi_sync = sandbox::SemiSync::on;
+  sandbox::Topology servers(layout);
+  auto& master = servers.master();
+  const auto variable =
+      master.query("SHOW GLOBAL VARIABLES WHERE Variable_name REGEXP '^rpl_semi_sync_(master|source)_enabled'")
+          .text("Variable_name");
+  master.execute("SET GLOBAL " + variable + " = 0");
+  Detection detection;
+  detection.watch(first_of(servers));
+  master.execute("SET GLOBAL " + variable + " = 1");
+  const auto seen = [&] { return detection.detector.last_seen(key_of(master)).value().semi_sync; };
+  REQUIRE(detection.wait([&] { return seen().master_enabled; }));
+  CHECK(seen().master_status);
+}
+
 TEST_CASE("A master that has locked the account is alive") {
   sandbox::Topology servers(of_flavour(sandbox::star(2)));
   auto& master = servers.master();
