@@ -261,6 +261,9 @@ Certificate certify(const CertificateEvidence& evidence) {
   certificate.successor = evidence.successor;
   certificate.successor_set = evidence.successor_set;
   certificate.replicas = records_of(evidence);
+  if (const auto& master = evidence.lost.instance; master && master->started != std::chrono::sys_seconds()) {
+    certificate.master_started = master->started;
+  }
   if (!evidence.lost.pings.answered.empty()) {
     certificate.rule = rule_of(evidence.lost.pings.answered.back());
   }

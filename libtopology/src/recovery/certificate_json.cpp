@@ -161,6 +161,9 @@ std::string certificate_json(const Certificate& certificate) {
     out["DownSince"] = time_value(certificate.down_since);
   }
   out["MasterKey"] = key_value(certificate.master);
+  if (certificate.master_started) {
+    out["MasterStarted"] = time_value(certificate.master_started);
+  }
   out["SuccessorKey"] = key_value(certificate.successor);
   out["SuccessorSet"] = certificate.successor_set.to_string();
   out["Missing"] = certificate.missing.to_string();
@@ -211,6 +214,7 @@ Result<Certificate> read_certificate(std::string_view text) {
   certificate.survived_before = time_of(fields.text("SurvivedBefore"));
   certificate.provisional_until = time_of(fields.text("ProvisionalUntil"));
   certificate.down_since = time_of(fields.text("DownSince"));
+  certificate.master_started = time_of(fields.text("MasterStarted"));
   certificate.master = fields.key("MasterKey");
   certificate.successor = fields.key("SuccessorKey");
   certificate.successor_set = std::move(*successor_set);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/pause.hpp"
+#include "core/server_start.hpp"
 #include "topology/recovery/certificate_json.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/supervisor/ports.hpp"
@@ -21,13 +22,23 @@ namespace {
 // Too short for a server to start, take writes, and be stopped or made read-only again.
 constexpr std::chrono::seconds longest_unobserved_time{5};
 
+// The start time decides, because the ping may have been timed by another node's clock. The start times of a crash loop
+// are too close to tell apart, so the server must also be older than the ping, or still have its role.
+bool is_same_process(const FencedMaster& master, SystemTime last_ping, std::optional<SystemTime> started) {
+  // The server rounds both clock readings down, so that its uptime may be a second too long.
+  const bool is_older_than_ping = master.read_at - master.state.uptime + std::chrono::seconds(1) <= last_ping;
+  if (!started) {
+    return is_older_than_ping;
+  }
+  return is_same_start(std::chrono::floor<std::chrono::seconds>(*started), master.state.started) &&
+         (is_older_than_ping || (master.was_writable && !master.had_left_semi_sync));
+}
+
 }  // namespace
 
-EndedMaster end_of(const FencedMaster& master, SystemTime last_ping) {
+EndedMaster end_of(const FencedMaster& master, SystemTime last_ping, std::optional<SystemTime> started) {
   auto ended = recovery::ended_master(master.state, master.read_at);
-  // The server rounds both clock readings down, so that its uptime may be a second too long.
-  const auto latest_start = master.read_at - master.state.uptime + std::chrono::seconds(1);
-  if (latest_start <= last_ping) {
+  if (is_same_process(master, last_ping, started)) {
     ended.has_left_semi_sync = master.had_left_semi_sync;
     return ended;
   }
@@ -75,7 +86,7 @@ void CertificateSettlement::fenced(FencedMaster master) {
   counts_refusals_ = false;
   master.refusals = std::exchange(refusals_, std::nullopt);
   add([master = std::move(master)](Certificate certificate) {
-    const auto ended = end_of(master, certificate.survived_before.value_or(SystemTime()));
+    const auto ended = end_of(master, certificate.survived_before.value_or(SystemTime()), certificate.master_started);
     return settle(std::move(certificate), ended);
   });
 }

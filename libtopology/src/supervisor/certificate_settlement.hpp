@@ -33,8 +33,10 @@ struct FencedMaster {
   bool had_left_semi_sync = false;                    // when it was reached, and was writable
 };
 
-// Whether it has restarted since its last ping, and what it can have acknowledged then. Pure.
-[[nodiscard]] recovery::EndedMaster end_of(const FencedMaster& master, SystemTime last_ping);
+// Whether it has restarted since its last ping, and what it can have acknowledged then.  `started` is
+// Certificate::master_started. Pure.
+[[nodiscard]] recovery::EndedMaster end_of(const FencedMaster& master, SystemTime last_ping,
+                                           std::optional<SystemTime> started = std::nullopt);
 
 // Writes in the background, so that no fence waits for the state, and not before the recovery has stored its
 // certificate. Confined to its executor; the state outlives it.

@@ -40,4 +40,23 @@ TEST_CASE("A restart is harmless only if the old master was seen down until it c
   CHECK(end_of(master, last_ping).at == now);
 }
 
+TEST_CASE("An old master's process is recognized by its own start time") {
+  using namespace std::chrono_literals;
+  using topology::recovery::Restart;
+  const auto now = topology_test::now;
+  const auto started = std::chrono::floor<std::chrono::seconds>(now) - 60s;
+  FencedMaster master{.read_at = now, .was_writable = true};
+  master.state.uptime = 60s;
+  master.state.started = started;
+
+  SECTION("it was lost within a second of its start") {
+    CHECK(end_of(master, now - 60s, started).restart == Restart::none);
+    master.was_writable = false;
+    CHECK(end_of(master, now - 60s, started).restart == Restart::unobserved);
+  }
+  SECTION("the clock of the node that pinged it was ahead") {
+    CHECK(end_of(master, now + 2h, started - 1h).restart == Restart::unobserved);
+  }
+}
+
 }  // namespace topology::supervisor

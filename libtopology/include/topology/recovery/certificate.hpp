@@ -62,6 +62,8 @@ struct Certificate {
   std::optional<SystemTime> down_since{};
   // The part of successor_set that came from a donor. It changes no verdict: a shortened log looks like a whole one.
   TransactionSet rescued{};
+  // Identifies the old master's process that was last probed; see Instance::started.
+  std::optional<SystemTime> master_started{};
 
   friend bool operator==(const Certificate&, const Certificate&) = default;
 };
