@@ -2,18 +2,50 @@
 #include "engine/reopening.hpp"
 
 #include <algorithm>
+#include <functional>
 
+#include "core/pause.hpp"
+#include "core/server_start.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::operations {
 namespace {
 
+bool will_acknowledge(const ServerState* replica) {
+  return replica->semi_sync.replica_enabled &&
+         std::ranges::any_of(replica->channels, is_started, &ReplicationChannel::io_thread);
+}
+
+bool acknowledges(const ServerState& replica, const ServerState& master) {
+  return replica.semi_sync.replica_status && std::ranges::any_of(replica.channels, [&](const auto& channel) {
+           return channel.io_thread == ThreadState::running && channel.source_server_id == master.server_id;
+         });
+}
+
+bool is_restarted_holder(const ServerState& replica, const CommitHolders& holders) {
+  const auto holder = std::ranges::find(holders.replicas, replica.key, &ReplicaProcess::key);
+  return holder != holders.replicas.end() && !is_same_start(holder->started, replica.started);
+}
+
+// A read-only master acknowledges nothing, so its log covers all that the former processes had received.
+CommitHolders renewed(CommitHolders holders, const ServerState& master, std::span<const ServerState* const> replicas) {
+  for (const auto* replica : replicas) {
+    if (!acknowledges(*replica, master)) {
+      continue;
+    }
+    const auto holder = std::ranges::find(holders.replicas, replica->key, &ReplicaProcess::key);
+    if (holder == holders.replicas.end()) {
+      holders.replicas.push_back({replica->key, replica->started});
+    } else if (!is_same_start(holder->started, replica->started)) {
+      holder->started = replica->started;
+      holders.baseline = holders.baseline.united(recovery::logged_by(master));
+    }
+  }
+  return holders;
+}
+
 Changes restore_source_role(const ServerState& master, std::span<const ServerState* const> replicas,
                             const recovery::ReadOnlyMaster& known) {
-  const auto will_acknowledge = [](const ServerState* replica) {
-    return replica->semi_sync.replica_enabled &&
-           std::ranges::any_of(replica->channels, is_started, &ReplicationChannel::io_thread);
-  };
   if (!known.semi_sync || is_in_effect(*known.semi_sync, master) == true) {
     return {};
   }
@@ -23,6 +55,25 @@ Changes restore_source_role(const ServerState& master, std::span<const ServerSta
 }
 
 }  // namespace
+
+Done await_restarted_holders(Operation& operation, Server& master, std::vector<Server*> replicas,
+                             const CommitHolders& holders) {
+  using namespace std::chrono_literals;
+  const auto is_awaited = [&](const Server* replica) {
+    const auto& state = replica->state;
+    return replica->is_read() && is_restarted_holder(state, holders) && will_acknowledge(&state) &&
+           !(acknowledges(state, master.state) && state.received.contains(recovery::logged_by(master.state)));
+  };
+  const auto deadline = Clock::now() + 2s;
+  auto read = Result<void>();
+  while (read && master.state.read_only && std::ranges::any_of(replicas, is_awaited) && Clock::now() < deadline) {
+    co_await pause_for(20ms);
+    std::erase_if(replicas, std::not_fn(&Server::is_read));
+    co_await operation.read_all(replicas);
+    read = co_await master.read();
+  }
+  co_return read;
+}
 
 boost::asio::awaitable<Reopening> assess_reopening(Server& master, const std::vector<Server*>& replicas,
                                                    const recovery::ReadOnlyMaster& known) {
@@ -53,6 +104,9 @@ boost::asio::awaitable<Reopening> assess_reopening(Server& master, const std::ve
       facts.lost_history =
           format("has restarted without sync_binlog=1, and cannot be compared with {}", join(unread, ", "));
     }
+  }
+  if (facts.lost_history.empty() && known.holders.wait_count > 0) {
+    reopening.holders = renewed(known.holders, master.state, read);
   }
   co_return reopening;
 }

@@ -230,10 +230,17 @@ Done prepare_reopening(Operation& operation, Server& master) {
   }
   co_await operation.read_all(replicas);
   const auto known = operation.options.recall(master.key());
+  auto done = co_await await_restarted_holders(operation, master, replicas, known.holders);
+  if (!done) {
+    co_return done;
+  }
   auto reopening = co_await assess_reopening(master, replicas, known);
   std::ranges::copy(recovery::promoted_elsewhere(*operation.topology, master.key()),
                     std::back_inserter(reopening.facts.other_writers));
-  auto done = enforce(safety::may_any_take_writes(reopening.facts), operation.request.overrides());
+  done = enforce(safety::may_any_take_writes(reopening.facts), operation.request.overrides());
+  if (done && reopening.holders && operation.ports.record_holders) {
+    done = co_await operation.ports.record_holders(master.key(), *reopening.holders);
+  }
   if (done) {
     done = co_await operation.apply(master, std::move(reopening.first));
   }

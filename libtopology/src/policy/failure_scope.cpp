@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/format.hpp"
+#include "core/server_start.hpp"
 #include "policy/contenders.hpp"
 #include "recovery/durability_proof.hpp"
 #include "topology/replication_links.hpp"
@@ -70,6 +71,10 @@ class Scope {
     lost.durability = lost.standby_of ? Durability::undeclared
                       : is_current    ? details_.settings.durability(*cluster)
                                       : record.durability;
+    if (lost.durability != Durability::undeclared && lost.instance && lost.instance->read_only &&
+        !is_same_start(lost.instance->started, record.started)) {
+      lost.wait_count_before_restart = static_cast<std::uint32_t>(record.wait_count.actual);
+    }
     if (lost.durability != Durability::wait) {
       return;
     }

@@ -51,6 +51,9 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   const auto& record = view.record_of(finding.cluster.id);
   master.durability = lost.durability;
   master.last_seen = master.last_seen.united(lost.holders.baseline);
+  if (lost.durability == Durability::wait && record.master == master.key) {
+    master.holders = record.holders;
+  }
   // The same process has the role that an operator has left it with.
   const bool has_restarted = lost.instance && (record.master != master.key || lost.instance->uptime < just_started ||
                                                !is_same_start(lost.instance->started, record.started));

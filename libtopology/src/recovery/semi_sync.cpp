@@ -10,16 +10,16 @@ namespace topology::recovery {
 
 SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor, std::uint32_t ackers) {
   const auto& now = successor.semi_sync;
-  const bool was_on =
-      lost.instance != nullptr && (lost.instance->semi_sync.master_enabled || lost.holders.wait_count > 0);
+  const bool was_on = lost.instance != nullptr && (lost.instance->semi_sync.master_enabled ||
+                                                   lost.holders.wait_count > 0 || lost.wait_count_before_restart > 0);
   if (!was_on && !now.master_enabled) {
     return {};
   }
   if (!now.available || successor.lacks_semi_sync_source) {
     return {std::nullopt, "has no semi-synchronous replication, which the lost master had"};
   }
-  const auto wanted = std::max(
-      {1U, now.master_wait_for_replica_count, was_on ? lost.instance->semi_sync.master_wait_for_replica_count : 0U});
+  const auto wanted = std::max({1U, now.master_wait_for_replica_count, lost.wait_count_before_restart,
+                                was_on ? lost.instance->semi_sync.master_wait_for_replica_count : 0U});
   mysql::SemiSyncSource plan{.enabled = ackers > 0, .wait_for_replica_count = std::min(wanted, ackers)};
   if (lost.holders.wait_count > 0 && now.master_timeout < endless_semi_sync_timeout) {
     plan.timeout = endless_semi_sync_timeout;

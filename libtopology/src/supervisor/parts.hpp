@@ -37,6 +37,7 @@ struct RecoveryParts : SupervisorPorts {
   std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate;
   // See Repairs::amend().
   std::function<boost::asio::awaitable<Result<void>>(InstanceKey, std::function<void(MemberNote&)>)> amend;
+  recovery::RecordHolders record_holders;
   std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // kept by Repairs
   std::shared_ptr<MemberNotes> notes = std::make_shared<MemberNotes>();              // of all records
   std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // kept by PlannedOperations

@@ -317,6 +317,7 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   if (run.unfinished) {
     note_earlier_donors(tools, *run.unfinished);
   }
+  options.record_holders = tools.parts.record_holders;
   options.renew = [&tools](recovery::Contender& contender) { renew(contender, tools); };
   auto confirmations = tools.parts.monitor.detector().keep_confirmations(finding.key);
   options.on_promoted = [&](const RecoveryReport& report) {

@@ -133,6 +133,17 @@ asio::awaitable<Result<void>> Repairs::amend(InstanceKey server, std::function<v
   co_return saved;
 }
 
+asio::awaitable<Result<void>> Repairs::record_holders(InstanceKey master, CommitHolders holders) {
+  const auto topology = tools_.parts.discovery.topology();
+  const auto index = topology->find(master);
+  const auto record = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
+  if (record != records_.end() && record->second.master == master) {
+    record->second.holders = std::move(holders);
+  }
+  const auto saved = co_await save();
+  co_return saved;
+}
+
 // After a failure the next check tries again. The first records of a large fleet are spread over several checks.
 asio::awaitable<Result<void>> Repairs::save() {
   constexpr std::size_t most_first_records = 200;

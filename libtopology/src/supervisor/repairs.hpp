@@ -27,6 +27,9 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   // Changes the note on a server, and returns when that is stored. After an error it may still be stored later.
   [[nodiscard]] boost::asio::awaitable<Result<void>> amend(InstanceKey server, std::function<void(MemberNote&)> change);
 
+  // See recovery::RecordHolders.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> record_holders(InstanceKey master, CommitHolders holders);
+
   // Fills in the changes of a request for a repair; returns any other as it is.
   [[nodiscard]] operations::Request completed(operations::Request request) const;
   // Runs an operator's request. What it disables is no longer restored.

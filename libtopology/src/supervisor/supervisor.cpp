@@ -158,6 +158,9 @@ void Supervisor::Impl::prepare() {
   parts_.amend = [this](InstanceKey server, auto change) {
     return repairs_->amend(std::move(server), std::move(change));
   };
+  parts_.record_holders = [this](InstanceKey master, CommitHolders holders) {
+    return repairs_->record_holders(std::move(master), std::move(holders));
+  };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
   readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);

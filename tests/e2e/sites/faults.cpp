@@ -141,19 +141,66 @@ void master_starts_last(Scene& scene) {
   demand_wait(scene);
 }
 
-void cut_after_reopening(Scene& scene) {
-  auto& sites = scene.sites;
-  sites.kill(all_but({store_host}));
-  sites.start({database_host(0), database_host(1), database_host(2)});
-  sites.start(all_nodes);
-  auto master = sites.server(scene.master).connect(sandbox::root_account());
+void restart_all(Scene& scene) {
+  scene.sites.kill(all_but({store_host}));
+  scene.sites.start({database_host(0), database_host(1), database_host(2)});
+  scene.sites.start(all_nodes);
+}
+
+// Returns before a probe is likely to have seen the change.
+void await_opening(Scene& scene, Site site) {
+  auto server = scene.sites.server(site).connect(sandbox::root_account());
   const auto question =
-      "SELECT CONCAT(@@read_only + 0, @@rpl_semi_sync_" + sites.pick("master", "source") + "_enabled + 0)";
+      "SELECT CONCAT(@@read_only + 0, @@rpl_semi_sync_" + scene.sites.pick("master", "source") + "_enabled + 0)";
   std::string flags;
-  demand(support::wait_until([&] { return (flags = master.query(question).scalar()).starts_with('0'); }, 40s, 2ms),
+  demand(support::wait_until([&] { return (flags = server.query(question).scalar()).starts_with('0'); }, 40s, 2ms),
          "the master stays read-only");
-  isolate(scene, hosts_of(scene.master));
   demand(flags == "01", "the master takes writes without semi-sync");
+}
+
+// The next leader has no ping of the lost master, only what was stored.
+void cut_and_restart_nodes(Scene& scene, Site site) {
+  scene.sites.kill(all_nodes);
+  isolate(scene, hosts_of(site));
+  scene.sites.start(all_nodes);
+}
+
+void cut_after_reopening(Scene& scene) {
+  restart_all(scene);
+  await_opening(scene, scene.master);
+  scene.sites.hold(scene.below(4) * 100ms);
+  isolate(scene, hosts_of(scene.master));
+}
+
+void nodes_lost_after_reopening(Scene& scene) {
+  restart_all(scene);
+  await_opening(scene, scene.master);
+  cut_and_restart_nodes(scene, scene.master);
+}
+
+void cut_after_set_writeable(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto succeeds = [&](const std::string& command) {
+    return within(30s, [&] { return sites.ask(command).exit_status == 0; });
+  };
+  sites.order("disable-global-recoveries");
+  restart_all(scene);
+  demand(succeeds("set-writeable " + sites.server(scene.master).endpoint()), "set-writeable fails");
+  cut_and_restart_nodes(scene, scene.master);
+  demand(succeeds("enable-global-recoveries"), "recoveries stay disabled");
+}
+
+// In a quarter of the rounds the leader is in the successor's site.
+void cut_after_switchover(Scene& scene) {
+  const auto command = "switchover shop " + scene.sites.server(scene.replica).endpoint();
+  demand(scene.sites.order(command).exit_status == 0, "the switchover fails");
+  isolate(scene, hosts_of(scene.replica));
+}
+
+void successor_lost_in_switchover(Scene& scene) {
+  in_background(scene, "switchover shop " + scene.sites.server(scene.replica).endpoint());
+  await_opening(scene, scene.replica);
+  scene.below(2) == 0 ? take_down(scene, hosts_of(scene.replica)) : cut_and_restart_nodes(scene, scene.replica);
 }
 
 void crash_loop(Scene& scene) {
@@ -339,7 +386,11 @@ const std::vector<Fault>& faults() {
 
       {"blackout", writes, alone, blackout},
       {"master-starts-last", nothing, alone, master_starts_last},
-      {"cut-after-reopening", nothing, alone, cut_after_reopening},
+      {"cut-after-reopening", writes, alone, cut_after_reopening},
+      {"nodes-lost-after-reopening", writes, alone, nodes_lost_after_reopening},
+      {"cut-after-set-writeable", writes, alone, cut_after_set_writeable},
+      {"cut-after-switchover", writes, alone, cut_after_switchover},
+      {"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
       {"hidden-acknowledger", writes, alone, hidden_acknowledger},
       {"long-dead-replica", writes, alone, long_dead_replica},
       {"lost-acknowledgement", writes, alone, lost_acknowledgement},

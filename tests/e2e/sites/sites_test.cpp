@@ -55,7 +55,7 @@ TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
   on_three_sites([](Rounds& rounds) {
     std::istringstream chosen(variable("CHAOS_FAULTS",
                                        "master-starts-last crash-with-full-disk hidden-acknowledger site-power "
-                                       "promote-by-hand cut-after-reopening unsaved-transactions "
+                                       "promote-by-hand nodes-lost-after-reopening unsaved-transactions "
                                        "crash-with-fast-clock in-takeover"));
     for (std::string round; chosen >> round;) rounds.play(named_faults(round));
   });

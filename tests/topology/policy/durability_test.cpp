@@ -3,6 +3,7 @@
 #include "fleet.hpp"
 #include "policy/planning.hpp"
 #include "policy/recovery_history.hpp"
+#include "recovery/semi_sync.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -62,8 +63,7 @@ struct Declared {
         {.at = at, .gtid = up_to(last), .semi_sync = fleet["db1"].semi_sync, .waits_without_replicas = true});
   }
 
-  // The successor's host, or the refusal.
-  std::string fail_over(const RecoveryOrder& order = {}) {
+  recovery::MasterFailure lose_master(const RecoveryOrder& order = {}) {
     const auto topology = std::make_shared<const Topology>(fleet.build());
     Finding finding;
     finding.key = key("db1");
@@ -72,7 +72,12 @@ struct Declared {
     const FleetView view{topology, std::make_shared<const Annotations>(), topology_test::now,
                          std::make_shared<const ClusterRecords>(ClusterRecords{{finding.cluster.id, record}}),
                          std::make_shared<const OperationTimes>(operated_at)};
-    auto failure = observed_master_failure(view, {finding, policy, std::nullopt, pings}, order);
+    return observed_master_failure(view, {finding, policy, std::nullopt, pings}, order);
+  }
+
+  // The successor's host, or the refusal.
+  std::string fail_over(const RecoveryOrder& order = {}) {
+    auto failure = lose_master(order);
     if (db3_keeps_receiving) {
       failure.replicas.back().failure = "STOP REPLICA: access denied";
       failure.replicas.back().state.channels = fleet["db3"].channels;
@@ -123,6 +128,20 @@ TEST_CASE_METHOD(Declared, "A wait count of two tolerates one unread replica") {
   poll();
   fleet.check("db3").last_check_valid = false;
   CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A successor gets the semi-sync role that its master had before a restart") {
+  durability = GENERATE(Durability::wait, Durability::lose);
+  fleet["db1"].semi_sync.master_wait_for_replica_count = 2;
+  poll();
+  run_for(fleet["db1"], 1s);
+  fleet["db1"].read_only = true;
+  fleet["db1"].semi_sync = fleet["db2"].semi_sync;
+  const auto failure = lose_master();
+  const auto role = recovery::plan_semi_sync(failure.lost, failure.replicas.front().state, 2).wanted;
+  REQUIRE(role);
+  CHECK(role->enabled);
+  CHECK(role->wait_for_replica_count == 2);
 }
 
 TEST_CASE_METHOD(Declared, "A restarted replica proves nothing until the master has been read again") {

@@ -81,6 +81,7 @@ struct Ports {
   std::shared_ptr<Handle> handle = std::make_shared<Handle>();
   // Whether run_hooks would run commands. If it is empty, a takeover prepares for them, which lengthens its window.
   std::function<bool(HookMoment)> has_hooks{};
+  recovery::RecordHolders record_holders{};  // called before set-writeable opens a master
 };
 
 // Each change is journaled with its inverse before it is made, sent only to the server that the topology knows at that

@@ -37,6 +37,9 @@ struct DonorRequest {
   std::string binlog_file;  // of the dead master, in which the replicas have stopped; "" when it is not known
 };
 
+// Replaces the holders on record for a master, and returns when they are stored.
+using RecordHolders = std::function<boost::asio::awaitable<Result<void>>(InstanceKey master, CommitHolders)>;
+
 struct RecoveryOptions {
   // How to reach a server. Must not block or throw.
   std::function<mysql::ConnectOptions(const InstanceKey&)> connect_options;
@@ -66,6 +69,7 @@ struct RecoveryOptions {
   std::chrono::milliseconds rescue_timeout{30'000};  // for starting the donor and replicating from it
   // Called when the master has returned during a rescue; start_donor should then return soon. May be empty.
   std::function<void()> cancel_donor = {};
+  RecordHolders record_holders = {};  // called by open_master() before the master takes writes; may be empty
 };
 
 // What braces become in a call: see topology/views.hpp.

@@ -28,6 +28,7 @@ struct ReadOnlyMaster {
   // that needs enough replicas that can acknowledge.
   std::optional<mysql::SemiSyncSource> semi_sync = std::nullopt;
   Durability durability = Durability::undeclared;
+  CommitHolders holders = {};  // as on record, under Durability::wait
 };
 
 namespace detail {

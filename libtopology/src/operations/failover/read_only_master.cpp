@@ -28,7 +28,10 @@ class MasterOpening {
  public:
   MasterOpening(const asio::any_io_executor& executor, ReadOnlyMaster master, const RecoveryOptions& options,
                 Ports ports)
-      : master_(std::move(master)), context_(executor, ports, options), server_(context_.engine.server(master_.key)) {
+      : master_(std::move(master)),
+        context_(executor, ports, options),
+        server_(context_.engine.server(master_.key)),
+        record_holders_(options.record_holders) {
     context_.report.uid = master_.uid;
     context_.report.failed = master_.key;
     if (master_.identity) {
@@ -44,13 +47,16 @@ class MasterOpening {
   asio::awaitable<bool> prepare();
   asio::awaitable<bool> look();
   asio::awaitable<bool> open();
-  Task look_at_master();
+  Task read_master(Result<void>& read);
+  void judge_master(const Result<void>& read);
+  Task record_holders();
   void refuse(RecoveryEnd end, const InstanceKey& instance, std::string reason);
 
   ReadOnlyMaster master_;
   RecoveryContext context_;
   operations::Server& server_;  // the master
-  mysql::Changes first_;        // before it takes writes
+  RecordHolders record_holders_;
+  operations::Reopening reopening_;
   bool is_open_ = false;
 };
 
@@ -76,8 +82,11 @@ asio::awaitable<bool> MasterOpening::prepare() {
 
 // ---- Looking -------------------------------------------------------------------------------------------------------
 
-asio::awaitable<void> MasterOpening::look_at_master() {
-  const auto read = co_await server_.read();
+asio::awaitable<void> MasterOpening::read_master(Result<void>& read) {
+  read = co_await server_.read();
+}
+
+void MasterOpening::judge_master(const Result<void>& read) {
   const auto& state = server_.state;
   if (!read) {
     refuse(RecoveryEnd::failed, master_.key, read.error().message());
@@ -91,13 +100,18 @@ asio::awaitable<void> MasterOpening::look_at_master() {
 asio::awaitable<bool> MasterOpening::look() {
   const auto begun = steady_clock::now();
   std::vector<Task> tasks;
-  tasks.push_back(look_at_master());
+  auto read = Result<void>();
+  tasks.push_back(read_master(read));
   std::vector<operations::Server*> replicas;
   for (const auto& replica : master_.replicas) {
     replicas.push_back(&context_.engine.server(replica));
   }
   tasks.push_back(context_.engine.read_all(replicas));
   co_await run_all(std::move(tasks));
+  if (read) {
+    read = co_await await_restarted_holders(context_.engine, server_, replicas, master_.holders);
+  }
+  judge_master(read);
   if (!context_.report.errors.empty()) {
     co_return false;
   }
@@ -105,20 +119,33 @@ asio::awaitable<bool> MasterOpening::look() {
     refuse(RecoveryEnd::master_is_alive, master_.key, "takes writes already");
     co_return false;
   }
-  auto reopening = co_await assess_reopening(server_, replicas, master_);
-  if (auto veto = first_veto(safety::may_any_take_writes(reopening.facts)); !veto.empty()) {
+  reopening_ = co_await assess_reopening(server_, replicas, master_);
+  if (auto veto = first_veto(safety::may_any_take_writes(reopening_.facts)); !veto.empty()) {
     refuse(RecoveryEnd::refused, master_.key, std::move(veto));
     co_return false;
   }
-  first_ = std::move(reopening.first);
   context_.done(Step::look_again, begun, master_.key, is_open_ ? "takes writes already" : "answers and is read-only");
   co_return true;
 }
 
 // ---- Opening -------------------------------------------------------------------------------------------------------
 
+// The earlier record remains true, so a failure does not keep the master read-only.
+asio::awaitable<void> MasterOpening::record_holders() {
+  if (!reopening_.holders || !record_holders_) {
+    co_return;
+  }
+  const auto begun = steady_clock::now();
+  const auto recorded = co_await record_holders_(master_.key, *reopening_.holders);
+  if (!recorded) {
+    context_.failed(Step::save_evidence, begun, master_.key,
+                    "cannot record its semi-sync replicas: " + recorded.error().message());
+  }
+}
+
 asio::awaitable<bool> MasterOpening::open() {
   if (!is_open_) {
+    co_await record_holders();
     JournalEntry entry{.step = Step::promote, .instance = master_.key, .message = "opening it for writes again"};
     const bool allowed = co_await context_.begin(std::move(entry));
     if (!allowed) {
@@ -126,7 +153,7 @@ asio::awaitable<bool> MasterOpening::open() {
     }
     const auto begun = steady_clock::now();
     const auto running = context_.show_running(Step::promote, master_.key, "opening it for writes again");
-    for (const auto& change : first_) {
+    for (const auto& change : reopening_.first) {
       const auto restored = co_await context_.engine.attempt(server_, change);
       if (!restored) {
         context_.failed(Step::promote, begun, master_.key, "cannot restore semi-sync: " + restored.error().message());
