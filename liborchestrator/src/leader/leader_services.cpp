@@ -47,6 +47,11 @@ asio::awaitable<void> rename_annotations(api::OperatorStore& operators, Renaming
   }
 }
 
+// The recorder logs a failure and tries again.
+asio::awaitable<void> store_topology(Recorder& recorder) {
+  [[maybe_unused]] const auto stored = co_await recorder.flush();
+}
+
 topology::ReaderChoice reader_choice(const state::Annotations& annotations, const topology::InstanceKey& replica) {
   const auto tags = annotations.tags.find(replica);
   const auto has = [&](const char* name) { return tags != annotations.tags.end() && tags->second.contains(name); };
@@ -181,6 +186,7 @@ topology::SupervisorPorts LeaderServices::supervisor_ports(const asio::any_io_ex
     return api::analysis_json(finding, {.now = std::chrono::system_clock::now(), .hostname = hostname, .order = order});
   };
   result.hold = [self = weak_from_this()] { return self.lock(); };
+  result.store_topology = [this] { return store_topology(*recorder_); };
   result.store_health = [this] { return publishing_->health(); };
   result.find_state_server = [backend = configuration.backend] { return read_state_server(backend); };
   return result;

@@ -1,6 +1,7 @@
 // What a cluster promises for its acknowledged commits.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <vector>
@@ -24,6 +25,11 @@ inline constexpr std::chrono::milliseconds endless_semi_sync_timeout{4'294'967'2
 // Whether a master with these settings waits for a replica throughout any failover.
 [[nodiscard]] inline bool waits_indefinitely(const SemiSync& master) noexcept {
   return master.master_enabled && master.master_status && master.master_timeout >= std::chrono::hours(1);
+}
+
+// How many replicas must have each commit of such a master; 0 for any other.
+[[nodiscard]] inline std::uint32_t guaranteed_copies(const SemiSync& master) noexcept {
+  return waits_indefinitely(master) ? std::max(1U, master.master_wait_for_replica_count) : 0;
 }
 
 // One run of a replica's server. A restart may delete the relay log.

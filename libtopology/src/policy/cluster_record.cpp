@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
-                       missing_events, durability, holders, members, notes))
+                       missing_events, durability, holders, members, notes, successor))
 
 namespace {
 
@@ -62,7 +62,7 @@ void follow_holders(CommitHolders& holders, const Topology& topology, const Node
       unseen.push_back({node.key(), node.instance()->started});
     }
   }
-  const auto wait_count = std::max(1U, server.semi_sync.master_wait_for_replica_count);
+  const auto wait_count = guaranteed_copies(server.semi_sync);
   const bool has_unseen_clients = server.semi_sync.master_clients > connected.size();
   const auto has_ended = [&](const ReplicaProcess& holder) {
     const auto now = std::ranges::find(connected, holder.key, &ReplicaProcess::key);
@@ -116,13 +116,29 @@ const Node* serving_master(const Topology& topology, const Cluster& cluster) {
                                                                                                               : nullptr;
 }
 
+ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor, CommitHolders holders,
+                             const Topology& topology) {
+  const auto index = topology.find(successor);
+  for (const auto replica : index ? topology.node(*index).replicas : std::vector<NodeIndex>()) {
+    const auto& node = topology.node(replica);
+    if (recovery::is_acknowledging(node) &&
+        std::ranges::count(holders.replicas, node.key(), &ReplicaProcess::key) == 0) {
+      holders.replicas.push_back({node.key(), node.instance()->started});
+    }
+  }
+  record.successor = successor;
+  record.holders = record.holders.wait_count > 0 && holders.wait_count > 0 ? std::move(holders) : CommitHolders();
+  return record;
+}
+
 // The old master is to acknowledge in place of the replica that was promoted.
 ClusterRecord inherited(ClusterRecord record, const InstanceKey& successor) {
   entry_of(record.replicas, record.master) = {.key = record.master, .acknowledges = {.wanted = 1}};
+  if (std::exchange(record.successor, std::nullopt) != successor) {
+    record.holders = {};
+  }
   record.master = successor;
   record.started = {};
-  record.holders.replicas.clear();
-  record.holders.baseline = {};
   for (auto& event : std::exchange(record.events, {})) {
     if (std::ranges::count(record.missing_events, event) == 0) {
       record.missing_events.push_back(std::move(event));
@@ -145,6 +161,9 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
                       const std::vector<mysql::ScheduledEvent>* events) {
   const auto& role = master.instance()->semi_sync;
   const auto process = follow_start(record.started, master);
+  if (std::exchange(record.successor, std::nullopt)) {  // an operator has chosen another master
+    record.holders = {};
+  }
   follow_value(record.wait_count, role.master_enabled ? std::max(1U, role.master_wait_for_replica_count) : 0, process);
   for (const auto& note : record.notes) {
     record.wait_count.wanted =

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,10 @@ struct ClusterRecord {
   CommitHolders holders{};                              // kept under Durability::wait
   std::vector<InstanceKey> members{};                   // sorted; see follow_members()
   std::vector<MemberNote> notes{};
+  std::optional<InstanceKey> successor{};  // promoted since `master` was last seen to take writes
+
+  // The server that `holders` is about.
+  [[nodiscard]] const InstanceKey& last_writer() const noexcept { return successor ? *successor : master; }
 
   // It has something that a successor must get.
   [[nodiscard]] bool has_settings() const noexcept {
@@ -63,7 +68,12 @@ using ClusterRecords = std::map<ClusterId, ClusterRecord>;
 // The writable master that answered its last probe; null when the cluster has none, or is a replication group.
 [[nodiscard]] const Node* serving_master(const Topology& topology, const Cluster& cluster);
 
-// A recovery or takeover has made the server the master.
+// Stored with the end of a recovery or takeover, since the successor may be lost before its first probe. The replicas
+// that it had before are added to `holders`.
+[[nodiscard]] ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor, CommitHolders holders,
+                                           const Topology& topology);
+
+// A recovery or takeover has made the server the master, and it has been seen to take writes.
 [[nodiscard]] ClusterRecord inherited(ClusterRecord record, const InstanceKey& successor);
 
 // A takeover gives the successor the settings that the master has at that moment, after its hooks. They may be newer

@@ -61,36 +61,39 @@ class Scope {
     return replicas;
   }
 
-  // A master that dies just after its promotion is judged by its predecessor's record: semi-sync was in effect before
-  // it took writes, and the predecessor may have become one of its replicas.
   void add_durability(LostMaster& lost, std::span<const Contender> replicas) const {
     const auto& record = view_.record_of(details_.finding.cluster.id);
     const auto* const cluster = lost_ ? &topology_.cluster_of(topology_.node(*lost_)) : nullptr;
     // During a promotion the lost master may head a cluster without the alias.
     const bool is_current = cluster != nullptr && cluster->id == details_.finding.cluster.id;
-    lost.durability = lost.standby_of ? Durability::undeclared
-                      : is_current    ? details_.settings.durability(*cluster)
-                                      : record.durability;
-    if (lost.durability != Durability::undeclared && lost.instance && lost.instance->read_only &&
-        !is_same_start(lost.instance->started, record.started)) {
-      lost.wait_count_before_restart = static_cast<std::uint32_t>(record.wait_count.actual);
+    const auto declared = is_current ? details_.settings.durability(*cluster) : record.durability;
+    // A successor that is lost before its first probe still appears to replicate from its predecessor.
+    if (record.successor == lost.key) {
+      lost.standby_of.reset();
+      lost.last_seen = lost.last_seen.united(record.holders.baseline);
     }
-    if (lost.durability != Durability::wait) {
+    const auto* const writer =
+        lost.standby_of ? topology_.node(*topology_.find(*lost.standby_of)).instance() : lost.instance.get();
+    if (declared != Durability::undeclared && writer != nullptr && writer->read_only &&
+        (record.successor || !is_same_start(writer->started, record.started))) {
+      lost.recorded_wait_count = static_cast<std::uint32_t>(record.wait_count.actual);
+    }
+    lost.durability = lost.standby_of ? Durability::undeclared : declared;
+    if (lost.durability != Durability::wait || record.last_writer() != lost.key) {
       return;
     }
     lost.holders = record.holders;
-    const bool is_inherited = record.master != lost.key;
-    if (is_inherited) {
-      lost.holders.replicas.push_back({record.master, record.started});
-    }
     std::erase_if(lost.holders.replicas, [&](const ReplicaProcess& holder) {
-      if (std::ranges::any_of(replicas, [&](const Contender& each) { return each.instance->key == holder.key; })) {
+      const auto index = topology_.find(holder.key);
+      if (!index ||
+          std::ranges::any_of(replicas, [&](const Contender& each) { return each.instance->key == holder.key; })) {
         return false;
       }
-      const auto index = topology_.find(holder.key);
-      const bool is_moved = holder.key != lost.key && index && topology_.node(*index).master.has_value();
-      lost.moved_holders += is_moved ? 1 : 0;
-      return is_moved || is_inherited;
+      // Just after a promotion, only a server that answers is known not to follow the successor.
+      const auto& node = topology_.node(*index);
+      const bool is_elsewhere = record.successor ? node.observation->check.last_check_valid : node.master.has_value();
+      lost.moved_holders += is_elsewhere && node.master ? 1 : 0;
+      return is_elsewhere;
     });
     for (const auto& replica : replicas) {
       const auto& server = *replica.instance;

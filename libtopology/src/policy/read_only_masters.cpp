@@ -51,7 +51,7 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   const auto& record = view.record_of(finding.cluster.id);
   master.durability = lost.durability;
   master.last_seen = master.last_seen.united(lost.holders.baseline);
-  if (lost.durability == Durability::wait && record.master == master.key) {
+  if (lost.durability == Durability::wait && record.last_writer() == master.key) {
     master.holders = record.holders;
   }
   // The same process has the role that an operator has left it with.

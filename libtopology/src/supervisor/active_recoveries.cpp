@@ -112,6 +112,23 @@ void ActiveRecoveries::note_takeover(const Finding& master, const InstanceKey& s
   on_ended_();
 }
 
+void ActiveRecoveries::detach_lost_successors() {
+  auto& discovery = parts_.discovery;
+  for (const auto& old : deposed_masters_->all()) {
+    if (!old.was_master || !old.is_replaced || is_busy(old.cluster_id) || !parts_.monitor.is_dead(old.successor)) {
+      continue;
+    }
+    const auto is_outdated = [&](const ReplicationChannel& channel) {
+      return discovery.resolved(channel.source) == old.key;
+    };
+    const auto seen = discovery.observation(old.successor);
+    if (seen && seen->instance && std::ranges::any_of(seen->instance->channels, is_outdated)) {
+      discovery.note_successor(old.cluster_id, old.successor);
+      discovery.amend(old.successor, [&](Instance& successor) { std::erase_if(successor.channels, is_outdated); });
+    }
+  }
+}
+
 void ActiveRecoveries::look_at_roles(const Topology& topology) {
   deposed_masters_->update_rivals(topology);
   std::erase_if(promoted_, [&](const auto& promoted) {

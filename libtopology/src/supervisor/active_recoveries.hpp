@@ -49,6 +49,9 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   // The picture may not yet show who follows the new master.
   [[nodiscard]] bool has_just_recovered() const noexcept;
   void look_at_roles(const Topology& topology);
+  // A successor that is lost before its promotion has been probed and stored still appears to replicate from its
+  // predecessor. This corrects the topology, so that it is shown and replaced as the master.
+  void detach_lost_successors();
   // Another one has taken its place, or it is not known yet whether one has.
   [[nodiscard]] bool may_be_deposed(const InstanceKey& instance) const;
   // Why it must not be replaced automatically: it is an old master, and the promotion of one of its replicas would

@@ -52,6 +52,17 @@ HookPort hooks_of(const RecoveryOrder& order, const RecoveryTools& tools) {
   return order.without_hooks ? HookPort() : tools.parts.hooks;
 }
 
+std::vector<Command> record_successor(const RecoveryParts& parts, const ClusterId& cluster, const Topology& before,
+                                      const RecoveryReport& report) {
+  const auto found = parts.records->find(cluster);
+  if (found == parts.records->end() || !found->second.has_settings()) {
+    return {};
+  }
+  auto& record = found->second;
+  record = with_successor(std::move(record), *report.successor, report.holders, before);
+  return {SaveClusterRecord{cluster, encode(record)}};
+}
+
 }  // namespace
 
 std::string new_uid() {
@@ -87,6 +98,8 @@ JournalTerms journal_terms(const Finding& finding, const RecoveryRun& run, const
   terms.blocks_since = terms.detection.detected_at -
                        recovery_block_of(finding.cluster.id, *tools.parts.discovery.topology(), tools.policy);
   terms.has_post_hooks = has_post_hooks(hooks_of(order, tools), kind_of(finding));
+  terms.on_replaced = [&parts = tools.parts, cluster = finding.cluster.id, before = tools.parts.discovery.topology()](
+                          const RecoveryReport& report) { return record_successor(parts, cluster, *before, report); };
   terms.log = tools.parts.log;
   if (order.is_takeover()) {
     terms.has_post_hooks = terms.has_post_hooks || tools.parts.hooks.has_commands(HookMoment::post_graceful_takeover);

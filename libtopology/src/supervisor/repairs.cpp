@@ -69,7 +69,7 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
     co_return;
   }
   auto record = records_[cluster.id];
-  if (record.master != master->key() && record.has_settings()) {
+  if ((record.master != master->key() || record.successor == master->key()) && record.has_settings()) {
     RecoveryQuery query{.cluster_id = cluster.id, .successor = master->key(), .stage = RecoveryStage::ended};
     query.page.size = 1;
     const auto question = [query](StoreView& view) { return view.recoveries(query); };
@@ -78,7 +78,7 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
       co_return;
     }
     const bool is_promoted =
-        !found->empty() && (found->front().ended_at > record.since ||
+        !found->empty() && (record.successor == master->key() || found->front().ended_at > record.since ||
                             (found->front().key == record.master && record.durability != Durability::undeclared));
     const auto uid = is_promoted ? found->front().uid : std::string();
     const auto read_steps = [uid](StoreView& view) { return view.steps(uid); };
@@ -137,8 +137,11 @@ asio::awaitable<Result<void>> Repairs::record_holders(InstanceKey master, Commit
   const auto topology = tools_.parts.discovery.topology();
   const auto index = topology->find(master);
   const auto record = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
-  if (record != records_.end() && record->second.master == master) {
+  if (record != records_.end() && record->second.last_writer() == master) {
     record->second.holders = std::move(holders);
+  }
+  if (tools_.parts.store_topology) {  // it identifies the master's new process
+    co_await tools_.parts.store_topology();
   }
   const auto saved = co_await save();
   co_return saved;

@@ -147,7 +147,8 @@ asio::awaitable<Result<void>> StoredJournal::finish(const RecoveryReport& report
   recovery.participants = report.followers;
   recovery.errors.clear();
   std::ranges::transform(report.errors, std::back_inserter(recovery.errors), log_text);
-  std::vector<Command> commands;
+  const bool is_replaced = report.successful() && report.successor && terms_.kind == RecoveredKind::master;
+  auto commands = is_replaced && terms_.on_replaced ? terms_.on_replaced(report) : std::vector<Command>();
   for (const auto& step : report.steps) {
     commands.emplace_back(RecordRecoveryStep{outcome_remark(recovery.uid, step, origin())});
   }

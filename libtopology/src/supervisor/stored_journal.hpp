@@ -33,6 +33,8 @@ struct JournalTerms {
   std::vector<RecoveryStep> last_remarks{};  // recorded together with the end
   Log log{};
   std::function<std::string(const InstanceKey&)> alias_of = [](const auto&) { return std::string(); };
+  // What is stored together with the end if a master has been replaced. May be empty.
+  std::function<std::vector<Command>(const recovery::RecoveryReport&)> on_replaced{};
 };
 
 // Belongs to one recovery; the state outlives it. Every entry is committed by a majority before record() returns, and

@@ -231,6 +231,7 @@ void Supervisor::Impl::look() {
   if (stopped_) {
     return;
   }
+  active_->detach_lost_successors();
   const auto now = parts_.view();
   if (now.topology != watched_) {
     watched_ = now.topology;

@@ -1,6 +1,8 @@
 // The record is made at the end: until then the journal of the operation says what is left to do.
 #include "supervisor/takeover_record.hpp"
 
+#include <set>
+
 #include "engine/operation_journal.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/recovery/journal.hpp"
@@ -55,6 +57,26 @@ recovery::RecoveryReport as_recovery(const InstanceKey& master, const operations
     }
   }
   return result;
+}
+
+TransactionSet handed_over_in(const std::string& operation_journal) {
+  const auto saved = operations::decode_journal(operation_journal);
+  return saved && saved->takeover ? saved->takeover->final_transactions : TransactionSet();
+}
+
+// The old master, and those of its semi-sync replicas that may have been moved.
+std::vector<ReplicaProcess> possible_holders(const InstanceKey& master, const operations::Report& report,
+                                             const Discovery& discovery) {
+  std::set<InstanceKey> keys{master};
+  std::ranges::transform(report.replicas, std::inserter(keys, keys.end()), &operations::ReplicaResult::key);
+  std::vector<ReplicaProcess> holders;
+  for (const auto& key : keys) {
+    const auto seen = discovery.observation(key);
+    if (seen && seen->instance && (key == master || seen->instance->semi_sync.replica_enabled)) {
+      holders.push_back({key, seen->instance->started});
+    }
+  }
+  return holders;
 }
 
 }  // namespace
@@ -170,8 +192,7 @@ recovery::JournalEntry TakeoverRecord::evidence(const operations::Report& report
 // and the last transactions of the old master would count as errant on every other server.
 void TakeoverRecord::note_role(const operations::Report& report) const {
   auto& discovery = tools_.parts.discovery;
-  const auto saved = operations::decode_journal(operation_journal_);
-  const auto handed_over = saved && saved->takeover ? saved->takeover->final_transactions : TransactionSet();
+  const auto handed_over = handed_over_in(operation_journal_);
   discovery.amend(*report.successor, [&](Instance& successor) {
     const auto executed = TransactionSet::parse(Flavour::mysql, successor.executed_gtid_set);
     if (executed && !handed_over.empty() && handed_over.mysql() != nullptr) {
@@ -191,6 +212,9 @@ void TakeoverRecord::note_role(const operations::Report& report) const {
 asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& report) {
   if (report.is_promoted) {
     note_role(report);
+    if (tools_.parts.store_topology) {
+      co_await tools_.parts.store_topology();
+    }
   }
   const auto question = [uid = journal_.recovery().uid](StoreView& view) { return view.recoveries({.uid = uid}); };
   const auto known = co_await tools_.parts.store.ask(question);
@@ -205,6 +229,8 @@ asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& r
   auto result = as_recovery(finding_.key, report);
   result.uid = journal_.recovery().uid;
   result.epoch = *epoch;
+  result.holders = {report.semi_sync_wait_count, handed_over_in(operation_journal_),
+                    possible_holders(finding_.key, report, tools_.parts.discovery)};
   const bool has_rejoined = std::ranges::count(report.replicas, finding_.key, &operations::ReplicaResult::key) > 0;
   if (has_rejoined) {
     journal_.add_last_remark(settlement_remark({.key = finding_.key, .recovery_uid = result.uid}, Settlement::rejoined,

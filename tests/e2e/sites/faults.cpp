@@ -15,36 +15,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const Hosts all_nodes{node_host(0), node_host(1), node_host(2)};
-
-void isolate(Scene& scene, const Hosts& hosts) {
-  scene.sites.cut(hosts, all_but(hosts));
-}
-
 void power_off(Scene& scene, const Hosts& hosts) {
   isolate(scene, hosts);
   scene.sites.kill(hosts);
-}
-
-void take_down(Scene& scene, const Hosts& hosts) {
-  switch (scene.below(4)) {
-    case 0:
-      return scene.sites.kill(hosts);
-    case 1:
-      return scene.sites.freeze(hosts);
-    case 2:
-      return isolate(scene, hosts);
-    default:
-      return power_off(scene, hosts);
-  }
-}
-
-void crash_master(Scene& scene) {
-  scene.sites.kill({database_host(scene.master)});
-}
-
-void in_background(Scene& scene, const std::string& command) {
-  scene.commands.push_back(std::async(std::launch::async, [&sites = scene.sites, command] { sites.order(command); }));
 }
 
 // Takes the hosts down at one of the leader's first statements that change a server.
@@ -128,9 +101,7 @@ void hold_appliers(Scene& scene) {
 }
 
 void demand_wait(Scene& scene) {
-  const auto waits = [&] {
-    return scene.sites.ask("audit-recovery | head -n 4 | grep -q 'the failover waits'").exit_status == 0;
-  };
+  const auto waits = [&] { return is_failover_waiting(scene); };
   demand(!scene.sites.takes_writes(3s) && within(30s, waits), "the failover does not wait for proof");
 }
 
@@ -139,68 +110,6 @@ void master_starts_last(Scene& scene) {
   scene.sites.kill(all_but({store_host}));
   scene.sites.start(all_but({store_host, database_host(scene.master)}));
   demand_wait(scene);
-}
-
-void restart_all(Scene& scene) {
-  scene.sites.kill(all_but({store_host}));
-  scene.sites.start({database_host(0), database_host(1), database_host(2)});
-  scene.sites.start(all_nodes);
-}
-
-// Returns before a probe is likely to have seen the change.
-void await_opening(Scene& scene, Site site) {
-  auto server = scene.sites.server(site).connect(sandbox::root_account());
-  const auto question =
-      "SELECT CONCAT(@@read_only + 0, @@rpl_semi_sync_" + scene.sites.pick("master", "source") + "_enabled + 0)";
-  std::string flags;
-  demand(support::wait_until([&] { return (flags = server.query(question).scalar()).starts_with('0'); }, 40s, 2ms),
-         "the master stays read-only");
-  demand(flags == "01", "the master takes writes without semi-sync");
-}
-
-// The next leader has no ping of the lost master, only what was stored.
-void cut_and_restart_nodes(Scene& scene, Site site) {
-  scene.sites.kill(all_nodes);
-  isolate(scene, hosts_of(site));
-  scene.sites.start(all_nodes);
-}
-
-void cut_after_reopening(Scene& scene) {
-  restart_all(scene);
-  await_opening(scene, scene.master);
-  scene.sites.hold(scene.below(4) * 100ms);
-  isolate(scene, hosts_of(scene.master));
-}
-
-void nodes_lost_after_reopening(Scene& scene) {
-  restart_all(scene);
-  await_opening(scene, scene.master);
-  cut_and_restart_nodes(scene, scene.master);
-}
-
-void cut_after_set_writeable(Scene& scene) {
-  auto& sites = scene.sites;
-  const auto succeeds = [&](const std::string& command) {
-    return within(30s, [&] { return sites.ask(command).exit_status == 0; });
-  };
-  sites.order("disable-global-recoveries");
-  restart_all(scene);
-  demand(succeeds("set-writeable " + sites.server(scene.master).endpoint()), "set-writeable fails");
-  cut_and_restart_nodes(scene, scene.master);
-  demand(succeeds("enable-global-recoveries"), "recoveries stay disabled");
-}
-
-// In a quarter of the rounds the leader is in the successor's site.
-void cut_after_switchover(Scene& scene) {
-  const auto command = "switchover shop " + scene.sites.server(scene.replica).endpoint();
-  demand(scene.sites.order(command).exit_status == 0, "the switchover fails");
-  isolate(scene, hosts_of(scene.replica));
-}
-
-void successor_lost_in_switchover(Scene& scene) {
-  in_background(scene, "switchover shop " + scene.sites.server(scene.replica).endpoint());
-  await_opening(scene, scene.replica);
-  scene.below(2) == 0 ? take_down(scene, hosts_of(scene.replica)) : cut_and_restart_nodes(scene, scene.replica);
 }
 
 void crash_loop(Scene& scene) {
@@ -249,11 +158,6 @@ void reloads(Scene& scene) {
 }
 
 // ---- An operator's own SQL -----------------------------------------------------------------------------------------
-
-void by_hand(Scene& scene, Site site, const std::string& statement) {
-  say("the operator runs on db" + std::to_string(site) + ": " + statement);
-  scene.sites.sql(site, statement);
-}
 
 void stop_thread(Scene& scene) {
   const std::string thread = scene.below(2) == 0 ? "IO_THREAD" : "SQL_THREAD";
@@ -337,6 +241,40 @@ void promote_by_hand(Scene& scene) {
 
 }  // namespace
 
+void isolate(Scene& scene, const Hosts& hosts) {
+  scene.sites.cut(hosts, all_but(hosts));
+}
+
+void take_down(Scene& scene, const Hosts& hosts) {
+  switch (scene.below(4)) {
+    case 0:
+      return scene.sites.kill(hosts);
+    case 1:
+      return scene.sites.freeze(hosts);
+    case 2:
+      return isolate(scene, hosts);
+    default:
+      return power_off(scene, hosts);
+  }
+}
+
+void crash_master(Scene& scene) {
+  scene.sites.kill({database_host(scene.master)});
+}
+
+void in_background(Scene& scene, const std::string& command) {
+  scene.commands.push_back(std::async(std::launch::async, [&sites = scene.sites, command] { sites.order(command); }));
+}
+
+void by_hand(Scene& scene, Site site, const std::string& statement) {
+  say("the operator runs on db" + std::to_string(site) + ": " + statement);
+  scene.sites.sql(site, statement);
+}
+
+bool is_failover_waiting(Scene& scene) {
+  return scene.sites.ask("audit-recovery | head -n 4 | grep -q 'the failover waits'").exit_status == 0;
+}
+
 void demand(bool holds, const char* violation) {
   if (!holds) throw std::runtime_error(violation);
 }
@@ -390,14 +328,16 @@ const std::vector<Fault>& faults() {
       {"nodes-lost-after-reopening", writes, alone, nodes_lost_after_reopening},
       {"cut-after-set-writeable", writes, alone, cut_after_set_writeable},
       {"cut-after-switchover", writes, alone, cut_after_switchover},
-      {"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
+            {"cut-after-forced-failover", writes, alone, cut_after_forced_failover},
+{"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
       {"hidden-acknowledger", writes, alone, hidden_acknowledger},
       {"long-dead-replica", writes, alone, long_dead_replica},
       {"lost-acknowledgement", writes, alone, lost_acknowledgement},
       {"in-drain", writes, alone, interrupt_drain},
       {"in-rejoin", writes, alone, interrupt_rejoin},
       {"second-failure", nothing, alone, second_failure},
-      {"crash-with-full-disk", writes, alone, [](Scene& s) {
+            {"lagging-survivor", nothing, alone, lagging_survivor},
+{"crash-with-full-disk", writes, alone, [](Scene& s) {
          s.sites.fill_disk(s.leader);
          crash_master(s);
        }},

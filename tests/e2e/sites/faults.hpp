@@ -50,4 +50,22 @@ void kill_donor(Scene& scene);
 void kill_copying_leader(Scene& scene);
 void kill_master_in_copy(Scene& scene);
 
+// opening_faults.cpp
+void cut_after_reopening(Scene& scene);
+void nodes_lost_after_reopening(Scene& scene);
+void cut_after_set_writeable(Scene& scene);
+void cut_after_switchover(Scene& scene);
+void cut_after_forced_failover(Scene& scene);
+void lagging_survivor(Scene& scene);
+void successor_lost_in_switchover(Scene& scene);
+
+// Steps that several faults share.
+inline const Hosts all_nodes{node_host(0), node_host(1), node_host(2)};
+void isolate(Scene& scene, const Hosts& hosts);
+void take_down(Scene& scene, const Hosts& hosts);
+void crash_master(Scene& scene);
+[[nodiscard]] bool is_failover_waiting(Scene& scene);
+void in_background(Scene& scene, const std::string& command);
+void by_hand(Scene& scene, Site site, const std::string& statement);
+
 }  // namespace e2e::sites

@@ -187,6 +187,60 @@ TEST_CASE_METHOD(Declared, "There is no proof without semi-sync, or with an unkn
   CHECK_FALSE(record.wait_count.is_lowered());  // the operator's choice is not repaired
 }
 
+// db1 has just replaced db0, with transactions that its replicas have not received yet.
+struct JustPromoted : Declared {
+  JustPromoted() {
+    fleet["db1"].executed_gtid_set = up_to(12);
+    holders.baseline = TransactionSet::parse(Flavour::mysql, up_to(12)).value();
+    record.master = key("db0");
+  }
+
+  void end_recovery() {
+    record = decode_cluster_record(encode(with_successor(record, key("db1"), holders, fleet.build()))).value();
+  }
+
+  CommitHolders holders = record.holders;
+};
+
+TEST_CASE_METHOD(JustPromoted, "A second failover needs the commits that the first master had acknowledged") {
+  SECTION("before the first probe") {
+    end_recovery();
+  }
+  SECTION("after it") {
+    end_recovery();
+    record = inherited(record, key("db1"));
+    poll();
+  }
+  SECTION("after a promotion by an earlier release") {
+    record = inherited(record, key("db1"));
+    poll();
+  }
+  CHECK_THAT(fail_over(), Contains("lacks commits that may have been acknowledged"));
+  fleet["db2"].executed_gtid_set = up_to(12);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(JustPromoted, "The record of its predecessor proves nothing for a new master") {
+  fleet["db2"].executed_gtid_set = up_to(12);
+  fleet["db1"].read_only = true;  // as it was last probed
+  SECTION("it was opened without semi-sync") {
+    holders.wait_count = 0;
+    end_recovery();
+    CHECK_THAT(fail_over(), Contains("has not been seen to wait"));
+  }
+  SECTION("its promotion is not on record") {
+    CHECK_THAT(fail_over(), Contains("has not been seen to wait"));
+  }
+  SECTION("a replica was lost with it, before a probe had seen the move") {
+    fleet.add("db0", "", as_set_up).add("db4", "db0", as_set_up);
+    holders.replicas.push_back({key("db4"), fleet["db4"].started});
+    end_recovery();
+    CHECK(fail_over() == "db2");
+    fleet.check("db4").last_check_valid = false;
+    CHECK_THAT(fail_over(), Contains("db4:3306"));
+  }
+}
+
 TEST_CASE_METHOD(Declared, "Commits do not change the stored record") {
   const auto before = record;
   fleet["db1"].executed_gtid_set = up_to(500);

@@ -44,8 +44,8 @@ struct LostMaster {
   std::vector<InstanceKey> restarted_holders = {};
   // Replicas that a planned operation has changed since the last ping. It deletes no relay log that is still needed.
   std::vector<InstanceKey> operated_replicas = {};
-  // Its semi-sync wait count when it last took writes, if its last measurement is from a restart after that.
-  std::uint32_t wait_count_before_restart = 0;
+  // The cluster's semi-sync wait count, if the master has not been seen to take writes since its restart or promotion.
+  std::uint32_t recorded_wait_count = 0;
 };
 
 // One server that might take its place, as it is after its receiver was stopped.

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "topology/durability.hpp"
 #include "topology/recovery/certificate.hpp"
 #include "topology/recovery/choice.hpp"
 
@@ -77,6 +78,7 @@ struct RecoveryReport {
   std::vector<InstanceKey> may_be_writable{};
   std::vector<StepReport> steps{};
   std::vector<std::string> errors{};
+  CommitHolders holders{};  // of the successor of a master, since it was made writable
 
   [[nodiscard]] bool successful() const noexcept { return end == RecoveryEnd::recovered; }
 };

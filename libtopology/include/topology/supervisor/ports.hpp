@@ -77,6 +77,10 @@ struct SupervisorPorts {
   // and again if no other master is published. Each must return within two seconds. Both may be empty.
   std::function<boost::asio::awaitable<void>(std::string alias)> pause_writes;
   std::function<boost::asio::awaitable<void>(std::string alias)> resume_writes;
+
+  // Stores the latest observations for the next leader without the usual delay, after a master's role has changed. It
+  // reports its own errors. May be empty.
+  std::function<boost::asio::awaitable<void>()> store_topology;
 };
 
 }  // namespace topology::supervisor

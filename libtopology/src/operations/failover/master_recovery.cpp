@@ -76,6 +76,7 @@ class MasterRecovery {
 
   [[nodiscard]] JournalEntry evidence() const;
   void draw_certificate();
+  void list_holders();
 
   MasterFailure failure_;
   RecoveryOptions options_;
@@ -381,6 +382,17 @@ void MasterRecovery::draw_certificate() {
   report_.certificate->rescued = succession_.rescued();
 }
 
+// A replica that has failed may have been moved before that.
+void MasterRecovery::list_holders() {
+  report_.holders.baseline = succession_.transactions();
+  for (const auto& replica : replicas_.all()) {
+    const auto& state = replica->contender().state;
+    if (replica->key() != report_.successor && state.semi_sync.replica_enabled) {
+      report_.holders.replicas.push_back({replica->key(), state.started});
+    }
+  }
+}
+
 // The successor's session does one thing at a time.
 asio::awaitable<void> MasterRecovery::settle_successor() {
   co_await forget_source();
@@ -444,6 +456,7 @@ asio::awaitable<RecoveryReport> MasterRecovery::run() {
     }
     co_await hand_over();
     draw_certificate();
+    list_holders();
   } else {
     co_await replicas_.thaw();
     const auto* const other = replicas_.other_master();

@@ -119,6 +119,8 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
     start_ = co_await successor_->log_position();
   }
   report_.successor_coordinates = start_.empty() ? "" : start_.to_string();
+  const auto& since_opening = promoted_.state.read_only ? successor_->server().state : promoted_.state;
+  report_.holders.wait_count = guaranteed_copies(since_opening.semi_sync);
   done = co_await make_writable();
   if (done) {
     attempt = Attempt::succeeded;
@@ -171,6 +173,9 @@ asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
   if (plan.wanted) {
     const auto wanted = *plan.wanted;
     set = co_await successor_->set_semi_sync(wanted);
+    if (set || is_outcome_unknown(set.error())) {
+      report_.holders.wait_count = std::min(report_.holders.wait_count, wanted.wait_for_replica_count);
+    }
   }
   if (!set) {
     context_.failed(Step::promote, begun, successor_->key(), set.error().message());

@@ -1,0 +1,112 @@
+// Faults that strike a master just after it was made writable.
+#include "faults.hpp"
+#include "sandbox/accounts.hpp"
+#include "wait_until.hpp"
+
+namespace e2e::sites {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+void restart_all(Scene& scene) {
+  scene.sites.kill(all_but({store_host}));
+  scene.sites.start({database_host(0), database_host(1), database_host(2)});
+  scene.sites.start(all_nodes);
+}
+
+// Returns before a probe is likely to have seen the change.
+void await_opening(Scene& scene, Site site) {
+  auto server = scene.sites.server(site).connect(sandbox::root_account());
+  const auto question =
+      "SELECT CONCAT(@@read_only + 0, @@rpl_semi_sync_" + scene.sites.pick("master", "source") + "_enabled + 0)";
+  std::string flags;
+  demand(support::wait_until([&] { return (flags = server.query(question).scalar()).starts_with('0'); }, 40s, 2ms),
+         "the master stays read-only");
+  demand(flags == "01", "the master takes writes without semi-sync");
+}
+
+// The next leader has no ping of the lost master, only what was stored.
+void cut_and_restart_nodes(Scene& scene, Site site) {
+  scene.sites.kill(all_nodes);
+  isolate(scene, hosts_of(site));
+  scene.sites.start(all_nodes);
+}
+
+// The leader is lost with the new master, so the next one has never seen that server take writes.
+void cut_after(Scene& scene, const std::string& command) {
+  auto& sites = scene.sites;
+  sites.make_leader(scene.replica);
+  demand(sites.order(command + sites.server(scene.replica).endpoint()).exit_status == 0, "the master was not replaced");
+  isolate(scene, hosts_of(scene.replica));
+  const auto is_replaced = [&] {
+    static_cast<void>(sites.ask("ack-cluster-recoveries -alias shop -r seen"));
+    return within(1s, [&] { return sites.published() != scene.replica; });
+  };
+  demand(within(60s, is_replaced), "the new master was not replaced");
+}
+
+}  // namespace
+
+void cut_after_reopening(Scene& scene) {
+  restart_all(scene);
+  await_opening(scene, scene.master);
+  scene.sites.hold(scene.below(4) * 100ms);
+  isolate(scene, hosts_of(scene.master));
+}
+
+void nodes_lost_after_reopening(Scene& scene) {
+  restart_all(scene);
+  await_opening(scene, scene.master);
+  cut_and_restart_nodes(scene, scene.master);
+}
+
+void cut_after_set_writeable(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto succeeds = [&](const std::string& command) {
+    return within(30s, [&] { return sites.ask(command).exit_status == 0; });
+  };
+  sites.order("disable-global-recoveries");
+  restart_all(scene);
+  demand(succeeds("set-writeable " + sites.server(scene.master).endpoint()), "set-writeable fails");
+  cut_and_restart_nodes(scene, scene.master);
+  demand(succeeds("enable-global-recoveries"), "recoveries stay disabled");
+}
+
+void cut_after_switchover(Scene& scene) {
+  cut_after(scene, "switchover shop ");
+  await_opening(scene, scene.sites.published().value());
+}
+
+void cut_after_forced_failover(Scene& scene) {
+  cut_after(scene, "force-master-takeover shop ");
+}
+
+// The second master crashes before the last server has received what the first one acknowledged.
+void lagging_survivor(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.cut({database_host(scene.other)}, {database_host(scene.master), database_host(scene.replica)});
+  demand(sites.takes_writes(10s), "no writes");
+  crash_master(scene);
+  await_opening(scene, scene.replica);
+  const auto is_moved = [&] {
+    return sites.sql(scene.other, "SHOW REPLICA STATUS").text(sites.pick("Master_Host", "Source_Host")) ==
+           sites.server(scene.replica).host();
+  };
+  demand(within(20s, is_moved), "the last server was not moved");
+  sites.kill({database_host(scene.replica)});
+  sites.reconnect();
+  const auto is_decided = [&] {
+    static_cast<void>(sites.ask("ack-cluster-recoveries -alias shop -r seen"));
+    return sites.takes_writes(1s) || is_failover_waiting(scene);
+  };
+  demand(within(40s, is_decided), "the second master has no recovery");
+}
+
+void successor_lost_in_switchover(Scene& scene) {
+  in_background(scene, "switchover shop " + scene.sites.server(scene.replica).endpoint());
+  await_opening(scene, scene.replica);
+  scene.below(2) == 0 ? take_down(scene, hosts_of(scene.replica)) : cut_and_restart_nodes(scene, scene.replica);
+}
+
+}  // namespace e2e::sites
