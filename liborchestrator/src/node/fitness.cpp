@@ -5,12 +5,32 @@
 
 namespace orchestrator {
 
+namespace {
+
+using Servers = std::set<topology::InstanceKey>;
+
+boost::json::array to_array(const Servers& servers) {
+  boost::json::array names;
+  for (const auto& server : servers) names.emplace_back(server.to_string());
+  return names;
+}
+
+Servers servers_in(const boost::json::value& names) {
+  Servers servers;
+  for (const auto& name : names.as_array()) {
+    if (const auto key = topology::parse_instance_key(std::string_view(name.as_string()))) servers.insert(*key);
+  }
+  return servers;
+}
+
+}  // namespace
+
 std::string fitness_json(const Fitness& fitness) {
   boost::json::object object;
   object["CanWrite"] = fitness.can_write;
   object["LostStores"] = fitness.lost_stores ? boost::json::value(*fitness.lost_stores) : boost::json::value();
-  auto& servers = object["LostServers"].emplace_array();
-  for (const auto& server : fitness.lost_servers) servers.emplace_back(server.to_string());
+  object["LostServers"] = to_array(fitness.lost_servers);
+  object["RefusingServers"] = to_array(fitness.refusing_servers);
   return boost::json::serialize(object);
 }
 
@@ -20,10 +40,9 @@ std::optional<Fitness> parse_fitness(std::string_view text) {
     Fitness fitness{.can_write = value.at("CanWrite").as_bool()};
     if (const auto& stores = value.at("LostStores"); !stores.is_null())
       fitness.lost_stores = stores.to_number<std::size_t>();
-    for (const auto& server : value.at("LostServers").as_array()) {
-      if (const auto key = topology::parse_instance_key(std::string_view(server.as_string())))
-        fitness.lost_servers.insert(*key);
-    }
+    fitness.lost_servers = servers_in(value.at("LostServers"));
+    if (const auto* names = value.as_object().if_contains("RefusingServers"))
+      fitness.refusing_servers = servers_in(*names);
     return fitness;
   } catch (const std::exception&) {
     return std::nullopt;
@@ -36,6 +55,10 @@ std::string why_fitter(const Fitness& voter, const Fitness& leader) {
   if (voter.lost_servers.size() > leader.lost_servers.size()) return "";
   if (voter.lost_servers.size() < leader.lost_servers.size()) {
     return "this node cannot reach " + leader.lost_servers.begin()->to_string();
+  }
+  if (voter.refusing_servers.size() > leader.refusing_servers.size()) return "";
+  if (voter.refusing_servers.size() < leader.refusing_servers.size()) {
+    return "this node cannot log in to " + leader.refusing_servers.begin()->to_string();
   }
   return voter.lost_stores && voter.lost_stores < leader.lost_stores
              ? "this node cannot reach a store that masters are published to"

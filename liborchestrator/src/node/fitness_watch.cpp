@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "api/addressing.hpp"
 #include "configuration/address.hpp"
 #include "leader/configured_stores.hpp"
 #include "logging/log.hpp"
@@ -36,6 +37,12 @@ void FitnessWatch::add_routes(http::Router& router) {
     router.add({parts_.configuration.http.url_prefix + std::string(fitness_path).append(suffix), http::Access::anyone,
                 http::Effect::reads, http::SyncHandler(answer), http::Answers::here});
   }
+  const auto answer = [this](const http::RequestContext& context) {
+    const auto server = api::raw_key(context.parameters);
+    return http::text_response(200, server && parts_.monitor.confirm_login(*server) ? "accepted" : "unknown");
+  };
+  router.add({parts_.configuration.http.url_prefix + std::string(fitness_path) + "/login/:host/:port",
+              http::Access::anyone, http::Effect::reads, http::SyncHandler(answer), http::Answers::here});
 }
 
 Fitness FitnessWatch::with_stores() {
@@ -50,9 +57,13 @@ bool FitnessWatch::is_low_on_space(const std::string& member) const {
 
 Fitness FitnessWatch::own_fitness() const {
   const auto lost = parts_.monitor.detector().lost_servers();
-  return {parts_.health.can_write_state() && !is_low_on_space(parts_.group.status().name),
-          {lost.begin(), lost.end()},
-          lost_stores_};
+  Fitness own{parts_.health.can_write_state() && !is_low_on_space(parts_.group.status().name),
+              {lost.begin(), lost.end()},
+              lost_stores_};
+  for (const auto& refused : parts_.monitor.refused_logins()) {
+    if (!refused.accepts_previous && !refused.is_full) own.refusing_servers.insert(refused.server);
+  }
+  return own;
 }
 
 asio::awaitable<void> FitnessWatch::try_stores() {
@@ -101,7 +112,21 @@ asio::awaitable<std::string> FitnessWatch::compare(std::string voter, Fitness ow
     const auto view = co_await parts_.voters.ask_one(voter, server, deadline);
     if (view.word == answers) own.lost_servers.insert(server);
   }
+  // A voter may only not have tried the server yet, and a transfer would cost the connections that are still open.
+  if (own.refusing_servers.size() > other.refusing_servers.size()) {
+    const auto server = *std::ranges::find_if(own.refusing_servers,
+                                              [&](const auto& each) { return !other.refusing_servers.contains(each); });
+    const bool is_accepted = co_await logs_in(voter, server, deadline);
+    if (!is_accepted) own.refusing_servers = other.refusing_servers;
+  }
   co_return why_fitter(other, own);
+}
+
+asio::awaitable<bool> FitnessWatch::logs_in(std::string voter, topology::InstanceKey server,
+                                            Clock::time_point deadline) {
+  auto target = std::string(fitness_path) + "/login/" + server.hostname + "/" + std::to_string(server.port);
+  const auto answer = co_await parts_.voters.get(std::move(voter), std::move(target), deadline);
+  co_return answer.value_or("").starts_with("accepted");
 }
 
 asio::awaitable<void> FitnessWatch::check() {
@@ -113,7 +138,8 @@ asio::awaitable<void> FitnessWatch::check() {
         !std::ranges::all_of(services->publishing().health(), [](const auto& each) { return each.is_reachable; });
   }
   const auto own = lacks_store ? with_stores() : own_fitness();
-  const bool is_fit = own.can_write && own.lost_servers.empty() && own.lost_stores.value_or(0) == 0;
+  const bool is_fit =
+      own.can_write && own.lost_servers.empty() && own.refusing_servers.empty() && own.lost_stores.value_or(0) == 0;
   if (is_fit) handed_over_with_.reset();
   // Three nodes with different views could otherwise pass leadership around.
   const bool has_come_back = own.can_write && own == handed_over_with_ && Clock::now() < handed_over_at_ + 30s;

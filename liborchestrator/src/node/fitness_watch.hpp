@@ -23,7 +23,7 @@ class FitnessWatch {
     group::Group& group;
     const LeadershipController& controller;
     const NodeHealth& health;
-    const MasterMonitor& monitor;
+    MasterMonitor& monitor;
     VoterViews& voters;
   };
   FitnessWatch(const boost::asio::any_io_executor& executor, const Parts& parts);
@@ -45,6 +45,8 @@ class FitnessWatch {
   boost::asio::awaitable<void> try_stores();
   boost::asio::awaitable<void> check();
   [[nodiscard]] boost::asio::awaitable<std::string> compare(std::string voter, Fitness own);
+  [[nodiscard]] boost::asio::awaitable<bool> logs_in(std::string voter, topology::InstanceKey server,
+                                                     Clock::time_point deadline);
   boost::asio::awaitable<void> hand_over(std::string voter, std::string reason);
 
   Parts parts_;

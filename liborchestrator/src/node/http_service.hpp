@@ -49,7 +49,7 @@ class HttpService {
     LeadershipController& controller;
     GroupOperatorStore& operators;
     NodeHealth& health;
-    const MasterMonitor& monitor;
+    MasterMonitor& monitor;
     VoterViews& voters;
     api::Reload reload;
     StateClient& state;

@@ -1,8 +1,10 @@
 // The servers of a cluster take turns, but one that refuses is asked until it accepts.
 #include "supervisor/login_trials.hpp"
 
+#include <algorithm>
 #include <boost/asio/this_coro.hpp>
 
+#include "core/error_numbers.hpp"
 #include "topology/mysql/session.hpp"
 
 namespace topology::supervisor {
@@ -14,6 +16,7 @@ namespace {
 
 constexpr auto login_interval = 55s;
 constexpr auto refused_login_interval = 10s;
+constexpr auto shortest_interval = 2s;
 
 asio::awaitable<Result<void>> log_in_once(mysql::ConnectOptions login) {
   const auto executor = co_await asio::this_coro::executor;
@@ -47,6 +50,8 @@ void LoginTrials::start_due(const mysql::ProbeSettings& settings) {
     if (trials.due <= now && allowance > 0) {
       --allowance;
       trials.due = now + login_interval;
+      trials.tried_at = now;
+      trials.accepted.reset();
       trials.turn %= trials.replicas.size() + 1;
       auto login = settings.connect_options(trials.turn == 0 ? master : trials.replicas[trials.turn - 1]);
       tasks_.spawn("a trial login", try_server(master, std::move(login)), shared_from_this());
@@ -60,7 +65,8 @@ asio::awaitable<void> LoginTrials::try_server(InstanceKey master, mysql::Connect
   const auto done = co_await log_in_once(login);
   std::optional<RefusedLogin> refused;
   if (!done && (done.error().code == Errc::tls_failed || is_from_server(done.error()))) {
-    refused = {login.server, done.error().message()};
+    refused = {
+        .server = login.server, .error = done.error().message(), .is_full = is_connection_limit(done.error().number)};
   }
   if (refused && previous) {
     login.use_only(*previous);
@@ -71,8 +77,36 @@ asio::awaitable<void> LoginTrials::try_server(InstanceKey master, mysql::Connect
     auto& trials = found->second;
     trials.turn += refused ? 0U : 1U;
     trials.due = done ? trials.due : std::min(trials.due, Clock::now() + refused_login_interval);
+    if (!refused && trials.urgent_turns > 0 && --trials.urgent_turns > 0) {
+      trials.due = Clock::now();
+    }
+    trials.accepted = done ? std::optional(login.server) : std::nullopt;
     trials.refused = std::move(refused);
   }
+}
+
+void LoginTrials::try_all_soon(const InstanceKey& master) {
+  if (const auto found = clusters_.find(master); found != clusters_.end()) {
+    auto& trials = found->second;
+    trials.turn = trials.refused ? trials.turn : 1;
+    trials.urgent_turns = trials.replicas.size() + 1;
+    trials.due = std::min(trials.due, Clock::now() + shortest_interval);
+  }
+}
+
+bool LoginTrials::confirm(const InstanceKey& server) {
+  for (auto& [master, trials] : clusters_) {
+    const auto replica = std::ranges::find(trials.replicas, server);
+    if (trials.refused || (server != master && replica == trials.replicas.end())) {
+      continue;
+    }
+    if (trials.accepted == server && Clock::now() < trials.tried_at + refused_login_interval) {
+      return true;
+    }
+    trials.turn = server == master ? 0 : 1 + static_cast<std::size_t>(replica - trials.replicas.begin());
+    trials.due = std::min(trials.due, trials.tried_at + shortest_interval);
+  }
+  return false;
 }
 
 void LoginTrials::repeat_soon() {

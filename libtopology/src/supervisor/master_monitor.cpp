@@ -52,6 +52,10 @@ std::vector<RefusedLogin> MasterMonitor::refused_logins() const {
   return logins_->refused();
 }
 
+bool MasterMonitor::confirm_login(const InstanceKey& server) {
+  return logins_->confirm(server);
+}
+
 asio::awaitable<void> MasterMonitor::shutdown() {
   co_await detector_.shutdown();
   const auto trials = logins_->tasks();
@@ -106,7 +110,10 @@ std::optional<InstanceKey> MasterMonitor::lost_only_here(std::chrono::seconds si
 }
 
 void MasterMonitor::judged(const InstanceKey& master, const Judgement& judgement) {
-  judgements_[master] = judgement;
+  const bool is_new = judgements_.insert_or_assign(master, judgement).second;
+  if (is_new && listener_) {
+    logins_->try_all_soon(master);
+  }
   if (judgement.verdict == FailureVerdict::only_for_us) {
     lost_only_here_.try_emplace(master, steady_clock::now());
   } else {

@@ -9,8 +9,8 @@ namespace orchestrator {
 
 TEST_CASE("Leadership moves only to a voter that is strictly better off") {
   const topology::InstanceKey db1{"db1", 3306};
-  const std::vector<Fitness> best_first{
-      {true, {}, 0}, {true, {}, 1}, {true, {db1}, 0}, {true, {db1}, 1}, {false, {}, 0}};
+  const std::vector<Fitness> best_first{{true, {}, 0},    {true, {}, 1},    {true, {}, 0, {db1}},
+                                        {true, {db1}, 0}, {true, {db1}, 1}, {false, {}, 0}};
   for (std::size_t voter = 0; voter < best_first.size(); ++voter) {
     CHECK(parse_fitness(fitness_json(best_first[voter])) == best_first[voter]);
     for (std::size_t leader = 0; leader < best_first.size(); ++leader) {

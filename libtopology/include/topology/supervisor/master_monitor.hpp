@@ -21,6 +21,7 @@ struct RefusedLogin {
   InstanceKey server;
   std::string error;
   bool accepts_previous = false;  // see ProbeSettings::previous_credentials
+  bool is_full = false;           // it has reached a connection limit
 };
 
 // Confined to one executor, whose last handler it outlives.
@@ -54,6 +55,8 @@ class MasterMonitor {
   // of each cluster within every minute.
   void try_logins();
   [[nodiscard]] std::vector<RefusedLogin> refused_logins() const;
+  // Whether a watched server has accepted a trial login in the last seconds. If not, it is tried soon.
+  [[nodiscard]] bool confirm_login(const InstanceKey& server);
 
   // Of masters that do not answer as they should; the newest of each.
   [[nodiscard]] const Judgements& judgements() const noexcept { return judgements_; }
