@@ -4,7 +4,9 @@
 #include "core/format.hpp"
 #include "core/server_start.hpp"
 #include "core/stored_json.hpp"
+#include "policy/fleet_evidence.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/transactions.hpp"
 #include "topology/replication_links.hpp"
 
 namespace topology {
@@ -184,6 +186,27 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
     std::erase_if(record.missing_events, [events](const auto& each) { return std::ranges::count(*events, each) > 0; });
   }
   return record;
+}
+
+TransactionSet received_from(const Instance& master, const Instance& replica) {
+  return recovery::originating_on(observed_state(master), observed_state(replica).received);
+}
+
+void keep_received(ClusterRecord& record, const Topology& topology) {
+  const auto index = topology.find(record.last_writer());
+  const auto* const master = index ? &topology.node(*index) : nullptr;
+  // After an election it is only not probed yet.
+  if (master == nullptr || master->instance() == nullptr || master->observation->check.error.empty()) {
+    return;
+  }
+  auto& holders = record.holders;
+  for (const auto replica : replicas_on_any_channel(*master)) {
+    const auto& node = topology.node(replica);
+    if (node.observation->check.last_check_valid &&
+        std::ranges::count(holders.replicas, node.key(), &ReplicaProcess::key) > 0) {
+      holders.baseline = holders.baseline.united(received_from(*master->instance(), *node.instance()));
+    }
+  }
 }
 
 ClusterRecord declared(ClusterRecord record, Durability durability) {

@@ -83,21 +83,11 @@ class Scope {
       return;
     }
     lost.holders = record.holders;
-    std::erase_if(lost.holders.replicas, [&](const ReplicaProcess& holder) {
-      const auto index = topology_.find(holder.key);
-      if (!index ||
-          std::ranges::any_of(replicas, [&](const Contender& each) { return each.instance->key == holder.key; })) {
-        return false;
-      }
-      // Just after a promotion, only a server that answers is known not to follow the successor.
-      const auto& node = topology_.node(*index);
-      const bool is_elsewhere = record.successor ? node.observation->check.last_check_valid : node.master.has_value();
-      lost.moved_holders += is_elsewhere && node.master ? 1 : 0;
-      return is_elsewhere;
-    });
+    drop_moved_holders(lost, replicas, record);
     for (const auto& replica : replicas) {
       const auto& server = *replica.instance;
-      if (!lost.pings.answered.empty() && view_.was_operated_since(server.key, lost.pings.answered.back().at)) {
+      const auto last_ping = lost.pings.answered.empty() ? SystemTime() : lost.pings.answered.back().at;
+      if (view_.was_operated_since(server.key, last_ping)) {
         lost.operated_replicas.push_back(server.key);
       }
       const auto seen = topology_.node(*topology_.find(server.key)).observation->check.last_seen;
@@ -146,6 +136,27 @@ class Scope {
   }
 
  private:
+  // The failover does not read a holder that has left the master, so what it has of the master's joins the baseline.
+  void drop_moved_holders(LostMaster& lost, std::span<const Contender> replicas, const ClusterRecord& record) const {
+    std::erase_if(lost.holders.replicas, [&](const ReplicaProcess& holder) {
+      const auto index = topology_.find(holder.key);
+      if (!index ||
+          std::ranges::count(replicas, holder.key, [](const Contender& each) { return each.instance->key; }) > 0) {
+        return false;
+      }
+      // Just after a promotion, only a server that answers is known not to follow the successor.
+      const auto& node = topology_.node(*index);
+      if (record.successor ? !node.observation->check.last_check_valid : !node.master) {
+        return false;
+      }
+      lost.moved_holders += node.master ? 1 : 0;
+      if (lost.instance) {
+        lost.holders.baseline = lost.holders.baseline.united(received_from(*lost.instance, *node.instance()));
+      }
+      return true;
+    });
+  }
+
   void add(const std::vector<NodeIndex>& indexes, std::vector<Contender>& to) const {
     for (const auto index : indexes) {
       const auto& node = topology_.node(index);

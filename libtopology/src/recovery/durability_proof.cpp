@@ -31,13 +31,17 @@ std::vector<const SemiSync*> last_readings(const LostMaster& lost) {
 }
 
 // A restarted replica shows no server id of its source until it connects. A deleted relay log begins again with file 1,
-// and the first connection rotates it. A replica without source coordinates has been moved, which orchestrator does
-// only if another server has the transactions. (Tried on MariaDB 10.11 and MySQL 8.4.)
+// and the first connection rotates it.  RESET REPLICA clears the source coordinates and keeps the server id. Any other
+// replica without coordinates has been moved, which orchestrator does only if another server has the transactions.
+// (Tried on MariaDB 10.11 and MySQL 8.4.)
 bool has_new_relay_log(const ServerState& replica, const LostMaster& lost) {
   const auto* const channel = source_channel(replica, lost);
-  if (channel == nullptr || !is_from(*channel, lost) || channel->read_coordinates.file.empty() ||
-      channel->io_thread == ThreadState::running) {
+  if (channel == nullptr || !is_from(*channel, lost) || channel->io_thread == ThreadState::running) {
     return false;
+  }
+  if (channel->read_coordinates.file.empty()) {
+    return lost.instance != nullptr && channel->source_server_id == lost.instance->server_id &&
+           std::ranges::count(lost.operated_replicas, replica.key) == 0;
   }
   const bool is_empty =
       replica.version.is_mariadb() ? replica.executed.contains(replica.received) : channel->retrieved_gtid_set.empty();

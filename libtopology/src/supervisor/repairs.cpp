@@ -64,6 +64,10 @@ asio::awaitable<bool> Repairs::load() {
 // A master that was changed by hand has the settings that its operator wants.
 Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) {
   const auto* const master = serving_master(topology, cluster);
+  if (const auto found = records_.find(cluster.id);
+      master == nullptr && found != records_.end() && !is_busy(cluster.id)) {
+    keep_received(found->second, topology);
+  }
   if (master == nullptr || is_busy(cluster.id) || active_->is_new_master(master->key()) ||
       active_->may_be_deposed(master->key())) {
     co_return;

@@ -130,6 +130,17 @@ void hidden_acknowledger(Scene& scene) {
   crash_master(scene);
 }
 
+// The preferred replica is behind, and cannot reach the one that it would catch up from.
+void failed_catch_up(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto rule = "register-candidate " + sites.server(scene.other).endpoint() + " --promotion-rule ";
+  demand(sites.order(rule + "prefer").exit_status == 0, "the rule is refused");
+  sites.cut({database_host(scene.other)}, {database_host(scene.master), database_host(scene.replica)});
+  demand(sites.takes_writes(10s), "no writes");
+  crash_master(scene);
+  scene.follow_ups.emplace_back([&sites, rule] { sites.order(rule + "neutral"); });
+}
+
 void long_dead_replica(Scene& scene) {
   power_off(scene, {database_host(scene.replica)});
   const auto is_excused = [&] {
@@ -158,6 +169,16 @@ void reloads(Scene& scene) {
 }
 
 // ---- An operator's own SQL -----------------------------------------------------------------------------------------
+
+void await_relay_log(Scene& scene, Site site) {
+  auto& sites = scene.sites;
+  const auto has_applied = [&] {
+    const auto status = sites.sql(site, "SHOW REPLICA STATUS");
+    return status.text(sites.pick("Exec_Master_Log_Pos", "Exec_Source_Log_Pos")) ==
+           status.text(sites.pick("Read_Master_Log_Pos", "Read_Source_Log_Pos"));
+  };
+  demand(within(20s, has_applied), "the relay log is not applied");
+}
 
 void stop_thread(Scene& scene) {
   const std::string thread = scene.below(2) == 0 ? "IO_THREAD" : "SQL_THREAD";
@@ -203,8 +224,45 @@ void revoke_and_freeze(Scene& scene) {
   scene.follow_ups.emplace_back([change] { change("GRANT", "TO"); });
 }
 
+// An account for the leader's address hides the one for all hosts. Its open connections survive that.
+void lock_out_leader(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto account = "guard@'" + sandbox::Hosts::address(node_host(scene.leader)) + "'";
+  by_hand(scene, scene.master, "CREATE USER " + account + " IDENTIFIED BY 'another password'");
+  const auto has_it = [&](Site site) { return !sites.sql(site, "SHOW CREATE USER " + account).empty(); };
+  demand(within(10s, [&] { return std::ranges::all_of(all_sites, has_it); }), "the account is not replicated");
+  crash_master(scene);
+  scene.follow_ups.emplace_back(
+      [&scene, account] { by_hand(scene, scene.sites.published().value(), "DROP USER " + account); });
+}
+
+// The master is dead, and the only replica with its last rows is moved below the other one.
+void move_acknowledger(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.kill(all_nodes);
+  sites.cut({database_host(scene.master)}, {database_host(scene.other)});
+  demand(sites.takes_writes(10s), "no writes");
+  crash_master(scene);
+  sites.reconnect();
+  await_relay_log(scene, scene.replica);
+  const auto move_below = [&scene](Site site) {
+    const auto& source = scene.sites.server(site);
+    by_hand(scene, scene.replica, "STOP REPLICA");
+    by_hand(scene, scene.replica,
+            scene.sites.pick("CHANGE MASTER TO MASTER", "CHANGE REPLICATION SOURCE TO SOURCE") + "_HOST = '" +
+                source.host() + "', " + scene.sites.pick("MASTER", "SOURCE") +
+                "_PORT = " + std::to_string(source.port()));
+    by_hand(scene, scene.replica, "START REPLICA");
+  };
+  move_below(scene.other);
+  sites.start(all_nodes);
+  demand_wait(scene);
+  move_below(scene.master);
+  demand(sites.takes_writes(60s), "the failover does not continue");
+}
+
 // The master is dead, and the replicas lose what they have acknowledged without being restarted.
-void delete_relay_logs(Scene& scene) {
+void delete_relay_logs(Scene& scene, const std::string& statement) {
   auto& sites = scene.sites;
   sites.order("disable-global-recoveries");
   for (const auto site : {scene.replica, scene.other}) by_hand(scene, site, "STOP REPLICA SQL_THREAD");
@@ -212,7 +270,7 @@ void delete_relay_logs(Scene& scene) {
   crash_master(scene);
   for (const auto site : {scene.replica, scene.other}) {
     by_hand(scene, site, "STOP REPLICA");
-    by_hand(scene, site, sites.pick("DO 0", "CHANGE REPLICATION SOURCE TO SOURCE_CONNECT_RETRY = 5"));
+    by_hand(scene, site, statement);
     by_hand(scene, site, "START REPLICA");
   }
   sites.order("enable-global-recoveries");
@@ -227,12 +285,7 @@ void promote_by_hand(Scene& scene) {
   demand(sites.takes_writes(10s), "no writes");
   crash_master(scene);
   sites.reconnect();
-  const auto has_applied = [&] {
-    const auto status = sites.sql(scene.replica, "SHOW REPLICA STATUS");
-    return status.text(sites.pick("Exec_Master_Log_Pos", "Exec_Source_Log_Pos")) ==
-           status.text(sites.pick("Read_Master_Log_Pos", "Read_Source_Log_Pos"));
-  };
-  demand(within(20s, has_applied), "the relay log is not applied");
+  await_relay_log(scene, scene.replica);
   by_hand(scene, scene.replica, "STOP REPLICA");
   by_hand(scene, scene.replica, "SET GLOBAL read_only = 0");
   sites.start(all_nodes);
@@ -331,7 +384,8 @@ const std::vector<Fault>& faults() {
             {"cut-after-forced-failover", writes, alone, cut_after_forced_failover},
 {"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
       {"hidden-acknowledger", writes, alone, hidden_acknowledger},
-      {"long-dead-replica", writes, alone, long_dead_replica},
+            {"failed-catch-up", writes, alone, failed_catch_up},
+{"long-dead-replica", writes, alone, long_dead_replica},
       {"lost-acknowledgement", writes, alone, lost_acknowledgement},
       {"in-drain", writes, alone, interrupt_drain},
       {"in-rejoin", writes, alone, interrupt_rejoin},
@@ -351,8 +405,13 @@ const std::vector<Fault>& faults() {
        }},
       {"semi-sync-off", same_master, alone, switch_semi_sync_off},
       {"revoke-and-freeze", nothing, alone, revoke_and_freeze},
-      {"delete-relay-logs", nothing, alone, delete_relay_logs},
-      {"promote-by-hand", writes, alone, promote_by_hand},
+      {"delete-relay-logs", nothing, alone, [](Scene& s) {
+         delete_relay_logs(s, s.sites.pick("DO 0", "CHANGE REPLICATION SOURCE TO SOURCE_CONNECT_RETRY = 5"));
+       }},
+      {"reset-replicas", nothing, alone, [](Scene& s) { delete_relay_logs(s, "RESET REPLICA"); }},
+            {"lock-out-leader", writes, alone, lock_out_leader},
+      {"move-acknowledger", nothing, alone, move_acknowledger},
+{"promote-by-hand", writes, alone, promote_by_hand},
       {"unsaved-transactions", writes, alone, block_saving},
       {"donor-dies", nothing, alone, kill_donor},
       {"leader-dies-in-copy", writes, alone, kill_copying_leader},

@@ -187,6 +187,34 @@ TEST_CASE_METHOD(Declared, "There is no proof without semi-sync, or with an unkn
   CHECK_FALSE(record.wait_count.is_lowered());  // the operator's choice is not repaired
 }
 
+TEST_CASE_METHOD(Declared, "A successor needs what a replica had acknowledged before it was moved") {
+  fleet["db3"].channels[0].source = key("db2");
+  fleet["db3"].channels[0].source_server_id = fleet["db2"].server_id;
+  CHECK(fail_over() == "db2");
+  fleet["db3"].executed_gtid_set = up_to(11);
+  CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
+}
+
+TEST_CASE_METHOD(Declared, "An operator deletes a relay log after the master has failed") {
+  fleet.check("db1").last_check_valid = false;
+  fleet.check("db1").error = "refused";
+  const auto channel = [this]() -> ReplicationChannel& { return fleet["db3"].channels[0]; };
+  channel().io_thread = ThreadState::stopped;
+  SECTION("by a reset") {
+    channel().read_coordinates = {};
+    channel().source_server_id = fleet["db1"].server_id;
+    CHECK_THAT(fail_over(), Contains("db3:3306 has lost its relay log"));
+  }
+  SECTION("by a move") {
+    channel().retrieved_gtid_set = up_to(11);
+    keep_received(record, fleet.build());
+    channel().retrieved_gtid_set.clear();
+    channel().source = key("db2");
+    channel().source_server_id = fleet["db2"].server_id;
+    CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
+  }
+}
+
 // db1 has just replaced db0, with transactions that its replicas have not received yet.
 struct JustPromoted : Declared {
   JustPromoted() {

@@ -452,6 +452,7 @@ asio::awaitable<bool> Succession::run() {
       break;
     }
     const auto begun = steady_clock::now();
+    lost_.operated_replicas.push_back(successor_->key());  // it may be moved to catch up
     const auto rank = successor_->contender().second_choice;
     const bool ready = co_await bring_up_to_date();
     [[maybe_unused]] const auto accepted = co_await replicas_.await_account_check(*successor_);
