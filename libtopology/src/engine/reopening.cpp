@@ -75,8 +75,8 @@ Done await_restarted_holders(Operation& operation, Server& master, std::vector<S
   co_return read;
 }
 
-boost::asio::awaitable<Reopening> assess_reopening(Server& master, const std::vector<Server*>& replicas,
-                                                   const recovery::ReadOnlyMaster& known) {
+boost::asio::awaitable<Result<Reopening>> assess_reopening(Server& master, const std::vector<Server*>& replicas,
+                                                           const recovery::ReadOnlyMaster& known) {
   Reopening reopening;
   auto& facts = reopening.facts;
   std::vector<const ServerState*> read;
@@ -100,7 +100,10 @@ boost::asio::awaitable<Reopening> assess_reopening(Server& master, const std::ve
   if (facts.lost_history.empty() && known.durability == Durability::wait && !unread.empty() &&
       !reopening.first.empty()) {
     const auto syncs = co_await master.ask(&mysql::ServerControl::read_variable, "sync_binlog");
-    if (!syncs || *syncs != "1") {
+    if (!syncs) {
+      co_return syncs.error();
+    }
+    if (*syncs != "1") {
       facts.lost_history =
           format("has restarted without sync_binlog=1, and cannot be compared with {}", join(unread, ", "));
     }

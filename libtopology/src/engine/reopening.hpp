@@ -20,7 +20,9 @@ struct Reopening {
 [[nodiscard]] Done await_restarted_holders(Operation& operation, Server& master, std::vector<Server*> replicas,
                                            const CommitHolders& holders);
 
-[[nodiscard]] boost::asio::awaitable<Reopening> assess_reopening(Server& master, const std::vector<Server*>& replicas,
-                                                                 const recovery::ReadOnlyMaster& known);
+// Errors: the master no longer answers.
+[[nodiscard]] boost::asio::awaitable<Result<Reopening>> assess_reopening(Server& master,
+                                                                         const std::vector<Server*>& replicas,
+                                                                         const recovery::ReadOnlyMaster& known);
 
 }  // namespace topology::operations

@@ -235,14 +235,17 @@ Done prepare_reopening(Operation& operation, Server& master) {
     co_return done;
   }
   auto reopening = co_await assess_reopening(master, replicas, known);
+  if (!reopening) {
+    co_return reopening.error();
+  }
   std::ranges::copy(recovery::promoted_elsewhere(*operation.topology, master.key()),
-                    std::back_inserter(reopening.facts.other_writers));
-  done = enforce(safety::may_any_take_writes(reopening.facts), operation.request.overrides());
-  if (done && reopening.holders && operation.ports.record_holders) {
-    done = co_await operation.ports.record_holders(master.key(), *reopening.holders);
+                    std::back_inserter(reopening->facts.other_writers));
+  done = enforce(safety::may_any_take_writes(reopening->facts), operation.request.overrides());
+  if (done && reopening->holders && operation.ports.record_holders) {
+    done = co_await operation.ports.record_holders(master.key(), *reopening->holders);
   }
   if (done) {
-    done = co_await operation.apply(master, std::move(reopening.first));
+    done = co_await operation.apply(master, std::move(reopening->first));
   }
   co_return done ? done : explained(done.error(), "{} cannot be made writable", master.key());
 }

@@ -1,6 +1,8 @@
 // One member function for each rule.
 #include "policy/repair_rules.hpp"
 
+#include <functional>
+
 #include "core/format.hpp"
 #include "detection/receiver_restart.hpp"
 #include "recovery/assessment.hpp"
@@ -37,6 +39,16 @@ Changes set_replica_role(const ServerState& state, const ReplicationChannel& see
   return changes;
 }
 
+Changes restart_idle_receiver(const ServerState& state, const ReplicationChannel& seen) {
+  const auto* const channel = state.channel(seen.name);
+  if (channel == nullptr || channel->source != seen.source || !channel->is_replicating() ||
+      channel->read_coordinates != seen.read_coordinates) {
+    return {};
+  }
+  return {mysql::StopThreads{seen.name, ReplicationThreads::receiver},
+          mysql::StartThreads{seen.name, ReplicationThreads::receiver}};
+}
+
 // It has stopped on an error that a new connection may cure.
 bool has_given_up(const ReplicationChannel& channel) {
   constexpr std::array<std::uint32_t, 5> incurable{0, 1236, 1593, 13114,
@@ -57,6 +69,7 @@ class RepairRules {
     restore_source(record);
     restore_replicas(record);
     enforce_replicas();
+    reconnect_replicas(record);
     move_events(record);
     for (const auto index : cluster_.members) {
       const auto& node = topology_.node(index);
@@ -207,6 +220,29 @@ class RepairRules {
       if (may_disable && is_managed(node) && acknowledges(&node) && std::ranges::count(chosen, &node) == 0) {
         add_replica_role(Kind::semi_sync_replicas, node, problem, false);
       }
+    }
+  }
+
+  // A replica that was cut off while its master restarted shows a running receiver and no lag until its net timeout
+  // expires. The master does not count it, and has begun a new binary log.
+  void reconnect_replicas(const ClusterRecord& record) {
+    const auto& master = *master_.instance();
+    auto replicas = master.semi_sync.master_enabled ? candidates() : Replicas();
+    std::erase_if(replicas, std::not_fn(acknowledges));
+    if (replicas.size() <= master.semi_sync.master_clients) {
+      return;
+    }
+    for (const auto* replica : replicas) {
+      const auto& seen = *replica->instance()->primary_channel();
+      const auto& read = seen.read_coordinates;
+      if (read.file.empty() || read.file == master.self_coordinates.file || read >= master.self_coordinates) {
+        continue;
+      }
+      auto& repair =
+          add(Kind::semi_sync_replicas, *replica, "its receiver is running, but the master has no connection from it",
+              record.durability != Durability::undeclared || policy_.repairs_drift(cluster_));
+      repair.delay = std::chrono::seconds(2);
+      repair.changes = [seen](const ServerState& state) { return restart_idle_receiver(state, seen); };
     }
   }
 

@@ -31,7 +31,7 @@ std::vector<const SemiSync*> last_readings(const LostMaster& lost) {
 }
 
 // A restarted replica shows no server id of its source until it connects. A deleted relay log begins again with file 1,
-// and the first connection rotates it.  RESET REPLICA clears the source coordinates and keeps the server id. Any other
+// and the first connection rotates it. RESET REPLICA clears the source coordinates and keeps the server id. Any other
 // replica without coordinates has been moved, which orchestrator does only if another server has the transactions.
 // (Tried on MariaDB 10.11 and MySQL 8.4.)
 bool has_new_relay_log(const ServerState& replica, const LostMaster& lost) {

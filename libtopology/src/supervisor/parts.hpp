@@ -40,7 +40,7 @@ struct RecoveryParts : SupervisorPorts {
   recovery::RecordHolders record_holders;
   std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // kept by Repairs
   std::shared_ptr<MemberNotes> notes = std::make_shared<MemberNotes>();              // of all records
-  std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // kept by PlannedOperations
+  std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // by operations and recoveries
 };
 
 }  // namespace topology::supervisor

@@ -135,10 +135,25 @@ void failed_catch_up(Scene& scene) {
   auto& sites = scene.sites;
   const auto rule = "register-candidate " + sites.server(scene.other).endpoint() + " --promotion-rule ";
   demand(sites.order(rule + "prefer").exit_status == 0, "the rule is refused");
+  const auto ahead = sites.server(scene.replica).endpoint();
+  demand(sites.order("begin-downtime " + ahead + " -r backup").exit_status == 0, "the downtime is refused");
   sites.cut({database_host(scene.other)}, {database_host(scene.master), database_host(scene.replica)});
   demand(sites.takes_writes(10s), "no writes");
   crash_master(scene);
+  demand(sites.takes_writes(40s), "the failover waits for a replica that cannot catch up");
+  sites.order("end-downtime " + ahead);
   scene.follow_ups.emplace_back([&sites, rule] { sites.order(rule + "neutral"); });
+}
+
+// One replica does not learn that its connection has ended, and has nothing to send on it.
+void unnoticed_restart(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.kill(all_nodes);
+  sites.cut({database_host(scene.master)}, {database_host(scene.other)});
+  crash_master(scene);
+  sites.start({database_host(scene.master)});
+  sites.start(all_nodes);
+  sites.hold(15s);  // after that, the old socket retransmits only rarely
 }
 
 void long_dead_replica(Scene& scene) {
@@ -385,6 +400,7 @@ const std::vector<Fault>& faults() {
 {"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
       {"hidden-acknowledger", writes, alone, hidden_acknowledger},
             {"failed-catch-up", writes, alone, failed_catch_up},
+      {"unnoticed-restart", writes, alone, unnoticed_restart},
 {"long-dead-replica", writes, alone, long_dead_replica},
       {"lost-acknowledgement", writes, alone, lost_acknowledgement},
       {"in-drain", writes, alone, interrupt_drain},

@@ -119,7 +119,12 @@ asio::awaitable<bool> MasterOpening::look() {
     refuse(RecoveryEnd::master_is_alive, master_.key, "takes writes already");
     co_return false;
   }
-  reopening_ = co_await assess_reopening(server_, replicas, master_);
+  auto assessed = co_await assess_reopening(server_, replicas, master_);
+  if (!assessed) {
+    refuse(RecoveryEnd::failed, master_.key, assessed.error().message());
+    co_return false;
+  }
+  reopening_ = std::move(*assessed);
   if (auto veto = first_veto(safety::may_any_take_writes(reopening_.facts)); !veto.empty()) {
     refuse(RecoveryEnd::refused, master_.key, std::move(veto));
     co_return false;

@@ -173,6 +173,10 @@ ReplicaSession::Done ReplicaSession::catch_up(InstanceKey source, TransactionSet
       done = co_await wait_until_applied(std::move(transactions), OnStall::give_way);
     }
   }
+  // A downtimed or drained server that has everything is better than waiting for the whole timeout.
+  if (is_stalled() && channel() != nullptr && channel()->io_thread != ThreadState::running) {
+    contender_.second_choice = format("it cannot connect to {}", source);
+  }
   co_return done;
 }
 
