@@ -108,7 +108,11 @@ InstanceKey left_master(const Observation& now, const Observation& before, const
     // Only a probe by this process leaves an address, so both times are from one clock.
     const bool is_alive = master != nullptr && !master->address.empty() && !before.address.empty() &&
                           master->check.is_seen_since(before.check.last_seen) && !master->instance->read_only;
-    return is_alive ? InstanceKey() : before.left_master;
+    const auto* const back =
+        master != nullptr && master->check.last_check_valid ? master->instance->primary_channel() : nullptr;
+    const bool has_rejoined = channel == nullptr && back != nullptr && master->instance->read_only &&
+                              back->io_thread == ThreadState::running && back->source_server_id == server.server_id;
+    return is_alive || has_rejoined ? InstanceKey() : before.left_master;
   }
   const auto* const former = earlier.primary_channel();
   if (former == nullptr) {

@@ -196,7 +196,8 @@ void keep_received(ClusterRecord& record, const Topology& topology) {
   const auto index = topology.find(record.last_writer());
   const auto* const master = index ? &topology.node(*index) : nullptr;
   // After an election it is only not probed yet.
-  if (master == nullptr || master->instance() == nullptr || master->observation->check.error.empty()) {
+  if (master == nullptr || master->instance() == nullptr || master->observation->check.last_check_valid ||
+      master->observation->check.last_checked == SystemTime()) {
     return;
   }
   auto& holders = record.holders;

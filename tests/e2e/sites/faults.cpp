@@ -258,7 +258,7 @@ void move_acknowledger(Scene& scene) {
   sites.cut({database_host(scene.master)}, {database_host(scene.other)});
   demand(sites.takes_writes(10s), "no writes");
   crash_master(scene);
-  sites.reconnect();
+  // The link stays cut, or the dead master's host would still deliver the rows.
   await_relay_log(scene, scene.replica);
   const auto move_below = [&scene](Site site) {
     const auto& source = scene.sites.server(site);
@@ -406,7 +406,8 @@ const std::vector<Fault>& faults() {
       {"in-drain", writes, alone, interrupt_drain},
       {"in-rejoin", writes, alone, interrupt_rejoin},
       {"second-failure", nothing, alone, second_failure},
-            {"lagging-survivor", nothing, alone, lagging_survivor},
+                  {"there-and-back", writes, alone, there_and_back},
+{"lagging-survivor", nothing, alone, lagging_survivor},
 {"crash-with-full-disk", writes, alone, [](Scene& s) {
          s.sites.fill_disk(s.leader);
          crash_master(s);

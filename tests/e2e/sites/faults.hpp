@@ -57,6 +57,7 @@ void cut_after_set_writeable(Scene& scene);
 void cut_after_switchover(Scene& scene);
 void cut_after_forced_failover(Scene& scene);
 void lagging_survivor(Scene& scene);
+void there_and_back(Scene& scene);
 void successor_lost_in_switchover(Scene& scene);
 
 // Steps that several faults share.

@@ -103,6 +103,30 @@ void lagging_survivor(Scene& scene) {
   demand(within(40s, is_decided), "the second master has no recovery");
 }
 
+// The role returns to a former master, which then fails while its predecessor is still down.
+void there_and_back(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto rule = "register-candidate " + sites.server(scene.master).endpoint() + " --promotion-rule ";
+  const auto is_ready = [&] {
+    return sites.ask("ack-cluster-recoveries -alias shop -r seen").exit_status == 0 &&
+           sites.ask("failover-readiness shop").exit_status == 0 && sites.takes_writes(1s);
+  };
+  sites.order(rule + "prefer");
+  scene.follow_ups.emplace_back([&sites, rule] { sites.order(rule + "neutral"); });
+  crash_master(scene);
+  demand(sites.takes_writes(40s), "the master was not replaced");
+  sites.start({database_host(scene.master)});
+  const auto is_whole = [&] {
+    sites.restart_rebuilt();
+    return is_ready() && sites.ask("status").exit_status == 0 && sites.ask("downtimed").output.empty();
+  };
+  demand(within(60s, is_whole), "the old master does not rejoin");
+  sites.kill({database_host(sites.published().value())});
+  demand(within(40s, is_ready), "the cluster is not ready for another failover");
+  demand(sites.published() == scene.master, "the preferred server was not promoted");
+  sites.kill({database_host(sites.published().value())});
+}
+
 void successor_lost_in_switchover(Scene& scene) {
   in_background(scene, "switchover shop " + scene.sites.server(scene.replica).endpoint());
   await_opening(scene, scene.replica);

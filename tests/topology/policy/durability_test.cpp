@@ -197,7 +197,7 @@ TEST_CASE_METHOD(Declared, "A successor needs what a replica had acknowledged be
 
 TEST_CASE_METHOD(Declared, "An operator deletes a relay log after the master has failed") {
   fleet.check("db1").last_check_valid = false;
-  fleet.check("db1").error = "refused";
+  fleet.check("db1").last_checked = topology_test::now;
   const auto channel = [this]() -> ReplicationChannel& { return fleet["db3"].channels[0]; };
   channel().io_thread = ThreadState::stopped;
   SECTION("by a reset") {

@@ -383,6 +383,7 @@ TEST_CASE("under Durability wait, the cluster's record stands in for pings that 
   for (auto& replica : given.after) {
     replica.state.channels.front().io_thread = topology::ThreadState::stopped;
     replica.state.channels.front().source_server_id = master.server_id;
+    replica.state.channels.front().read_coordinates = {"log.000001", 900};
   }
   const auto verdict = [&] {
     given.lost.instance = std::make_shared<const topology::Instance>(master);
