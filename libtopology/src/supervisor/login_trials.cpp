@@ -77,7 +77,8 @@ asio::awaitable<void> LoginTrials::try_server(InstanceKey master, mysql::Connect
     auto& trials = found->second;
     trials.turn += refused ? 0U : 1U;
     trials.due = done ? trials.due : std::min(trials.due, Clock::now() + refused_login_interval);
-    if (!refused && trials.urgent_turns > 0 && --trials.urgent_turns > 0) {
+    if (!refused && trials.urgent_turns > 0) {
+      --trials.urgent_turns;
       trials.due = Clock::now();
     }
     trials.accepted = done ? std::optional(login.server) : std::nullopt;
@@ -89,7 +90,7 @@ void LoginTrials::try_all_soon(const InstanceKey& master) {
   if (const auto found = clusters_.find(master); found != clusters_.end()) {
     auto& trials = found->second;
     trials.turn = trials.refused ? trials.turn : 1;
-    trials.urgent_turns = trials.replicas.size() + 1;
+    trials.urgent_turns = trials.replicas.size();
     trials.due = std::min(trials.due, Clock::now() + shortest_interval);
   }
 }

@@ -3,6 +3,7 @@
 
 #include <random>
 
+#include "policy/fleet_evidence.hpp"
 #include "policy/own_settings.hpp"
 #include "topology/recovery/journal.hpp"
 
@@ -54,13 +55,19 @@ HookPort hooks_of(const RecoveryOrder& order, const RecoveryTools& tools) {
 
 std::vector<Command> record_successor(const RecoveryParts& parts, const ClusterId& cluster, const Topology& before,
                                       const RecoveryReport& report) {
-  const auto found = parts.records->find(cluster);
-  if (found == parts.records->end() || !found->second.has_settings()) {
-    return {};
+  std::vector<Command> commands;
+  if (const auto found = parts.records->find(cluster); found != parts.records->end() && found->second.has_settings()) {
+    auto& record = found->second;
+    record = with_successor(std::move(record), *report.successor, report.holders, before);
+    commands.emplace_back(SaveClusterRecord{cluster, encode(record)});
   }
-  auto& record = found->second;
-  record = with_successor(std::move(record), *report.successor, report.holders, before);
-  return {SaveClusterRecord{cluster, encode(record)}};
+  // A downtime that is left from an earlier recovery would block the successor's own failover.
+  const auto annotations = parts.store.annotations();
+  if (const auto downtime = annotations->downtimes.find(*report.successor);
+      downtime != annotations->downtimes.end() && downtime->second.reason == lost_in_recovery) {
+    commands.emplace_back(EndDowntime{*report.successor});
+  }
+  return commands;
 }
 
 }  // namespace

@@ -37,6 +37,8 @@ void cut_and_restart_nodes(Scene& scene, Site site) {
 void cut_after(Scene& scene, const std::string& command) {
   auto& sites = scene.sites;
   sites.make_leader(scene.replica);
+  // As if it had just rejoined.
+  sites.order("begin-downtime " + sites.server(scene.replica).endpoint() + " -r lost-in-recovery");
   demand(sites.order(command + sites.server(scene.replica).endpoint()).exit_status == 0, "the master was not replaced");
   isolate(scene, hosts_of(scene.replica));
   const auto is_replaced = [&] {
