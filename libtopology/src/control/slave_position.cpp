@@ -47,15 +47,15 @@ ControlStatements with_slave_position(ControlStatements change, const ServerStat
 }
 
 // MASTER_DEMOTE_TO_SLAVE and current_pos take only the server's own GTIDs from its binary log. The position cannot be
-// set while another channel runs.
+// set while another channel runs. A running applier advances beyond `state`, and would be set back.
 ControlStatements with_logged_position(ControlStatements change, const ServerState& state, std::string_view channel) {
-  const bool has_other_channel = std::ranges::any_of(state.channels, [&](const ReplicationChannel& each) {
-    return each.name != channel && (is_started(each.io_thread) || is_started(each.sql_thread));
+  const bool is_running = std::ranges::any_of(state.channels, [&](const ReplicationChannel& each) {
+    return is_started(each.sql_thread) || (each.name != channel && is_started(each.io_thread));
   });
   for (const auto& gtid : gtids_of(state.binlog_state.united({}))) {
     const auto* const executed = state.executed.mariadb();
     const auto applied = executed == nullptr ? std::nullopt : executed->domain(gtid.domain);
-    if (!has_other_channel && gtid.server_id != state.server_id && (!applied || applied->sequence <= gtid.sequence)) {
+    if (!is_running && gtid.server_id != state.server_id && (!applied || applied->sequence <= gtid.sequence)) {
       continue_after(gtid, change);
     }
   }

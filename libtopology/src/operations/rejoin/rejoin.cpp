@@ -151,6 +151,11 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
 Done attach(Operation& operation, Server& server, Attachment attachment) {
   const auto channel = attachment.change.channel;
   auto changes = replica_role(server.state, attachment.acknowledges);
+  // MariaDB's position is taken from its binary log, which must stand still for that.
+  if (const auto* present = server.state.channel(channel);
+      present != nullptr && is_started(present->sql_thread) && server.state.version.is_mariadb()) {
+    changes.emplace_back(mysql::StopThreads{channel});
+  }
   changes.emplace_back(std::move(attachment.change));
   changes.emplace_back(mysql::StartThreads{channel});
   auto done = co_await stop_events(operation, server);

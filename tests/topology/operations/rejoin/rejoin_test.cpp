@@ -2,6 +2,7 @@
 #include "topology/recovery/rejoin.hpp"
 
 #include <string>
+#include <thread>
 
 #include "backlog.hpp"
 #include "control_fixture.hpp"
@@ -125,6 +126,31 @@ TEST_CASE("a killed master whose transactions all arrived becomes a replica like
   const auto again = cluster.rejoin(RejoinMode::carry_out);
   REQUIRE(again);
   CHECK(again->message.find("already") != std::string::npos);
+}
+
+TEST_CASE("an old master that replicates from a sibling rejoins under load, and applies nothing twice") {
+  Cluster cluster;
+  cluster.replace_master();
+  REQUIRE(cluster.rejoin(RejoinMode::carry_out, credentials_query()));
+  const auto has_all = [&](sandbox::Server& replica) { return rows_of(replica) == rows_of(cluster.new_master()); };
+  Controlled old_master(cluster.old_master());
+  for (int turn = 0; turn < 5; ++turn) {
+    REQUIRE(support::wait_until([&] { return has_all(cluster.sibling()); }, 20s));
+    old_master.must(old_master->change_source(change_to(cluster.sibling()), soon()));
+    REQUIRE(support::wait_until([&] { return replication_runs(cluster.old_master()); }, 20s));
+    {
+      auto session = cluster.new_master().connect(sandbox::root_account());
+      const std::jthread client([&](const std::stop_token& stop) {
+        while (!stop.stop_requested()) session.execute("INSERT INTO app.t (text) VALUES ('load')");
+      });
+      const auto report = cluster.rejoin(RejoinMode::carry_out, credentials_query());
+      INFO(report);
+      REQUIRE(report);
+      REQUIRE(report->end == RejoinEnd::rejoined);
+    }
+    Cluster::write(cluster.new_master());
+    REQUIRE(support::wait_until([&] { return has_all(cluster.old_master()); }, 20s));
+  }
 }
 
 TEST_CASE("a killed master with transactions of its own is left as it is, and they are named") {
