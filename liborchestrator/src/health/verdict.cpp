@@ -103,6 +103,9 @@ class HealthAssessment {
     const auto found = std::ranges::find(facts_.findings, master_.key(), &topology::Finding::key);
     const auto* const finding = found == facts_.findings.end() ? nullptr : *found;
     const auto code = finding == nullptr ? Code::no_problem : finding->code;
+    const auto& points = verdict_.readiness.points;
+    const auto lock = std::ranges::find_if(
+        points, [&](const Point& each) { return each.kind == Point::Kind::locked && each.instance == master_.key(); });
     if (awaits_probe(master_)) {
       add({Aspect::writes, Level::notice, "not-probed", master_.key(), "it has not been probed yet"});
     } else if (finding == nullptr ? seems_dead() : finding->facts.reachability == topology::Reachability::lost) {
@@ -122,6 +125,8 @@ class HealthAssessment {
       add_outage("read-only-master", "its master is read-only, and " + lost->problem, lost->remedy);
     } else if (master_.instance()->read_only) {
       add_outage("read-only-master", "its master is read-only", read_only_remedy());
+    } else if (lock != points.end()) {
+      add_outage(to_string(lock->kind), "a global read lock blocks its master", lock->remedy);
     } else {
       verdict_.takes_writes = Answer::yes;
     }

@@ -216,18 +216,31 @@ Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
   co_return blockers;
 }
 
+std::string verb_of(const Row& session) {
+  auto text = session.text("Info");
+  if (const auto comment_end = text.find("*/"); text.starts_with("/*") && comment_end != std::string_view::npos) {
+    text.remove_prefix(comment_end + 2);
+  }
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+  return lower_case(text.substr(0, text.find_first_of(" \t\r\n")));
+}
+
+// States: seen under FLUSH TABLES WITH READ LOCK on MariaDB 10.11 and MySQL 8.4. DDL also waits for the lighter lock of
+// an online backup, which lets rows change.
+bool is_locked_out(const Row& session) {
+  constexpr std::array<std::string_view, 3> states{"Waiting for backup lock", "Waiting for global read lock",
+                                                   "Waiting for commit lock"};
+  constexpr std::array<std::string_view, 7> verbs{"insert", "update", "delete", "replace", "load", "select", "commit"};
+  return std::ranges::count(states, session.text("State")) > 0 && std::ranges::count(verbs, verb_of(session)) > 0;
+}
+
 // States: MySQL Reference Manual and MariaDB Knowledge Base, "General Thread States"; seen with a full and with a
 // frozen file system. DDL may spend long in the same states, for example while it deletes a large file.
 bool is_in_commit(const Row& session) {
   constexpr std::array<std::string_view, 5> states{"Commit", "Writing to binlog", "Waiting for someone to free space",
                                                    "waiting for handler commit", "query end"};
   constexpr std::array<std::string_view, 5> ddl{"alter", "create", "drop", "truncate", "optimize"};
-  auto text = session.text("Info");
-  if (const auto comment_end = text.find("*/"); text.starts_with("/*") && comment_end != std::string_view::npos) {
-    text.remove_prefix(comment_end + 2);
-  }
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-  const auto verb = lower_case(text.substr(0, text.find_first_of(" \t\r\n")));
+  const auto verb = verb_of(session);
   const auto state = session.text("State");
   return (std::ranges::count(states, state) > 0 && std::ranges::count(ddl, verb) == 0) ||
          (state == "starting" && verb == "commit");
@@ -235,15 +248,17 @@ bool is_in_commit(const Row& session) {
 
 // MariaDB would put information_schema.processlist into a temporary table, on a disk that may be full. On MySQL "query
 // end" is also the state of a rollback, which only InnoDB tells apart (seen on 8.4.2).
-Answer<std::vector<WaitingCommit>> waiting_commits(ControlBackend& backend, Deadline deadline) {
+Answer<WaitingWriters> waiting_writers(ControlBackend& backend, Deadline deadline) {
   ControlStatement question{.text = "SHOW PROCESSLIST", .need = Need::see_sessions};
   const auto rows = co_await ask_one(backend, std::move(question), deadline);
   if (!rows) {
     co_return rows.error();
   }
-  std::vector<WaitingCommit> commits;
+  WaitingWriters writers;
+  auto& commits = writers.commits;
   bool may_roll_back = false;
   for (std::size_t i = 0; i < rows->size(); ++i) {
+    writers.are_locked_out = writers.are_locked_out || is_locked_out(rows->row(i));
     if (const auto row = rows->row(i); row.number<std::int64_t>("Time") > 0 && is_in_commit(row)) {
       commits.push_back({row.number<std::uint64_t>("Id").value_or(0), row.text("State").ends_with("free space")});
       may_roll_back = may_roll_back || row.text("State") == "query end";
@@ -257,7 +272,7 @@ Answer<std::vector<WaitingCommit>> waiting_commits(ControlBackend& backend, Dead
       std::erase_if(commits, [id](const WaitingCommit& commit) { return commit.session == id; });
     }
   }
-  co_return commits;
+  co_return writers;
 }
 
 // Sessions of clients that are executing a statement.
@@ -381,7 +396,15 @@ Answer<bool> ServerControl::uses_xa(Deadline deadline) {
 }
 
 Answer<std::vector<WaitingCommit>> ServerControl::read_waiting_commits(Deadline deadline) {
-  return without_throwing(waiting_commits(*backend_, deadline));
+  auto writers = co_await read_waiting_writers(deadline);
+  if (!writers) {
+    co_return writers.error();
+  }
+  co_return std::move(writers->commits);
+}
+
+Answer<WaitingWriters> ServerControl::read_waiting_writers(Deadline deadline) {
+  return without_throwing(waiting_writers(*backend_, deadline));
 }
 
 Answer<Texts> ServerControl::find_long_statements(Deadline deadline) {

@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::chrono::milliseconds stall_threshold{1900};
 constexpr std::chrono::seconds sample_lifetime{3};
+constexpr std::chrono::seconds lock_threshold{10};
 
 }  // namespace
 
@@ -29,11 +30,14 @@ bool CommitWatch::take_ping(const MasterLastSeen& ping) {
                             ping.gtid == before->gtid && ping.gtid_binlog_state == before->gtid_binlog_state;
   if (!stands_still) {
     first_seen_.clear();
+    locked_since_.reset();
   }
   return stands_still;
 }
 
-void CommitWatch::take_sessions(const std::vector<mysql::WaitingCommit>& sessions, SystemTime at) {
+void CommitWatch::take_sessions(const mysql::WaitingWriters& writers, SystemTime at) {
+  const auto& sessions = writers.commits;
+  locked_since_ = writers.are_locked_out ? std::optional(locked_since_.value_or(at)) : std::nullopt;
   std::map<std::uint64_t, SystemTime> seen;
   for (const auto& each : sessions) {
     const auto known = first_seen_.find(each.session);
@@ -42,6 +46,10 @@ void CommitWatch::take_sessions(const std::vector<mysql::WaitingCommit>& session
   first_seen_ = std::move(seen);
   sampled_at_ = at;
   lacks_space_ = std::ranges::any_of(sessions, &mysql::WaitingCommit::lacks_space);
+}
+
+bool CommitWatch::is_locked(SystemTime now) const {
+  return locked_since_ && sampled_at_ - *locked_since_ >= lock_threshold && now - sampled_at_ <= lock_threshold;
 }
 
 std::optional<CommitStall> CommitWatch::stall(SystemTime now, std::chrono::milliseconds ping_interval) const {

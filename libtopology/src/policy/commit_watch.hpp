@@ -19,7 +19,7 @@ class CommitWatch {
  public:
   // Whether the master has stood still since the previous ping, so that its sessions must be read.
   [[nodiscard]] bool take_ping(const MasterLastSeen& ping);
-  void take_sessions(const std::vector<mysql::WaitingCommit>& sessions, SystemTime at);
+  void take_sessions(const mysql::WaitingWriters& writers, SystemTime at);
 
   [[nodiscard]] bool is_suspicious() const noexcept {
     return !first_seen_.empty() || (ping_ && ping_->unacknowledged_for.count() > 0);
@@ -27,10 +27,14 @@ class CommitWatch {
   // Nothing either when the samples are too old to tell.
   [[nodiscard]] std::optional<CommitStall> stall(SystemTime now, std::chrono::milliseconds ping_interval) const;
 
+  // A global read lock has blocked all writes for longer than a backup normally holds it.
+  [[nodiscard]] bool is_locked(SystemTime now) const;
+
  private:
   std::optional<MasterLastSeen> ping_;
   std::map<std::uint64_t, SystemTime> first_seen_;  // the sessions of the last sample
   SystemTime sampled_at_{};
+  std::optional<SystemTime> locked_since_;
   bool lacks_space_ = false;
 };
 

@@ -165,7 +165,7 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
     const auto ping = tools_.parts.monitor.detector().last_seen(master.key);
     if (ping && master.commits.take_ping(*ping)) {
       const auto deadline = steady_clock::now() + 2s;
-      const auto sessions = co_await control.read_waiting_commits(deadline);
+      const auto sessions = co_await control.read_waiting_writers(deadline);
       if (sessions) {
         master.commits.take_sessions(*sessions, std::chrono::system_clock::now());
       }
@@ -191,6 +191,11 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
       co_await routine_.pass(master.timer);
     }
   }
+}
+
+bool MasterInspection::is_locked(const InstanceKey& master) const {
+  const auto found = masters_.find(master);
+  return found != masters_.end() && found->second->commits.is_locked(std::chrono::system_clock::now());
 }
 
 std::unordered_map<InstanceKey, CommitStall> MasterInspection::commit_stalls() const {

@@ -20,6 +20,8 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
   void stop();
 
   [[nodiscard]] std::unordered_map<InstanceKey, CommitStall> commit_stalls() const;
+  // See CommitWatch::is_locked().
+  [[nodiscard]] bool is_locked(const InstanceKey& master) const;
   // The events that run on the master. Null until they have been read, and without the privilege.
   [[nodiscard]] const std::vector<mysql::ScheduledEvent>* events_of(const InstanceKey& master) const;
   // After they were changed: events_of() is null until they have been read again.

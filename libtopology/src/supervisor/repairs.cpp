@@ -265,6 +265,12 @@ std::vector<ReadinessPoint> Repairs::points(const Cluster& cluster, const FleetV
     }
     points.push_back(std::move(repair.point));
   }
+  if (const auto* master = serving_master(*view.topology, cluster);
+      master != nullptr && inspection_->is_locked(master->key())) {
+    points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::locked, master->key(),
+                      "a global read lock blocks its writes",
+                      "end the backup, or KILL the session that ran FLUSH TABLES WITH READ LOCK"});
+  }
   return points;
 }
 

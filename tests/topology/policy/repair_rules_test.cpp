@@ -134,6 +134,26 @@ TEST_CASE_METHOD(Protected, "No semi-sync replica is disabled before the chosen 
   CHECK(repairs() == Texts{"db2 semi-sync-replicas 3", "db3 semi-sync-replicas 3"});
 }
 
+TEST_CASE("A global read lock counts after ten seconds without a commit, and never as a stall") {
+  CommitWatch watch;
+  MasterLastSeen ping{.at = topology_test::now, .gtid = "0-1-1"};
+  const auto is_locked_after = [&](std::chrono::seconds time) {
+    ping.at += time;
+    if (watch.take_ping(ping)) {
+      watch.take_sessions({.are_locked_out = true}, ping.at);
+    }
+    return watch.is_locked(ping.at);
+  };
+  for (const auto time : {0s, 1s, 9s}) {
+    CHECK_FALSE(is_locked_after(time));
+  }
+  CHECK(is_locked_after(1s));
+  CHECK_FALSE(watch.stall(ping.at, 1s));
+  CHECK_FALSE(watch.is_locked(ping.at + 1min));
+  ping.gtid = "0-1-2";
+  CHECK_FALSE(is_locked_after(1s));
+}
+
 TEST_CASE("Commits are stalled only while the same session waits and nothing is committed") {
   CommitWatch watch;
   MasterLastSeen ping{.at = topology_test::now, .gtid = "0-1-1"};
@@ -142,7 +162,7 @@ TEST_CASE("Commits are stalled only while the same session waits and nothing is 
       ping.at += 1s;
       const auto sessions = sample(second);
       if (watch.take_ping(ping)) {
-        watch.take_sessions(sessions, ping.at);
+        watch.take_sessions({.commits = sessions}, ping.at);
       }
     }
     return watch.stall(ping.at, 1s).has_value();
@@ -178,7 +198,7 @@ TEST_CASE("With a long ping interval, a stall begins with the next ping and last
     int stalled = 0;
     for (auto now = ping.at; now < ping.at + 10s; now += 1s) {
       if (watch.take_ping(ping)) {
-        watch.take_sessions({{7}}, now);
+        watch.take_sessions({.commits = {{7}}}, now);
       }
       stalled += watch.stall(now, 10s) ? 1 : 0;
     }

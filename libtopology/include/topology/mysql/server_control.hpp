@@ -38,6 +38,11 @@ struct WaitingCommit {
   bool lacks_space = false;  // MariaDB says that the disk is full; MySQL does not tell
 };
 
+struct WaitingWriters {
+  std::vector<WaitingCommit> commits{};
+  bool are_locked_out = false;  // a client's change of rows, or its commit, waits for a global read lock
+};
+
 // Questions that are sent behind another call, in the same round trip. If the next calls of read_log_position(),
 // read_state() or select() come at once, they take these answers; otherwise they ask again.
 struct ReadAhead {
@@ -172,6 +177,7 @@ class ServerControl {
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<ScheduledEvent>>> read_enabled_events(Deadline deadline);
   // Sessions that are in a commit and have run for a second or more. Those that wait for a lock are not among them.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<WaitingCommit>>> read_waiting_commits(Deadline deadline);
+  [[nodiscard]] boost::asio::awaitable<Result<WaitingWriters>> read_waiting_writers(Deadline deadline);
   // Oldest first.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> read_binary_logs(Deadline deadline);
   // MariaDB holds up commits while it answers, so ask for some thousands at a time.
