@@ -71,6 +71,22 @@ bool is_same_server(const SeenServer& one, const SeenServer& other) noexcept {
   return !one.instance.server_uuid.empty() && identity(one.instance) == identity(other.instance) && started_together;
 }
 
+void rewind_future_times(std::span<Observation> observations, SystemTime now) {
+  std::vector<SystemTime*> future;
+  auto latest = now;
+  for (auto& each : observations) {
+    for (auto* const time : {&each.check.last_seen, &each.not_receiving_since, &each.writable_since}) {
+      if (*time > now) {
+        future.push_back(time);
+        latest = std::max(latest, *time);
+      }
+    }
+  }
+  for (auto* const time : future) {
+    *time -= latest - now;
+  }
+}
+
 SystemTime not_receiving_since(const Observation& observation) {
   const auto* channel = observation.instance ? observation.instance->primary_channel() : nullptr;
   if (channel == nullptr || (observation.check.last_check_valid && channel->io_thread == ThreadState::running)) {

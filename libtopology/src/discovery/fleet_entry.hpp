@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -92,6 +93,10 @@ struct SeenServer {
 // Whether one server has been reached by two names. Copies of a server may have its UUID and all its settings, but did
 // not start in the same seconds.
 [[nodiscard]] bool is_same_server(const SeenServer& one, const SeenServer& other) noexcept;
+
+// For stored observations. Times from a clock that was fast would seem later than all that this process sees. They are
+// moved back together, so that the latest of them is `now`.
+void rewind_future_times(std::span<Observation> observations, SystemTime now);
 
 // Observation::not_receiving_since after the probe that the observation tells of.
 [[nodiscard]] SystemTime not_receiving_since(const Observation& observation);

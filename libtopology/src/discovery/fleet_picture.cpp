@@ -145,6 +145,7 @@ void Fleet::restore(DiscoveryMemory memory) {
   inputs_.alias_overrides = std::move(memory.alias_overrides);
   inputs_.masters = std::move(memory.masters);
   inputs_.inherit_aliases();
+  rewind_future_times(memory.observations, std::chrono::system_clock::now());
   for (auto& remembered : memory.observations) {
     if (!remembered.key.is_valid() || policy_.ignore(remembered.key)) {
       continue;

@@ -5,6 +5,7 @@
 #include <random>
 
 #include "catch.hpp"
+#include "discovery/fleet_entry.hpp"
 
 using namespace topology;
 
@@ -178,6 +179,19 @@ TEST_CASE("an observation that was read back is the one that was stored") {
     REQUIRE((stored->not_receiving_since == observation.not_receiving_since));
     REQUIRE((stored->writable_since == observation.writable_since));
   }
+}
+
+TEST_CASE("stored times from a fast clock are moved back, and keep their distance") {
+  using namespace std::chrono_literals;
+  const SystemTime now(500'000h);
+  std::vector<Observation> stored(2);
+  stored[0].check.last_seen = now + 2h;
+  stored[1].check.last_seen = now - 1min;
+  stored[1].not_receiving_since = now + 2h - 10s;
+  rewind_future_times(stored, now);
+  CHECK(stored[0].check.last_seen == now);
+  CHECK(stored[1].check.last_seen == now - 1min);
+  CHECK(stored[1].not_receiving_since == now - 10s);
 }
 
 TEST_CASE("an instance that was never measured is stored as that") {
