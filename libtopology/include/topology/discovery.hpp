@@ -188,6 +188,8 @@ class Discovery {
   void grant_claimed_alias(const Cluster& cluster);
   // The server has been promoted: the cluster's id and alias go to it, even while the old master looks writable.
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
+  // A recovery has replaced `deposed`. If it is unreachable, it no longer counts as promoted in the place of `master`.
+  void note_deposed(const InstanceKey& deposed, const InstanceKey& master);
 
   // For that long, a replica of the donor counts as a replica of the master, and the donor is not discovered.
   void note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration);

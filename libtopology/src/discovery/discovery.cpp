@@ -94,6 +94,10 @@ void Discovery::note_successor(const ClusterId& cluster, const InstanceKey& succ
   fleet_->note_successor(cluster, successor);
 }
 
+void Discovery::note_deposed(const InstanceKey& deposed, const InstanceKey& master) {
+  fleet_->note_deposed(deposed, master);
+}
+
 void Discovery::stretch_polls(double factor) {
   fleet_->stretch_polls(factor);
 }

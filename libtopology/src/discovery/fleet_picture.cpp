@@ -83,15 +83,17 @@ void Fleet::grant_claimed_alias(const Cluster& cluster) {
 
 void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
   inputs_.successors[cluster] = successor;
-  // A dead master that was once promoted in the successor's place is no rival of it.
-  for (const auto& [key, entry] : entries_) {
-    const auto& seen = *entry->observation;
-    if (seen.left_master.is_valid() && !seen.check.last_check_valid && resolved(seen.left_master) == successor) {
-      auto now = std::make_shared<Observation>(seen);
-      now->left_master = {};
-      entry->observation = std::move(now);
-    }
+  picture_is_old_ = true;
+}
+
+void Fleet::note_deposed(const InstanceKey& deposed, const InstanceKey& master) {
+  const auto entry = find(deposed);
+  if (!entry || entry->observation->check.last_check_valid || resolved(entry->observation->left_master) != master) {
+    return;
   }
+  auto now = std::make_shared<Observation>(*entry->observation);
+  now->left_master = {};
+  entry->observation = std::move(now);
   picture_is_old_ = true;
 }
 

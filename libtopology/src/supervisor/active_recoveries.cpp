@@ -112,6 +112,16 @@ void ActiveRecoveries::note_takeover(const Finding& master, const InstanceKey& s
   on_ended_();
 }
 
+// A deposed master that was once promoted in the successor's place is no rival of it. Any other such server is.
+void ActiveRecoveries::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
+  parts_.discovery.note_successor(cluster, successor);
+  for (const auto& old : deposed_masters_->all()) {
+    if (old.cluster_id == cluster && old.is_replaced) {
+      parts_.discovery.note_deposed(old.key, successor);
+    }
+  }
+}
+
 void ActiveRecoveries::detach_lost_successors() {
   auto& discovery = parts_.discovery;
   for (const auto& old : deposed_masters_->all()) {
@@ -123,7 +133,7 @@ void ActiveRecoveries::detach_lost_successors() {
     };
     const auto seen = discovery.observation(old.successor);
     if (seen && seen->instance && std::ranges::any_of(seen->instance->channels, is_outdated)) {
-      discovery.note_successor(old.cluster_id, old.successor);
+      note_successor(old.cluster_id, old.successor);
       discovery.amend(old.successor, [&](Instance& successor) { std::erase_if(successor.channels, is_outdated); });
     }
   }
@@ -348,7 +358,7 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
     promoted_[*report.successor] = std::chrono::system_clock::now();
   }
   if (report.successful() && kind_of(finding) == RecoveredKind::master) {
-    parts_.discovery.note_successor(finding.cluster.id, *report.successor);
+    note_successor(finding.cluster.id, *report.successor);
   }
   recovering_.erase(finding.key);
   if (report.successful()) {

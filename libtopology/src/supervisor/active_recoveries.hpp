@@ -92,6 +92,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   boost::asio::awaitable<HookOutcome> admit_during(ClusterId cluster, RunningHook hook,
                                                    boost::asio::awaitable<HookOutcome> hooks);
   void resume(const UnfinishedRecovery& unfinished);
+  void note_successor(const ClusterId& cluster, const InstanceKey& successor);
   void ended(const Finding& finding, const recovery::RecoveryReport& report, bool is_automatic);
   [[nodiscard]] bool answers(const InstanceKey& server) const;
   void back_off(const Finding& finding, const recovery::RecoveryReport& report);
