@@ -312,6 +312,34 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   co_return false;
 }
 
+// A master that was lost during its own promotion may still have the channel from its predecessor. That channel is no
+// operator's decision, so the server is compared like a co-master, and then moved below the present master.
+asio::awaitable<bool> DeposedMasterWatch::has_rejoined(const ServerState& state) {
+  const bool follows = follows_its_cluster(state.channels);
+  if (!follows || has_left_ || !master_.was_master || master_.is_demoted) {
+    co_return follows;
+  }
+  RecoveryQuery query{.cluster_id = master_.cluster_id, .successor = master_.key, .stage = RecoveryStage::ended};
+  query.page.size = 1;
+  const auto question = [query](StoreView& view) { return view.recoveries(query); };
+  const auto promotions = co_await context_->store.ask(question);
+  if (!promotions || !may_watch()) {
+    co_return false;
+  }
+  const bool has_former_source = !promotions->empty() && !promotions->front().errors.empty() &&
+                                 std::ranges::any_of(state.channels, [&](const ReplicationChannel& channel) {
+                                   return context_->discovery.resolved(channel.source) == promotions->front().key;
+                                 });
+  if (!has_former_source && !master_.had_source) {
+    co_return true;
+  }
+  const bool is_admitted = co_await admit(state);
+  if (is_admitted && has_former_source && may_watch()) {
+    co_await try_to_rejoin();
+  }
+  co_return is_admitted;
+}
+
 asio::awaitable<bool> DeposedMasterWatch::hold_downtime() {
   constexpr std::chrono::hours a_year{24 * 365};
   if (!may_watch()) {
@@ -353,14 +381,11 @@ asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
     has_left_ = has_left_ || std::ranges::none_of(state->channels, [](const ReplicationChannel& channel) {
                   return is_started(channel.io_thread) && !channel.source.is_detached();
                 });
-    bool has_rejoined = follows_its_cluster(state->channels);
-    if (has_rejoined && !has_left_ && master_.was_master && !master_.is_demoted) {
-      has_rejoined = co_await admit(*state);
-    }
+    const bool is_back = co_await has_rejoined(*state);
     if (!may_watch()) {
       co_return;
     }
-    if (has_rejoined) {
+    if (is_back) {
       auto reason = name + " replicates from its cluster again";
       co_await settle(Settlement::rejoined, std::move(reason));
       co_return;

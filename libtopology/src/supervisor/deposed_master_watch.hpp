@@ -78,6 +78,8 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   boost::asio::awaitable<bool> close(mysql::ServerControl& control);
   // Whether a server that came back replicating has rejoined. Detaches it if it has diverged.
   boost::asio::awaitable<bool> admit(const ServerState& state);
+  // Whether it replicates from its cluster, and may go on doing so.
+  boost::asio::awaitable<bool> has_rejoined(const ServerState& state);
   // Keeps it downtimed. True once an operator has ended the downtime; its expiry decides nothing.
   boost::asio::awaitable<bool> hold_downtime();
   boost::asio::awaitable<void> report_divergence(std::string message);
@@ -107,7 +109,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   bool over_ = master_.is_settled;
   std::chrono::milliseconds login_time_{0};  // its cluster may be as far away as it is
   bool has_lost_address_ = false;
-  bool has_left_ = !master_.had_source;  // it was seen without a source, so whoever gives it one has decided
+  bool has_left_ = false;  // it was seen without a source, so whoever gives it one has decided
 };
 
 }  // namespace topology::supervisor

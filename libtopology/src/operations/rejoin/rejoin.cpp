@@ -10,6 +10,7 @@
 #include "operations/rejoin/attachment.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "operations/rejoin/export_command.hpp"
+#include "operations/rejoin/saved_transactions.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/recovery/fence.hpp"
 
@@ -73,6 +74,22 @@ Result<void> check_other_channels(const Operation& operation, const Server& serv
   return {};
 }
 
+// A MariaDB master that returns with a channel replicates on, and its successor's transactions overtake its own last
+// ones.
+recovery::ExtraTransactions extra_of(Operation& operation, const Server& old_master, const Server& new_master) {
+  auto extra = recovery::find_extra_transactions(old_master.state, new_master.state);
+  if (old_master.state.channels.empty() || old_master.instance == nullptr || new_master.instance == nullptr) {
+    return extra;
+  }
+  for (const auto& gtid : overtaken_errant(operation, old_master, new_master)) {
+    if (gtid.server_id == old_master.state.server_id) {
+      extra.ranges.push_back(gtid.to_string());
+      ++extra.count;
+    }
+  }
+  return extra;
+}
+
 }  // namespace
 
 Done check_joining(Operation& operation, Server& server, Server& master) {
@@ -104,7 +121,7 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
     co_return std::move(*obstacle);
   }
   const auto* present = recovery::channel_from(old_master.state, new_master.state);
-  const auto extra = recovery::find_extra_transactions(old_master.state, new_master.state);
+  const auto extra = extra_of(operation, old_master, new_master);
   operation.report.extra_transactions = extra.count;
   if (present != nullptr && present->is_replicating()) {
     if (!extra.empty()) {
@@ -117,7 +134,10 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
     co_return done;
   }
   operation.report.lines = extra.ranges;
-  const auto advice = co_await export_advice(old_master, new_master);
+  std::string advice;  // it would leave out overtaken transactions
+  if (extra.count == recovery::find_extra_transactions(old_master.state, new_master.state).count) {
+    advice = co_await export_advice(old_master, new_master);
+  }
   co_return refusal("{}{}", recovery::describe_extra(old_master.state, new_master.state, extra), advice);
 }
 
