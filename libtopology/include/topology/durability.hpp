@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <span>
 #include <vector>
 
 #include "topology/instance_key.hpp"
@@ -11,6 +13,8 @@
 #include "topology/transaction_set.hpp"
 
 namespace topology {
+
+struct ServerState;
 
 // The numbers are stored.
 enum class Durability {
@@ -46,8 +50,19 @@ struct CommitHolders {
   std::uint32_t wait_count = 0;
   TransactionSet baseline{};
   std::vector<ReplicaProcess> replicas{};
+  // Replicas that are disconnected from the master, and whose acknowledged commits are all in `baseline`. Their relay
+  // logs may be deleted. One that was attached only briefly need not be among `replicas`.
+  std::vector<InstanceKey> in_baseline{};
+
+  [[nodiscard]] bool is_in_baseline(const InstanceKey& replica) const {
+    return std::ranges::count(in_baseline, replica) > 0;
+  }
 
   friend bool operator==(const CommitHolders&, const CommitHolders&) = default;
 };
+
+// Receives the states that an operation reads before and after it changes servers, so that CommitHolders can follow
+// its changes. Must not block or throw.
+using OnServersRead = std::function<void(std::span<const ServerState* const>)>;
 
 }  // namespace topology

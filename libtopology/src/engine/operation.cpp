@@ -1,6 +1,8 @@
 // The journal holds, for each server, the changes that an interruption would leave to be made.
 #include "engine/operation.hpp"
 
+#include <array>
+
 #include "engine/guards.hpp"
 #include "engine/lock_waits.hpp"
 #include "engine/run_all.hpp"
@@ -185,6 +187,13 @@ Done Operation::admit(Server& server, const Changes& changes) {
   co_return Result<void>();
 }
 
+// A takeover lists the successor's holders itself.
+void Operation::report_state(const Server& server) const {
+  if (ports.on_servers_read && server.is_read() && !takeover) {
+    ports.on_servers_read(std::array{&server.state});
+  }
+}
+
 Done Operation::send(Server& server, mysql::ServerControl& control, mysql::Change change,
                      std::optional<Clock::time_point> deadline) {
   auto limit = deadline.value_or(Clock::now() + options.statement_timeout);
@@ -251,6 +260,7 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
     if (!done) {
       co_return done;
     }
+    report_state(server);
     done = co_await send(server, **turn, change, deadline);
   }
   const bool is_silent = !done && done.error().code == Errc::timeout && urgency_ == Urgency::recovery;
@@ -262,6 +272,7 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   if (!read) {
     co_return done ? read : done;
   }
+  report_state(server);
   if (is_in_effect(change, server.state) == true && (done || is_comparable)) {
     co_return Result<void>();
   }

@@ -129,6 +129,7 @@ class Operation {
   [[nodiscard]] Result<void> drop_outdated(Server& server);
   [[nodiscard]] bool can_make_second_writer() const noexcept;
   void note_peers();
+  void report_state(const Server& server) const;
   [[nodiscard]] Done check_lease();
   [[nodiscard]] Done check_journaled(Server& server);
   [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,

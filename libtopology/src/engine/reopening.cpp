@@ -7,6 +7,7 @@
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/durability_proof.hpp"
 
 namespace topology::operations {
 namespace {
@@ -17,9 +18,7 @@ bool will_acknowledge(const ServerState* replica) {
 }
 
 bool acknowledges(const ServerState& replica, const ServerState& master) {
-  return replica.semi_sync.replica_status && std::ranges::any_of(replica.channels, [&](const auto& channel) {
-           return channel.io_thread == ThreadState::running && channel.source_server_id == master.server_id;
-         });
+  return replica.semi_sync.replica_status && recovery::receives_from(replica, master);
 }
 
 bool is_restarted_holder(const ServerState& replica, const CommitHolders& holders) {
@@ -30,6 +29,9 @@ bool is_restarted_holder(const ServerState& replica, const CommitHolders& holder
 // A read-only master acknowledges nothing, so its log covers all that the former processes had received.
 CommitHolders renewed(CommitHolders holders, const ServerState& master, std::span<const ServerState* const> replicas) {
   for (const auto* replica : replicas) {
+    if (recovery::receives_from(*replica, master) || recovery::has_relay_log(*replica, {master.key, nullptr, {}})) {
+      std::erase(holders.in_baseline, replica->key);
+    }
     if (!acknowledges(*replica, master)) {
       continue;
     }

@@ -464,8 +464,8 @@ Done await_target(Operation& operation, Server& replica, std::string channel, Se
 Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel channel, Server& target) {
   auto done = Result<void>();
   const auto flavour = replica.state.version.flavour;
+  Changes stop{mysql::StopThreads{channel.name, ReplicationThreads::receiver}};
   if ((flavour == Flavour::mariadb || operation.row->kind == Kind::takeover) && !target.state.channels.empty()) {
-    Changes stop{mysql::StopThreads{channel.name, ReplicationThreads::receiver}};
     if (operation.row->kind == Kind::takeover) {
       done = co_await await_target(operation, replica, channel.name, target);
     }
@@ -477,6 +477,8 @@ Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel chan
     if (done && retrieved && !transactions_of(target).contains(*retrieved)) {
       done = co_await wait_until_able_to_serve(operation, target, *retrieved);
     }
+  } else if (replica.state.semi_sync.replica_status && !operation.takeover) {
+    done = co_await operation.apply(replica, std::move(stop));  // reads back all that it has acknowledged
   }
   if (done) {
     auto change = source_change(operation, channel.name, target);

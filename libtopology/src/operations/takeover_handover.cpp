@@ -6,6 +6,7 @@
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
 #include "operations/takeover.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::operations {
 
@@ -251,6 +252,9 @@ Done Handover::run() {
   }
   co_await move_events();
   std::ranges::sort(report.replicas, std::less(), &ReplicaResult::key);
+  for (auto& replica : report.replicas) {
+    replica.is_connected = recovery::receives_from(operation_.server(replica.key).state, new_.state);
+  }
   done = Result<void>();
   if (operation_.ports.record && !operation_.is_left) {
     done = co_await operation_.ports.record(report);

@@ -8,6 +8,7 @@ target_sources(topology_supervisor PRIVATE
   drain_plan.cpp
   failure_scope.cpp
   fleet_evidence.cpp
+  holder_relay_logs.cpp
   members.cpp
   own_settings.cpp
   obstacles.cpp

@@ -6,13 +6,12 @@
 #include "core/stored_json.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/assessment.hpp"
-#include "recovery/transactions.hpp"
 #include "topology/replication_links.hpp"
 
 namespace topology {
 
 BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
-BOOST_DESCRIBE_STRUCT(CommitHolders, (), (wait_count, baseline, replicas))
+BOOST_DESCRIBE_STRUCT(CommitHolders, (), (wait_count, baseline, replicas, in_baseline))
 
 }  // namespace topology
 
@@ -186,28 +185,6 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
     std::erase_if(record.missing_events, [events](const auto& each) { return std::ranges::count(*events, each) > 0; });
   }
   return record;
-}
-
-TransactionSet received_from(const Instance& master, const Instance& replica) {
-  return recovery::originating_on(observed_state(master), observed_state(replica).received);
-}
-
-void keep_received(ClusterRecord& record, const Topology& topology) {
-  const auto index = topology.find(record.last_writer());
-  const auto* const master = index ? &topology.node(*index) : nullptr;
-  // After an election it is only not probed yet.
-  if (master == nullptr || master->instance() == nullptr || master->observation->check.last_check_valid ||
-      master->observation->check.last_checked == SystemTime()) {
-    return;
-  }
-  auto& holders = record.holders;
-  for (const auto replica : replicas_on_any_channel(*master)) {
-    const auto& node = topology.node(replica);
-    if (node.observation->check.last_check_valid &&
-        std::ranges::count(holders.replicas, node.key(), &ReplicaProcess::key) > 0) {
-      holders.baseline = holders.baseline.united(received_from(*master->instance(), *node.instance()));
-    }
-  }
 }
 
 ClusterRecord declared(ClusterRecord record, Durability durability) {

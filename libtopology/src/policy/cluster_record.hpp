@@ -84,13 +84,6 @@ using ClusterRecords = std::map<ClusterId, ClusterRecord>;
 [[nodiscard]] ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node& master,
                                     const std::vector<mysql::ScheduledEvent>* events);
 
-// What the replica was last seen to have of the master's own transactions.
-[[nodiscard]] TransactionSet received_from(const Instance& master, const Instance& replica);
-
-// While the master is unreachable, what its holders have received joins the baseline: an operator who moves or resets
-// one deletes its relay log.
-void keep_received(ClusterRecord& record, const Topology& topology);
-
 // A new declaration asks for semi-sync once. An operator may lower it again.
 [[nodiscard]] ClusterRecord declared(ClusterRecord record, Durability durability);
 

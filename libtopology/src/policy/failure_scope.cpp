@@ -9,6 +9,7 @@
 #include "core/format.hpp"
 #include "core/server_start.hpp"
 #include "policy/contenders.hpp"
+#include "policy/fleet_evidence.hpp"
 #include "recovery/durability_proof.hpp"
 #include "topology/replication_links.hpp"
 
@@ -86,10 +87,6 @@ class Scope {
     drop_moved_holders(lost, replicas, record);
     for (const auto& replica : replicas) {
       const auto& server = *replica.instance;
-      const auto last_ping = lost.pings.answered.empty() ? SystemTime() : lost.pings.answered.back().at;
-      if (view_.was_operated_since(server.key, last_ping)) {
-        lost.operated_replicas.push_back(server.key);
-      }
       const auto seen = topology_.node(*topology_.find(server.key)).observation->check.last_seen;
       // Uptime is a difference of whole seconds, so it may be up to a second too large.
       note_restart(lost, {server.key, server.started},
@@ -136,11 +133,11 @@ class Scope {
   }
 
  private:
-  // The failover does not read a holder that has left the master, so what it has of the master's joins the baseline.
+  // The failover does not read a holder that has left the master, so the baseline must stand in for it.
   void drop_moved_holders(LostMaster& lost, std::span<const Contender> replicas, const ClusterRecord& record) const {
     std::erase_if(lost.holders.replicas, [&](const ReplicaProcess& holder) {
       const auto index = topology_.find(holder.key);
-      if (!index ||
+      if (!index || !lost.holders.is_in_baseline(holder.key) ||
           std::ranges::count(replicas, holder.key, [](const Contender& each) { return each.instance->key; }) > 0) {
         return false;
       }
@@ -151,7 +148,8 @@ class Scope {
       }
       lost.moved_holders += node.master ? 1 : 0;
       if (lost.instance) {
-        lost.holders.baseline = lost.holders.baseline.united(received_from(*lost.instance, *node.instance()));
+        const auto received = recovery::received_from(*lost.instance, observed_state(*node.instance()));
+        lost.holders.baseline = lost.holders.baseline.united(received);
       }
       return true;
     });

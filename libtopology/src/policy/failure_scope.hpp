@@ -16,6 +16,7 @@
 namespace topology::supervisor {
 
 // When a planned operation last had each server to itself, by this node's clock; the maximum while it still has.
+// For a holder of acknowledged commits, also when an operation or a recovery last read it.
 using OperationTimes = std::map<InstanceKey, SystemTime>;
 
 // One moment of the fleet. Topology and annotations are not null.

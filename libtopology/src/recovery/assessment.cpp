@@ -73,6 +73,14 @@ bool is_acknowledging(const Node& replica) {
          channel->io_thread == ThreadState::running && replica.instance()->semi_sync.replica_status;
 }
 
+// A receiver that has just been moved may still show its former source's id, but has no coordinates yet.
+bool receives_from(const ServerState& replica, const ServerState& source) {
+  return std::ranges::any_of(replica.channels, [&](const ReplicationChannel& channel) {
+    return channel.io_thread == ThreadState::running && channel.source_server_id == source.server_id &&
+           !channel.read_coordinates.file.empty();
+  });
+}
+
 bool may_have_acknowledged(const Contender& replica) {
   return (replica.instance != nullptr && replica.instance->semi_sync.replica_status) ||
          (replica.trouble.empty() && replica.state.semi_sync.replica_status);

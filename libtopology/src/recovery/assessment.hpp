@@ -56,4 +56,7 @@ struct SeenHistory {
 // Now or at its last probe: stopping a receiver turns the status off.
 [[nodiscard]] bool may_have_acknowledged(const Contender& replica);
 
+// One of its receivers is connected to that server.
+[[nodiscard]] bool receives_from(const ServerState& replica, const ServerState& source);
+
 }  // namespace topology::recovery

@@ -30,34 +30,11 @@ std::vector<const SemiSync*> last_readings(const LostMaster& lost) {
   return readings;
 }
 
-// A restarted replica shows no server id of its source until it connects. A deleted relay log begins again with file 1,
-// and the first connection rotates it. RESET REPLICA clears the source coordinates and keeps the server id. Any other
-// replica without coordinates has been moved, which orchestrator does only if another server has the transactions.
-// (Tried on MariaDB 10.11 and MySQL 8.4.)
-bool has_new_relay_log(const ServerState& replica, const LostMaster& lost) {
-  const auto* const channel = source_channel(replica, lost);
-  if (channel == nullptr || !is_from(*channel, lost) || channel->io_thread == ThreadState::running) {
-    return false;
-  }
-  if (channel->read_coordinates.file.empty()) {
-    return lost.instance != nullptr && channel->source_server_id == lost.instance->server_id &&
-           std::ranges::count(lost.operated_replicas, replica.key) == 0;
-  }
-  const bool is_empty =
-      replica.version.is_mariadb() ? replica.executed.contains(replica.received) : channel->retrieved_gtid_set.empty();
-  return channel->source_server_id == 0 || (is_empty && channel->relay_coordinates.file.ends_with(".000001"));
-}
-
-TransactionSet pinged_set(const MasterLastSeen& ping) {
-  const auto set = ping.gtid_binlog_state.empty() ? TransactionSet::parse(Flavour::mysql, ping.gtid)
-                                                  : TransactionSet::parse(Flavour::mariadb, ping.gtid_binlog_state);
-  return set ? *set : TransactionSet();
-}
-
-// The undo of a takeover also begins a new relay log, after it has checked that the old one is applied.
-bool has_applied_last_ping(const ServerState& replica, const LostMaster& lost) {
-  const auto logged = lost.pings.answered.empty() ? TransactionSet() : pinged_set(lost.pings.answered.back());
-  return !logged.empty() && replica.executed.united(logged_by(replica)).contains(logged);
+TransactionSet written_by(const Instance& master, const TransactionSet& transactions) {
+  ServerState origin;
+  origin.server_uuid = master.server_uuid;
+  origin.server_id = master.server_id;
+  return originating_on(origin, transactions);
 }
 
 // A master that is only silent could go on committing with this replica. One whose port is closed has ended; both
@@ -79,10 +56,11 @@ std::string why_not_intact(const Contender& replica, const ReplicaProcess* holde
   if (holder != nullptr && !is_same_start(holder->started, replica.state.started)) {
     return "has restarted";
   }
-  const bool is_covered = std::ranges::count(lost.restarted_holders, replica.state.key) > 0 ||
-                          (holder != nullptr && std::ranges::count(lost.operated_replicas, replica.state.key) > 0 &&
-                           has_applied_last_ping(replica.state, lost));
-  return !is_covered && has_new_relay_log(replica.state, lost) ? "has lost its relay log" : "";
+  const auto* const channel = source_channel(replica.state, lost);
+  const bool is_direct = channel != nullptr && is_from(*channel, lost);
+  const bool is_needed = (holder != nullptr || is_direct) && !lost.holders.is_in_baseline(replica.state.key);
+  const bool is_explained = is_direct && std::ranges::count(lost.restarted_holders, replica.state.key) > 0;
+  return is_needed && !is_explained && !has_relay_log(replica.state, lost) ? "has lost its relay log" : "";
 }
 
 // MariaDB's set includes the commits that still wait, of at most two commit groups. A set is therefore known to be
@@ -100,6 +78,68 @@ TransactionSet known_to_be_acknowledged(const std::vector<MasterLastSeen>& pings
 }
 
 }  // namespace
+
+// A deleted relay log begins again with file 1, and the first connection rotates it (tried on MariaDB 10.11 and
+// MySQL 8.4).
+bool has_new_relay_log(const ServerState& replica, const LostMaster& lost) {
+  const auto* const channel = source_channel(replica, lost);
+  if (channel == nullptr || channel->io_thread == ThreadState::running) {
+    return false;
+  }
+  const bool is_empty =
+      replica.version.is_mariadb() ? replica.executed.contains(replica.received) : channel->retrieved_gtid_set.empty();
+  return is_empty && channel->relay_coordinates.file.ends_with(".000001");
+}
+
+// A move or RESET REPLICA clears the source coordinates, and a restart the source's server id, until the receiver
+// connects (tried on MariaDB 10.11 and MySQL 8.4).
+bool has_relay_log(const ServerState& replica, const LostMaster& lost) {
+  const auto* const channel = source_channel(replica, lost);
+  return channel != nullptr && is_from(*channel, lost) && !channel->read_coordinates.file.empty() &&
+         channel->source_server_id != 0 && !has_new_relay_log(replica, lost);
+}
+
+TransactionSet received_from(const Instance& master, const ServerState& replica) {
+  return written_by(master, replica.received);
+}
+
+TransactionSet pinged_set(const MasterLastSeen& ping) {
+  const auto set = ping.gtid_binlog_state.empty() ? TransactionSet::parse(Flavour::mysql, ping.gtid)
+                                                  : TransactionSet::parse(Flavour::mariadb, ping.gtid_binlog_state);
+  return set ? *set : TransactionSet();
+}
+
+void note_relay_log(LostMaster& lost, const ServerState& replica) {
+  auto& holders = lost.holders;
+  const auto holder = std::ranges::find(holders.replicas, replica.key, &ReplicaProcess::key);
+  const bool counts = holder == holders.replicas.end() ? replica.semi_sync.replica_enabled
+                                                       : is_same_start(holder->started, replica.started);
+  if (holders.wait_count == 0 || lost.instance == nullptr || !counts || !has_relay_log(replica, lost)) {
+    return;
+  }
+  const auto& channel = *source_channel(replica, lost);
+  const bool is_counted = channel.read_coordinates == channel.exec_coordinates ||
+                          (!replica.received.empty() && !has_uncounted_relay_log(replica, lost));
+  if (!is_counted || channel.io_thread == ThreadState::running) {
+    std::erase(holders.in_baseline, replica.key);
+    return;
+  }
+  holders.baseline = holders.baseline.united(received_from(*lost.instance, replica));
+  if (!holders.is_in_baseline(replica.key)) {
+    holders.in_baseline.push_back(replica.key);
+  }
+}
+
+void note_relay_log(LostMaster& lost, const Contender& replica) {
+  note_relay_log(lost, replica.state);
+  for (const auto& channel : replica.instance->channels) {
+    const auto probed = TransactionSet::parse(replica.state.version.flavour, channel.retrieved_gtid_set);
+    if (probed && lost.instance != nullptr && is_from(channel, lost) &&
+        lost.holders.is_in_baseline(replica.state.key)) {
+      lost.holders.baseline = lost.holders.baseline.united(written_by(*lost.instance, *probed));
+    }
+  }
+}
 
 void note_restart(LostMaster& lost, const ReplicaProcess& process, SystemTime running_at) {
   const auto holder = std::ranges::find(lost.holders.replicas, process.key, &ReplicaProcess::key);
@@ -137,7 +177,7 @@ std::string doubt_about_holders(const LostMaster& lost, std::span<const Contende
   std::vector<std::string> doubts;
   for (const auto& holder : holders) {
     if (std::ranges::count(replicas, holder.key, [](const Contender& each) { return each.state.key; }) == 0) {
-      doubts.push_back(format("{} is no longer a replica", holder.key));
+      doubts.push_back(format("{} no longer replicates from {}", holder.key, lost.key));
     }
   }
   std::vector<std::string> unrecorded;

@@ -11,6 +11,21 @@
 
 namespace topology::recovery {
 
+// The replica's relay log has been deleted since it last connected to any source.
+[[nodiscard]] bool has_new_relay_log(const ServerState& replica, const LostMaster& lost);
+// It has not been moved or reset since it last connected to the master, and its relay log is not new.
+[[nodiscard]] bool has_relay_log(const ServerState& replica, const LostMaster& lost);
+
+// What the replica has received of the master's own transactions.
+[[nodiscard]] TransactionSet received_from(const Instance& master, const ServerState& replica);
+// All that the master had logged; empty without GTIDs.
+[[nodiscard]] TransactionSet pinged_set(const MasterLastSeen& ping);
+
+// Updates CommitHolders::in_baseline and the baseline from a semi-sync replica that still has its relay log.
+void note_relay_log(LostMaster& lost, const ServerState& replica);
+// The same, and also from its last probe: the log may have been deleted and only partly fetched again since.
+void note_relay_log(LostMaster& lost, const Contender& replica);
+
 // A holder that has restarted counts again if the master answered a ping afterwards. What the master had at that ping
 // joins the baseline. `running_at` is by this node's clock.
 void note_restart(LostMaster& lost, const ReplicaProcess& process, SystemTime running_at);

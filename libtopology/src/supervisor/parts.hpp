@@ -38,6 +38,8 @@ struct RecoveryParts : SupervisorPorts {
   // See Repairs::amend().
   std::function<boost::asio::awaitable<Result<void>>(InstanceKey, std::function<void(MemberNote&)>)> amend;
   recovery::RecordHolders record_holders;
+  // See Repairs::note_servers().
+  std::function<void(const std::shared_ptr<const Topology>&, std::span<const ServerState* const>)> note_servers;
   std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // kept by Repairs
   std::shared_ptr<MemberNotes> notes = std::make_shared<MemberNotes>();              // of all records
   std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // by operations and recoveries

@@ -212,6 +212,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   ports.handle = job.handle;
   ports.save = [this, &job](std::string journal) { return save(job, std::move(journal)); };
   ports.may_act = [this, &job] { return may_act(job); };
+  ports.on_servers_read = std::bind_front(tools_.parts.note_servers, topology);
   std::optional<TakeoverRecord> takeover;
   if (job.is_takeover()) {
     takeover.emplace(*active_, job.request, job.uid, job.stored.journal).connect(ports);

@@ -257,17 +257,6 @@ void note_earlier_donors(const RecoveryTools& tools, const UnfinishedRecovery& u
   }
 }
 
-// On MariaDB a replica that was moved to catch up, and could not connect, looks as if an operator had reset it.
-template <class Steps>
-void note_moved_replicas(const RecoveryParts& parts, const Steps& steps) {
-  for (const auto& each : steps) {
-    if (each.step == recovery::Step::catch_up) {
-      auto& time = (*parts.operated_at)[each.instance];
-      time = std::max(time, std::chrono::system_clock::now());
-    }
-  }
-}
-
 }  // namespace
 
 void renew(recovery::Contender& contender, const RecoveryTools& tools) {
@@ -327,9 +316,9 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   }
   if (run.unfinished) {
     note_earlier_donors(tools, *run.unfinished);
-    note_moved_replicas(tools.parts, run.unfinished->journal);
   }
   options.record_holders = tools.parts.record_holders;
+  options.on_servers_read = std::bind_front(tools.parts.note_servers, view.topology);
   options.renew = [&tools](recovery::Contender& contender) { renew(contender, tools); };
   auto confirmations = tools.parts.monitor.detector().keep_confirmations(finding.key);
   options.on_promoted = [&](const RecoveryReport& report) {
@@ -343,7 +332,6 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   };
 
   auto report = co_await carry_out(view, details, run, uid, options, ports);
-  note_moved_replicas(tools.parts, report.steps);
   if (report.epoch == 0 && report.end == RecoveryEnd::refused) {
     // Somebody must hear of a failure that an earlier recovery keeps from being recovered.
     [[maybe_unused]] const auto told = co_await hooks.run(recovery::Step::detection_hooks, report);

@@ -2,6 +2,7 @@
 #include "supervisor/repairs.hpp"
 
 #include "core/server_start.hpp"
+#include "policy/holder_relay_logs.hpp"
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovery_order.hpp"
@@ -64,10 +65,6 @@ asio::awaitable<bool> Repairs::load() {
 // A master that was changed by hand has the settings that its operator wants.
 Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) {
   const auto* const master = serving_master(topology, cluster);
-  if (const auto found = records_.find(cluster.id);
-      master == nullptr && found != records_.end() && !is_busy(cluster.id)) {
-    keep_received(found->second, topology);
-  }
   if (master == nullptr || is_busy(cluster.id) || active_->is_new_master(master->key()) ||
       active_->may_be_deposed(master->key())) {
     co_return;
@@ -151,6 +148,47 @@ asio::awaitable<Result<void>> Repairs::record_holders(InstanceKey master, Commit
   co_return saved;
 }
 
+void Repairs::note_servers(const Topology& topology, std::span<const ServerState* const> servers) {
+  std::set<ClusterId> changed;
+  for (const auto* server : servers) {
+    const auto index = topology.find(server->key);
+    const auto record = index ? records_.find(topology.cluster_of(topology.node(*index)).id) : records_.end();
+    if (record != records_.end() && note_relay_log(record->second, topology, *server)) {
+      auto& time = (*tools_.parts.operated_at)[server->key];
+      time = std::max(time, std::chrono::system_clock::now());
+      changed.insert(record->first);
+    }
+  }
+  for (const auto& cluster : changed) {
+    tools_.parts.tasks.spawn("storing a cluster record", save_record(shared_from_this(), cluster, records_[cluster]));
+  }
+}
+
+// After a failure the stored record is unknown, so the next check writes it again.
+Repairs::Task Repairs::save_record(std::shared_ptr<Repairs> self, ClusterId cluster, ClusterRecord record) {
+  std::vector<Command> commands;
+  commands.emplace_back(SaveClusterRecord{cluster, encode(record)});
+  const auto saved = co_await self->tools_.parts.store.apply(std::move(commands));
+  self->stored_[cluster] = saved ? std::move(record) : ClusterRecord();
+}
+
+void Repairs::check_relay_logs(const FleetView& view) {
+  for (auto& [server, time] : *tools_.parts.operated_at) {  // the clock may have been set back
+    time = time == SystemTime::max() ? time : std::min(time, view.now);
+  }
+  const auto earlier = std::exchange(checked_topology_, view.topology);
+  for (auto& [cluster, record] : records_) {
+    if (record.holders.wait_count == 0) {
+      continue;
+    }
+    const auto ping = tools_.parts.monitor.detector().last_seen(record.last_writer());
+    note_refetching(record, *view.topology, *earlier, ping);
+    if (!is_busy(cluster)) {
+      follow_relay_logs(record, view, *earlier, ping);
+    }
+  }
+}
+
 // After a failure the next check tries again. The first records of a large fleet are spread over several checks.
 asio::awaitable<Result<void>> Repairs::save() {
   constexpr std::size_t most_first_records = 200;
@@ -209,6 +247,7 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
   const bool is_loaded = co_await self->load();
   const auto view = self->tools_.parts.view();
   const auto clusters = is_loaded ? view.topology->clusters() : std::span<const Cluster>();
+  self->check_relay_logs(view);
   std::vector<std::pair<const Cluster*, Repair>> due;
   for (const auto& cluster : clusters) {
     follow_notes(self->notes_, cluster, view);

@@ -29,6 +29,8 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
 
   // See recovery::RecordHolders.
   [[nodiscard]] boost::asio::awaitable<Result<void>> record_holders(InstanceKey master, CommitHolders holders);
+  // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
+  void note_servers(const Topology& topology, std::span<const ServerState* const> servers);
 
   // Fills in the changes of a request for a repair; returns any other as it is.
   [[nodiscard]] operations::Request completed(operations::Request request) const;
@@ -50,6 +52,8 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   static Task check(std::shared_ptr<Repairs> self);
   Task follow(const Cluster& cluster, const Topology& topology);
   [[nodiscard]] boost::asio::awaitable<Result<void>> save();
+  static Task save_record(std::shared_ptr<Repairs> self, ClusterId cluster, ClusterRecord record);
+  void check_relay_logs(const FleetView& view);
   void file_notes();
   void record_members(const InstanceKey& server);
   void consider(const Cluster& cluster, const FleetView& view, Repair repair);
@@ -65,6 +69,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   ClusterRecords& records_ = *tools_.parts.records;
   MemberNotes& notes_ = *tools_.parts.notes;
   std::map<ClusterId, ClusterRecord> stored_;  // as the store has them
+  std::shared_ptr<const Topology> checked_topology_ = std::make_shared<const Topology>();
   std::map<Subject, Attempts> attempts_;
   std::set<ClusterId> repairing_;  // one repair at a time in each
   Clock::time_point last_check_{};

@@ -161,6 +161,7 @@ void Supervisor::Impl::prepare() {
   parts_.record_holders = [this](InstanceKey master, CommitHolders holders) {
     return repairs_->record_holders(std::move(master), std::move(holders));
   };
+  parts_.note_servers = [this](const auto& topology, auto servers) { repairs_->note_servers(*topology, servers); };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
   readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);

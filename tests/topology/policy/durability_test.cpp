@@ -1,8 +1,11 @@
 // From probes to the cluster's record, and from the record to the choice of a successor under Durability::wait.
 #include "catch.hpp"
 #include "fleet.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "policy/holder_relay_logs.hpp"
 #include "policy/planning.hpp"
 #include "policy/recovery_history.hpp"
+#include "recovery/durability_proof.hpp"
 #include "recovery/semi_sync.hpp"
 
 namespace topology::supervisor {
@@ -61,6 +64,15 @@ struct Declared {
   void ping(SystemTime at, int last) {
     pings.answered.push_back(
         {.at = at, .gtid = up_to(last), .semi_sync = fleet["db1"].semi_sync, .waits_without_replicas = true});
+  }
+
+  void check_relay_logs(const Topology& earlier = {}) {
+    const FleetView view{.topology = std::make_shared<const Topology>(fleet.build()),
+                         .annotations = {},
+                         .operated_at = std::make_shared<const OperationTimes>(operated_at)};
+    follow_relay_logs(record, view, earlier,
+                      pings.answered.empty() ? std::nullopt : std::optional(pings.answered.back()));
+    record = decode_cluster_record(encode(record)).value();
   }
 
   recovery::MasterFailure lose_master(const RecoveryOrder& order = {}) {
@@ -160,20 +172,6 @@ TEST_CASE_METHOD(Declared, "A restarted replica proves nothing until the master 
   CHECK(fail_over() == "db2");
 }
 
-TEST_CASE_METHOD(Declared,
-                 "A deleted relay log counts unless an operation has deleted it after the replica had caught up") {
-  ping(topology_test::now, 11);
-  auto& channel = fleet["db3"].channels[0];
-  channel.io_thread = ThreadState::stopped;
-  channel.relay_coordinates = {"relay.000001", 4};
-  CHECK_THAT(fail_over(), Contains("db3:3306 has lost its relay log"));
-  fleet["db2"].executed_gtid_set = fleet["db3"].executed_gtid_set = up_to(11);
-  operated_at[key("db3")] = topology_test::now - 1s;
-  CHECK_THAT(fail_over(), Contains("db3:3306 has lost its relay log"));  // it may have had transaction 12
-  operated_at[key("db3")] = topology_test::now + 1s;
-  CHECK(fail_over() == "db2");
-}
-
 TEST_CASE_METHOD(Declared, "There is no proof without semi-sync, or with an unknown semi-sync replica") {
   auto& role = fleet["db1"].semi_sync;
   role.master_clients = 3;
@@ -187,31 +185,97 @@ TEST_CASE_METHOD(Declared, "There is no proof without semi-sync, or with an unkn
   CHECK_FALSE(record.wait_count.is_lowered());  // the operator's choice is not repaired
 }
 
-TEST_CASE_METHOD(Declared, "A successor needs what a replica had acknowledged before it was moved") {
-  fleet["db3"].channels[0].source = key("db2");
-  fleet["db3"].channels[0].source_server_id = fleet["db2"].server_id;
-  CHECK(fail_over() == "db2");
-  fleet["db3"].executed_gtid_set = up_to(11);
-  CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
+// Transaction 11 is only in the relay log of db3, whose receiver has stopped.
+struct OnlyCopy : Declared {
+  OnlyCopy() {
+    channel().retrieved_gtid_set = up_to(11);
+    channel().io_thread = ThreadState::stopped;
+  }
+
+  ReplicationChannel& channel() { return fleet["db3"].channels[0]; }
+
+  void read_in_operation() { note_relay_log(record, fleet.build(), observed_state(fleet["db3"])); }
+
+  void delete_relay_log() {
+    const std::string how = GENERATE("change of an option", "reset", "move", "move and return");
+    channel().io_thread = ThreadState::stopped;
+    channel().retrieved_gtid_set.clear();
+    channel().relay_coordinates = {"relay.000001", 4};
+    if (how != "change of an option") channel().read_coordinates = channel().exec_coordinates = {};
+    if (how.starts_with("move")) channel().source_server_id = fleet["db2"].server_id;
+    if (how == "move") channel().source = key("db2");
+  }
+};
+
+TEST_CASE_METHOD(OnlyCopy, "A failover waits for a relay log that was deleted unseen") {
+  SECTION("nothing has read it") {}
+  SECTION("it was still receiving") {
+    channel().io_thread = ThreadState::running;
+    read_in_operation();
+  }
+  SECTION("it has connected again") {
+    read_in_operation();
+    channel().io_thread = ThreadState::running;
+    check_relay_logs();
+  }
+  ping(topology_test::now - 5s, 10);
+  delete_relay_log();
+  read_in_operation();
+  check_relay_logs();
+  fleet["db2"].executed_gtid_set = up_to(11);  // there may have been a transaction 12
+  CHECK_THAT(fail_over(), Contains("may have had the only copy"));
 }
 
-TEST_CASE_METHOD(Declared, "An operator deletes a relay log after the master has failed") {
-  fleet.check("db1").last_check_valid = false;
-  fleet.check("db1").last_checked = topology_test::now;
-  const auto channel = [this]() -> ReplicationChannel& { return fleet["db3"].channels[0]; };
-  channel().io_thread = ThreadState::stopped;
-  SECTION("by a reset") {
-    channel().read_coordinates = {};
-    channel().source_server_id = fleet["db1"].server_id;
-    CHECK_THAT(fail_over(), Contains("db3:3306 has lost its relay log"));
+TEST_CASE_METHOD(OnlyCopy, "A failover needs only the recorded content of a deleted relay log") {
+  SECTION("an operation has read it, after the last probe") {
+    read_in_operation();
+    operated_at[key("db3")] = topology_test::now + 1s;
+    channel().io_thread = ThreadState::running;
+    check_relay_logs();
+    delete_relay_log();
   }
-  SECTION("by a move") {
+  SECTION("a probe has read it after the master failed") {
+    fleet.check("db1").last_check_valid = false;
+    fleet.check("db1").last_checked = topology_test::now;
+    check_relay_logs();
+    delete_relay_log();
+  }
+  SECTION("the master has answered after the deletion was first seen") {
+    delete_relay_log();
+    const auto earlier = fleet.build();
+    ping(topology_test::now + 1s, 11);
+    fleet.check("db3").last_seen = topology_test::now + 2s;
+    check_relay_logs(earlier);
+  }
+  CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
+  fleet["db2"].executed_gtid_set = up_to(11);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(OnlyCopy, "A replica that was attached just before the failure may be reset once it has been read") {
+  record.holders.replicas.pop_back();
+  const bool is_read = GENERATE(false, true);
+  if (is_read) read_in_operation();
+  channel().retrieved_gtid_set.clear();
+  channel().read_coordinates = {};
+  fleet["db2"].executed_gtid_set = up_to(11);
+  CHECK_THAT(fail_over(), Catch::Matches(is_read ? "db2" : ".*db3:3306 has lost its relay log.*"));
+}
+
+TEST_CASE_METHOD(OnlyCopy, "A replica that fetches its relay log again does not stand in for what it had") {
+  SECTION("as two probes show") {
+    const auto earlier = fleet.build();
+    channel().retrieved_gtid_set = up_to(10);
+    note_refetching(record, fleet.build(), earlier, std::nullopt);
+    CHECK_THAT(fail_over(), Contains("lacks commits"));
     channel().retrieved_gtid_set = up_to(11);
-    keep_received(record, fleet.build());
-    channel().retrieved_gtid_set.clear();
-    channel().source = key("db2");
-    channel().source_server_id = fleet["db2"].server_id;
-    CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
+    CHECK_THAT(fail_over(), Catch::Matches("db[23]"));
+  }
+  SECTION("as the recovery finds") {
+    auto failure = lose_master();
+    for (auto& replica : failure.replicas) replica.state.received = replica.state.executed;
+    for (const auto& replica : failure.replicas) note_relay_log(failure.lost, replica);
+    CHECK_THAT(choose_successor(failure.lost, failure.replicas, failure.policy).refusal, Contains("lacks commits"));
   }
 }
 
@@ -262,6 +326,7 @@ TEST_CASE_METHOD(JustPromoted, "The record of its predecessor proves nothing for
   SECTION("a replica was lost with it, before a probe had seen the move") {
     fleet.add("db0", "", as_set_up).add("db4", "db0", as_set_up);
     holders.replicas.push_back({key("db4"), fleet["db4"].started});
+    holders.in_baseline.push_back(key("db4"));
     end_recovery();
     CHECK(fail_over() == "db2");
     fleet.check("db4").last_check_valid = false;

@@ -165,6 +165,16 @@ const std::vector<Case> replicas{
     {"one may have been started after it", [](auto& e) { after(e, 3).uptime = 1s; }, "db3:3306 has restarted"},
     {"one without semi-sync has restarted", [](auto& e) { after(e, 4).uptime = 0s; }, ""},
     {"one lost what it had received", [](auto& e) { after(e, 3).received = mysql(own(102)); }, "no longer has all"},
+    {"one was reset before the recovery read it",
+     [](auto& e) {
+       auto& channel = e.before[1].state.channels.front();
+       channel.io_thread = topology::ThreadState::other;
+       channel.retrieved_gtid_set.clear();
+       channel.relay_coordinates = {"relay.000001", 4};
+     },
+     "db3:3306 has lost its relay log"},
+    {"one is on record with more than it has now", [](auto& e) { e.lost.holders.baseline = mysql(own(104)); },
+     "lacks commits"},
     {"one has more than the successor", [](auto& e) { after(e, 3).received = mysql(own(104)); },
      "db3:3306 has received transactions that db2:3306 lacks: " + uuid(1) + ":104"},
     {"one has a transaction of its own", [](auto& e) { after(e, 3).received = mysql(own(103) + "," + uuid(3) + ":1"); },

@@ -123,9 +123,10 @@ struct Statement {
 
 struct ReplicaResult {
   InstanceKey key;
-  InstanceKey source;   // at the end
-  std::string method;   // for people: "by GTID, because …"
-  std::string error{};  // "" when it was moved
+  InstanceKey source;         // at the end
+  std::string method;         // for people: "by GTID, because …"
+  std::string error{};        // "" when it was moved
+  bool is_connected = false;  // in a takeover: it was last seen to receive from the successor
 };
 
 struct Report {

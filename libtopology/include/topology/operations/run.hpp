@@ -82,6 +82,7 @@ struct Ports {
   // Whether run_hooks would run commands. If it is empty, a takeover prepares for them, which lengthens its window.
   std::function<bool(HookMoment)> has_hooks{};
   recovery::RecordHolders record_holders{};  // called before set-writeable opens a master
+  OnServersRead on_servers_read{};
 };
 
 // Each change is journaled with its inverse before it is made, sent only to the server that the topology knows at that

@@ -42,8 +42,6 @@ struct LostMaster {
   std::uint32_t moved_holders = 0;
   // Holders that restarted before one of its last pings. The baseline covers the relay logs that they have lost.
   std::vector<InstanceKey> restarted_holders = {};
-  // Replicas that orchestrator has changed since the last ping. It deletes no relay log that is still needed.
-  std::vector<InstanceKey> operated_replicas = {};
   // The cluster's semi-sync wait count, if the master has not been seen to take writes since its restart or promotion.
   std::uint32_t recorded_wait_count = 0;
 };

@@ -15,6 +15,7 @@
 #include "operations/failover/recovery_context.hpp"
 #include "operations/failover/replica_sessions.hpp"
 #include "operations/failover/succession.hpp"
+#include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "topology/recovery/journal.hpp"
 
@@ -389,6 +390,9 @@ void MasterRecovery::list_holders() {
     const auto& state = replica->contender().state;
     if (replica->key() != report_.successor && state.semi_sync.replica_enabled) {
       report_.holders.replicas.push_back({replica->key(), state.started});
+      if (!receives_from(replica->server().state, succession_.successor().contender().state)) {
+        report_.holders.in_baseline.push_back(replica->key());
+      }
     }
   }
 }

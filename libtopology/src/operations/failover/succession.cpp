@@ -10,6 +10,7 @@
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "recovery/transactions.hpp"
@@ -254,6 +255,21 @@ asio::awaitable<void> Succession::apply_uncounted() {
   }
 }
 
+// A catch-up, a rescue and an undo delete relay logs. The next choice, also one of another leader, needs to know what
+// they held.
+void Succession::note_relay_logs() {
+  std::vector<const ServerState*> states;
+  for (const auto& replica : replicas_.all()) {
+    if (replica->is_usable()) {
+      states.push_back(&replica->contender().state);
+      note_relay_log(lost_, replica->contender());
+    }
+  }
+  if (options_.on_servers_read) {
+    options_.on_servers_read(states);
+  }
+}
+
 asio::awaitable<bool> Succession::catch_up(ReplicaSession& source) {
   const auto from = source.key();
   JournalEntry entry{
@@ -337,6 +353,7 @@ asio::awaitable<bool> Succession::bring_up_to_date() {
     tasks.push_back(apply(*source));
   }
   co_await run_all(std::move(tasks));
+  note_relay_logs();
   const auto is_ready = [](const ReplicaSession* replica) {
     return replica == nullptr || (replica->is_usable() && !replica->is_stalled());
   };
@@ -417,6 +434,7 @@ asio::awaitable<bool> Succession::freeze_remaining() {
     }
     if (replica->is_frozen()) {
       frozen_late_.push_back(replica->contender());
+      note_relay_logs();
     }
     if (!is_covered(*replica) && !policy_.accept_any_loss) {
       co_return false;
@@ -447,12 +465,12 @@ asio::awaitable<bool> Succession::run() {
     if (!are_read || refuse_for_unread_replica()) {
       break;
     }
+    note_relay_logs();
     const bool chosen = co_await choose();
     if (!chosen) {
       break;
     }
     const auto begun = steady_clock::now();
-    lost_.operated_replicas.push_back(successor_->key());  // it may be moved to catch up
     const auto rank = successor_->contender().second_choice;
     const bool ready = co_await bring_up_to_date();
     [[maybe_unused]] const auto accepted = co_await replicas_.await_account_check(*successor_);

@@ -68,6 +68,7 @@ class Succession {
   Task keep_looking();
   Task apply(ReplicaSession& replica);
   Task apply_uncounted();
+  void note_relay_logs();
   Task roll_back_partial_transaction();
   [[nodiscard]] Done choose();
   [[nodiscard]] Done read_slow_replicas();
