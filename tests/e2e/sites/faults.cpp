@@ -100,11 +100,6 @@ void hold_appliers(Scene& scene) {
   demand(scene.sites.takes_writes(10s), "no writes");
 }
 
-void demand_wait(Scene& scene) {
-  const auto waits = [&] { return is_failover_waiting(scene); };
-  demand(!scene.sites.takes_writes(3s) && within(30s, waits), "the failover does not wait for proof");
-}
-
 void master_starts_last(Scene& scene) {
   hold_appliers(scene);
   scene.sites.kill(all_but({store_host}));
@@ -140,6 +135,11 @@ void failed_catch_up(Scene& scene) {
   sites.cut({database_host(scene.other)}, {database_host(scene.master), database_host(scene.replica)});
   demand(sites.takes_writes(10s), "no writes");
   crash_master(scene);
+  if (scene.below(2) == 0) {  // the next leader must know who has moved it
+    demand(within(20s, [&] { return has_source(scene, scene.other, scene.replica); }), "no catch-up begins");
+    sites.kill(all_nodes);
+    sites.start(all_nodes);
+  }
   demand(sites.takes_writes(40s), "the failover waits for a replica that cannot catch up");
   sites.order("end-downtime " + ahead);
   scene.follow_ups.emplace_back([&sites, rule] { sites.order(rule + "neutral"); });
@@ -165,6 +165,17 @@ void long_dead_replica(Scene& scene) {
   crash_master(scene);
 }
 
+// The master's last probe is stored with a time that the next leader has not reached.
+void crash_after_fast_clock(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.shift_clock(scene.leader, 7200s);
+  sites.hold(3s);  // several polling intervals
+  sites.kill(all_nodes);
+  sites.shift_clock(scene.leader, 0s);
+  crash_master(scene);
+  sites.start(all_nodes);
+}
+
 // The replicas get a commit, and restart before their acknowledgements arrive.
 void lost_acknowledgement(Scene& scene) {
   const Hosts replicas{database_host(scene.replica), database_host(scene.other)};
@@ -184,16 +195,6 @@ void reloads(Scene& scene) {
 }
 
 // ---- An operator's own SQL -----------------------------------------------------------------------------------------
-
-void await_relay_log(Scene& scene, Site site) {
-  auto& sites = scene.sites;
-  const auto has_applied = [&] {
-    const auto status = sites.sql(site, "SHOW REPLICA STATUS");
-    return status.text(sites.pick("Exec_Master_Log_Pos", "Exec_Source_Log_Pos")) ==
-           status.text(sites.pick("Read_Master_Log_Pos", "Read_Source_Log_Pos"));
-  };
-  demand(within(20s, has_applied), "the relay log is not applied");
-}
 
 void stop_thread(Scene& scene) {
   const std::string thread = scene.below(2) == 0 ? "IO_THREAD" : "SQL_THREAD";
@@ -217,6 +218,16 @@ void switch_semi_sync_off(Scene& scene) {
   demand(!within(3s, [&] { return scene.sites.sql(scene.master, "SELECT @@" + variable).scalar() == "1"; }),
          "the operator's choice was undone");
   by_hand(scene, scene.master, "SET GLOBAL " + variable + " = 1");
+}
+
+void forget_read_lock(Scene& scene) {
+  auto backup = scene.sites.server(scene.master).connect(sandbox::root_account());
+  backup.execute("FLUSH TABLES WITH READ LOCK");
+  const auto is_reported = [&] {
+    const auto status = scene.sites.ask("status");
+    return status.exit_status == 2 && status.output.find("a global read lock") != std::string::npos;
+  };
+  demand(within(40s, is_reported), "status does not report the lock");
 }
 
 // One replica would acknowledge for the master when that wakes up.
@@ -249,47 +260,6 @@ void lock_out_leader(Scene& scene) {
   crash_master(scene);
   scene.follow_ups.emplace_back(
       [&scene, account] { by_hand(scene, scene.sites.published().value(), "DROP USER " + account); });
-}
-
-// The master is dead, and the only replica with its last rows is moved below the other one.
-void move_acknowledger(Scene& scene) {
-  auto& sites = scene.sites;
-  sites.kill(all_nodes);
-  sites.cut({database_host(scene.master)}, {database_host(scene.other)});
-  demand(sites.takes_writes(10s), "no writes");
-  crash_master(scene);
-  // The link stays cut, or the dead master's host would still deliver the rows.
-  await_relay_log(scene, scene.replica);
-  const auto move_below = [&scene](Site site) {
-    const auto& source = scene.sites.server(site);
-    by_hand(scene, scene.replica, "STOP REPLICA");
-    by_hand(scene, scene.replica,
-            scene.sites.pick("CHANGE MASTER TO MASTER", "CHANGE REPLICATION SOURCE TO SOURCE") + "_HOST = '" +
-                source.host() + "', " + scene.sites.pick("MASTER", "SOURCE") +
-                "_PORT = " + std::to_string(source.port()));
-    by_hand(scene, scene.replica, "START REPLICA");
-  };
-  move_below(scene.other);
-  sites.start(all_nodes);
-  demand_wait(scene);
-  move_below(scene.master);
-  demand(sites.takes_writes(60s), "the failover does not continue");
-}
-
-// The master is dead, and the replicas lose what they have acknowledged without being restarted.
-void delete_relay_logs(Scene& scene, const std::string& statement) {
-  auto& sites = scene.sites;
-  sites.order("disable-global-recoveries");
-  for (const auto site : {scene.replica, scene.other}) by_hand(scene, site, "STOP REPLICA SQL_THREAD");
-  demand(sites.takes_writes(10s), "no writes");
-  crash_master(scene);
-  for (const auto site : {scene.replica, scene.other}) {
-    by_hand(scene, site, "STOP REPLICA");
-    by_hand(scene, site, statement);
-    by_hand(scene, site, "START REPLICA");
-  }
-  sites.order("enable-global-recoveries");
-  demand_wait(scene);
 }
 
 void promote_by_hand(Scene& scene) {
@@ -341,6 +311,27 @@ void by_hand(Scene& scene, Site site, const std::string& statement) {
 
 bool is_failover_waiting(Scene& scene) {
   return scene.sites.ask("audit-recovery | head -n 4 | grep -q 'the failover waits'").exit_status == 0;
+}
+
+void demand_wait(Scene& scene) {
+  const auto waits = [&] { return is_failover_waiting(scene); };
+  demand(!scene.sites.takes_writes(3s) && within(30s, waits), "the failover does not wait for proof");
+}
+
+void await_relay_log(Scene& scene, Site site) {
+  auto& sites = scene.sites;
+  const auto has_applied = [&] {
+    const auto status = sites.sql(site, "SHOW REPLICA STATUS");
+    return status.text(sites.pick("Exec_Master_Log_Pos", "Exec_Source_Log_Pos")) ==
+           status.text(sites.pick("Read_Master_Log_Pos", "Read_Source_Log_Pos"));
+  };
+  demand(within(20s, has_applied), "the relay log is not applied");
+}
+
+bool has_source(Scene& scene, Site replica, Site source) {
+  auto& sites = scene.sites;
+  return sites.sql(replica, "SHOW REPLICA STATUS").text(sites.pick("Master_Host", "Source_Host")) ==
+         sites.server(source).host();
 }
 
 void demand(bool holds, const char* violation) {
@@ -396,19 +387,20 @@ const std::vector<Fault>& faults() {
       {"nodes-lost-after-reopening", writes, alone, nodes_lost_after_reopening},
       {"cut-after-set-writeable", writes, alone, cut_after_set_writeable},
       {"cut-after-switchover", writes, alone, cut_after_switchover},
-            {"cut-after-forced-failover", writes, alone, cut_after_forced_failover},
-{"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
+      {"cut-after-forced-failover", writes, alone, cut_after_forced_failover},
+      {"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
+      {"successor-keeps-source", writes, alone, successor_keeps_source},
       {"hidden-acknowledger", writes, alone, hidden_acknowledger},
-            {"failed-catch-up", writes, alone, failed_catch_up},
+      {"failed-catch-up", writes, alone, failed_catch_up},
       {"unnoticed-restart", writes, alone, unnoticed_restart},
-{"long-dead-replica", writes, alone, long_dead_replica},
+      {"long-dead-replica", writes, alone, long_dead_replica},
       {"lost-acknowledgement", writes, alone, lost_acknowledgement},
       {"in-drain", writes, alone, interrupt_drain},
       {"in-rejoin", writes, alone, interrupt_rejoin},
       {"second-failure", nothing, alone, second_failure},
-                  {"there-and-back", writes, alone, there_and_back},
-{"lagging-survivor", nothing, alone, lagging_survivor},
-{"crash-with-full-disk", writes, alone, [](Scene& s) {
+      {"there-and-back", writes, alone, there_and_back},
+      {"lagging-survivor", nothing, alone, lagging_survivor},
+      {"crash-with-full-disk", writes, alone, [](Scene& s) {
          s.sites.fill_disk(s.leader);
          crash_master(s);
        }},
@@ -420,15 +412,24 @@ const std::vector<Fault>& faults() {
          s.sites.shift_clock(s.leader, 7200s);
          crash_master(s);
        }},
+      {"crash-after-fast-clock", writes, alone, crash_after_fast_clock},
       {"semi-sync-off", same_master, alone, switch_semi_sync_off},
+      {"forgotten-read-lock", same_master, alone, forget_read_lock},
       {"revoke-and-freeze", nothing, alone, revoke_and_freeze},
       {"delete-relay-logs", nothing, alone, [](Scene& s) {
          delete_relay_logs(s, s.sites.pick("DO 0", "CHANGE REPLICATION SOURCE TO SOURCE_CONNECT_RETRY = 5"));
        }},
       {"reset-replicas", nothing, alone, [](Scene& s) { delete_relay_logs(s, "RESET REPLICA"); }},
-            {"lock-out-leader", writes, alone, lock_out_leader},
+      {"lock-out-leader", writes, alone, lock_out_leader},
       {"move-acknowledger", nothing, alone, move_acknowledger},
-{"promote-by-hand", writes, alone, promote_by_hand},
+      {"unseen-move", nothing, alone, unseen_move},
+      {"unseen-move-and-return", nothing, alone, unseen_move_and_return},
+      {"operation-after-reset", nothing, alone, operation_after_reset},
+      {"crash-while-refetching", nothing, alone, crash_while_refetching},
+      {"reset-applied-replicas", writes, alone, reset_applied_replicas},
+      {"crash-after-relocate", writes, alone, crash_after_relocate},
+      {"crash-after-move", writes, alone, crash_after_move},
+      {"promote-by-hand", writes, alone, promote_by_hand},
       {"unsaved-transactions", writes, alone, block_saving},
       {"donor-dies", nothing, alone, kill_donor},
       {"leader-dies-in-copy", writes, alone, kill_copying_leader},

@@ -58,7 +58,19 @@ void cut_after_switchover(Scene& scene);
 void cut_after_forced_failover(Scene& scene);
 void lagging_survivor(Scene& scene);
 void there_and_back(Scene& scene);
+void successor_keeps_source(Scene& scene);
 void successor_lost_in_switchover(Scene& scene);
+
+// relay_log_faults.cpp
+void move_acknowledger(Scene& scene);
+void unseen_move(Scene& scene);
+void unseen_move_and_return(Scene& scene);
+void operation_after_reset(Scene& scene);
+void delete_relay_logs(Scene& scene, const std::string& statement);
+void crash_while_refetching(Scene& scene);
+void reset_applied_replicas(Scene& scene);
+void crash_after_relocate(Scene& scene);
+void crash_after_move(Scene& scene);
 
 // Steps that several faults share.
 inline const Hosts all_nodes{node_host(0), node_host(1), node_host(2)};
@@ -66,6 +78,9 @@ void isolate(Scene& scene, const Hosts& hosts);
 void take_down(Scene& scene, const Hosts& hosts);
 void crash_master(Scene& scene);
 [[nodiscard]] bool is_failover_waiting(Scene& scene);
+[[nodiscard]] bool has_source(Scene& scene, Site replica, Site source);
+void demand_wait(Scene& scene);
+void await_relay_log(Scene& scene, Site site);
 void in_background(Scene& scene, const std::string& command);
 void by_hand(Scene& scene, Site site, const std::string& statement);
 

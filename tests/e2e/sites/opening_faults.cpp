@@ -1,4 +1,6 @@
 // Faults that strike a master just after it was made writable.
+#include <fstream>
+
 #include "faults.hpp"
 #include "sandbox/accounts.hpp"
 #include "wait_until.hpp"
@@ -91,11 +93,7 @@ void lagging_survivor(Scene& scene) {
   demand(sites.takes_writes(10s), "no writes");
   crash_master(scene);
   await_opening(scene, scene.replica);
-  const auto is_moved = [&] {
-    return sites.sql(scene.other, "SHOW REPLICA STATUS").text(sites.pick("Master_Host", "Source_Host")) ==
-           sites.server(scene.replica).host();
-  };
-  demand(within(20s, is_moved), "the last server was not moved");
+  demand(within(20s, [&] { return has_source(scene, scene.other, scene.replica); }), "the last server was not moved");
   sites.kill({database_host(scene.replica)});
   sites.reconnect();
   const auto is_decided = [&] {
@@ -127,6 +125,31 @@ void there_and_back(Scene& scene) {
   demand(within(40s, is_ready), "the cluster is not ready for another failover");
   demand(sites.published() == scene.master, "the preferred server was not promoted");
   sites.kill({database_host(sites.published().value())});
+}
+
+// The candidate of a switchover crashes when it takes writes and has not forgotten its source yet.
+void successor_keeps_source(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto gate = sites.node_directory(scene.leader) / "gate";
+  const auto reached = gate.string() + ".reached";
+  std::filesystem::remove(reached);
+  std::ofstream(gate) << "1 RESET";
+  in_background(scene, "switchover shop " + sites.server(scene.replica).endpoint());
+  demand(support::wait_until([&] { return std::filesystem::exists(reached); }, 40s, 2ms), "no switchover happens");
+  if (scene.below(2) == 0) {  // it gets a commit that no replica receives
+    sites.cut({database_host(scene.replica)}, {database_host(scene.master), database_host(scene.other)});
+    sites.hold(700ms);
+  }
+  sites.kill({database_host(scene.replica)});
+  std::filesystem::remove(gate);
+  // It looks like any other replica from its start until the leader has compared it.
+  scene.follow_ups.emplace_back([&scene] {
+    const auto is_compared = [&] {
+      return scene.sites.published() == scene.replica || !has_source(scene, scene.replica, scene.master) ||
+             scene.sites.ask("downtimed").output.empty();
+    };
+    demand(within(30s, is_compared), "the lost master is neither admitted nor detached");
+  });
 }
 
 void successor_lost_in_switchover(Scene& scene) {

@@ -56,7 +56,7 @@ TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
     std::istringstream chosen(variable("CHAOS_FAULTS",
                                        "master-starts-last crash-with-full-disk hidden-acknowledger site-power "
                                        "promote-by-hand nodes-lost-after-reopening unsaved-transactions "
-                                       "cut-after-switchover lagging-survivor lock-out-leader "
+                                       "cut-after-switchover lagging-survivor lock-out-leader unseen-move-and-return "
                                        "crash-with-fast-clock in-takeover"));
     for (std::string round; chosen >> round;) rounds.play(named_faults(round));
   });
