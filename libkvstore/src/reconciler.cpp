@@ -318,6 +318,10 @@ asio::awaitable<Reconciler::Impl::Written> Reconciler::Impl::write(Self self, Ma
   }
   std::ranges::copy_if(masters, std::back_inserter(self->unannounced_),
                        [&](const auto& master) { return check_master(self->prefix_, master).has_value(); });
+  // A master may be published, and the store checked, before the next comparison.
+  if (self->checked_key_.empty() && !self->unannounced_.empty()) {
+    self->checked_key_ = self->prefix_ + self->unannounced_.front().alias;
+  }
   ++self->writes_in_progress_;
   auto all = co_await self->publisher_.publish(masters);
   if (--self->writes_in_progress_ == 0) {
