@@ -74,12 +74,15 @@ void note_refetching(ClusterRecord& record, const Topology& topology, const Topo
     const auto* const before = measured_node(earlier, holder.key);
     const auto* const now = measured_node(topology, holder.key);
     if (master == nullptr || before == nullptr || now == nullptr || before->instance() == now->instance() ||
-        holders.is_in_baseline(holder.key) || !is_same_start(holder.started, now->instance()->started)) {
+        !is_same_start(holder.started, now->instance()->started)) {
       continue;
     }
     const auto had = recovery::received_from(*master->instance(), observed_state(*before->instance()));
     if (!observed_state(*now->instance()).received.contains(had)) {
-      holders.baseline = holders.baseline.united(had).united(ping ? recovery::pinged_set(*ping) : TransactionSet());
+      // A recovery may have marked it after the deletion, so the earlier probe counts in any case.
+      const bool needs_ping = ping && !holders.is_in_baseline(holder.key);
+      holders.baseline =
+          holders.baseline.united(had).united(needs_ping ? recovery::pinged_set(*ping) : TransactionSet());
     }
   }
 }

@@ -1,7 +1,7 @@
 // Records which holders of a cluster's acknowledged commits no longer need their relay logs.
 //
-// A holder that is found moved or reset makes a failover wait, whoever changed it, unless it is in
-// CommitHolders::in_baseline. See docs/develop/decisions/0023-durability-is-declared.md.
+// A failover waits for a moved or reset holder, unless it is in CommitHolders::in_baseline.
+// See docs/develop/decisions/0023-durability-is-declared.md.
 #pragma once
 
 #include "policy/failure_scope.hpp"

@@ -109,7 +109,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   bool over_ = master_.is_settled;
   std::chrono::milliseconds login_time_{0};  // its cluster may be as far away as it is
   bool has_lost_address_ = false;
-  bool has_left_ = false;  // it was seen without a source, so whoever gives it one has decided
+  bool has_left_ = false;  // it was seen without a source, so any later source was set on purpose
 };
 
 }  // namespace topology::supervisor

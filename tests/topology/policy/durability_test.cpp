@@ -266,6 +266,7 @@ TEST_CASE_METHOD(OnlyCopy, "A replica that fetches its relay log again does not 
   SECTION("as two probes show") {
     const auto earlier = fleet.build();
     channel().retrieved_gtid_set = up_to(10);
+    if (GENERATE(false, true)) read_in_operation();  // a recovery may come before the second probe
     note_refetching(record, fleet.build(), earlier, std::nullopt);
     CHECK_THAT(fail_over(), Contains("lacks commits"));
     channel().retrieved_gtid_set = up_to(11);
