@@ -71,11 +71,17 @@ class SettingsPlanner {
     if (!timeout_) {
       return "unchanged; without it, a failover may lose the last commits";
     }
+    const std::string release =
+        cluster_.master().version.is_mariadb()
+            ? "MariaDB acknowledges a waiting commit that is killed, as by a driver's query timeout"
+            : "MySQL acknowledges waiting commits when it is shut down";
     return *timeout_ >= endless_timeout
                ? "wait. orchestrator promotes a replica only with proof that it has every acknowledged commit; "
                  "otherwise the cluster waits for the missing servers or for --accept-data-loss. Writes also stop "
                  "while no replica acknowledges. A sole survivor of a failover runs without semi-sync until it has a "
-                 "replica. The alternative is --semi-sync lose"
+                 "replica. " +
+                     release +
+                     "; on a master that no node reaches, such commits can be lost. The alternative is --semi-sync lose"
                : fmt::format(
                      "lose. After {} ms without a replica the master goes on, and a failover may then lose "
                      "commits. The alternative is --semi-sync wait, which needs a spare replica",

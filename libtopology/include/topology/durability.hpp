@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -53,6 +54,10 @@ struct CommitHolders {
   // Replicas that are disconnected from the master, and whose acknowledged commits are all in `baseline`. Their relay
   // logs may be deleted. One that was attached only briefly need not be among `replicas`.
   std::vector<InstanceKey> in_baseline{};
+  // The master's SemiSync::bypass_count() that `baseline` covers; nothing if it is not known.
+  std::optional<std::uint64_t> bypass_count{};
+  // The master was shut down while commits waited, and has not answered since. Only it may have these commits.
+  bool released_at_shutdown = false;
 
   [[nodiscard]] bool is_in_baseline(const InstanceKey& replica) const {
     return std::ranges::count(in_baseline, replica) > 0;

@@ -49,6 +49,7 @@ struct MasterLastSeen {
   std::optional<std::uint32_t> waiting_sessions{};
   std::uint64_t acknowledged = 0;  // commits that semi-sync replicas have acknowledged (Rpl_semi_sync_*_yes_tx)
   std::chrono::milliseconds unacknowledged_for{0};  // how long commits have waited without any acknowledgement
+  bool precedes_shutdown = false;                   // the next ping failed with ER_SERVER_SHUTDOWN
 
   friend bool operator==(const MasterLastSeen&, const MasterLastSeen&) = default;
 };

@@ -21,6 +21,12 @@ struct SemiSync {
   bool replica_status = false;
   std::uint64_t master_no_transactions = 0;  // commits that were not acknowledged (Rpl_semi_sync_*_no_tx)
   std::uint32_t priority = 0;                // DetectSemiSyncEnforcedQuery
+  std::uint64_t master_off_times = 0;        // Rpl_semi_sync_*_no_times
+
+  // Rises whenever a master may have acknowledged a commit that no replica has, even if its status is ON before and
+  // after: when semi-sync is turned off and on, and on MariaDB when a waiting commit is killed. A restart or FLUSH
+  // STATUS resets it (all tried on MariaDB 10.11 and MySQL 8.4).
+  [[nodiscard]] std::uint64_t bypass_count() const noexcept { return master_no_transactions + master_off_times; }
 
   friend bool operator==(const SemiSync&, const SemiSync&) = default;
 };

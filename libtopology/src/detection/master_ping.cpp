@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, 3> own_variables{"binlog_order_commits", 
                                                         "rpl_semi_sync_source_wait_no_replica"};
 
 constexpr std::string_view semi_sync_status =
-    "SHOW GLOBAL STATUS WHERE Variable_name IN ("
+    "SHOW GLOBAL STATUS WHERE Variable_name IN ('Rpl_semi_sync_master_no_times', 'Rpl_semi_sync_source_no_times', "
     "'Rpl_semi_sync_master_status', 'Rpl_semi_sync_master_clients', 'Rpl_semi_sync_master_no_tx', "
     "'Rpl_semi_sync_master_yes_tx', 'Rpl_semi_sync_master_wait_sessions', 'Rpl_semi_sync_slave_status', "
     "'Rpl_semi_sync_source_status', 'Rpl_semi_sync_source_clients', 'Rpl_semi_sync_source_no_tx', "

@@ -7,6 +7,7 @@
 #include "core/pause.hpp"
 #include "detection/contact.hpp"
 #include "mysql/decode.hpp"
+#include "mysql/server_error.hpp"
 #include "topology/durability.hpp"
 
 namespace topology {
@@ -235,6 +236,10 @@ asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::
     self->next_ping_ = asked + self->context_->policy.ping_interval;
     self->pinged(*answer, asked_at);
   } else {
+    if (answer.error().number == mysql::server_errno::shutdown_in_progress && self->last_seen_) {
+      self->last_seen_->precedes_shutdown = true;
+      self->history_.note_shutdown();
+    }
     const bool ended = answer.error().code == Errc::connection_lost;
     self->session_.reset();
     self->suspect(asked, ended ? Suspicion::Cause::host_responded : Suspicion::Cause::ping_unanswered);

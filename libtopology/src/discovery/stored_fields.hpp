@@ -96,7 +96,7 @@ void each_field(Is<ReplicationChannel> auto& value, auto&& visit) {
 void each_field(Is<SemiSync> auto& value, auto&& visit) {
   auto& [available, master_plugin_new_words, replica_plugin_new_words, master_enabled, replica_enabled, master_timeout,
          master_wait_for_replica_count, wait_point, master_status, master_clients, replica_status,
-         master_no_transactions, priority] = value;
+         master_no_transactions, priority, master_off_times] = value;
   visit("available", available);
   visit("master_plugin_new_words", master_plugin_new_words);
   visit("replica_plugin_new_words", replica_plugin_new_words);
@@ -110,6 +110,7 @@ void each_field(Is<SemiSync> auto& value, auto&& visit) {
   visit("replica_status", replica_status);
   visit("master_no_transactions", master_no_transactions);
   visit("priority", priority);
+  visit("master_off_times", master_off_times);
 }
 
 void each_field(Is<GroupReplication> auto& value, auto&& visit) {

@@ -101,6 +101,7 @@ SemiSync decode_semi_sync(const ResultSet& variables, const ResultSet& status) {
   semi_sync.master_status = value_of(status, master_status + "status") == "ON";
   semi_sync.master_clients = to_number<std::uint32_t>(value_of(status, master_status + "clients"));
   semi_sync.master_no_transactions = to_number<std::uint64_t>(value_of(status, master_status + "no_tx"));
+  semi_sync.master_off_times = to_number<std::uint64_t>(value_of(status, master_status + "no_times"));
   semi_sync.replica_status =
       value_of(status, new_replica ? "Rpl_semi_sync_replica_status" : "Rpl_semi_sync_slave_status") == "ON";
   return semi_sync;

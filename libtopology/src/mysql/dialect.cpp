@@ -170,10 +170,12 @@ constexpr std::array status_names{"Uptime",
                                   "Rpl_semi_sync_master_status",
                                   "Rpl_semi_sync_master_clients",
                                   "Rpl_semi_sync_master_no_tx",
+                                  "Rpl_semi_sync_master_no_times",
                                   "Rpl_semi_sync_slave_status",
                                   "Rpl_semi_sync_source_status",
                                   "Rpl_semi_sync_source_clients",
                                   "Rpl_semi_sync_source_no_tx",
+                                  "Rpl_semi_sync_source_no_times",
                                   "Rpl_semi_sync_replica_status",
                                   "Ndb_cluster_node_id"};
 

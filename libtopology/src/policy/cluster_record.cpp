@@ -11,7 +11,8 @@
 namespace topology {
 
 BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
-BOOST_DESCRIBE_STRUCT(CommitHolders, (), (wait_count, baseline, replicas, in_baseline))
+BOOST_DESCRIBE_STRUCT(CommitHolders, (),
+                      (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown))
 
 }  // namespace topology
 
@@ -41,7 +42,8 @@ Process follow_start(std::chrono::sys_seconds& started, const Node& node) {
 
 // A holder is added at once. It is dropped, or replaced by its next process, only when the master no longer counts it.
 // All that the master has at that moment becomes the baseline, since the holder may have had the only other copy.
-void follow_holders(CommitHolders& holders, const Topology& topology, const Node& master) {
+void follow_holders(ClusterRecord& record, const Topology& topology, const Node& master) {
+  auto& holders = record.holders;
   const auto& server = *master.instance();
   const auto logged = TransactionSet::parse(
       server.version.flavour, server.version.is_mariadb() ? server.gtid_binlog_state : server.executed_gtid_set);
@@ -72,10 +74,15 @@ void follow_holders(CommitHolders& holders, const Topology& topology, const Node
   // Without enough replicas the master's log may end in commits that will never be acknowledged.
   const bool commits = std::min<std::size_t>(connected.size(), server.semi_sync.master_clients) >= wait_count;
   const bool has_dropped = commits && is_master_newer && std::erase_if(holders.replicas, has_ended) > 0;
-  if (has_dropped || wait_count > holders.wait_count || !logged->contains(holders.baseline)) {
+  // A probe that began earlier lacks the baseline's newest transactions; a later one shows that the master has lost
+  // them.
+  if (master.observation->check.last_attempted >= record.baseline_extended_at && !logged->contains(holders.baseline)) {
     holders.baseline = *logged;
+  } else if (has_dropped || wait_count > holders.wait_count) {
+    holders.baseline = logged->united(holders.baseline);
   }
   holders.wait_count = wait_count;
+  holders.bypass_count = holders.bypass_count.value_or(server.semi_sync.bypass_count());
   connected.insert(connected.end(), unseen.begin(), has_unseen_clients ? unseen.end() : unseen.begin());
   for (auto& each : connected) {
     if (std::ranges::count(holders.replicas, each.key, &ReplicaProcess::key) == 0) {
@@ -126,6 +133,9 @@ ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor,
         std::ranges::count(holders.replicas, node.key(), &ReplicaProcess::key) == 0) {
       holders.replicas.push_back({node.key(), node.instance()->started});
     }
+  }
+  if (const auto* const server = index ? topology.node(*index).instance() : nullptr) {
+    holders.bypass_count = server->semi_sync.bypass_count();
   }
   record.successor = successor;
   record.holders = record.holders.wait_count > 0 && holders.wait_count > 0 ? std::move(holders) : CommitHolders();
@@ -178,7 +188,7 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
   }
   follow_replicas(record, topology, master);
   if (record.durability == Durability::wait) {
-    follow_holders(record.holders, topology, master);
+    follow_holders(record, topology, master);
   }
   if (events != nullptr) {
     record.events = *events;

@@ -47,6 +47,8 @@ struct ClusterRecord {
   std::vector<InstanceKey> members{};                   // sorted; see follow_members()
   std::vector<MemberNote> notes{};
   std::optional<InstanceKey> successor{};  // promoted since `master` was last seen to take writes
+  // Not stored: when this leader last extended the holders' baseline from a ping or a replica.
+  SystemTime baseline_extended_at{};
 
   // The server that `holders` is about.
   [[nodiscard]] const InstanceKey& last_writer() const noexcept { return successor ? *successor : master; }

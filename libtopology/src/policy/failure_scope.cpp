@@ -84,6 +84,10 @@ class Scope {
       return;
     }
     lost.holders = record.holders;
+    recovery::note_bypass(lost.holders, lost.pings.answered);
+    if (!lost.pings.answered.empty()) {
+      recovery::note_shutdown(lost.holders, lost.pings.answered.back(), view_.now);
+    }
     drop_moved_holders(lost, replicas, record);
     for (const auto& replica : replicas) {
       const auto& server = *replica.instance;

@@ -264,8 +264,10 @@ Certificate certify(const CertificateEvidence& evidence) {
   if (const auto& master = evidence.lost.instance; master && master->started != std::chrono::sys_seconds()) {
     certificate.master_started = master->started;
   }
+  certificate.bypass_count = evidence.lost.holders.bypass_count;
   if (!evidence.lost.pings.answered.empty()) {
     certificate.rule = rule_of(evidence.lost.pings.answered.back());
+    certificate.bypass_count = evidence.lost.pings.answered.back().semi_sync.bypass_count();
   }
   Examination(evidence, certificate).run();
   return certificate;
@@ -324,6 +326,15 @@ Certificate settle(Certificate certificate, const EndedMaster& master) {
     return downgraded(
         std::move(certificate),
         name + " was not fenced in time and may have acknowledged transactions that only it has: " + brief(own));
+  }
+  const bool has_bypassed =
+      master.bypass_count && certificate.bypass_count && master.bypass_count != certificate.bypass_count;
+  if (has_bypassed || master.may_have_shut_down) {
+    const auto* const cause =
+        has_bypassed ? " completed commits without a replica (semi-sync was turned off, or a waiting commit was killed)"
+                     : " is not known to have crashed, and a shutdown releases waiting commits";
+    return downgraded(std::move(certificate),
+                      name + cause + "; it may have acknowledged transactions that only it has: " + brief(own));
   }
   certificate.reason += "; " + name + " has ended and never acknowledged what only it has: " + brief(own);
   return certificate;

@@ -164,6 +164,9 @@ std::string certificate_json(const Certificate& certificate) {
   if (certificate.master_started) {
     out["MasterStarted"] = time_value(certificate.master_started);
   }
+  if (certificate.bypass_count) {
+    out["BypassCount"] = *certificate.bypass_count;
+  }
   out["SuccessorKey"] = key_value(certificate.successor);
   out["SuccessorSet"] = certificate.successor_set.to_string();
   out["Missing"] = certificate.missing.to_string();
@@ -215,6 +218,9 @@ Result<Certificate> read_certificate(std::string_view text) {
   certificate.provisional_until = time_of(fields.text("ProvisionalUntil"));
   certificate.down_since = time_of(fields.text("DownSince"));
   certificate.master_started = time_of(fields.text("MasterStarted"));
+  if (fields.value("BypassCount") != nullptr) {
+    certificate.bypass_count = fields.number<std::uint64_t>("BypassCount");
+  }
   certificate.master = fields.key("MasterKey");
   certificate.successor = fields.key("SuccessorKey");
   certificate.successor_set = std::move(*successor_set);

@@ -13,15 +13,14 @@ namespace topology::recovery {
 namespace {
 
 // A master that has restarted read-only acknowledges nothing, whatever its settings are.
-const MasterLastSeen* last_writable_ping(const LostMaster& lost) {
-  const auto& pings = lost.pings.answered;
+const MasterLastSeen* last_writable_ping(std::span<const MasterLastSeen> pings) {
   const auto found = std::find_if(pings.rbegin(), pings.rend(), [](const auto& ping) { return !ping.read_only; });
   return found == pings.rend() ? nullptr : &*found;
 }
 
 std::vector<const SemiSync*> last_readings(const LostMaster& lost) {
   std::vector<const SemiSync*> readings;
-  if (const auto* ping = last_writable_ping(lost)) {
+  if (const auto* ping = last_writable_ping(lost.pings.answered)) {
     readings.push_back(&ping->semi_sync);
   }
   if (lost.instance != nullptr && !lost.instance->read_only && !lost.instance->is_replica()) {
@@ -157,8 +156,47 @@ void note_restart(LostMaster& lost, const ReplicaProcess& process, SystemTime ru
   }
 }
 
+// MySQL counts a commit before it shows its GTID, so only the second ping with a count is known to cover it.
+void note_bypass(CommitHolders& holders, std::span<const MasterLastSeen> pings) {
+  const auto* const ping = last_writable_ping(pings);
+  if (ping == nullptr || holders.wait_count == 0) {
+    return;
+  }
+  const auto count = ping->semi_sync.bypass_count();
+  const bool has_risen = count > 0 && holders.bypass_count.value_or(count) != count;
+  if (has_risen) {
+    holders.baseline = holders.baseline.united(pinged_set(*ping));
+  }
+  if (!has_risen || (ping != pings.data() && std::prev(ping)->semi_sync.bypass_count() == count)) {
+    holders.bypass_count = count;
+  }
+}
+
+// MySQL turns semi-sync off before it closes its clients' connections (ER_SEMISYNC_FORCED_SHUTDOWN in
+// semisync_source.cc; tried on 8.4). Replicas that work get eight seconds before that. MariaDB 10.11 acknowledges
+// nothing.
+bool releases_at_shutdown(const MasterLastSeen& ping) {
+  const auto& role = ping.semi_sync;
+  return ping.precedes_shutdown && ping.gtid_binlog_state.empty() && !ping.read_only && role.master_status &&
+         (ping.unacknowledged_for.count() > 0 || role.master_clients < role.master_wait_for_replica_count);
+}
+
+void note_shutdown(CommitHolders& holders, const MasterLastSeen& ping, SystemTime now) {
+  constexpr std::chrono::seconds recent{2};  // a new leader's older ping may be from before the shutdown
+  if (releases_at_shutdown(ping)) {
+    holders.released_at_shutdown = true;
+  } else if (holders.released_at_shutdown && now - ping.at < recent && !ping.precedes_shutdown &&
+             ping.unacknowledged_for.count() == 0) {
+    holders.released_at_shutdown = false;
+    holders.baseline = holders.baseline.united(pinged_set(ping));
+  }
+}
+
 std::string doubt_about_semi_sync(const LostMaster& lost) {
-  const auto* const ping = last_writable_ping(lost);
+  if (lost.holders.released_at_shutdown) {
+    return format("{} was shut down while no replica acknowledged, which releases its waiting commits", lost.key);
+  }
+  const auto* const ping = last_writable_ping(lost.pings.answered);
   if (ping != nullptr && ping->semi_sync.master_enabled && !ping->waits_without_replicas) {
     return format("{} does not wait while it has no semi-sync replica (rpl_semi_sync_*_wait_no_*)", lost.key);
   }

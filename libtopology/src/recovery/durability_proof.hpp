@@ -30,6 +30,14 @@ void note_relay_log(LostMaster& lost, const Contender& replica);
 // joins the baseline. `running_at` is by this node's clock.
 void note_restart(LostMaster& lost, const ReplicaProcess& process, SystemTime running_at);
 
+// If commits have bypassed semi-sync since `holders` was updated, the master's transactions join the baseline.
+void note_bypass(CommitHolders& holders, std::span<const MasterLastSeen> pings);
+
+// The master was shut down after this ping, and may have acknowledged commits that no replica has received.
+[[nodiscard]] bool releases_at_shutdown(const MasterLastSeen& ping);
+// Follows that by the master's latest ping. When it answers again, its transactions join the baseline.
+void note_shutdown(CommitHolders& holders, const MasterLastSeen& ping, SystemTime now);
+
 // Each returns what is missing for the proof, or "". All are pure.
 
 // The master waited for its replicas before each acknowledgement.

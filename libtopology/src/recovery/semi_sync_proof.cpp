@@ -41,6 +41,9 @@ std::string gap_in_settings(const MasterLastSeen& ping) {
   if (!ping.waits_without_replicas) {
     return "the master did not wait while it had too few semi-sync replicas (rpl_semi_sync_*_wait_no_* was off)";
   }
+  if (releases_at_shutdown(ping)) {
+    return "the master was shut down while no replica acknowledged, which releases its waiting commits";
+  }
   return "";
 }
 

@@ -40,8 +40,10 @@ EndedMaster end_of(const FencedMaster& master, SystemTime last_ping, std::option
   auto ended = recovery::ended_master(master.state, master.read_at);
   if (is_same_process(master, last_ping, started)) {
     ended.has_left_semi_sync = master.had_left_semi_sync;
+    ended.bypass_count = master.bypass_count;
     return ended;
   }
+  ended.may_have_shut_down = !master.state.version.is_mariadb() && !master.crashed_log_start;
   const bool was_down = master.refusals && master.read_at - master.refusals->last <= longest_unobserved_time;
   if (was_down && !master.was_writable) {
     ended.restart = Restart::read_only;

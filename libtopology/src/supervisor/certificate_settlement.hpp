@@ -31,6 +31,7 @@ struct FencedMaster {
   std::optional<Refusals> refusals{};
   std::optional<TransactionSet> crashed_log_start{};  // see find_crashed_log()
   bool had_left_semi_sync = false;                    // when it was reached, and was writable
+  std::optional<std::uint64_t> bypass_count{};        // when it was reached; the fence itself raises it
 };
 
 // Whether it has restarted since its last ping, and what it can have acknowledged then.  `started` is

@@ -168,7 +168,8 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
   const auto name = master_.key.to_string();
   if (recovery::refuses_writes(*state) || (state->read_only && is_copy())) {  // super_read_only would fail a CLONE
     context_->log.info({.instance = name}, "old master {} answers and is read-only", name);
-    FencedMaster found{.state = *state, .read_at = std::chrono::system_clock::now()};
+    FencedMaster found{
+        .state = *state, .read_at = std::chrono::system_clock::now(), .bypass_count = state->semi_sync.bypass_count()};
     co_await settle_certificate(control, std::move(found));
     co_return true;
   }
@@ -205,7 +206,8 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
   FencedMaster closed{.state = fenced->state,
                       .read_at = std::chrono::system_clock::now(),
                       .was_writable = !state->read_only,
-                      .had_left_semi_sync = !state->read_only && !state->semi_sync.master_status};
+                      .had_left_semi_sync = !state->read_only && !state->semi_sync.master_status,
+                      .bypass_count = state->semi_sync.bypass_count()};
   co_await settle_certificate(control, std::move(closed));
   co_return true;
 }

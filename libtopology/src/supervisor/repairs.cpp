@@ -6,6 +6,7 @@
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovery_order.hpp"
+#include "recovery/durability_proof.hpp"
 
 namespace topology::supervisor {
 
@@ -140,6 +141,7 @@ asio::awaitable<Result<void>> Repairs::record_holders(InstanceKey master, Commit
   const auto record = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
   if (record != records_.end() && record->second.last_writer() == master) {
     record->second.holders = std::move(holders);
+    record->second.baseline_extended_at = std::chrono::system_clock::now();
   }
   if (tools_.parts.store_topology) {  // it identifies the master's new process
     co_await tools_.parts.store_topology();
@@ -156,6 +158,7 @@ void Repairs::note_servers(const Topology& topology, std::span<const ServerState
     if (record != records_.end() && note_relay_log(record->second, topology, *server)) {
       auto& time = (*tools_.parts.operated_at)[server->key];
       time = std::max(time, std::chrono::system_clock::now());
+      record->second.baseline_extended_at = std::chrono::system_clock::now();
       changed.insert(record->first);
     }
   }
@@ -172,7 +175,7 @@ Repairs::Task Repairs::save_record(std::shared_ptr<Repairs> self, ClusterId clus
   self->stored_[cluster] = saved ? std::move(record) : ClusterRecord();
 }
 
-void Repairs::check_relay_logs(const FleetView& view) {
+void Repairs::check_holders(const FleetView& view) {
   for (auto& [server, time] : *tools_.parts.operated_at) {  // the clock may have been set back
     time = time == SystemTime::max() ? time : std::min(time, view.now);
   }
@@ -181,10 +184,21 @@ void Repairs::check_relay_logs(const FleetView& view) {
     if (record.holders.wait_count == 0) {
       continue;
     }
-    const auto ping = tools_.parts.monitor.detector().last_seen(record.last_writer());
+    const auto baseline = record.holders.baseline;
+    const auto& detector = tools_.parts.monitor.detector();
+    const auto ping = detector.last_seen(record.last_writer());
+    if (ping && record.holders.bypass_count != ping->semi_sync.bypass_count()) {
+      recovery::note_bypass(record.holders, detector.pings(record.last_writer()).answered);
+    }
+    if (ping) {
+      recovery::note_shutdown(record.holders, *ping, view.now);
+    }
     note_refetching(record, *view.topology, *earlier, ping);
     if (!is_busy(cluster)) {
       follow_relay_logs(record, view, *earlier, ping);
+    }
+    if (record.holders.baseline != baseline || record.baseline_extended_at > view.now) {
+      record.baseline_extended_at = view.now;
     }
   }
 }
@@ -247,7 +261,7 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
   const bool is_loaded = co_await self->load();
   const auto view = self->tools_.parts.view();
   const auto clusters = is_loaded ? view.topology->clusters() : std::span<const Cluster>();
-  self->check_relay_logs(view);
+  self->check_holders(view);
   std::vector<std::pair<const Cluster*, Repair>> due;
   for (const auto& cluster : clusters) {
     follow_notes(self->notes_, cluster, view);

@@ -53,7 +53,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   Task follow(const Cluster& cluster, const Topology& topology);
   [[nodiscard]] boost::asio::awaitable<Result<void>> save();
   static Task save_record(std::shared_ptr<Repairs> self, ClusterId cluster, ClusterRecord record);
-  void check_relay_logs(const FleetView& view);
+  void check_holders(const FleetView& view);
   void file_notes();
   void record_members(const InstanceKey& server);
   void consider(const Cluster& cluster, const FleetView& view, Repair repair);

@@ -110,6 +110,7 @@ SemiSync random_semi_sync(Random& random) {
   semi_sync.wait_point = random.text();
   semi_sync.master_clients = random.number<std::uint32_t>();
   semi_sync.master_no_transactions = random.number<std::uint64_t>();
+  semi_sync.master_off_times = random.number<std::uint64_t>();
   semi_sync.priority = random.number<std::uint32_t>();
   return semi_sync;
 }

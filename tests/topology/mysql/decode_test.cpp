@@ -149,6 +149,7 @@ TEST_CASE("semi-sync is decoded in the old words") {
                                   {"rpl_semi_sync_slave_enabled", "0"}});
   const auto status = pairs({{"Rpl_semi_sync_master_clients", "3"},
                              {"Rpl_semi_sync_master_no_tx", "17"},
+                             {"Rpl_semi_sync_master_no_times", "2"},
                              {"Rpl_semi_sync_master_status", "ON"},
                              {"Rpl_semi_sync_slave_status", "OFF"}});
   const auto semi_sync = decode_semi_sync(variables, status);
@@ -162,6 +163,7 @@ TEST_CASE("semi-sync is decoded in the old words") {
   CHECK(semi_sync.master_status);
   CHECK(semi_sync.master_clients == 3);
   CHECK(semi_sync.master_no_transactions == 17);
+  CHECK(semi_sync.master_off_times == 2);
   CHECK_FALSE(semi_sync.replica_status);
 }
 

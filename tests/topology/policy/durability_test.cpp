@@ -185,6 +185,54 @@ TEST_CASE_METHOD(Declared, "There is no proof without semi-sync, or with an unkn
   CHECK_FALSE(record.wait_count.is_lowered());  // the operator's choice is not repaired
 }
 
+TEST_CASE_METHOD(Declared, "A successor needs the commits that have bypassed semi-sync") {
+  ++(fleet["db1"].semi_sync.*GENERATE(&SemiSync::master_no_transactions, &SemiSync::master_off_times));
+  SECTION("the last ping shows them") {
+    ping(topology_test::now, 11);
+  }
+  SECTION("an earlier leader has seen the count, then their GTIDs, and then later commits") {
+    for (const int last : {10, 11, 12}) {
+      ping(topology_test::now, last);
+      recovery::note_bypass(record.holders, pings.answered);
+      record = decode_cluster_record(encode(record)).value();
+    }
+    pings = {};
+  }
+  CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
+  fleet["db2"].executed_gtid_set = up_to(11);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "An old count of bypasses, or its reset, delays no failover") {
+  record.holders.bypass_count = 3;
+  fleet["db1"].semi_sync.master_no_transactions = GENERATE(3U, 0U);
+  ping(topology_test::now, 11);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A failover waits for a MySQL master that was shut down while its commits waited") {
+  ping(topology_test::now - 20s, 10);
+  auto& last = pings.answered.back();
+  last.precedes_shutdown = true;
+  CHECK(fail_over() == "db2");
+  SECTION("no acknowledgement arrived") {
+    last.unacknowledged_for = 250ms;
+  }
+  SECTION("no replica was connected") {
+    last.semi_sync.master_clients = 0;
+  }
+  CHECK_THAT(fail_over(), Contains("was shut down"));
+  recovery::note_shutdown(record.holders, last, topology_test::now);
+  poll();
+  pings = {};
+  ping(topology_test::now - 30s, 10);  // the next leader had lost it earlier
+  CHECK_THAT(fail_over(), Contains("was shut down"));
+  ping(topology_test::now, 11);
+  CHECK_THAT(fail_over(), Contains("lacks commits"));
+  fleet["db2"].executed_gtid_set = up_to(11);
+  CHECK(fail_over() == "db2");
+}
+
 // Transaction 11 is only in the relay log of db3, whose receiver has stopped.
 struct OnlyCopy : Declared {
   OnlyCopy() {
@@ -250,6 +298,15 @@ TEST_CASE_METHOD(OnlyCopy, "A failover needs only the recorded content of a dele
   CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
   fleet["db2"].executed_gtid_set = up_to(11);
   CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(OnlyCopy, "Only a later probe of the master removes transactions from the baseline") {
+  read_in_operation();
+  const bool is_later = GENERATE(false, true);
+  record.baseline_extended_at = topology_test::now + (is_later ? -1s : 1s);
+  fleet["db1"].semi_sync.master_clients = GENERATE(1U, 2U);
+  poll();
+  CHECK(record.holders.baseline.to_string() == up_to(is_later ? 10 : 11));
 }
 
 TEST_CASE_METHOD(OnlyCopy, "A replica that was attached just before the failure may be reset once it has been read") {

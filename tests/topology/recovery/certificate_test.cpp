@@ -6,6 +6,7 @@
 #include "catch.hpp"
 #include "replicas.hpp"
 #include "topology/durability.hpp"
+#include "topology/recovery/certificate_json.hpp"
 
 using namespace topology_test;
 using namespace std::chrono_literals;
@@ -283,6 +284,35 @@ TEST_CASE("A provisional certificate is settled when the old master has ended") 
   CHECK(too_late.verdict == CertificateVerdict::bounded);
   CHECK(too_late.survived_before == last_ping);
   CHECK(settle(too_late, {last_ping, mysql(own(200))}) == too_late);
+}
+
+TEST_CASE("An old master that has bypassed semi-sync may have acknowledged its extra transactions") {
+  auto seen = evidence();
+  seen.lost.pings.answered.back().semi_sync.master_no_transactions = 7;
+  const auto stored = topology::recovery::read_certificate(certificate_json(certify(seen))).value();
+  const auto verdict = [&](int transactions, std::uint64_t count) {
+    return to_string(
+        settle(stored, {.at = last_ping + 1s, .transactions = mysql(own(transactions)), .bypass_count = count})
+            .verdict);
+  };
+  CHECK(verdict(105, 7) == "LOSSLESS");
+  CHECK(verdict(105, 8) == "BOUNDED");
+  CHECK(verdict(105, 0) == "BOUNDED");  // FLUSH STATUS
+  CHECK(verdict(103, 8) == "LOSSLESS");
+}
+
+TEST_CASE("A shutdown of MySQL may have acknowledged the commits that waited") {
+  auto seen = evidence();
+  auto& ping = seen.lost.pings.answered.back();
+  ping.precedes_shutdown = true;
+  const auto down = confirm_down(certify(seen), last_ping + 1s);
+  topology::recovery::EndedMaster ended{last_ping + 1s, mysql(own(103)), topology::recovery::Restart::read_only};
+  ended.may_have_shut_down = true;
+  CHECK(settle(down, ended).verdict == CertificateVerdict::lossless);
+  ended.transactions = mysql(own(104));
+  CHECK(settle(down, ended).verdict == CertificateVerdict::bounded);
+  ping.unacknowledged_for = 250ms;
+  CHECK(certify(seen).verdict == CertificateVerdict::bounded);
 }
 
 TEST_CASE("A provisional certificate expires, unless the old master is proved to be down in time") {

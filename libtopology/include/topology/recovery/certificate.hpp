@@ -64,6 +64,8 @@ struct Certificate {
   TransactionSet rescued{};
   // Identifies the old master's process that was last probed; see Instance::started.
   std::optional<SystemTime> master_started{};
+  // The last SemiSync::bypass_count() that was read from that process.
+  std::optional<std::uint64_t> bypass_count{};
 
   friend bool operator==(const Certificate&, const Certificate&) = default;
 };
@@ -82,7 +84,9 @@ struct EndedMaster {
   Restart restart = Restart::none;
   // If its last transaction ends the binary log of a process that has crashed: what was logged before that file.
   std::optional<TransactionSet> crashed_log_start{};
-  bool has_left_semi_sync = false;  // it was found taking writes without waiting for replicas
+  bool has_left_semi_sync = false;              // it was found taking writes without waiting for replicas
+  std::optional<std::uint64_t> bypass_count{};  // before it was fenced; nothing after a restart
+  bool may_have_shut_down = false;              // MySQL has restarted, and is not known to have crashed
 };
 
 // Every contender must have its instance.
@@ -99,9 +103,8 @@ struct CertificateEvidence {
   std::optional<EndedMaster> ended = std::nullopt;  // when it had been closed before the replicas were read
 };
 
-// Pure, and rather too strict than wrong: lossless needs a proof, and a reading that is not there is none. What no
-// server shows cannot be in it: on MariaDB a commit whose waiting session somebody kills is acknowledged, with its
-// whole commit group, though no replica has it (tried on 10.11).
+// Pure, and rather too strict than wrong: lossless needs a proof, and a reading that is not there is none. A commit
+// that bypassed semi-sync after the last ping shows only in settle(), and not after a crash of the old master.
 [[nodiscard]] Certificate certify(const CertificateEvidence& evidence);
 
 // The functions below revise a lossless certificate as more becomes known of the old master, and return any other
