@@ -300,6 +300,19 @@ void crash_master(Scene& scene) {
   scene.sites.kill({database_host(scene.master)});
 }
 
+// Only Scene::replica receives the last rows. The link stays cut, or the master's host would still deliver them.
+void crash_with_one_copy(Scene& scene) {
+  scene.sites.cut({database_host(scene.master)}, {database_host(scene.other)});
+  demand(scene.sites.takes_writes(10s), "no writes");
+  crash_master(scene);
+}
+
+void while_stopped(Scene& scene, Site replica, const std::string& statement) {
+  by_hand(scene, replica, "STOP REPLICA");
+  by_hand(scene, replica, statement);
+  by_hand(scene, replica, "START REPLICA");
+}
+
 void in_background(Scene& scene, const std::string& command) {
   scene.commands.push_back(std::async(std::launch::async, [&sites = scene.sites, command] { sites.order(command); }));
 }
@@ -316,6 +329,12 @@ bool is_failover_waiting(Scene& scene) {
 void demand_wait(Scene& scene) {
   const auto waits = [&] { return is_failover_waiting(scene); };
   demand(!scene.sites.takes_writes(3s) && within(30s, waits), "the failover does not wait for proof");
+}
+
+void resume_recoveries(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.start(all_nodes);
+  demand(within(30s, [&] { return sites.ask("enable-global-recoveries").exit_status == 0; }), "no node leads");
 }
 
 void await_relay_log(Scene& scene, Site site) {
@@ -429,6 +448,20 @@ const std::vector<Fault>& faults() {
       {"reset-applied-replicas", writes, alone, reset_applied_replicas},
       {"crash-after-relocate", writes, alone, crash_after_relocate},
       {"crash-after-move", writes, alone, crash_after_move},
+      {"crash-after-toggle", nothing, alone, [](Scene& s) { crash_after_bypass(s, Bypass::toggle); }},
+      {"crash-after-kill-query", nothing, alone, [](Scene& s) { crash_after_bypass(s, Bypass::kill_query); }},
+      {"toggle-on-old-master", writes, alone, [](Scene& s) { bypass_on_old_master(s, Bypass::toggle); }},
+      {"kill-query-on-old-master", writes, alone, [](Scene& s) { bypass_on_old_master(s, Bypass::kill_query); }},
+      {"harmless-toggle", writes, alone, crash_after_harmless_bypass},
+      {"shutdown", writes, alone, shut_down_master},
+      {"shutdown-while-waiting", nothing, alone, shut_down_waiting_master},
+      {"delayed-only-copy", writes, alone, delayed_only_copy},
+      {"stopped-only-copy", writes, alone, stopped_only_copy},
+      {"filtered-only-copy", nothing, alone, filtered_only_copy},
+      {"excluded-only-copy", writes, alone, excluded_only_copy},
+      {"two-channel-only-copy", writes, alone, two_channel_only_copy},
+      {"forgotten-only-copy", nothing, alone, forgotten_only_copy},
+      {"disabled-only-copy", nothing, alone, disabled_only_copy},
       {"promote-by-hand", writes, alone, promote_by_hand},
       {"unsaved-transactions", writes, alone, block_saving},
       {"donor-dies", nothing, alone, kill_donor},

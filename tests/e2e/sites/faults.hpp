@@ -22,6 +22,7 @@ struct Scene {
   std::list<sandbox::SqlConnection> sessions{};     // closed when the faults end
   std::list<std::future<void>> commands{};          // awaited after that
   std::vector<std::function<void()>> follow_ups{};  // the rest of an operator's own procedure
+  std::optional<Site> damaged{};                    // by the operator, who rebuilds it afterwards
 
   [[nodiscard]] std::size_t below(std::size_t limit) const { return random() % limit; }
   void hold_up_to(std::size_t seconds) const { sites.hold(std::chrono::milliseconds(below(1000 * seconds))); }
@@ -72,14 +73,34 @@ void reset_applied_replicas(Scene& scene);
 void crash_after_relocate(Scene& scene);
 void crash_after_move(Scene& scene);
 
+// bypass_faults.cpp
+enum class Bypass { toggle, kill_query };
+void crash_after_bypass(Scene& scene, Bypass bypass);
+void bypass_on_old_master(Scene& scene, Bypass bypass);
+void crash_after_harmless_bypass(Scene& scene);
+void shut_down_waiting_master(Scene& scene);
+void shut_down_master(Scene& scene);
+
+// only_copy_faults.cpp
+void delayed_only_copy(Scene& scene);
+void stopped_only_copy(Scene& scene);
+void filtered_only_copy(Scene& scene);
+void excluded_only_copy(Scene& scene);
+void two_channel_only_copy(Scene& scene);
+void forgotten_only_copy(Scene& scene);
+void disabled_only_copy(Scene& scene);
+
 // Steps that several faults share.
 inline const Hosts all_nodes{node_host(0), node_host(1), node_host(2)};
 void isolate(Scene& scene, const Hosts& hosts);
 void take_down(Scene& scene, const Hosts& hosts);
 void crash_master(Scene& scene);
+void crash_with_one_copy(Scene& scene);
+void while_stopped(Scene& scene, Site replica, const std::string& statement);
 [[nodiscard]] bool is_failover_waiting(Scene& scene);
 [[nodiscard]] bool has_source(Scene& scene, Site replica, Site source);
 void demand_wait(Scene& scene);
+void resume_recoveries(Scene& scene);
 void await_relay_log(Scene& scene, Site site);
 void in_background(Scene& scene, const std::string& command);
 void by_hand(Scene& scene, Site site, const std::string& statement);

@@ -7,12 +7,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-void while_stopped(Scene& scene, Site replica, const std::string& statement) {
-  by_hand(scene, replica, "STOP REPLICA");
-  by_hand(scene, replica, statement);
-  by_hand(scene, replica, "START REPLICA");
-}
-
 void move_replica_below(Scene& scene, Site site) {
   auto& sites = scene.sites;
   const auto& source = sites.server(site);
@@ -25,13 +19,6 @@ void move_replica_below(Scene& scene, Site site) {
 void operate_on_replica(Scene& scene, const std::string& command) {
   demand(scene.sites.order(command + " -i " + scene.sites.server(scene.replica).endpoint()).exit_status == 0,
          "the operation fails");
-}
-
-// Only Scene::replica receives the last rows. The link stays cut, or the master's host would still deliver them.
-void crash_with_one_copy(Scene& scene) {
-  scene.sites.cut({database_host(scene.master)}, {database_host(scene.other)});
-  demand(scene.sites.takes_writes(10s), "no writes");
-  crash_master(scene);
 }
 
 // No node sees the relay log with the last rows before the move deletes it.
@@ -54,8 +41,7 @@ void move_acknowledger(Scene& scene) {
   operate_on_replica(scene, "stop-replica");
   sites.kill(all_nodes);
   move_replica_below(scene, scene.other);
-  sites.start(all_nodes);
-  demand(within(30s, [&] { return sites.ask("enable-global-recoveries").exit_status == 0; }), "no node leads");
+  resume_recoveries(scene);
   demand_wait(scene);
   move_replica_below(scene, scene.master);
   demand(sites.takes_writes(60s), "the failover does not continue");

@@ -14,6 +14,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr auto by_itself = "whole by itself";
+constexpr auto after_damage = "whole after the rebuild of a server that the operator had damaged";
 
 }  // namespace
 
@@ -63,7 +64,12 @@ void Rounds::play(const std::vector<const Fault*>& faults) {
   sites_.heal();
   scene.commands.clear();
   for (const auto& follow_up : scene.follow_ups) follow_up();
-  const auto how = make_whole();
+  if (scene.damaged) {
+    const auto rebuild = "rebuild --accept-data-loss " + sites_.server(*scene.damaged).endpoint();
+    if (sites_.order_with_restarts(rebuild).exit_status != 0) throw std::runtime_error("the rebuild has failed");
+  }
+  auto how = make_whole();
+  if (scene.damaged && how == by_itself) how = after_damage;
   say(how);
   ++tally_[how];
   check_acknowledged();
@@ -182,9 +188,10 @@ void Rounds::check_status() const {
 }
 
 double Rounds::share_without_operator() const {
-  return tally_.contains(by_itself)
-             ? static_cast<double>(tally_.at(by_itself)) / static_cast<double>(tally_.at("rounds"))
-             : 0;
+  const auto count = [this](const char* what) {
+    return tally_.contains(what) ? static_cast<double>(tally_.at(what)) : 0;
+  };
+  return count(by_itself) / std::max(1.0, count("rounds") - count(after_damage));
 }
 
 std::string Rounds::summary() const {

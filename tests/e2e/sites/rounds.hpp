@@ -10,8 +10,8 @@
 
 namespace e2e::sites {
 
-// The test repairs nothing but what it prints and counts: it acknowledges recoveries, and runs the commands that
-// `status` names. Each of them must succeed.
+// The test repairs nothing but what it prints and counts: it acknowledges recoveries, rebuilds Scene::damaged, and runs
+// the commands that `status` names. Each of them must succeed.
 class Rounds {
  public:
   Rounds(Deployment& sites, std::uint64_t seed);

@@ -53,11 +53,12 @@ void on_three_sites(const std::function<void(Rounds&)>& play) {
 
 TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
   on_three_sites([](Rounds& rounds) {
-    std::istringstream chosen(variable("CHAOS_FAULTS",
-                                       "master-starts-last crash-with-full-disk hidden-acknowledger site-power "
-                                       "promote-by-hand nodes-lost-after-reopening unsaved-transactions "
-                                       "cut-after-switchover lagging-survivor lock-out-leader unseen-move-and-return "
-                                       "crash-with-fast-clock in-takeover"));
+    std::istringstream chosen(
+        variable("CHAOS_FAULTS",
+                 "master-starts-last crash-with-full-disk hidden-acknowledger site-power "
+                 "promote-by-hand nodes-lost-after-reopening unsaved-transactions "
+                 "cut-after-switchover lagging-survivor lock-out-leader unseen-move-and-return "
+                 "crash-with-fast-clock crash-after-kill-query toggle-on-old-master in-takeover"));
     for (std::string round; chosen >> round;) rounds.play(named_faults(round));
   });
 }
