@@ -81,7 +81,7 @@ class SettingsPlanner {
                  "while no replica acknowledges. A sole survivor of a failover runs without semi-sync until it has a "
                  "replica. " +
                      release +
-                     "; on a master that no node reaches, such commits can be lost. The alternative is --semi-sync lose"
+                     "; on a master that is cut off, such commits can be lost. The alternative is --semi-sync lose"
                : fmt::format(
                      "lose. After {} ms without a replica the master goes on, and a failover may then lose "
                      "commits. The alternative is --semi-sync wait, which needs a spare replica",

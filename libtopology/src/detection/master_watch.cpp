@@ -105,7 +105,7 @@ VoterView::Word MasterWatch::sees() const noexcept {
   // A master that only its own site reaches cannot commit, and must not keep the other sites from replacing it.
   constexpr std::chrono::seconds longest_wait{3};
   if (master_.needs_acknowledgements && last_seen_ && waits_indefinitely(last_seen_->semi_sync) &&
-      last_seen_->unacknowledged_for >= longest_wait) {
+      last_seen_->unacknowledged_for >= longest_wait && !has_released_commits_) {
     return VoterView::Word::master_lost;
   }
   if (!suspicion_) {
@@ -248,6 +248,10 @@ asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::
 
 void MasterWatch::remember(MasterLastSeen ping) {
   const auto now = Clock::now();
+  has_released_commits_ =
+      last_seen_ && ping.acknowledged == last_seen_->acknowledged &&
+      (has_released_commits_ ||
+       (last_seen_->waiting_sessions > 0U && ping.semi_sync.bypass_count() > last_seen_->semi_sync.bypass_count()));
   const bool is_unacknowledged = last_seen_ && ping.semi_sync.master_status && ping.waiting_sessions > 0U &&
                                  ping.acknowledged == last_seen_->acknowledged;
   unacknowledged_since_ = is_unacknowledged ? std::optional(unacknowledged_since_.value_or(now)) : std::nullopt;

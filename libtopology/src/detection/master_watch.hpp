@@ -97,6 +97,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
 
   std::array<Clock::duration, 2> ping_times_{};  // of the latest two answered pings
   std::optional<Clock::time_point> unacknowledged_since_;
+  bool has_released_commits_ = false;  // waiting commits have bypassed semi-sync since the last acknowledgement
 
   SuspicionPtr suspicion_;  // null: it is well
   boost::asio::steady_timer turn_;

@@ -60,6 +60,20 @@ void crash_after_bypass(Scene& scene, Bypass bypass) {
   demand_wait(scene);
 }
 
+// Only a follower sees the bypass. It must not tell the leader that the master cannot commit.
+void bypass_in_own_site(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.make_leader(scene.replica);
+  sites.order("disable-global-recoveries");
+  sites.cut({database_host(scene.master)}, all_but(hosts_of(scene.master)));
+  sites.hold(scene.below(2) == 0 ? 1s : 8s);  // before or after the verdict
+  release_commits(scene, Bypass::kill_query);
+  sites.hold(2s);  // several pings
+  resume_recoveries(scene);
+  demand(!within(15s, [&] { return sites.published() != scene.master; }), "the master was replaced");
+  demand(within(10s, [&] { return sites.ask("status").exit_status == 2; }), "status is not critical");
+}
+
 // No node can prevent this loss. It must be reported, and the rows must stay for the operator.
 void bypass_on_old_master(Scene& scene, Bypass bypass) {
   auto& sites = scene.sites;

@@ -452,6 +452,7 @@ const std::vector<Fault>& faults() {
       {"crash-after-kill-query", nothing, alone, [](Scene& s) { crash_after_bypass(s, Bypass::kill_query); }},
       {"toggle-on-old-master", writes, alone, [](Scene& s) { bypass_on_old_master(s, Bypass::toggle); }},
       {"kill-query-on-old-master", writes, alone, [](Scene& s) { bypass_on_old_master(s, Bypass::kill_query); }},
+      {"bypass-in-own-site", nothing, alone, bypass_in_own_site},
       {"harmless-toggle", writes, alone, crash_after_harmless_bypass},
       {"shutdown", writes, alone, shut_down_master},
       {"shutdown-while-waiting", nothing, alone, shut_down_waiting_master},

@@ -77,6 +77,7 @@ void crash_after_move(Scene& scene);
 enum class Bypass { toggle, kill_query };
 void crash_after_bypass(Scene& scene, Bypass bypass);
 void bypass_on_old_master(Scene& scene, Bypass bypass);
+void bypass_in_own_site(Scene& scene);
 void crash_after_harmless_bypass(Scene& scene);
 void shut_down_waiting_master(Scene& scene);
 void shut_down_master(Scene& scene);
