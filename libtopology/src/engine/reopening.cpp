@@ -28,6 +28,11 @@ bool is_restarted_holder(const ServerState& replica, const CommitHolders& holder
 
 // A read-only master acknowledges nothing, so its log covers all that the former processes had received.
 CommitHolders renewed(CommitHolders holders, const ServerState& master, std::span<const ServerState* const> replicas) {
+  const auto count = master.semi_sync.bypass_count();  // a restart has reset it
+  if (std::exchange(holders.released_at_shutdown, false) || (count > 0 && holders.bypass_count != count)) {
+    holders.baseline = holders.baseline.united(recovery::logged_by(master));
+  }
+  holders.bypass_count = count;
   for (const auto* replica : replicas) {
     if (recovery::receives_from(*replica, master) || recovery::has_relay_log(*replica, {master.key, nullptr, {}})) {
       std::erase(holders.in_baseline, replica->key);
