@@ -111,6 +111,13 @@ class MemberAssessment {
     std::erase(found, Problem::errant_gtid);
     auto text = found.empty() ? "" : describe(found.front(), node, topology_);
     const auto has = [&](Problem problem) { return !found.empty() && found.front() == problem; };
+    // An unreachable source is reported in place of its replicas, unless it is downtimed.
+    if (const auto* source = node.master ? &topology_.node(*node.master) : &master_;
+        has(Problem::not_replicating) && text.empty() && source != &master_ &&
+        downtime_of(*view_.annotations, source->key(), view_.now) != nullptr) {
+      return {State::broken, format("does not replicate: its source {} is unreachable", source->key()),
+              "start that server, or use relocate or begin-downtime for this one"};
+    }
     const bool is_writable = !server.read_only && node.master && !node.is_co_master && !node.in_cycle &&
                              server.group.name.empty() && !server.is_galera_node &&
                              !server.version.is_binlog_server() && &node != &master_;
