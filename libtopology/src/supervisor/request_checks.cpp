@@ -77,6 +77,16 @@ Result<void> choose_donor(operations::Request& request, const Topology& topology
   return {};
 }
 
+// The copy could not be attached to a fenced master, and the server's own data would be gone by then.
+Result<void> check_rebuild_source(const operations::Request& request, const operations::Options& options) {
+  const auto fenced = options.fenced.find(*request.destination);
+  if (fenced == options.fenced.end() || fenced->second == fenced->first || request.allows(Refusal::fenced)) {
+    return {};
+  }
+  return refusal(Refusal::fenced, "{} has been replaced; name its successor {} as the destination", fenced->first,
+                 fenced->second);
+}
+
 }  // namespace
 
 asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& request, operations::Options& options) {
@@ -119,7 +129,8 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return refusal("{} is no longer a fenced old master", request.instance);
   }
   if (row->kind == operations::Kind::rebuild) {
-    co_return choose_donor(request, *view.topology, found == masters->end() ? nullptr : &*found);
+    const auto chosen = choose_donor(request, *view.topology, found == masters->end() ? nullptr : &*found);
+    co_return chosen ? check_rebuild_source(request, options) : chosen;
   }
   if (row->kind == Kind::rejoin && request.destination) {
     request.siblings = keys_of_replicas(*view.topology, *request.destination);

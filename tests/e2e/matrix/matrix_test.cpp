@@ -218,6 +218,8 @@ const Names sample{
     "mariadb/semi-sync/tidy@master/takeover",
     "mariadb/async/tidy@master/freeze-master",
     "mariadb/async/tidy@master/match",
+    "mariadb/async/down@sibling/drain",
+    "mariadb/async/fenced@master/rebuild",
     "mariadb/semi-sync/strict-gtids@master/rejoin",
     "mariadb/async/errant-domain@candidate/relocate",
     "mariadb/async/filtered@candidate/regroup",
