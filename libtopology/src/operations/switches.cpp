@@ -341,6 +341,9 @@ Done repair(Operation& operation, Server& server) {
   for (std::size_t at = 0; done && at < changes.size(); ++at) {
     if (const auto* set = std::get_if<mysql::SetEvent>(&changes[at]); set != nullptr && set->enabled) {
       events.push_back(set->event);
+    } else if (std::holds_alternative<mysql::ForgetSource>(changes[at])) {  // cannot be undone
+      Changes one{changes[at]};
+      done = co_await operation.commit(server, std::move(one));
     } else if (is_provisioning(changes[at])) {
       done = co_await operation.attempt(server, changes[at]);
     } else if (events.empty() || !std::holds_alternative<mysql::SetEventScheduler>(changes[at])) {

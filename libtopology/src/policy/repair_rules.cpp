@@ -57,6 +57,14 @@ bool has_given_up(const ReplicationChannel& channel) {
          std::ranges::count(incurable, channel.last_io_errno) == 0;
 }
 
+std::size_t count_with_replicas(const Topology& topology, NodeIndex server) {
+  std::vector<NodeIndex> servers{server};
+  for (std::size_t at = 0; at < servers.size(); ++at) {
+    std::ranges::copy(topology.node(servers[at]).replicas, std::back_inserter(servers));
+  }
+  return servers.size();
+}
+
 class RepairRules {
  public:
   RepairRules(const Cluster& cluster, const Node& master, const FleetView& view, const SupervisorPolicy& policy)
@@ -319,6 +327,37 @@ std::vector<Repair> repairs_of(const Cluster& cluster, const ClusterRecord& reco
                                const SupervisorPolicy& policy) {
   const auto* const master = serving_master(*view.topology, cluster);
   return master == nullptr ? std::vector<Repair>() : RepairRules(cluster, *master, view, policy).run(record);
+}
+
+std::vector<Repair> finish_promotion(const Cluster& cluster, const DeposedMaster& old_master, const FleetView& view,
+                                     const SupervisorPolicy& policy) {
+  const auto& topology = *view.topology;
+  const auto& record = view.record_of(cluster.id);
+  const auto index = topology.find(old_master.successor);
+  if (!index || record.successor != old_master.successor || old_master.is_settled || !old_master.is_replaced ||
+      policy.recovery.promotion != recovery::Promotion::writable) {
+    return {};
+  }
+  const auto& node = topology.node(*index);
+  // While no server is writable, the cluster's id and record stay with most of its members.
+  if (node.master != cluster.root || topology.node(cluster.root).master || !node.observation->check.last_check_valid ||
+      !node.instance()->read_only || 2 * count_with_replicas(topology, *index) <= cluster.members.size()) {
+    return {};
+  }
+  const auto forget_source = [seen = *node.instance()->primary_channel()](const ServerState& state) {
+    const auto* const channel = state.channel(seen.name);
+    return state.read_only && channel != nullptr && channel->source == seen.source
+               ? Changes{mysql::StopThreads{seen.name}, mysql::ForgetSource{seen.name}}
+               : Changes();
+  };
+  ReadinessPoint point{
+      ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, node.key(),
+      format("the promotion of {} is unfinished: it still has {} as its source", node.key(), old_master.key),
+      client_command("repair", node.key())};
+  const bool is_automatic = record.durability != Durability::undeclared &&
+                            downtime_of(*view.annotations, node.key(), view.now) == nullptr &&
+                            maintenance_of(*view.annotations, node.key(), view.now) == nullptr;
+  return {{std::move(point), forget_source, is_automatic}};
 }
 
 }  // namespace topology::supervisor

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "policy/cluster_record.hpp"
+#include "policy/deposed_master.hpp"
 #include "policy/failure_scope.hpp"
 #include "topology/supervisor/readiness.hpp"
 
@@ -22,5 +23,10 @@ struct Repair {
 // the whole cluster if its master is. Pure.
 [[nodiscard]] std::vector<Repair> repairs_of(const Cluster& cluster, const ClusterRecord& record, const FleetView& view,
                                              const SupervisorPolicy& policy);
+
+// A successor that crashed before its channel was removed returns as a replica of `old_master`, the root of `cluster`.
+// Without that channel it is a restarted master like any other. Pure.
+[[nodiscard]] std::vector<Repair> finish_promotion(const Cluster& cluster, const DeposedMaster& old_master,
+                                                   const FleetView& view, const SupervisorPolicy& policy);
 
 }  // namespace topology::supervisor

@@ -295,9 +295,12 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
 
 std::vector<Repair> Repairs::find(const Cluster& cluster, const FleetView& view) const {
   const auto* const master = serving_master(*view.topology, cluster);
+  if (master == nullptr) {
+    const auto* const old_master = active_->deposed().find(view.topology->node(cluster.root).key());
+    return old_master == nullptr ? std::vector<Repair>() : finish_promotion(cluster, *old_master, view, tools_.policy);
+  }
   const auto record = records_.find(cluster.id);
-  if (master == nullptr || record == records_.end() || record->second.master != master->key() ||
-      active_->may_be_deposed(master->key())) {
+  if (record == records_.end() || record->second.master != master->key() || active_->may_be_deposed(master->key())) {
     return {};
   }
   auto repairs = repairs_of(cluster, record->second, view, tools_.policy);

@@ -409,6 +409,8 @@ const std::vector<Fault>& faults() {
       {"cut-after-forced-failover", writes, alone, cut_after_forced_failover},
       {"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
       {"successor-keeps-source", writes, alone, successor_keeps_source},
+      {"successor-returns-as-replica", writes, alone, successor_returns_as_replica},
+      {"open-old-master", writes, alone, open_old_master},
       {"hidden-acknowledger", writes, alone, hidden_acknowledger},
       {"failed-catch-up", writes, alone, failed_catch_up},
       {"unnoticed-restart", writes, alone, unnoticed_restart},

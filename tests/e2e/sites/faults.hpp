@@ -60,6 +60,8 @@ void cut_after_forced_failover(Scene& scene);
 void lagging_survivor(Scene& scene);
 void there_and_back(Scene& scene);
 void successor_keeps_source(Scene& scene);
+void successor_returns_as_replica(Scene& scene);
+void open_old_master(Scene& scene);
 void successor_lost_in_switchover(Scene& scene);
 
 // relay_log_faults.cpp

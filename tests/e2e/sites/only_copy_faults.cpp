@@ -38,6 +38,7 @@ void crash_both(Scene& scene) {
 
 void delayed_only_copy(Scene& scene) {
   set_delay(scene, "8");
+  scene.sites.hold(3s);  // MySQL counts the former connection for a second, and the leader until its next probe
   crash_with_one_copy(scene);
   scene.follow_ups.emplace_back([&scene] { set_delay(scene, "0"); });
 }

@@ -158,4 +158,41 @@ void successor_lost_in_switchover(Scene& scene) {
   scene.below(2) == 0 ? take_down(scene, hosts_of(scene.replica)) : cut_and_restart_nodes(scene, scene.replica);
 }
 
+// It crashes before its channel is removed, and the last server is too far behind to replace it.
+void successor_returns_as_replica(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto gate = sites.node_directory(scene.leader) / "gate";
+  const auto reached = gate.string() + ".reached";
+  sites.cut({database_host(scene.other)}, {database_host(scene.master), database_host(scene.replica)});
+  demand(sites.takes_writes(10s), "no writes");
+  std::filesystem::remove(reached);
+  std::ofstream(gate) << "1 RESET";
+  crash_master(scene);
+  demand(support::wait_until([&] { return std::filesystem::exists(reached); }, 60s, 2ms), "no failover happens");
+  sites.kill({database_host(scene.replica)});
+  std::filesystem::remove(gate);
+  demand(within(20s, [&] { return has_source(scene, scene.other, scene.replica); }), "the last server was not moved");
+  sites.reconnect();
+  sites.hold(5s);  // the recovery ends
+  if (scene.below(2) == 0) sites.start({database_host(scene.master)});
+  sites.start({database_host(scene.replica)});
+}
+
+// Both masters are read-only after a restart, and the operator picks the one that lacks the last rows.
+void open_old_master(Scene& scene) {
+  auto& sites = scene.sites;
+  crash_master(scene);
+  demand(sites.takes_writes(40s), "the master was not replaced");
+  sites.order("disable-global-recoveries");
+  sites.hold(3s);  // the recovery ends
+  const auto successor = sites.published().value();
+  sites.kill({database_host(successor)});
+  sites.start({database_host(successor), database_host(scene.master)});
+  for (const auto site : {successor, scene.master}) sites.order("discover " + sites.server(site).endpoint());
+  const auto opened = sites.order("set-writeable " + sites.server(scene.master).endpoint());
+  demand(opened.exit_status != 0 && opened.errors.find("--accept-data-loss") != std::string::npos,
+         "the loss is not refused");
+  resume_recoveries(scene);
+}
+
 }  // namespace e2e::sites

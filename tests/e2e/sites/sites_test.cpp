@@ -58,7 +58,8 @@ TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
                  "master-starts-last crash-with-full-disk hidden-acknowledger site-power "
                  "promote-by-hand nodes-lost-after-reopening unsaved-transactions "
                  "cut-after-switchover lagging-survivor lock-out-leader unseen-move-and-return "
-                 "crash-with-fast-clock crash-after-kill-query toggle-on-old-master in-takeover"));
+                 "crash-with-fast-clock crash-after-kill-query toggle-on-old-master open-old-master "
+                 "successor-returns-as-replica in-takeover"));
     for (std::string round; chosen >> round;) rounds.play(named_faults(round));
   });
 }
