@@ -78,6 +78,14 @@ asio::awaitable<Result<mysql::FailoverSettings>> read_settings(mysql::ConnectOpt
   co_return settings;
 }
 
+// As during a migration. A MariaDB GTID is domain-server-sequence.
+bool acts_as_master(const topology::Node& replica) {
+  const auto& server = *replica.instance();
+  return !server.read_only && !replica.is_co_master && !replica.replicas.empty() &&
+         (!replica.errant_gtid_set.empty() ||
+          server.gtid_binlog_state.find(fmt::format("-{}-", server.server_id)) != std::string::npos);
+}
+
 asio::awaitable<bool> pause_briefly() {
   const auto executor = co_await asio::this_coro::executor;
   net::WakeUp timer(executor);
@@ -144,6 +152,12 @@ Result<void> Cluster::scan(const InstanceKey& seed) {
                      node.key().to_string());
     }
     servers_.push_back(*node.instance());
+  }
+  if (*index != master && acts_as_master(fleet->node(*index))) {
+    return failure(
+        "{0} has replicas and transactions of its own, and would be made read-only as a replica of {1}. If it is "
+        "the master, remove its replication channel first; otherwise run setup for {1}",
+        seed.to_string(), fleet->node(master).key().to_string());
   }
   for (const auto& server : unread) {
     if (const auto checked = check_unread(server); !checked) {

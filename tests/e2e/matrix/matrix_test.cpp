@@ -219,7 +219,7 @@ const Names sample{
     "mariadb/async/tidy@master/freeze-master",
     "mariadb/async/tidy@master/match",
     "mariadb/async/down@sibling/drain",
-    "mariadb/async/fenced@master/rebuild",
+    "mariadb/async/second-channel@master/setup",
     "mariadb/semi-sync/strict-gtids@master/rejoin",
     "mariadb/async/errant-domain@candidate/relocate",
     "mariadb/async/filtered@candidate/regroup",
