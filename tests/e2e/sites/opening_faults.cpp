@@ -192,6 +192,11 @@ void open_old_master(Scene& scene) {
   const auto opened = sites.order("set-writeable " + sites.server(scene.master).endpoint());
   demand(opened.exit_status != 0 && opened.errors.find("--accept-data-loss") != std::string::npos,
          "the loss is not refused");
+  const auto& last = sites.server(all_sites.size() - successor - scene.master);
+  const auto copied = sites.order("rebuild --accept-data-loss --dry-run " + last.endpoint() + " " +
+                                  sites.server(scene.master).endpoint());
+  demand((copied.output + copied.errors).find("has been replaced") != std::string::npos,
+         "the old master would be copied");
   resume_recoveries(scene);
 }
 
