@@ -20,7 +20,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr const char* usage =
-    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync] [--writers N] [--replicas N]\n"
+    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync | --wait] [--writers N] [--replicas N]\n"
     "         [--round-trip MS] [--log]\n"
     "         [--freeze | --drop | --large-transaction | --freeze-in-turn | --masters N] [--with-leader | --server "
     "PROGRAM]";
@@ -53,7 +53,8 @@ Options parse(int argc, char* argv[]) {
       options.plan.nodes = Nodes::three_without_leader;
     } else if (word == "--log") {
       options.plan.prints_log = true;
-    } else if (word == "--semi-sync") {
+    } else if (word == "--semi-sync" || word == "--wait") {
+      options.plan.declares_wait |= word == "--wait";
       options.plan.semi_sync = sandbox::SemiSync::on;
     } else if (word == "--writers" && at + 1 < argc) {
       options.plan.writers = std::stoul(argv[++at]);

@@ -12,6 +12,7 @@
 #include <thread>
 #include <vector>
 
+#include "declared_durability.hpp"
 #include "failover/database_cluster.hpp"
 #include "failover/installation.hpp"
 #include "failover/published_masters.hpp"
@@ -58,7 +59,8 @@ class Run {
         consul_(sandbox::found_or_skip(sandbox::find_consul()), {.host = network.outside_address()}) {
     for (std::size_t number = 0; number < plan.clusters; ++number)
       clusters_.emplace_back(network, cluster_plan(plan, number));
-    const auto settings = recovery_settings(consul_, clusters_);
+    auto settings = recovery_settings(consul_, clusters_);
+    if (plan.declares_wait) settings.merge(wait_durability());
     switch (plan.nodes) {
       case Nodes::one:
         single_.emplace(settings, sandbox::Site{network.hosts(), 0});
@@ -79,6 +81,7 @@ class Run {
                          support::wait_until([&] { return published(cluster) == cluster[0].endpoint(); }, 60s) &&
                          support::wait_until([&] { return every_node_sees(cluster[0]); }, 60s);
       if (!ready) throw std::runtime_error("the servers were not discovered and published:\n" + leader().log());
+      if (plan.declares_wait) await_durability(leader(), cluster.alias());
     }
     start_writers();
   }

@@ -27,6 +27,7 @@ struct RunPlan {
   Nodes nodes = Nodes::one;
   std::string server{};  // the program; "": the one that was built
   sandbox::SemiSync semi_sync = sandbox::SemiSync::off;
+  bool declares_wait = false;
   std::size_t writers = 0;   // of each cluster, which write a row every 20 ms until the loss
   std::size_t clusters = 1;  // whose masters are killed at once; more than one are pairs of servers
   std::size_t replicas = 2;

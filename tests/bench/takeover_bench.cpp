@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <optional>
 
+#include "declared_durability.hpp"
 #include "matrix/conflicting_clients.hpp"
 #include "operations/supervised_cluster.hpp"
 #include "sandbox/packet_delay.hpp"
@@ -28,8 +29,10 @@ double bare_statements(e2e::SupervisedCluster& shop, std::size_t master, std::si
   return Milliseconds(std::chrono::steady_clock::now() - begun).count();
 }
 
-void measure(sandbox::Flavour flavour, sandbox::SemiSync semi_sync, std::size_t runs) {
-  e2e::SupervisedCluster shop({.flavour = flavour, .semi_sync = semi_sync});
+void measure(sandbox::Flavour flavour, sandbox::SemiSync semi_sync, std::size_t runs,
+             const e2e::Settings& durability = {}) {
+  e2e::SupervisedCluster shop({.flavour = flavour, .semi_sync = semi_sync}, durability);
+  if (!durability.empty()) await_durability(shop.server(), "shop");
   std::vector<double> gaps;
   std::vector<double> commands;
   for (std::size_t run = 0; run < runs; ++run) {
@@ -95,18 +98,25 @@ int main(int argc, char* argv[]) {
   try {
     std::setvbuf(stdout, nullptr, _IOLBF, 0);
     std::size_t runs = 30;
+    bool declares_wait = false;
     std::optional<sandbox::PacketDelay> delay;
     for (int at = 1; at < argc; ++at) {
       const std::string_view word = argv[at];
       if (word == "--runs" && at + 1 < argc) {
         runs = std::max(1UL, std::stoul(argv[++at]));
+      } else if (word == "--wait") {
+        declares_wait = true;
       } else if (word == "--round-trip" && at + 1 < argc && !delay) {
         delay.emplace(std::chrono::milliseconds(std::stoul(argv[++at])));
       } else {
-        throw std::invalid_argument("usage: takeover_bench [--runs N] [--round-trip MS]");
+        throw std::invalid_argument("usage: takeover_bench [--runs N] [--wait] [--round-trip MS]");
       }
     }
     for (const auto flavour : {sandbox::Flavour::mariadb, sandbox::Flavour::mysql}) {
+      if (declares_wait) {
+        measure(flavour, sandbox::SemiSync::on, runs, wait_durability());
+        continue;
+      }
       for (const auto semi_sync : {sandbox::SemiSync::off, sandbox::SemiSync::on}) {
         measure(flavour, semi_sync, runs);
         // At a distance, semi-sync commits hold their locks so long that the gap would be that between transactions.
