@@ -248,10 +248,11 @@ asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::
 
 void MasterWatch::remember(MasterLastSeen ping) {
   const auto now = Clock::now();
-  has_released_commits_ =
-      last_seen_ && ping.acknowledged == last_seen_->acknowledged &&
-      (has_released_commits_ ||
-       (last_seen_->waiting_sessions > 0U && ping.semi_sync.bypass_count() > last_seen_->semi_sync.bypass_count()));
+  if (last_seen_ && last_seen_->semi_sync.master_enabled) {  // otherwise its counters were not read
+    const bool releases =
+        last_seen_->waiting_sessions > 0U && ping.semi_sync.bypass_count() > last_seen_->semi_sync.bypass_count();
+    has_released_commits_ = ping.acknowledged == last_seen_->acknowledged && (has_released_commits_ || releases);
+  }
   const bool is_unacknowledged = last_seen_ && ping.semi_sync.master_status && ping.waiting_sessions > 0U &&
                                  ping.acknowledged == last_seen_->acknowledged;
   unacknowledged_since_ = is_unacknowledged ? std::optional(unacknowledged_since_.value_or(now)) : std::nullopt;
