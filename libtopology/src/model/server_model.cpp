@@ -60,15 +60,17 @@ TransactionSet logged_part(const TransactionSet& set, const ServerState& source)
 }
 
 // A MySQL replica's retrieved set also has what an earlier source sent, which the present one may never have had.
-TransactionSet part_from(const TransactionSet& retrieved, const ServerState& source) {
+TransactionSet part_from(const TransactionSet& retrieved, const ServerState& source, const ServerModel& model) {
   if (retrieved.mysql() == nullptr) {
     return logged_part(retrieved, source);
   }
+  const bool applies_others = !source.channels.empty() || !model.is_group_member || model.is_group_member(source.key);
   MysqlGtidSet part;
   for (const auto& [writer, intervals] : retrieved.mysql()->sources()) {
-    const bool is_known = writer.uuid == source.server_uuid ||
-                          std::ranges::count(source.channels, writer.uuid, &ReplicationChannel::source_uuid) > 0 ||
-                          (source.executed.mysql() != nullptr && source.executed.mysql()->sources().contains(writer));
+    const bool is_known =
+        writer.uuid == source.server_uuid ||
+        std::ranges::count(source.channels, writer.uuid, &ReplicationChannel::source_uuid) > 0 ||
+        (applies_others && source.executed.mysql() != nullptr && source.executed.mysql()->sources().contains(writer));
     for (const auto& interval : is_known ? intervals : MysqlGtidSet::Intervals()) {
       part.add(writer, interval);
     }
@@ -314,7 +316,7 @@ void ServerModel::add(Server server) {
     for (auto hops = servers.size(); source != nullptr && hops > 0; --hops) {
       if (is_new_pair(source)) {
         const auto retrieved = retrieved_by(replica.state, channel);
-        add_executed(source->state, source->is_real ? part_from(retrieved, source->state) : retrieved);
+        add_executed(source->state, source->is_real ? part_from(retrieved, source->state, *this) : retrieved);
       }
       source = source->state.channels.empty() ? nullptr : source_of(source->state.channels.front());
     }

@@ -266,6 +266,11 @@ asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology>
     co_return refused_report(checked.error());
   }
   const auto model = use_model(options);
+  model->is_group_member = [topology](const InstanceKey& key) {
+    const auto index = topology->find(key);
+    const auto* const server = index ? topology->node(*index).instance() : nullptr;
+    return server == nullptr || server->is_galera_node || !server->group.name.empty();
+  };
   const auto member = request.instance;
   Ports none;
   auto report = co_await run(std::move(request), topology, std::move(options), std::move(none));

@@ -156,13 +156,45 @@ void unnoticed_restart(Scene& scene) {
   sites.hold(15s);  // after that, the old socket retransmits only rarely
 }
 
-void long_dead_replica(Scene& scene) {
+void lose_replica_for_long(Scene& scene) {
   power_off(scene, {database_host(scene.replica)});
   const auto is_excused = [&] {
     return scene.sites.ask("failover-readiness shop | grep -q 'commits would wait if'").exit_status == 0;
   };
   demand(within(40s, is_excused), "a failover still needs the dead replica");
+}
+
+void long_dead_replica(Scene& scene) {
+  lose_replica_for_long(scene);
   crash_master(scene);
+}
+
+// The replica returns below the old master, and gets its unacknowledged commit. On MySQL it still shows that commit as
+// retrieved after its move, which a dry run must not take for a transaction of the successor.
+void move_diverged_replica(Scene& scene) {
+  auto& sites = scene.sites;
+  if (sites.server(0).flavour() != sandbox::Flavour::mysql) return long_dead_replica(scene);
+  lose_replica_for_long(scene);
+  sites.cut({database_host(scene.master)}, {database_host(scene.other)});
+  sites.hold(1s);  // a commit begins to wait
+  fail_over(scene);
+  sites.order("disable-global-recoveries");
+  sites.heal();
+  const auto executed = [&](Site site) { return sites.sql(site, "SELECT @@gtid_executed").scalar(); };
+  demand(within(30s, [&] { return executed(scene.replica) == executed(scene.master); }),
+         "the replica does not catch up");
+  const auto move = "relocate " + sites.server(scene.replica).endpoint() + " " + sites.server(scene.other).endpoint();
+  demand(within(30s, [&] { return sites.order(move).exit_status == 0; }), "the replica is not moved");
+  resume_recoveries(scene);
+  const auto rebuild = "rebuild " + sites.server(scene.master).endpoint();
+  const auto is_advised = [&] {
+    return sites.ask("status shop").output.find(rebuild + " --accept-data-loss") != std::string::npos;
+  };
+  demand(sites.takes_writes(10s) && within(20s, is_advised), "status omits what the rebuild would destroy");
+  demand(sites.order_with_restarts(rebuild + " --accept-data-loss").exit_status == 0, "the rebuild has failed");
+  const auto predict = "rebuild --accept-data-loss --dry-run " + sites.server(scene.replica).endpoint();
+  demand(within(30s, [&] { return sites.ask(predict).exit_status == 0; }), "the replica cannot be rebuilt");
+  scene.damaged = scene.replica;
 }
 
 // The master's last probe is stored with a time that the next leader has not reached.
@@ -415,6 +447,7 @@ const std::vector<Fault>& faults() {
       {"failed-catch-up", writes, alone, failed_catch_up},
       {"unnoticed-restart", writes, alone, unnoticed_restart},
       {"long-dead-replica", writes, alone, long_dead_replica},
+      {"move-diverged-replica", writes, alone, move_diverged_replica},
       {"lost-acknowledgement", writes, alone, lost_acknowledgement},
       {"in-drain", writes, alone, interrupt_drain},
       {"in-rejoin", writes, alone, interrupt_rejoin},

@@ -42,6 +42,8 @@ class ServerModel {
   };
 
   std::map<InstanceKey, Server> servers;
+  // Whether a real server may apply transactions without a channel, as a member of a group does. Empty: any may.
+  std::function<bool(const InstanceKey&)> is_group_member;
   std::set<InstanceKey> assumed_dead;  // real servers that count as dead once they have been read
   bool awaits_backlogs = false;        // see Server::backlog; else every running applier catches up at once
   // Asked before each change. May be empty.
