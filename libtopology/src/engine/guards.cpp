@@ -308,8 +308,13 @@ Done check_relay_log(Operation& operation, Server& replica, mysql::Change change
 Done guard(Operation& operation, Server& server, mysql::Change change) {
   auto done = Result<void>();
   if (const auto* access = std::get_if<mysql::SetWriteAccess>(&change)) {
-    co_return access->access == mysql::WriteAccess::writable&& server.state.read_only ? check_writer(operation, server)
-                                                                                      : done;
+    if (access->access != mysql::WriteAccess::writable || !server.state.read_only) {
+      co_return done;
+    }
+    if (operation.row->kind != Kind::takeover) {  // a takeover asks before its window
+      done = co_await check_abandoned_commits(operation, server);
+    }
+    co_return done ? check_writer(operation, server) : done;
   }
   if (operation.takeover) {  // past its point of no return, and all was asked before that
     co_return done;

@@ -20,6 +20,10 @@ using safety::SourceRole;
 // Who else takes writes, by the last readings and the fence list. `replaced` may be null.
 [[nodiscard]] safety::WriteFacts writers_beside(Operation& operation, const Server& server, const Server* replaced);
 
+// Refuses to continue from a read-only server that lacks commits of its cluster's last master, while that master takes
+// no writes.
+[[nodiscard]] Done check_abandoned_commits(Operation& operation, Server& server);
+
 struct SourceUse {
   std::string channel{};
   SourceRole role = SourceRole::as_it_is;

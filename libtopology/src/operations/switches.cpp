@@ -220,34 +220,10 @@ Done change_replication(Operation& operation, Server& replica) {
   co_return done;
 }
 
-// The engine lets an old master take writes again if its successor is read-only, as it is after a restart.
-Done compare_with_successor(Operation& operation, Server& master) {
-  const auto fenced = operation.options.fenced.find(master.key());
-  if (fenced == operation.options.fenced.end() || !master.state.read_only ||
-      operation.request.allows(Refusal::data_loss)) {
-    co_return Result<void>();
-  }
-  auto& successor = operation.server(fenced->second);
-  const auto read = co_await successor.read();
-  if (!read && successor.instance != nullptr && successor.instance->read_only) {
-    co_return refusal(Refusal::data_loss, "{} cannot be compared with its successor: {}", master.key(),
-                      text_of(read.error()));
-  }
-  const auto extra = read && successor.state.read_only
-                         ? recovery::find_extra_transactions(successor.state, master.state)
-                         : recovery::ExtraTransactions();
-  if (extra.empty()) {
-    co_return Result<void>();
-  }
-  co_return refusal(Refusal::data_loss,
-                    "{} lacks transactions of its successor {} ({}); make that server the writable master",
-                    master.key(), successor.key(), join(extra.ranges, ", "));
-}
-
 // A master passes the same checks as in a recovery. A replica may take writes on purpose, so the engine only warns of
 // the other writers there.
 Done prepare_reopening(Operation& operation, Server& master) {
-  auto done = co_await compare_with_successor(operation, master);
+  auto done = co_await check_abandoned_commits(operation, master);
   const auto replicas = operation.replicas_of(master.key());
   if (!done || !master.state.read_only || (replicas.empty() && !master.state.channels.empty()) ||
       std::ranges::any_of(master.state.channels, is_started, &ReplicationChannel::io_thread)) {

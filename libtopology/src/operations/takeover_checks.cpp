@@ -369,6 +369,9 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   readings.push_back(operation.read_all(unread));
   co_await recovery::run_all(std::move(readings));
   auto done = co_await master.read();
+  if (done) {
+    done = co_await check_abandoned_commits(operation, master);
+  }
   if (!done) {
     co_return done.error();
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "policy/failure_scope.hpp"
+#include "recovery/assessment.hpp"
 #include "topology/analysis.hpp"
 #include "topology/master_watch.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -22,8 +23,7 @@ namespace topology::supervisor {
 // The clusters that have such an instance. A server that the detector has judged, or found silent, does not count.
 [[nodiscard]] std::unordered_set<ClusterId> clusters_awaiting_probes(
     const Topology& topology, const std::unordered_map<InstanceKey, Judgement>& judgements);
-// What a plan can know of a replica without asking it.
-[[nodiscard]] ServerState observed_state(const Instance& instance);
+using recovery::observed_state;
 // Instances that a recovery gave up and that replicate from a living master again, or are one: their downtime may end.
 // A replica that has come back with the old master still has no place. Pure.
 [[nodiscard]] std::vector<InstanceKey> found_again(const FleetView& view,

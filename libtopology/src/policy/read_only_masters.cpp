@@ -39,6 +39,34 @@ std::string rival_of(const Topology& topology, const InstanceKey& master) {
   return writable && *writable != *index ? topology.node(*writable).key().to_string() + " takes the writes" : "";
 }
 
+safety::WriteFacts facts_of_return(const FleetView& view, const InstanceKey& old_master, const InstanceKey& successor) {
+  const auto& topology = *view.topology;
+  const auto old_index = topology.find(old_master);
+  const auto index = topology.find(successor);
+  if (!old_index || !index) {
+    return {};
+  }
+  const auto& node = topology.node(*index);
+  const auto state = node.observation->check.last_check_valid
+                         ? std::optional(recovery::observed_state(*node.instance()))
+                         : std::nullopt;
+  if (state && !state->read_only) {
+    return {.replaced_by = successor};
+  }
+  const recovery::Successor newer{successor, state ? &*state : nullptr,
+                                  view.record_of(topology.cluster_of(node).id).durability};
+  safety::WriteFacts facts;
+  for (const auto replica : topology.node(*old_index).replicas) {
+    if (const auto& each = topology.node(replica); each.observation->check.last_check_valid) {
+      facts.abandoned_commits = describe_abandoned_commits(recovery::observed_state(*each.instance()), newer, topology);
+      if (facts.abandoned_commits.empty()) {
+        break;  // the failover keeps all that any replica has
+      }
+    }
+  }
+  return facts;
+}
+
 recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDetails& details) {
   const auto& finding = details.finding;
   recovery::ReadOnlyMaster master;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "policy/failure_scope.hpp"
+#include "safety/rules.hpp"
 #include "topology/recovery/read_only_master.hpp"
 
 namespace topology::supervisor {
@@ -15,6 +16,10 @@ namespace topology::supervisor {
 
 // Why another server may be the master; "" when none can. Pure.
 [[nodiscard]] std::string rival_of(const Topology& topology, const InstanceKey& master);
+
+// What speaks against promoting a replica of a master that `successor` has replaced already. Pure.
+[[nodiscard]] safety::WriteFacts facts_of_return(const FleetView& view, const InstanceKey& old_master,
+                                                 const InstanceKey& successor);
 
 // What to open. The uid is left to the caller. Pure.
 [[nodiscard]] recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDetails& details);

@@ -8,6 +8,37 @@
 
 namespace topology::recovery {
 
+ServerState observed_state(const Instance& instance) {
+  ServerState state;
+  state.key = instance.key;
+  state.version = instance.version;
+  state.server_uuid = instance.server_uuid;
+  state.server_id = instance.server_id;
+  state.started = instance.started;
+  state.read_only = instance.read_only;
+  state.log_bin = instance.log_bin;
+  state.log_replica_updates = instance.log_replica_updates;
+  state.channels = instance.channels;
+  state.semi_sync = instance.semi_sync;
+  state.offline_mode = instance.offline_mode;
+  state.transaction_read_only = instance.transaction_read_only;
+  const auto parse = [&](const std::string& text) {
+    auto set = TransactionSet::parse(instance.version.flavour, text);
+    return set ? std::move(*set) : TransactionSet();
+  };
+  state.executed = parse(instance.executed_gtid_set);
+  state.purged = parse(instance.purged_gtid_set);
+  state.received = state.executed;
+  for (const auto& channel : instance.channels) {
+    state.received = state.received.united(parse(channel.retrieved_gtid_set));
+  }
+  auto binlog_state = MariadbGtidPosition::parse(instance.gtid_binlog_state);
+  if (binlog_state) {
+    state.binlog_state = std::move(*binlog_state);
+  }
+  return state;
+}
+
 TransactionSet logged_by(const ServerState& master) {
   return master.binlog_state.empty() ? master.executed : TransactionSet(master.binlog_state);
 }

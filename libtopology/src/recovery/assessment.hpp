@@ -13,6 +13,9 @@
 
 namespace topology::recovery {
 
+// What is known of a server without asking it.
+[[nodiscard]] ServerState observed_state(const Instance& instance);
+
 // What a master has written to its binary log.
 [[nodiscard]] TransactionSet logged_by(const ServerState& master);
 
@@ -43,6 +46,21 @@ struct SeenHistory {
 // What a read-only master lacks of its own past, in words that follow its name; "" if nothing.
 [[nodiscard]] std::string describe_lost_history(const ServerState& master, std::span<const ServerState* const> replicas,
                                                 const SeenHistory& seen);
+
+struct Successor {
+  InstanceKey key;
+  const ServerState* state = nullptr;  // null if it does not answer
+  Durability durability = Durability::undeclared;
+};
+
+// What is given up if the cluster continues from `server`, a replaced master or a replica that has stayed with it; ""
+// if nothing. A successor that takes writes keeps its commits, and counts as another writer instead.
+[[nodiscard]] std::string describe_abandoned_commits(const ServerState& server, const Successor& successor,
+                                                     const Topology& topology);
+
+// The same for a replica of an unreachable master, by what a sibling has received from that master.
+[[nodiscard]] std::string describe_missed_commits(const ServerState& replica, const ServerState& sibling,
+                                                  const Instance& master);
 
 // ---- Acknowledgements ----------------------------------------------------------------------------------------------
 

@@ -1,9 +1,10 @@
-// The part of the assessment that compares a master with what its replicas have received from it.
+// The part of the assessment that finds the commits that a server lacks before it takes writes.
 #include <algorithm>
 
 #include "core/format.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/transactions.hpp"
+#include "topology/recovery/rejoin.hpp"
 
 namespace topology::recovery {
 namespace {
@@ -115,6 +116,44 @@ std::string describe_lost_history(const ServerState& master, States replicas, co
     }
   }
   return "";
+}
+
+std::string describe_abandoned_commits(const ServerState& server, const Successor& successor,
+                                       const Topology& topology) {
+  const auto compare = [&](const ServerState& holder) {
+    const auto extra = find_extra_transactions(holder, server);
+    return extra.empty() ? ""
+                         : format("{} lacks transactions of the newer master {} ({}); {}", server.key, successor.key,
+                                  join(extra.ranges, ", "),
+                                  successor.state != nullptr ? "make that server writable instead"
+                                                             : "start or recover that server instead");
+  };
+  if (successor.state != nullptr) {
+    return successor.state->read_only ? compare(*successor.state) : "";
+  }
+  const auto index = topology.find(successor.key);
+  auto holders = index ? topology.children(*index) : std::vector<NodeIndex>();
+  if (index) {
+    holders.insert(holders.begin(), *index);
+  }
+  for (const auto holder : holders) {
+    const auto* const seen = topology.node(holder).instance();
+    if (auto text = seen == nullptr ? "" : compare(observed_state(*seen)); !text.empty()) {
+      return text;
+    }
+  }
+  return successor.durability == Durability::wait
+             ? format("{} cannot be compared with the newer master {}; start or recover that server instead",
+                      server.key, successor.key)
+             : "";
+}
+
+std::string describe_missed_commits(const ServerState& replica, const ServerState& sibling, const Instance& master) {
+  const auto missed = originating_on(observed_state(master), sibling.received.subtracted(replica.received));
+  return missed.empty()
+             ? ""
+             : format("{} lacks transactions that {} has received from the unreachable master ({}); use recover",
+                      replica.key, sibling.key, brief(missed));
 }
 
 }  // namespace topology::recovery

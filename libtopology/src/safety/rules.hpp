@@ -55,7 +55,8 @@ struct WriteFacts {
   std::vector<InstanceKey> other_writers{};        // that would go on taking writes
   // It, or the master above it, has been replaced by this server.
   std::optional<InstanceKey> replaced_by{};
-  std::string lost_history{};  // see recovery::describe_lost_history()
+  std::string lost_history{};       // see recovery::describe_lost_history()
+  std::string abandoned_commits{};  // see recovery::describe_abandoned_commits()
 };
 [[nodiscard]] Objections may_take_writes(const Contender& server, const WriteFacts& facts);
 // The part of that answer which is the same for all replicas of a master.

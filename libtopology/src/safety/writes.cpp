@@ -87,6 +87,9 @@ Objections may_any_take_writes(const WriteFacts& facts) {
     found.push_back({Refusal::second_writer,
                      format("{} takes writes too; use set-read-only there first", join(facts.other_writers, ", "))});
   }
+  if (!facts.abandoned_commits.empty()) {
+    found.push_back({Refusal::data_loss, facts.abandoned_commits});
+  }
   if (!facts.lost_history.empty()) {
     found.push_back({Refusal::data_loss, facts.lost_history + "; replace it with force-master-failover"});
   }

@@ -110,8 +110,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
                       maintenance);
   }
   const bool needs_fence_list = moves_replicas(*row) || row->kind == Kind::takeover || row->kind == Kind::rejoin ||
-                                row->kind == Kind::rebuild || row->kind == Kind::purge ||
-                                (row->name == "set-writeable" && !request.allows(Refusal::fenced));
+                                row->kind == Kind::rebuild || row->kind == Kind::purge || row->name == "set-writeable";
   if (!needs_fence_list) {
     co_return Result<void>();
   }

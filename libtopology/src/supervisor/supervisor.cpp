@@ -365,16 +365,15 @@ Result<void> Supervisor::Impl::check_no_other_writer(const Finding& finding, con
     return {};
   }
   const recovery::LostMaster master{finding.key, seen->instance, {}};
-  safety::WriteFacts facts{.master = &master};
-  const auto successor =
-      active_->reason_not_to_replace(finding.key).empty() ? std::nullopt : active_->deposed().successor_of(finding.key);
-  if (const auto now = successor ? parts_.discovery.observation(*successor) : nullptr;
-      now && now->check.last_check_valid && !now->instance->read_only) {
-    facts.replaced_by = successor;
-  }
+  const auto view = parts_.view();
+  safety::WriteFacts facts;
   if (!active_->deposed().successor_of(finding.key)) {
-    facts.other_writers = recovery::promoted_elsewhere(*parts_.discovery.topology(), finding.key);
+    facts.other_writers = recovery::promoted_elsewhere(*view.topology, finding.key);
+  } else if (!active_->reason_not_to_replace(finding.key).empty()) {
+    facts = facts_of_return(view, finding.key,
+                            rejoin_request(*view.topology, *active_->deposed().find(finding.key)).new_master);
   }
+  facts.master = &master;
   return enforce(may_any_take_writes(facts), order.overrides());
 }
 

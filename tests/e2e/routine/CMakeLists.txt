@@ -1,5 +1,6 @@
 # Set-up and routine work, as the manual describes them.
-orchestrator_add_test(e2e_routine_test LABELS e2e SOURCES drain_test.cpp members_test.cpp notices_test.cpp setup_test.cpp
+orchestrator_add_test(e2e_routine_test LABELS e2e
+  SOURCES drain_test.cpp members_test.cpp notices_test.cpp setup_test.cpp stale_servers_test.cpp
   DEPENDS failover_harness orchestrator_client test_support TIMEOUT 240)
 target_compile_definitions(e2e_routine_test PRIVATE MANUAL="${PROJECT_SOURCE_DIR}/docs/how-to")
 orchestrator_add_test(e2e_fleet_test LABELS e2e SOURCES fleet_test.cpp
