@@ -78,14 +78,6 @@ asio::awaitable<Result<mysql::FailoverSettings>> read_settings(mysql::ConnectOpt
   co_return settings;
 }
 
-// As during a migration. A MariaDB GTID is domain-server-sequence.
-bool acts_as_master(const topology::Node& replica) {
-  const auto& server = *replica.instance();
-  return !server.read_only && !replica.is_co_master && !replica.replicas.empty() &&
-         (!replica.errant_gtid_set.empty() ||
-          server.gtid_binlog_state.find(fmt::format("-{}-", server.server_id)) != std::string::npos);
-}
-
 asio::awaitable<bool> pause_briefly() {
   const auto executor = co_await asio::this_coro::executor;
   net::WakeUp timer(executor);
@@ -153,12 +145,7 @@ Result<void> Cluster::scan(const InstanceKey& seed) {
     }
     servers_.push_back(*node.instance());
   }
-  if (*index != master && acts_as_master(fleet->node(*index))) {
-    return failure(
-        "{0} has replicas and transactions of its own, and would be made read-only as a replica of {1}. If it is "
-        "the master, remove its replication channel first; otherwise run setup for {1}",
-        seed.to_string(), fleet->node(master).key().to_string());
-  }
+
   for (const auto& server : unread) {
     if (const auto checked = check_unread(server); !checked) {
       return checked;
@@ -166,6 +153,29 @@ Result<void> Cluster::scan(const InstanceKey& seed) {
   }
   if (servers_.size() < 2) {
     return failure("no replica of {} was found; attach one, or set report_host on it", seed.to_string());
+  }
+  return check_top_is_master(*fleet, *index);
+}
+
+// A master may replicate from another cluster, as during a migration.
+Result<void> Cluster::check_top_is_master(const topology::Topology& fleet, topology::NodeIndex seed) {
+  std::set<InstanceKey> writers;
+  for (const auto* node = &fleet.node(seed); node->master && !node->in_cycle; node = &fleet.node(*node->master)) {
+    if (!node->instance()->read_only && !node->replicas.empty()) {
+      writers.insert(node->key());
+    }
+  }
+  const auto assessed = writers.empty() ? topology::supervisor::ClusterReadiness() : readiness();
+  if (!assessed) {
+    return assessed.error();
+  }
+  for (const auto& member : assessed->members) {
+    if (member.state == topology::supervisor::MemberStatus::State::diverged && writers.contains(member.key)) {
+      return failure(
+          "{0} has replicas and transactions of its own, and would be made read-only as a replica of {1}. If it is "
+          "the master, remove its replication channel first; otherwise run setup for {1}",
+          member.key.to_string(), master().key.to_string());
+    }
   }
   return {};
 }

@@ -53,6 +53,7 @@ class Cluster {
  private:
   Cluster(const Configuration& configuration, const std::vector<InstanceKey>& ignored);
   [[nodiscard]] Result<void> check_unread(const InstanceKey& server);
+  [[nodiscard]] Result<void> check_top_is_master(const topology::Topology& fleet, topology::NodeIndex seed);
   [[nodiscard]] Result<void> run(const topology::operations::Request& request);
   template <class Value>
   Value wait_for(boost::asio::awaitable<Value> call);

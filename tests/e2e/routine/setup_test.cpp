@@ -132,6 +132,20 @@ TEST_CASE("Three commands protect a MySQL cluster", "[.][mysql]") {
   check_three_commands(sandbox::Flavour::mysql);
 }
 
+TEST_CASE("setup does not demote a master that replicates from another cluster") {
+  Newcomer user(sandbox::Flavour::mariadb);
+  auto& servers = user.cluster.servers;
+  servers[2].execute("STOP REPLICA");
+  servers[2].execute("CHANGE MASTER TO MASTER_USE_GTID = slave_pos, MASTER_HOST = '" + servers[1].host() +
+                     "', MASTER_PORT = " + std::to_string(servers[1].port()));
+  servers[2].execute("START REPLICA");
+  CHECK(user.setup({"--account", "guard"}).exit_status == 0);
+  servers[1].execute("CREATE DATABASE own");
+  CHECK_THAT(user.setup({"--account", "guard", "--apply"}).errors,
+             Contains(servers[1].endpoint() + " has replicas and transactions of its own"));
+  CHECK(servers[1].query("SELECT @@read_only").scalar() == "0");
+}
+
 TEST_CASE("setup stops before GTIDs would break an application", "[.][mysql]") {
   Newcomer user(sandbox::Flavour::mysql, {"performance-schema=ON"});
   auto& master = user.cluster.servers[0];
