@@ -199,12 +199,17 @@ Done perform(Operation& operation) {
   co_return done;
 }
 
-std::shared_ptr<mysql::ServerModel> use_model(Options& options) {
+std::shared_ptr<mysql::ServerModel> use_model(Options& options, const std::shared_ptr<const Topology>& topology) {
   auto model = std::make_shared<mysql::ServerModel>();
   options.connect_options = [model, real = std::move(options.connect_options)](const InstanceKey& key) {
     auto connect = real(key);
     connect.model = model;
     return connect;
+  };
+  model->is_group_member = [topology](const InstanceKey& key) {
+    const auto index = topology->find(key);
+    const auto* const server = index ? topology->node(*index).instance() : nullptr;
+    return server == nullptr || server->is_galera_node || !server->group.name.empty();
   };
   model->awaits_backlogs = true;
   model->tries_accounts = options.tries_accounts;
@@ -265,12 +270,7 @@ asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology>
   if (const auto checked = check_call(request, topology.get(), options); !checked) {
     co_return refused_report(checked.error());
   }
-  const auto model = use_model(options);
-  model->is_group_member = [topology](const InstanceKey& key) {
-    const auto index = topology->find(key);
-    const auto* const server = index ? topology->node(*index).instance() : nullptr;
-    return server == nullptr || server->is_galera_node || !server->group.name.empty();
-  };
+  const auto model = use_model(options, topology);
   const auto member = request.instance;
   Ports none;
   auto report = co_await run(std::move(request), topology, std::move(options), std::move(none));
@@ -279,7 +279,7 @@ asio::awaitable<Report> dry_run(Request request, std::shared_ptr<const Topology>
 }
 
 asio::awaitable<Report> predict_takeover(Request request, std::shared_ptr<const Topology> topology, Options options) {
-  const auto model = use_model(options);
+  const auto model = use_model(options, topology);
   const auto index = topology->find(request.instance);
   for (const auto member : index ? topology->cluster_of(topology->node(*index)).members : std::vector<NodeIndex>()) {
     if (const auto& node = topology->node(member); !node.observation->check.last_check_valid) {
