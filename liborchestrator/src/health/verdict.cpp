@@ -266,6 +266,9 @@ class HealthAssessment {
     verdict_.failover_state = failover_state();
     const bool is_urgent = verdict_.failover_state == HealthVerdict::FailoverState::not_ready;
     for (const auto& point : verdict_.readiness.points) {
+      if (facts_.is_replaced && point.kind == Point::Kind::downtime) {
+        continue;  // ending it would not help
+      }
       if (point.kind == Point::Kind::unknown_input || point.kind == Point::Kind::unstable_filter ||
           point.kind == Point::Kind::accounts) {
         add(Aspect::settings, Level::warning, point);

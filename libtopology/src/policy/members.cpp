@@ -112,12 +112,10 @@ class MemberAssessment {
     auto text = found.empty() ? "" : describe(found.front(), node, topology_);
     const auto has = [&](Problem problem) { return !found.empty() && found.front() == problem; };
     // An unreachable source is reported in place of its replicas, unless it is downtimed.
-    if (const auto* source = node.master ? &topology_.node(*node.master) : &master_;
-        has(Problem::not_replicating) && text.empty() && source != &master_ &&
-        downtime_of(*view_.annotations, source->key(), view_.now) != nullptr) {
-      return {State::broken, format("does not replicate: its source {} is unreachable", source->key()),
-              "start that server, or use relocate or begin-downtime for this one"};
-    }
+    const auto& source = node.master ? topology_.node(*node.master) : master_;
+    const bool is_stranded = has(Problem::not_replicating) && text.empty() && &source != &master_ &&
+                             downtime_of(*view_.annotations, source.key(), view_.now) != nullptr;
+    text = is_stranded ? format("does not replicate: its source {} is unreachable", source.key()) : text;
     const bool is_writable = !server.read_only && node.master && !node.is_co_master && !node.in_cycle &&
                              server.group.name.empty() && !server.is_galera_node &&
                              !server.version.is_binlog_server() && &node != &master_;
@@ -133,11 +131,14 @@ class MemberAssessment {
           format("compare its data with the master's; if the transactions are harmless, use ack-errant-transactions{}",
                  server.version.is_mariadb() ? "" : " or gtid-errant-inject-empty")};
     }
+    if (is_stranded && !is_writable) {
+      return {State::broken, text, "start that server, or use relocate or begin-downtime for this one"};
+    }
     const auto has_failed = [](const ReplicationChannel& each) {
       return each.last_sql_errno != 0 || each.last_io_errno != 0;
     };
     const bool shows_error = std::ranges::any_of(server.channels, has_failed);
-    if (has(Problem::not_replicating) && (shows_error || note.applier_error != 0)) {
+    if (!is_stranded && has(Problem::not_replicating) && (shows_error || note.applier_error != 0)) {
       return {State::broken,
               shows_error ? text
                           : format("does not replicate: its SQL thread has stopped with error {}", note.applier_error),
