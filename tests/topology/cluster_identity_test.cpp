@@ -89,6 +89,13 @@ TEST_CASE("The successor of a recovery gets the id while the old master still lo
     CHECK(cluster(fleet.build(), "db2").id == "c1");
     CHECK(cluster(fleet.look_again().build(), "db2").id == "c1");
   }
+  SECTION("it has restarted, and most members have stayed with the old master") {
+    die(fleet, "db1");
+    fleet.add("db2");
+    fleet["db2"].read_only = true;
+    CHECK(cluster(fleet.build(), "db2").id == "c1");
+    CHECK(cluster(fleet.look_again().build(), "db2").id == "c1");
+  }
   SECTION("another server has become the master meanwhile") {
     die(fleet, "db1");
     fleet.add("db3");

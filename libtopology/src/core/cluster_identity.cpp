@@ -65,8 +65,8 @@ class IdAssignment {
 
   void run() {
     for (const auto& [id, successor] : inputs_.successors) {
-      const auto is_its_master = [&key = successor, this](const Cluster& cluster) {
-        return nodes_[cluster.root].key() == key && standing_of(nodes_, cluster.root) == Standing::serving;
+      const auto is_its_master = [&id = id, &key = successor, this](const Cluster& cluster) {
+        return nodes_[cluster.root].key() == key && may_succeed(cluster.root, id);
       };
       const auto cluster = std::ranges::find_if(clusters_, is_its_master);
       if (cluster != clusters_.end() && cluster->id.empty()) {
@@ -117,6 +117,15 @@ class IdAssignment {
   // And may be written to.
   bool keeps_master(const ClusterId& id, ClusterIndex index) const {
     return had_master(id, index) && standing_of(nodes_, clusters_[index].root) != Standing::lost;
+  }
+
+  // A successor that has restarted is read-only. It needs the cluster's record in order to be made writable.
+  bool may_succeed(NodeIndex successor, const ClusterId& id) const {
+    return standing_of(nodes_, successor) == Standing::serving ||
+           (nodes_[successor].observation->check.last_check_valid && !id.empty() && known_id(successor) == id &&
+            std::ranges::none_of(holders_.at(id), [&](ClusterIndex holder) {
+              return standing_of(nodes_, clusters_[holder].root) == Standing::serving;
+            }));
   }
 
   // A cluster that split off may still take its origin's place: while that one's master has not been seen writable

@@ -11,10 +11,10 @@ using Finding = boost::asio::awaitable<std::string>;
 
 Finding compare_with_successor(Operation& operation, const Server& server, Server& successor) {
   const auto read = co_await successor.read();
+  const auto above = servers_above(operation, successor);  // its promotion may be unfinished
+  const auto durability = operation.options.recall(above.empty() ? successor.key() : above.back()->key()).durability;
   co_return recovery::describe_abandoned_commits(
-      server.state,
-      {successor.key(), read ? &successor.state : nullptr, operation.options.recall(successor.key()).durability},
-      *operation.topology);
+      server.state, {successor.key(), read ? &successor.state : nullptr, durability}, *operation.topology);
 }
 
 Finding compare_with_siblings(Operation& operation, const Server& replica, const Server& master) {

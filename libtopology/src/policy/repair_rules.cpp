@@ -57,14 +57,6 @@ bool has_given_up(const ReplicationChannel& channel) {
          std::ranges::count(incurable, channel.last_io_errno) == 0;
 }
 
-std::size_t count_with_replicas(const Topology& topology, NodeIndex server) {
-  std::vector<NodeIndex> servers{server};
-  for (std::size_t at = 0; at < servers.size(); ++at) {
-    std::ranges::copy(topology.node(servers[at]).replicas, std::back_inserter(servers));
-  }
-  return servers.size();
-}
-
 class RepairRules {
  public:
   RepairRules(const Cluster& cluster, const Node& master, const FleetView& view, const SupervisorPolicy& policy)
@@ -339,9 +331,16 @@ std::vector<Repair> finish_promotion(const Cluster& cluster, const DeposedMaster
     return {};
   }
   const auto& node = topology.node(*index);
-  // While no server is writable, the cluster's id and record stay with most of its members.
-  if (node.master != cluster.root || topology.node(cluster.root).master || !node.observation->check.last_check_valid ||
-      !node.instance()->read_only || 2 * count_with_replicas(topology, *index) <= cluster.members.size()) {
+  const auto& root = topology.node(cluster.root);
+  if (!node.observation->check.last_check_valid && root.observation->check.last_check_valid && !root.master) {
+    return {{{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, node.key(),
+              format("its successor {} is unreachable and may have newer commits", node.key()),
+              format("start the successor; only if it is gone for good, use set-writeable on {} with --force and "
+                     "--accept-data-loss",
+                     root.key())}}};
+  }
+  if (node.master != cluster.root || root.master || !node.observation->check.last_check_valid ||
+      !node.instance()->read_only) {
     return {};
   }
   const auto forget_source = [seen = *node.instance()->primary_channel()](const ServerState& state) {

@@ -25,7 +25,7 @@ struct Repair {
                                              const SupervisorPolicy& policy);
 
 // A successor that crashed before its channel was removed returns as a replica of `old_master`, the root of `cluster`.
-// Without that channel it is a restarted master like any other. Pure.
+// Without that channel it is a restarted master like any other. While it is down, there is only a finding. Pure.
 [[nodiscard]] std::vector<Repair> finish_promotion(const Cluster& cluster, const DeposedMaster& old_master,
                                                    const FleetView& view, const SupervisorPolicy& policy);
 

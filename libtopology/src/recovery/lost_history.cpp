@@ -142,7 +142,9 @@ std::string describe_abandoned_commits(const ServerState& server, const Successo
       return text;
     }
   }
-  return successor.durability == Durability::wait
+  const auto* const seen = index ? topology.node(*index).instance() : nullptr;
+  const bool may_predate_promotion = seen != nullptr && seen->read_only;
+  return successor.durability == Durability::wait || may_predate_promotion
              ? format("{} cannot be compared with the newer master {}; start or recover that server instead",
                       server.key, successor.key)
              : "";

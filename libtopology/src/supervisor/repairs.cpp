@@ -267,6 +267,10 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
     follow_notes(self->notes_, cluster, view);
     co_await self->follow(cluster, *view.topology);
     for (auto& repair : self->find(cluster, view)) {
+      // An unfinished promotion, perhaps of an earlier leader.
+      if (repair.changes && serving_master(*view.topology, cluster) == nullptr) {
+        self->tools_.parts.discovery.note_successor(cluster.id, repair.point.instance);
+      }
       if (repair.is_automatic && repair.changes && !is_paused(cluster, self->tools_.policy)) {
         due.emplace_back(&cluster, std::move(repair));
       }
