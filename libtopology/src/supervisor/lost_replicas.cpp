@@ -40,8 +40,7 @@ LostReplicas::LostReplicas(const SupervisorPolicy& policy, RecoveryParts parts, 
     : policy_(policy), parts_(std::move(parts)), is_busy_(std::move(is_busy)) {}
 
 void LostReplicas::look_at(const FleetView& view) {
-  auto returned = returned_replicas(view);
-  std::erase_if(returned, [&](const auto& each) { return !rejoins_below(each.second, *view.topology, policy_); });
+  const auto returned = returned_replicas(view);
   std::erase_if(attempts_, [&](const auto& each) {
     const auto now = returned.find(each.first);
     return !each.second.is_running && (now == returned.end() || now->second != each.second.source);
@@ -79,6 +78,14 @@ asio::awaitable<LostReplicas::Outcome> LostReplicas::repoint(InstanceKey replica
     co_return found ? Outcome::settled : Outcome::postponed;
   }
   const auto& [old_master, identities] = **found;
+  // The old master is a cluster of its own until it rejoins, and the settings have gone with its successor.
+  const auto master = rejoin_request(*parts_.discovery.topology(), old_master).new_master;
+  if (!rejoins_below(master, *parts_.discovery.topology(), policy_)) {
+    co_return Outcome::refused;
+  }
+  // A final refusal lets the downtime end, and leaves the replica below the old master for good.
+  const auto seen = parts_.discovery.observation(master);
+  const bool awaits_master = seen && (!seen->check.last_check_valid || seen->instance->read_only);
   const auto disabled = co_await parts_.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
   const bool leads = co_await parts_.store.still_leads();
   if (!disabled || *disabled || !leads || is_busy_(old_master.cluster_id)) {
@@ -98,7 +105,7 @@ asio::awaitable<LostReplicas::Outcome> LostReplicas::repoint(InstanceKey replica
     parts_.log.warning({.instance = name}, "cannot move lost replica {} to {}: {}; retrying", name,
                        lost.new_master.to_string(), error);
   }
-  co_return is_retryable(moved.error()) ? Outcome::postponed : Outcome::refused;
+  co_return awaits_master || is_retryable(moved.error()) ? Outcome::postponed : Outcome::refused;
 }
 
 }  // namespace topology::supervisor
