@@ -167,6 +167,10 @@ class SettingsPlanner {
     add_lines_in_effect(future, *settings);
     if (!server.version.is_mariadb()) {
       lines.insert(lines.end(), {{"gtid_mode", "ON"}, {"enforce_gtid_consistency", "ON"}});
+    } else {
+      // Without it, a replica that crashes twice while its source is down cannot start its replication (error 1201,
+      // seen on 10.11.19). With GTIDs, a start deletes the relay log in any case.
+      lines.push_back({"relay_log_recovery", "ON", ServerSetting::Effect::at_next_start});
     }
     if (&server != &cluster_.master() && !server.read_only) {
       plan_.steps.push_back(operation_step(cluster_, server.key, "set-read-only"));

@@ -48,6 +48,12 @@ Done start_threads(Operation& operation, Server& replica, ReplicationChannel cha
     }
   }
   auto done = co_await operation.commit(replica, std::move(start));
+  constexpr unsigned unusable_master_info = 1201;  // ER_MASTER_INFO
+  if (!done && done.error().number == unusable_master_info && channel.uses_mariadb_gtid()) {
+    co_return explained(done.error(),
+                        "a crash may have damaged the relay log of {}; restart it with relay_log_recovery=ON",
+                        replica.key());
+  }
   if (done && !channel.source.is_detached()) {
     done = co_await verify_receiving(operation, replica, channel.name);
   }

@@ -384,7 +384,7 @@ class Assessment {
     if (std::ranges::none_of(replicas_on_any_channel(master_), would_connect)) {
       add(Severity::prevents, Kind::not_receiving, master_.key(),
           "the receivers of all its replicas are stopped, so none could confirm its death",
-          "start replication on one of them with orchestrator-client start-replica");
+          "use start-replica on one of them");
     }
   }
 
