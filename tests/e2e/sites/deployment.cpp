@@ -76,7 +76,9 @@ Deployment::Deployment(sandbox::Flavour flavour)
         programs, directory_.path(),
         sandbox::ServerOptions{.name = "db" + std::to_string(site),
                                .address = sandbox::Hosts::address(database_host(site)),
-                               .settings = {"innodb-use-native-aio=OFF", "loose-innodb-log-writer-threads=OFF"}});
+                               .settings = {"innodb-use-native-aio=OFF", "loose-innodb-log-writer-threads=OFF",
+                                            // The servers' defaults, which other sandboxes change.
+                                            "innodb-doublewrite=ON", "relay-log-recovery=OFF"}});
   }
   if (flavour == sandbox::Flavour::mariadb) {
     ssh_.emplace(directory_.path() / "ssh");

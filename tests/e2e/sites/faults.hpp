@@ -61,6 +61,7 @@ void lagging_survivor(Scene& scene);
 void there_and_back(Scene& scene);
 void successor_keeps_source(Scene& scene);
 void successor_returns_as_replica(Scene& scene);
+void sole_successor_returns_as_replica(Scene& scene);
 void open_old_master(Scene& scene);
 void successor_lost_in_switchover(Scene& scene);
 
@@ -93,10 +94,26 @@ void two_channel_only_copy(Scene& scene);
 void forgotten_only_copy(Scene& scene);
 void disabled_only_copy(Scene& scene);
 
+// operator_faults.cpp
+void stop_thread(Scene& scene);
+void switch_semi_sync_off(Scene& scene);
+void forget_read_lock(Scene& scene);
+void revoke_and_freeze(Scene& scene);
+void lock_out_leader(Scene& scene);
+void promote_by_hand(Scene& scene);
+
+// return_faults.cpp
+void replica_returns_first(Scene& scene);
+void old_master_returns_to_stall(Scene& scene);
+void replica_crashes_twice(Scene& scene);
+void come_and_go(Scene& scene);
+void cuts_come_and_go(Scene& scene);
+
 // Steps that several faults share.
 inline const Hosts all_nodes{node_host(0), node_host(1), node_host(2)};
 void isolate(Scene& scene, const Hosts& hosts);
 void take_down(Scene& scene, const Hosts& hosts);
+void lose_replica_for_long(Scene& scene);
 void crash_master(Scene& scene);
 void crash_with_one_copy(Scene& scene);
 void while_stopped(Scene& scene, Site replica, const std::string& statement);

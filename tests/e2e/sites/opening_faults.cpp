@@ -178,6 +178,35 @@ void successor_returns_as_replica(Scene& scene) {
   sites.start({database_host(scene.replica)});
 }
 
+// The same for a sole survivor, which takes writes without semi-sync. Both other servers stay on the old master's side.
+void sole_successor_returns_as_replica(Scene& scene) {
+  auto& sites = scene.sites;
+  const auto gate = sites.node_directory(scene.leader) / "gate";
+  const auto reached = gate.string() + ".reached";
+  lose_replica_for_long(scene);
+  std::filesystem::remove(reached);
+  std::ofstream(gate) << "1 RESET";
+  crash_master(scene);
+  demand(support::wait_until([&] { return std::filesystem::exists(reached); }, 60s, 2ms), "no failover happens");
+  sites.hold(500ms);  // the client of its site writes
+  sites.kill({database_host(scene.other)});
+  std::filesystem::remove(gate);
+  sites.hold(5s);  // the recovery ends
+  sites.reconnect();
+  sites.start({database_host(scene.replica)});
+  if (scene.below(2) == 0) {
+    sites.start({database_host(scene.master)});
+    const auto is_advised = [&] {
+      return sites.ask("status | grep -q 'its successor .* is unreachable'").exit_status == 0;
+    };
+    demand(within(20s, is_advised), "status does not name the lost successor");
+    demand(sites.order("set-writeable --force " + sites.server(scene.master).endpoint()).exit_status != 0,
+           "the loss is not refused");
+  }
+  if (scene.below(2) == 0) sites.kill({node_host(scene.leader)});
+  sites.start({database_host(scene.other)});
+}
+
 // Both masters are read-only after a restart, and the operator picks the one that lacks the last rows.
 void open_old_master(Scene& scene) {
   auto& sites = scene.sites;
