@@ -53,7 +53,12 @@ void replica_crashes_twice(Scene& scene) {
   const Hosts replica{database_host(scene.replica)};
   by_hand(scene, scene.master, "FLUSH BINARY LOGS");
   demand(sites.takes_writes(10s), "no writes");
-  await_relay_log(scene, scene.replica);
+  const auto applies_new_log = [&] {
+    const auto logs = sites.sql(scene.master, sites.pick("SHOW MASTER STATUS", "SHOW BINARY LOG STATUS"));
+    return sites.sql(scene.replica, "SHOW REPLICA STATUS")
+               .text(sites.pick("Relay_Master_Log_File", "Relay_Source_Log_File")) == logs.scalar();
+  };
+  demand(within(20s, applies_new_log), "the replica does not reach the new binary log");
   sites.cut(replica, {database_host(scene.master)});
   for (int turn = 0; turn < 2; ++turn) {
     sites.kill(replica);
