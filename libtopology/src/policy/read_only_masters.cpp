@@ -57,11 +57,12 @@ safety::WriteFacts facts_of_return(const FleetView& view, const InstanceKey& old
                                   view.record_of(topology.cluster_of(node).id).durability};
   safety::WriteFacts facts;
   for (const auto replica : topology.node(*old_index).replicas) {
-    if (const auto& each = topology.node(replica); each.observation->check.last_check_valid) {
-      facts.abandoned_commits = describe_abandoned_commits(recovery::observed_state(*each.instance()), newer, topology);
-      if (facts.abandoned_commits.empty()) {
-        break;  // the failover keeps all that any replica has
-      }
+    const auto& each = topology.node(replica);
+    auto lacked = describe_abandoned_commits(recovery::observed_state(*each.instance()), newer, topology);
+    if (!lacked.empty()) {
+      facts.abandoned_commits = std::move(lacked);  // it may have returned since its last probe
+    } else if (each.observation->check.last_check_valid) {
+      return {};  // the failover keeps all that any replica has
     }
   }
   return facts;

@@ -41,6 +41,7 @@ void check_replaced_side(sandbox::Flavour flavour) {
   shop.discover(1);
   REQUIRE(shop.node.client({"disable-global-recoveries"}).exit_status == 0);
   shop.kill(1);
+  shop.check_refusal("force-master-failover", 0);
   shop.start_read_only(2);
   shop.check_refusal("set-writeable", 2);
   shop.check_refusal("recover", 0);
