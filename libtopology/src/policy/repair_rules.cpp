@@ -223,8 +223,8 @@ class RepairRules {
     }
   }
 
-  // A replica that was cut off while its master restarted shows a running receiver and no lag until its net timeout
-  // expires. The master does not count it, and has begun a new binary log.
+  // A replica that was cut off while its master restarted or ended its session shows a running receiver and no lag
+  // until its net timeout expires. The master does not count it, and it falls behind the others.
   void reconnect_replicas(const ClusterRecord& record) {
     const auto& master = *master_.instance();
     auto replicas = master.semi_sync.master_enabled ? candidates() : Replicas();
@@ -232,10 +232,15 @@ class RepairRules {
     if (replicas.size() <= master.semi_sync.master_clients) {
       return;
     }
+    std::ranges::sort(replicas, std::less(),
+                      [](const Node* each) { return each->instance()->primary_channel()->read_coordinates; });
+    replicas.resize(replicas.size() - master.semi_sync.master_clients);
     for (const auto* replica : replicas) {
       const auto& seen = *replica->instance()->primary_channel();
       const auto& read = seen.read_coordinates;
-      if (read.file.empty() || read.file == master.self_coordinates.file || read >= master.self_coordinates) {
+      const bool is_catching_up =
+          read.file == master.self_coordinates.file && seen.behind_source > std::chrono::seconds(0);
+      if (read.file.empty() || is_catching_up || read >= master.self_coordinates) {
         continue;
       }
       auto& repair =

@@ -368,6 +368,7 @@ const std::vector<Fault>& faults() {
       {"replica-returns-first", writes, alone, replica_returns_first},
       {"old-master-returns-to-stall", writes, alone, old_master_returns_to_stall},
       {"replica-crashes-twice", same_master, alone, replica_crashes_twice},
+      {"replica-cut-for-long", same_master, alone, replica_cut_for_long},
       {"come-and-go", nothing, alone, come_and_go},
       {"cuts-come-and-go", nothing, alone, cuts_come_and_go},
       {"move-diverged-replica", writes, alone, move_diverged_replica},

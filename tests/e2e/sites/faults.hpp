@@ -106,6 +106,7 @@ void promote_by_hand(Scene& scene);
 void replica_returns_first(Scene& scene);
 void old_master_returns_to_stall(Scene& scene);
 void replica_crashes_twice(Scene& scene);
+void replica_cut_for_long(Scene& scene);
 void come_and_go(Scene& scene);
 void cuts_come_and_go(Scene& scene);
 

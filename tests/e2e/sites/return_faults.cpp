@@ -66,6 +66,12 @@ void replica_crashes_twice(Scene& scene) {
   }
 }
 
+// The leader ends its session on the master, and the replica does not learn of that.
+void replica_cut_for_long(Scene& scene) {
+  isolate(scene, {database_host(scene.replica)});
+  scene.sites.hold(30s);  // after that, the old socket retransmits only rarely
+}
+
 void come_and_go(Scene& scene) {
   auto& sites = scene.sites;
   const auto runs = [&](Site site) { return sites.server(site).running(); };
