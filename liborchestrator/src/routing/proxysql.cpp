@@ -224,9 +224,7 @@ Proxy::Done Proxy::examine(Deadline deadline) {
   // After PROXYSQL READONLY, even a statement that matches no row fails.
   const auto written = co_await admin_.query("UPDATE mysql_servers SET port = port WHERE 0", deadline);
   if (!written) {
-    auto error = written.error();
-    error.context += error.code == kvstore::Errc::store_failed ? "; run PROXYSQL READWRITE" : "";
-    co_return error;
+    co_return written.error();
   }
   const auto pairs =
       co_await admin_.query("SELECT writer_hostgroup, reader_hostgroup FROM mysql_replication_hostgroups", deadline);

@@ -92,7 +92,10 @@ Admin::Outcome<topology::mysql::ResultSet> Admin::execute(std::string statement,
   auto result = co_await session_->execute(std::move(statement), deadline);
   answers_ = session_->is_alive();
   if (!result) {
-    co_return store_error(result.error(), Errc::store_failed);
+    auto error = store_error(result.error(), Errc::store_failed);
+    // SQLite's message for any write after PROXYSQL READONLY.
+    error.context += error.context.find("readonly database") != std::string::npos ? "; run PROXYSQL READWRITE" : "";
+    co_return error;
   }
   co_return std::move(*result);
 }
