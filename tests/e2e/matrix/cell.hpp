@@ -61,6 +61,7 @@ struct Cell {
   std::vector<Node*> nodes;
   RunningServer orchestrator;
   std::optional<ConflictingClients> clients;
+  bool has_lost_asynchronous_master = false;  // while a state was planted
   std::string transcript;
 
   // What the states have planted.

@@ -37,7 +37,7 @@ bool is_expelled(Cell& cell, Node& node) {
 
 }  // namespace
 
-Judge::Judge(Cell& cell) : cell_(cell) {
+Judge::Judge(Cell& cell) : cell_(cell), may_lose_(cell.has_lost_asynchronous_master) {
   check_one_writer();
   events_ = read(*writer_).running_events;
   uses_semi_sync_ = read(*writer_).waits_for_replicas;

@@ -90,7 +90,8 @@ void purge_elsewhere(Cell& cell, Node& replica) {
 }
 
 // A site with the master and the candidate is lost, and returns after the failover.
-void lose_site(Cell& cell, Node& /*node*/) {
+void lose_site(Cell& cell, Node& node) {
+  cell.has_lost_asynchronous_master = !read(node).waits_for_replicas;
   for (const auto role : {candidate, master}) {
     cell.await_writes();
     cell[role].is_reusable = false;
