@@ -36,6 +36,8 @@ TEST_CASE("The watcher follows a rolling patch after an election") {
                                 {"DetectClusterAliasQuery", R"("SELECT 'billing'")"}});
   group.start();
   REQUIRE(group[0].discover(servers[0], 2));
+  // A server that was found through another is stored a moment later. One that is named is stored before the answer.
+  REQUIRE(group[0].discover(servers[1], 2));
   const auto urls = group[0].url() + "," + group[1].url() + "," + group[2].url();
   sandbox::ProcessOptions options;
   options.command = {example("watch_clusters"), urls};
