@@ -14,6 +14,7 @@
 
 #include "net/tasks.hpp"
 #include "publication_history.hpp"
+#include "report_queries.hpp"
 
 namespace kvstore {
 
@@ -29,31 +30,6 @@ constexpr std::chrono::seconds store_check_interval{5};
 constexpr std::chrono::seconds store_check_timeout{2};
 // Another writer of the same keys must not make this one spin.
 constexpr std::chrono::milliseconds pause_between_watches{50};
-
-// "" when there is none.
-std::string first_error(const StoreReport& report) {
-  if (report.error) {
-    return report.error->message();
-  }
-  for (const auto& cluster : report.clusters) {
-    if (cluster.error) {
-      return "cluster " + cluster.alias + ": " + cluster.error->message();
-    }
-  }
-  return {};
-}
-
-bool is_in_store(const ClusterReport& cluster) {
-  return cluster.outcome == PublishOutcome::published || cluster.outcome == PublishOutcome::unchanged;
-}
-
-// An alias that cannot be a key does not become one by trying again.
-bool needs_retry(const ClusterReport& cluster) {
-  if (cluster.error) {
-    return cluster.error->code != make_error_code(Errc::invalid_argument);
-  }
-  return !cluster.kept_value && !is_in_store(cluster);
-}
 
 PublisherOptions with_may_write(PublisherOptions options, std::function<asio::awaitable<bool>()> may_write) {
   options.may_write = std::move(may_write);
@@ -99,6 +75,8 @@ class Reconciler::Impl : public std::enable_shared_from_this<Impl> {
 
   // Guards the masters that have no ClusterMaster::replaces yet.
   static asio::awaitable<Written> write(Self self, Masters masters);
+  // The same for a caller that waits. If a later write overtakes it, that one is awaited and read back.
+  static asio::awaitable<Written> write_and_confirm(Self self, Masters masters);
   // Reports the clusters that were written or have an error.
   static asio::awaitable<StoreReport> repair(Self self, Repairs repairs);
   static asio::awaitable<void> repair_in_background(Self self, Repairs repairs);
@@ -121,6 +99,7 @@ class Reconciler::Impl : public std::enable_shared_from_this<Impl> {
 
   std::shared_ptr<KvStore> store_;
   const std::string prefix_;
+  const steady_clock::duration store_timeout_;
   std::function<asio::awaitable<bool>()> may_write_;
   MasterPublisher publisher_;
   Ports ports_;
@@ -149,6 +128,7 @@ Reconciler::Impl::Impl(const asio::any_io_executor& executor, std::shared_ptr<Kv
                        const PublisherOptions& options, Ports ports)
     : store_(std::move(store)),
       prefix_(master_key(options.prefix, "")),
+      store_timeout_(options.store_timeout),
       may_write_(options.may_write),
       // The publisher works on a strand of its own.
       publisher_({store_},
@@ -343,6 +323,31 @@ asio::awaitable<Reconciler::Impl::Written> Reconciler::Impl::write(Self self, Ma
   co_return written;
 }
 
+asio::awaitable<Reconciler::Impl::Written> Reconciler::Impl::write_and_confirm(Self self, Masters masters) {
+  const auto deadline = steady_clock::now() + self->store_timeout_;
+  auto written = co_await write(self, masters);
+  if (std::ranges::none_of(written.report.clusters, is_overtaken)) {
+    co_return written;
+  }
+  asio::steady_timer pause(self->timer_.get_executor());
+  while (self->writes_in_progress_ > 0) {
+    if (self->stopped_ || steady_clock::now() >= deadline) {
+      co_return written;
+    }
+    pause.expires_after(std::chrono::milliseconds(2));
+    co_await pause.async_wait(asio::use_awaitable);
+  }
+  const auto states = co_await self->publisher_.look(std::move(masters));
+  for (const auto& state : states.front().clusters) {
+    for (auto& cluster : written.report.clusters) {
+      if (cluster.alias == state.alias && state.is_in_step && is_overtaken(cluster)) {
+        cluster.outcome = PublishOutcome::unchanged;
+      }
+    }
+  }
+  co_return written;
+}
+
 void Reconciler::Impl::take_report(const StoreReport& report) {
   if (ports_.on_report) {
     ports_.on_report({.stores = {report}});
@@ -381,13 +386,13 @@ asio::awaitable<StoreReport> Reconciler::Impl::force(Self self, Masters masters)
       master.replaces->insert(master.replaces->end(), given.begin(), given.end());
     }
   }
-  auto written = co_await write(self, std::move(masters));
+  auto written = co_await write_and_confirm(self, std::move(masters));
   co_return std::move(written.report);
 }
 
 asio::awaitable<StoreReport> Reconciler::Impl::publish(Self self, Masters masters) {
   const net::Tasks::Guest guest(self->tasks_);
-  auto written = co_await write(self, std::move(masters));
+  auto written = co_await write_and_confirm(self, std::move(masters));
   if (!written.repairs.empty()) {
     const auto repaired = co_await repair(self, std::move(written.repairs));
     for (const auto& cluster : repaired.clusters) {

@@ -1,6 +1,9 @@
 // A Reconciler keeps a store equal to the masters without being called.
 #include "kvstore/reconciler.hpp"
 
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
 #include "kvstore/memory_store.hpp"
 #include "publication_history.hpp"
 #include "show_result.hpp"
@@ -71,6 +74,29 @@ TEST_CASE_METHOD(Fixture, "a foreign value that the check keeps is reported, and
   CHECK(loop.run(reconciler.force(masters)).clusters.front().outcome == PublishOutcome::published);
   CHECK(value() == "db1:3306");
   CHECK(reconciler.health().error.empty());
+}
+
+TEST_CASE_METHOD(Fixture, "a requested write that the loop overtakes returns when the store has the master") {
+  std::optional<Reconciler> reconciler;
+  int writes = 0;
+  int released = 0;
+  // Each write is held until the one before it has gone on, and the first one until the loop's has begun.
+  const PublisherOptions options{.may_write = [&]() -> boost::asio::awaitable<bool> {
+    const int own = writes++;
+    reconciler->start();
+    boost::asio::steady_timer turn(loop.context());
+    do {
+      turn.expires_after(std::chrono::milliseconds(1));
+      co_await turn.async_wait(boost::asio::use_awaitable);
+    } while (writes < 2 || released < own);
+    ++released;
+    co_return true;
+  }};
+  reconciler.emplace(loop.context().get_executor(), store, options, ports);
+  const auto write = GENERATE(&Reconciler::publish, &Reconciler::force);
+  CHECK(loop.run(std::invoke(write, *reconciler, masters)).clusters.front().outcome == PublishOutcome::unchanged);
+  CHECK(value() == "db1:3306");
+  loop.run(reconciler->shutdown());
 }
 
 TEST_CASE_METHOD(Fixture, "a reconciler that is destroyed leaves no work on its executor") {

@@ -87,7 +87,8 @@ class Reconciler {
   // The same store over other connections, such as with new certificates.
   void reconnect(std::shared_ptr<KvStore> store);
 
-  // Repairs at once and without backoff, after the same checks as the loop.
+  // Repairs at once and without backoff, after the same checks as the loop. If a later write overtakes this one or a
+  // force(), that write is awaited and read back, which may take one more timeout.
   [[nodiscard]] boost::asio::awaitable<StoreReport> publish(Masters masters);
   // For a master that a failover or an operator has chosen. Replaces whatever the store has, also later if it fails
   // now. A master with ClusterMaster::replaces replaces only those values and this reconciler's own. Ends within the

@@ -141,6 +141,9 @@ asio::awaitable<api::SubmittedMasters> StoreSubmission::submit(std::shared_ptr<c
     submitted.error =
         "nothing was written: the alias of " + name + " is not in KubernetesMasterServices or ProxySQLHostgroups";
   }
+  if (submitted.error.empty() && report.count(kvstore::PublishOutcome::superseded) > 0) {
+    submitted.error = "a store does not have its master yet, and is written in the background; see kv-status";
+  }
   if (report.count(kvstore::PublishOutcome::forbidden) > 0) {
     submitted.error = not_leading().message();
   }
