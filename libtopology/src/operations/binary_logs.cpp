@@ -1,12 +1,17 @@
 // Rotates and purges binary logs.
 #include <algorithm>
 
+#include "engine/waits.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 
 namespace topology::operations {
 
+using namespace std::chrono_literals;
+
 namespace {
+
+constexpr std::uint64_t first_event = 4;  // follows the magic number of a binary log
 
 // Former masters and lost replicas that the topology still has, and that are to follow this server.
 std::vector<Server*> absent_replicas(Operation& operation, const Server& master) {
@@ -45,11 +50,21 @@ Done check_absent_replicas(Operation& operation, Server& master, std::string fir
   co_return Result<void>();
 }
 
+// The replicas get a moment, because a purge often follows a rotation at once.
 Done check_needed_logs(Operation& operation, Server& server, BinlogCoordinates first_kept) {
   const auto replicas = operation.replicas_of(server.key());
   co_await operation.read_all(replicas);
-  for (const auto* replica : replicas) {
-    const auto* channel = channel_from(operation, *replica, server);
+  const auto deadline = Clock::now() + std::min<Clock::duration>(operation.options.catch_up_timeout, 3s);
+  for (auto* replica : replicas) {
+    const auto* channel = replica->is_read() ? channel_from(operation, *replica, server) : nullptr;
+    if (channel != nullptr && channel->is_replicating() && channel->sql_delay == 0s &&
+        channel->exec_coordinates < first_kept) {
+      Target start(channel->name, BinlogCoordinates{first_kept.file, first_event});
+      [[maybe_unused]] const auto applied =
+          co_await wait_until_applied(operation, *replica, std::move(start), deadline);
+      [[maybe_unused]] const auto read = co_await replica->read();
+      channel = channel_from(operation, *replica, server);
+    }
     if (!replica->is_read() || (channel != nullptr && !(channel->exec_coordinates >= first_kept))) {
       co_return refusal(Refusal::needed_logs, "{} {} the binary logs before {}", replica->key(),
                         replica->is_read() ? "has not applied" : "does not answer, and may still need",
