@@ -288,8 +288,13 @@ asio::awaitable<Report> predict_takeover(Request request, std::shared_ptr<const 
   }
   const auto executor = co_await asio::this_coro::executor;
   Operation operation(executor, std::move(request), std::move(topology), std::move(options), Ports());
-  const auto setup = co_await check_takeover(operation, operation.server(operation.request.instance));
-  co_return setup ? Report{.end = End::done} : refused_report(setup.error());
+  auto& master = operation.server(operation.request.instance);
+  const auto setup = co_await check_takeover(operation, master);
+  auto done = setup ? Result<void>() : setup.error();
+  if (done && setup->needs_lock && master.lock_session() == nullptr) {
+    done = co_await master.open_lock_session();
+  }
+  co_return done ? Report{.end = End::done} : refused_report(done.error());
 }
 
 asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topology> topology, Options options,
