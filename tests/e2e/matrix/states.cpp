@@ -321,11 +321,10 @@ const std::vector<State> state_table{
        cell.hold(node, sandbox::root_account(),
                  node.pick("BACKUP STAGE START; BACKUP STAGE BLOCK_DDL", "LOCK INSTANCE FOR BACKUP"));
      }},
-    // MariaDB shows the lock only to an account that may read the table.
+    // The lock shows only with one of these optional grants.
     {.name = "table-lock", .places = {master}, .impairs = step_down, .plant = [](Cell& cell, Node& node) {
-       if (!node.is_mysql()) {
-         cell.change_until_lifted(node, "GRANT SELECT ON app.spare TO recovery", "REVOKE SELECT ON app.spare FROM recovery");
-       }
+       const auto grant = "SELECT ON " + node.pick("app.spare", "performance_schema.metadata_locks");
+       cell.change_until_lifted(node, "GRANT " + grant + " TO recovery", "REVOKE " + grant + " FROM recovery");
        cell.hold(node, sandbox::application_account(), "LOCK TABLES app.spare WRITE");
      }},
     // As after a restart with skip_replica_start.
