@@ -418,14 +418,19 @@ asio::awaitable<bool> Succession::choose() {
 // A replica whose applier is stopped or delayed still acknowledges. Its receiver is stopped last, when its relay log
 // is no longer needed, so that the old master cannot complete a commit beside the new one.
 asio::awaitable<bool> Succession::freeze_remaining() {
-  if (lost_.durability != Durability::wait || master_lives_) {
+  if (master_lives_) {
     co_return true;
   }
+  // MariaDB deletes the relay log after both threads were stopped. Only Durability::wait is worth that.
+  const auto may_stop = [this](const ReplicaSession& replica) {
+    const auto& channel = *replica.channel();
+    return lost_.durability == Durability::wait || !channel.uses_mariadb_gtid() || is_started(channel.sql_thread);
+  };
   const auto is_covered = [this](const ReplicaSession& replica) {
     return replica.is_usable() && missing_from(replica.contender().state.received, replica).empty();
   };
   for (const auto& replica : replicas_.all()) {
-    if (!replica->is_left_acknowledging() || !is_covered(*replica)) {
+    if (!replica->is_left_acknowledging() || !may_stop(*replica) || !is_covered(*replica)) {
       continue;
     }
     co_await replica->refresh();
