@@ -109,8 +109,10 @@ class HealthAssessment {
     if (awaits_probe(master_)) {
       add({Aspect::writes, Level::notice, "not-probed", master_.key(), "it has not been probed yet"});
     } else if (finding == nullptr ? seems_dead() : finding->facts.reachability == topology::Reachability::lost) {
-      add_outage(topology::to_string(code == Code::no_problem ? Code::dead_master : code), "its master is down",
-                 dead_master_remedy());
+      const auto name = topology::to_string(code == Code::no_problem ? Code::dead_master : code);
+      may_wait_alone() ? add_outage(name, "its master is down, or waits for a semi-sync replica",
+                                    "start it or, if it runs, use attach-replica or reattach-replica")
+                       : add_outage(name, "its master is down", dead_master_remedy());
     } else if (code == Code::master_cannot_commit) {
       add_outage(topology::to_string(code), "its master cannot commit",
                  "check its disk and its semi-sync replicas, or run: " + stuck_master_command(finding->facts));
@@ -137,6 +139,13 @@ class HealthAssessment {
              command_for(*former, "set-read-only")});
       }
     }
+  }
+
+  // MariaDB answers no probe while its commits wait, and a master without replicas is not pinged.
+  [[nodiscard]] bool may_wait_alone() const {
+    const auto* const server = master_.instance();
+    return server != nullptr && server->version.is_mariadb() && topology::waits_indefinitely(server->semi_sync) &&
+           master_.replicas.empty() && master_.observation->check.error_number == 0;
   }
 
   [[nodiscard]] std::string dead_master_remedy() const {

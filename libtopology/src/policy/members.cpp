@@ -134,8 +134,11 @@ class MemberAssessment {
     if (is_stranded && !is_writable) {
       return {State::broken, text, "start that server, or use relocate or begin-downtime for this one"};
     }
-    const auto has_failed = [](const ReplicationChannel& each) {
-      return each.last_sql_errno != 0 || each.last_io_errno != 0;
+    // A receiver that was stopped while its source was down keeps the client library's error, from 2000 to 2999.
+    const auto has_failed = [&](const ReplicationChannel& each) {
+      const bool is_outdated = !is_started(each.io_thread) && !is_started(each.sql_thread) &&
+                               each.last_io_errno / 1000 == 2 && source.observation->check.last_check_valid;
+      return each.last_sql_errno != 0 || (each.last_io_errno != 0 && !is_outdated);
     };
     const bool shows_error = std::ranges::any_of(server.channels, has_failed);
     if (!is_stranded && has(Problem::not_replicating) && (shows_error || note.applier_error != 0)) {
