@@ -1,6 +1,7 @@
 // What a takeover finds out while the master still takes writes.
 #include "core/pause.hpp"
 #include "engine/acknowledgements.hpp"
+#include "engine/reopening.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
@@ -332,6 +333,25 @@ boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation
   co_return done ? Result<TakeoverSetup>(std::move(setup)) : Result<TakeoverSetup>(done.error());
 }
 
+// The candidate gets the master's transactions and its semi-sync role, and a restart may have taken from both.
+Done check_restart(Operation& operation, Server& master, const std::vector<Server*>& replicas) {
+  if (!master.state.read_only ||
+      std::ranges::any_of(master.state.channels, is_started, &ReplicationChannel::io_thread)) {
+    co_return Result<void>();
+  }
+  const auto known = operation.options.recall(master.key());
+  auto reopening = co_await assess_reopening(master, replicas, known);
+  if (!reopening) {
+    co_return reopening.error();
+  }
+  auto done = enforce(safety::may_any_take_writes({.lost_history = reopening->facts.lost_history}),
+                      operation.request.overrides());
+  if (done) {
+    done = co_await operation.apply(master, std::move(reopening->first));
+  }
+  co_return done ? done : explained(done.error(), "{} cannot hand over its role", master.key());
+}
+
 // The only possible candidate may wait for a table or a row: it catches up before the master stops taking writes.
 boost::asio::awaitable<void> read_with_lock(Server& server, const Server* only_candidate) {
   const auto read = co_await server.read();
@@ -371,6 +391,9 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   auto done = co_await master.read();
   if (done) {
     done = co_await check_abandoned_commits(operation, master);
+  }
+  if (done) {
+    done = co_await check_restart(operation, master, replicas);
   }
   if (!done) {
     co_return done.error();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "recovery/assessment.hpp"
 #include "safety/server_ids.hpp"
 
 namespace topology::supervisor {
@@ -59,7 +60,10 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
     // A ping is newer than the master's last probe, and may show that it has outlived the change.
     const bool is_outlived =
         master_seen > std::max(seen.writable_since, seen.not_receiving_since) && !seen.address.empty();
-    contender.was_read_only = contender.was_read_only || (has_left && !is_outlived);
+    // A master that has returned read-only has outlived nothing; see assess_reopening().
+    const bool is_only_writer = master->instance && master->instance->read_only && !master->instance->is_replica() &&
+                                recovery::acts_as_master(recovery::observed_state(*seen.instance));
+    contender.was_read_only = contender.was_read_only || (has_left && !is_outlived) || is_only_writer;
   }
   return contender;
 }

@@ -147,10 +147,12 @@ class Scope {
       }
       // Just after a promotion, only a server that answers is known not to follow the successor.
       const auto& node = topology_.node(*index);
-      if (record.successor ? !node.observation->check.last_check_valid : !node.master) {
+      const bool answers = node.observation->check.last_check_valid;
+      const bool was_reset = !record.successor && !node.master && answers && node.instance()->read_only;
+      if (record.successor ? !answers : !node.master && !was_reset) {
         return false;
       }
-      lost.moved_holders += node.master ? 1 : 0;
+      lost.moved_holders += node.master || was_reset ? 1 : 0;
       if (lost.instance) {
         const auto received = recovery::received_from(*lost.instance, observed_state(*node.instance()));
         lost.holders.baseline = lost.holders.baseline.united(received);

@@ -8,6 +8,7 @@ target_sources(topology_recovery PRIVATE
   following.cpp
   mariadb_history.cpp
   master_history.cpp
+  missed_commits.cpp
   mysql_history.cpp
   ranking.cpp
   relocation.cpp

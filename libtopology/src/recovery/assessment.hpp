@@ -58,9 +58,17 @@ struct Successor {
 [[nodiscard]] std::string describe_abandoned_commits(const ServerState& server, const Successor& successor,
                                                      const Topology& topology);
 
-// The same for a replica of an unreachable master, by what a sibling has received from that master.
-[[nodiscard]] std::string describe_missed_commits(const ServerState& replica, const ServerState& sibling,
-                                                  const Instance& master);
+// What is left of a cluster whose master takes no writes.
+struct Survivors {
+  const ServerState* master = nullptr;  // null if it does not answer
+  bool is_master_whole = false;         // it has not lost history
+  std::vector<Contender> replicas{};    // also those that do not answer
+};
+
+// The same for one of these replicas, if it took writes as it is: no server is stopped, moved or caught up. Under
+// Durability::wait that needs the proof of a failover, or all transactions of a whole master.
+[[nodiscard]] std::string describe_missed_commits(const Contender& server, const LostMaster& last,
+                                                  const Survivors& survivors);
 
 // ---- Acknowledgements ----------------------------------------------------------------------------------------------
 

@@ -36,12 +36,10 @@ TransactionSet written_by(const Instance& master, const TransactionSet& transact
   return originating_on(origin, transactions);
 }
 
-// A master that is only silent could go on committing with this replica. One whose port is closed has ended; both
-// vendors show ECONNREFUSED as "(111" (seen on MariaDB 10.11 and MySQL 8.4).
+// A master that is only silent could go on committing with this replica.
 bool may_acknowledge_more(const Contender& replica, const LostMaster& lost) {
-  const auto* const channel = source_channel(replica.state, lost);
-  return !replica.failure.empty() && channel != nullptr && is_from(*channel, lost) && is_started(channel->io_thread) &&
-         is_started(channel->sql_thread) && channel->last_io_error.find("(111") == std::string::npos;
+  return !replica.failure.empty() && may_reach(replica.state, lost) &&
+         is_started(source_channel(replica.state, lost)->sql_thread);
 }
 
 // `holder` is null for a replica that is not on record.
@@ -77,6 +75,14 @@ TransactionSet known_to_be_acknowledged(const std::vector<MasterLastSeen>& pings
 }
 
 }  // namespace
+
+// A master whose port is closed has ended. Both vendors show ECONNREFUSED as "(111" (seen on MariaDB 10.11 and
+// MySQL 8.4).
+bool may_reach(const ServerState& replica, const LostMaster& lost) {
+  const auto* const channel = source_channel(replica, lost);
+  return channel != nullptr && is_from(*channel, lost) && is_started(channel->io_thread) &&
+         channel->last_io_error.find("(111") == std::string::npos;
+}
 
 // A deleted relay log begins again with file 1, and the first connection rotates it (tried on MariaDB 10.11 and
 // MySQL 8.4).

@@ -11,6 +11,9 @@
 
 namespace topology::recovery {
 
+// The replica's receiver is started, and does not show that the master has ended.
+[[nodiscard]] bool may_reach(const ServerState& replica, const LostMaster& lost);
+
 // The replica's relay log has been deleted since it last connected to any source.
 [[nodiscard]] bool has_new_relay_log(const ServerState& replica, const LostMaster& lost);
 // It has not been moved or reset since it last connected to the master, and its relay log is not new.

@@ -266,7 +266,8 @@ bool are_filters_of_master(const std::string& filters, const LostMaster& lost,
 }
 
 std::string doubt_about_filters(const Contender& server, const LostMaster& lost) {
-  const auto filters = filters_of(server.state, lost);
+  const bool was_reset = server.state.channels.empty() && server.instance != nullptr;
+  const auto filters = was_reset ? server.instance->replication_filters.value_or("") : filters_of(server.state, lost);
   return filters.empty() || are_filters_of_master(filters, lost, {})
              ? ""
              : "has replication filters (" + filters + ") that " + lost.key.to_string() + " is not known to have";

@@ -150,12 +150,4 @@ std::string describe_abandoned_commits(const ServerState& server, const Successo
              : "";
 }
 
-std::string describe_missed_commits(const ServerState& replica, const ServerState& sibling, const Instance& master) {
-  const auto missed = originating_on(observed_state(master), sibling.received.subtracted(replica.received));
-  return missed.empty()
-             ? ""
-             : format("{} lacks transactions that {} has received from the unreachable master ({}); use recover",
-                      replica.key, sibling.key, brief(missed));
-}
-
 }  // namespace topology::recovery

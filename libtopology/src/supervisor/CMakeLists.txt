@@ -12,6 +12,7 @@ target_sources(topology_supervisor PRIVATE
   file_store.cpp
   inspector.cpp
   login_trials.cpp
+  last_master.cpp
   live_steps.cpp
   lost_replicas.cpp
   marker_injection.cpp

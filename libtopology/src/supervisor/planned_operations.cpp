@@ -8,7 +8,7 @@
 #include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
 #include "policy/contenders.hpp"
-#include "policy/read_only_masters.hpp"
+#include "supervisor/last_master.hpp"
 #include "supervisor/planned_job.hpp"
 #include "supervisor/takeover_record.hpp"
 
@@ -72,18 +72,8 @@ operations::Options PlannedOperations::options() const {
   add_hook_options(options);
   options.describe = [this](recovery::Contender& contender) { renew(contender, tools_); };
   options.choice = tools_.policy.choice;
-  options.recall = [this](const InstanceKey& key) {
-    const auto view = tools_.parts.view();
-    const auto index = view.topology->find(key);
-    if (!index || view.topology->node(*index).master) {
-      return recovery::ReadOnlyMaster();
-    }
-    Finding finding;
-    finding.key = key;
-    finding.cluster.id = view.topology->cluster_of(view.topology->node(*index)).id;
-    const auto& detector = tools_.parts.monitor.detector();
-    return read_only_master(view, {finding, tools_.policy, detector.last_seen(key), detector.pings(key)});
-  };
+  options.recall = [this](const InstanceKey& key) { return recall_master(key, active_->tools()); };
+  options.last_master = [this](const InstanceKey& member) { return last_master_of(member, *active_); };
   options.maintenance = [this](const InstanceKey& key) {
     const auto view = tools_.parts.view();
     const auto* const found = maintenance_of(*view.annotations, key, view.now);

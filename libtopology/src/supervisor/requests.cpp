@@ -2,6 +2,7 @@
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
+#include "supervisor/last_master.hpp"
 #include "supervisor/recovery_model.hpp"
 #include "supervisor/server_settings.hpp"
 #include "supervisor/supervisor_impl.hpp"
@@ -26,7 +27,7 @@ void presume_dead(Finding& finding) {
 }
 
 asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervisor::Readiness> question,
-                                                        std::shared_ptr<const ActiveRecoveries> active,
+                                                        std::shared_ptr<ActiveRecoveries> active,
                                                         [[maybe_unused]] net::Tasks::Guest guest) {
   auto clusters = co_await std::move(question);
   if (!clusters) {
@@ -36,6 +37,12 @@ asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervis
     if (auto reason = active->reason_not_to_replace(each.master); !reason.empty()) {
       each.points.insert(each.points.begin(), {ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::old_master,
                                                each.master, std::move(reason), client_command("rejoin", each.master)});
+    } else if (auto left = describe_departure(each.master, *active); !left.problem.empty()) {
+      for (auto& point : each.points) {
+        point.remedy = point.kind == ReadinessPoint::Kind::durability ? left.remedy : point.remedy;
+      }
+      each.points.insert(each.points.begin(), {ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history,
+                                               each.master, std::move(left.problem), std::move(left.remedy)});
     }
   }
   co_return clusters;

@@ -18,6 +18,7 @@
 #include "safety/rules.hpp"
 #include "supervisor/active_recoveries.hpp"
 #include "supervisor/aftermath.hpp"
+#include "supervisor/last_master.hpp"
 #include "supervisor/lease.hpp"
 #include "supervisor/lost_replicas.hpp"
 #include "supervisor/supervisor_impl.hpp"
@@ -354,7 +355,8 @@ std::string Supervisor::Impl::reason_to_stay_read_only(const Finding& finding) c
   if (active_->may_be_deposed(finding.key)) {
     return "another server has taken the place of " + finding.key.to_string();
   }
-  const auto rival = rival_of(*parts_.discovery.topology(), finding.key);
+  auto rival = rival_of(*parts_.discovery.topology(), finding.key);
+  rival = rival.empty() ? describe_departure(finding.key, *active_).problem : rival;
   return rival.empty() ? "" : finding.key.to_string() + " may not be the master: " + rival;
 }
 
@@ -369,6 +371,7 @@ Result<void> Supervisor::Impl::check_no_other_writer(const Finding& finding, con
   safety::WriteFacts facts;
   if (!active_->deposed().successor_of(finding.key)) {
     facts.other_writers = recovery::promoted_elsewhere(*view.topology, finding.key);
+    facts.abandoned_commits = describe_departure(finding.key, *active_).problem;
   } else if (!active_->reason_not_to_replace(finding.key).empty()) {
     facts = facts_of_return(view, finding.key,
                             rejoin_request(*view.topology, *active_->deposed().find(finding.key)).new_master);

@@ -23,11 +23,27 @@ struct Shop : e2e::WatchedCluster {
     discover(number);
   }
 
-  void check_refusal(const std::string& command, std::size_t number) {
-    const auto run = node.client({command, "-i", servers[number].endpoint(), "--force", "--dry-run"});
-    INFO(command << " of server " << number);
-    CHECK(run.exit_status != 0);
-    CHECK_THAT(run.output + run.errors, Contains("lacks transactions") && Contains("--accept-data-loss"));
+  void check_refusal(const std::string& command, std::size_t number, const std::string& reason = "lacks transactions") {
+    std::vector<std::string> line{command, "-i", servers[number].endpoint(), "--force", "--dry-run"};
+    for (; line.size() >= 4; line.pop_back()) {
+      const auto run = node.client(line);
+      INFO(command << " of server " << number << " with " << line.back());
+      CHECK(run.exit_status != 0);
+      CHECK_THAT(run.output + run.errors, Contains(reason) && Contains("--accept-data-loss"));
+    }
+  }
+
+  [[nodiscard]] bool allows_opening(std::size_t number) {
+    return node.client({"set-writeable", servers[number].endpoint(), "--dry-run"}).exit_status == 0;
+  }
+
+  // Only the master and server 1 get the last transaction.
+  void leave_last_server_behind() {
+    REQUIRE(node.client({"disable-global-recoveries"}).exit_status == 0);
+    servers[2].execute("STOP REPLICA");
+    servers[0].execute("CREATE DATABASE later");
+    REQUIRE(
+        support::wait_until([&] { return !servers[1].query("SHOW DATABASES LIKE 'later'").empty(); }, e2e::patience));
   }
 };
 
@@ -63,15 +79,29 @@ void check_replaced_side(sandbox::Flavour flavour) {
 
 void check_lagging_replica(sandbox::Flavour flavour) {
   Shop shop(flavour);
-  REQUIRE(shop.node.client({"disable-global-recoveries"}).exit_status == 0);
-  shop.servers[2].execute("STOP REPLICA");
-  shop.servers[0].execute("CREATE DATABASE later");
-  REQUIRE(support::wait_until([&] { return !shop.servers[1].query("SHOW DATABASES LIKE 'later'").empty(); },
-                              e2e::patience));
-  CHECK(shop.node.client({"set-writeable", shop.servers[2].endpoint(), "--dry-run"}).exit_status == 0);
+  shop.leave_last_server_behind();
+  CHECK(shop.allows_opening(2));
   shop.kill(0);
   shop.check_refusal("set-writeable", 2);
+  CHECK(shop.allows_opening(1));
+
+  shop.start_read_only(0);
+  CHECK(shop.allows_opening(2));  // it remains a replica
+  REQUIRE(shop.node.client({"reset-replica", shop.servers[2].endpoint()}).exit_status == 0);
+  shop.check_refusal("set-writeable", 2, "lacks transactions of the read-only master");
+
+  shop.kill(0);
+  shop.servers[1].execute("STOP REPLICA");
+  shop.servers[1].execute("SET GLOBAL read_only = OFF");
+  const auto second = shop.node.client({"set-writeable", shop.servers[2].endpoint(), "--accept-data-loss"});
+  CHECK_THAT(second.errors, Contains(shop.servers[1].endpoint() + " takes writes too") && Contains("second-writer"));
+
+  shop.servers[1].execute("SET GLOBAL read_only = ON");
+  shop.servers[1].execute("RESET REPLICA ALL");
+  shop.discover(1);
+  shop.check_refusal("set-writeable", 2);
   CHECK(shop.node.client({"set-writeable", shop.servers[1].endpoint()}).exit_status == 0);
+  CHECK(shop.master() == 1);
 }
 
 }  // namespace
@@ -80,7 +110,22 @@ TEST_CASE("An old master and its replicas stay read-only while they lack commits
   check_replaced_side(sandbox::Flavour::mariadb);
 }
 
-TEST_CASE("A replica of a dead master stays read-only while a sibling has more", "[stale]") {
+TEST_CASE("A master that has lost transactions does not hand over to a replica that lacks them too", "[stale]") {
+  Shop shop(sandbox::Flavour::mariadb);
+  auto& master = shop.servers[0];
+  const auto earlier = master.query("SELECT @@gtid_binlog_state").scalar();
+  shop.leave_last_server_behind();
+  shop.servers[1].execute("STOP REPLICA");
+  master.execute("SET GLOBAL read_only = ON");
+  master.execute("RESET MASTER");
+  master.execute("SET GLOBAL gtid_binlog_state = '" + earlier + "'");
+  shop.servers[2].execute("START REPLICA");
+  const auto run = shop.node.client({"switchover", "shop", shop.servers[2].endpoint(), "--force"});
+  CHECK_THAT(run.errors, Contains("has lost transactions") && Contains("--accept-data-loss"));
+  CHECK(shop.servers[2].query("SELECT @@read_only").scalar() == "1");
+}
+
+TEST_CASE("A present or former replica stays read-only while a server of its cluster has more", "[stale]") {
   check_lagging_replica(sandbox::Flavour::mariadb);
 }
 

@@ -20,6 +20,13 @@
 
 namespace topology::operations {
 
+// The server that last took the writes of a cluster.
+struct LastMaster {
+  recovery::LostMaster master;
+  // Those that a failover would read, and the members of the cluster that no longer have a source.
+  std::vector<InstanceKey> replicas{};
+};
+
 // No function may block or throw.
 struct Options : recovery::RejoinOptions {
   // For a replica to catch up with another server (ReasonableMaintenanceReplicationLagSeconds).
@@ -57,6 +64,11 @@ struct Options : recovery::RejoinOptions {
       start_donor{};
   // May replace replication_account and credentials_query for the server that an operation is about (Servers).
   std::function<void(const InstanceKey&, recovery::RejoinOptions&)> choose_account = [](const auto&, auto&) {};
+  // Of the cluster that a server belongs to or has left; nothing if none is on record. While that master takes no
+  // writes, another server needs its commits in order to be made writable.
+  std::function<std::optional<LastMaster>(const InstanceKey&)> last_master = [](const InstanceKey&) {
+    return std::nullopt;
+  };
 };
 
 // Shared between an operation and whoever started it, on one executor.

@@ -163,8 +163,12 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
       co_return accepted.error();
     }
   }
+  // A restart or a failover may have turned the master's semi-sync off. It returns only with a replica.
+  const auto known = operation.options.recall(master.key());
   const bool acknowledges =
-      sibling != nullptr ? sibling->state.semi_sync.replica_enabled : master.state.semi_sync.master_enabled;
+      (known.durability != Durability::undeclared && server.state.semi_sync.replica_enabled) ||
+      (sibling != nullptr ? sibling->state.semi_sync.replica_enabled
+                          : master.state.semi_sync.master_enabled || (master.state.read_only && known.semi_sync));
   co_return Attachment{std::move(change), acknowledges};
 }
 

@@ -1,0 +1,107 @@
+// The topology forgets where a reset or detached replica came from. The cluster's record does not.
+#include "supervisor/last_master.hpp"
+
+#include <algorithm>
+
+#include "core/format.hpp"
+#include "policy/failure_scope.hpp"
+#include "policy/read_only_masters.hpp"
+#include "topology/remedy.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+// That of its present cluster comes first.
+const ClusterRecords::value_type* record_with(const InstanceKey& member, const FleetView& view) {
+  const auto index = view.topology->find(member);
+  if (!index || !view.records) {
+    return nullptr;
+  }
+  const auto has_master = [](const auto& each) { return each.second.last_writer().is_valid(); };
+  auto found = view.records->find(view.topology->cluster_of(view.topology->node(*index)).id);
+  if (found == view.records->end() || !has_master(*found)) {
+    found = std::ranges::find_if(*view.records, [&](const auto& each) {
+      return has_master(each) && std::ranges::binary_search(each.second.members, member);
+    });
+  }
+  return found == view.records->end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+// The cluster's id may have gone with replicas that have left the master.
+recovery::ReadOnlyMaster recall_master(const InstanceKey& server, const RecoveryTools& tools) {
+  const auto view = tools.parts.view();
+  const auto index = view.topology->find(server);
+  if (!index || view.topology->node(*index).master) {
+    return {};
+  }
+  const auto* const recorded = record_with(server, view);
+  Finding finding;
+  finding.key = server;
+  finding.cluster.id = recorded != nullptr && recorded->second.last_writer() == server
+                           ? recorded->first
+                           : view.topology->cluster_of(view.topology->node(*index)).id;
+  const auto& detector = tools.parts.monitor.detector();
+  return read_only_master(view, {finding, tools.policy, detector.last_seen(server), detector.pings(server)});
+}
+
+std::optional<operations::LastMaster> last_master_of(const InstanceKey& member, ActiveRecoveries& active) {
+  const auto tools = active.tools();
+  const auto view = tools.parts.view();
+  const auto* const recorded = record_with(member, view);
+  if (recorded == nullptr) {
+    return std::nullopt;
+  }
+  const auto& [cluster, record] = *recorded;
+  Finding finding;
+  finding.cluster.id = cluster;
+  // A record without settings names a successor only once that has been seen to take writes.
+  finding.key = record.has_settings() ? record.last_writer()
+                                      : active.deposed().successor_of(record.master).value_or(record.master);
+  const auto& detector = tools.parts.monitor.detector();
+  auto failure =
+      master_failure(view, {finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key)});
+  operations::LastMaster last{std::move(failure.lost)};
+  for (const auto& replica : failure.replicas) {
+    last.replicas.push_back(replica.instance->key);
+  }
+  for (const auto& key : record.members) {
+    const auto index = view.topology->find(key);
+    const auto* const node = index ? &view.topology->node(*index) : nullptr;
+    if (node != nullptr && node->instance() != nullptr && !node->master && key != finding.key &&
+        !active.may_be_deposed(key) && std::ranges::count(last.replicas, key) == 0) {
+      last.replicas.push_back(key);
+      const auto is_holder = [&](const CommitHolders& holders) {
+        return std::ranges::count(holders.replicas, key, &ReplicaProcess::key) > 0;
+      };
+      // The proof counts its connection itself, now that it is among the replicas.
+      auto& moved = last.master.moved_holders;
+      moved -= moved > 0 && is_holder(record.holders) && !is_holder(last.master.holders) ? 1 : 0;
+    }
+  }
+  return last;
+}
+
+// The fence list decides about old masters and their successors.
+Departure describe_departure(const InstanceKey& server, ActiveRecoveries& active) {
+  const auto view = active.tools().parts.view();
+  const auto* const recorded = record_with(server, view);
+  if (recorded == nullptr || recorded->second.durability != Durability::wait || active.may_be_deposed(server)) {
+    return {};
+  }
+  const auto& master = recorded->second.last_writer();
+  const auto& node = view.topology->node(*view.topology->find(server));
+  const bool was_promoted = active.deposed().successor_of(master) == server || active.is_new_master(server) ||
+                            (node.instance() != nullptr && !node.instance()->read_only);
+  if (master == server || was_promoted || node.master) {
+    return {};
+  }
+  const auto seen = active.tools().parts.discovery.observation(master);
+  return {format("{} may lack commits of {}, the last master of its cluster", server, master),
+          seen && seen->check.last_check_valid
+              ? client_command("attach-replica", server) + client_argument(master.to_string(), "destination")
+              : format("start {}; if it is gone for good, use set-writeable", master)};
+}
+
+}  // namespace topology::supervisor

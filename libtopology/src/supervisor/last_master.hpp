@@ -1,0 +1,27 @@
+// Finds the server that last took the writes of a member's cluster, also after that member has left it.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "supervisor/active_recoveries.hpp"
+#include "topology/operations/run.hpp"
+
+namespace topology::supervisor {
+
+// See operations::Options::recall.
+[[nodiscard]] recovery::ReadOnlyMaster recall_master(const InstanceKey& server, const RecoveryTools& tools);
+
+// See operations::Options::last_master.
+[[nodiscard]] std::optional<operations::LastMaster> last_master_of(const InstanceKey& member, ActiveRecoveries& active);
+
+struct Departure {
+  std::string problem{};  // "" if there is none
+  std::string remedy{};
+};
+
+// A read-only replica that has lost its source looks like a master. Under Durability::wait, no recovery continues from
+// it.
+[[nodiscard]] Departure describe_departure(const InstanceKey& server, ActiveRecoveries& active);
+
+}  // namespace topology::supervisor
