@@ -3,7 +3,7 @@ add_library(clock_shift MODULE clock_shift.cpp)
 orchestrator_configure_target(clock_shift)
 orchestrator_add_test(e2e_sites_test LABELS e2e TIMEOUT 600 OWN_PROGRAM DEPENDS failover_harness
   SOURCES sites_test.cpp deployment.cpp faults.cpp opening_faults.cpp rebuild_faults.cpp relay_log_faults.cpp
-    bypass_faults.cpp only_copy_faults.cpp operator_faults.cpp return_faults.cpp rounds.cpp ssh_hosts.cpp)
+    bypass_faults.cpp only_copy_faults.cpp operator_faults.cpp promotion_faults.cpp return_faults.cpp rounds.cpp ssh_hosts.cpp)
 add_dependencies(e2e_sites_test clock_shift statement_gate)
 target_compile_definitions(e2e_sites_test PRIVATE
   SITES_PRELOAD="$<TARGET_FILE:clock_shift>:$<TARGET_FILE:statement_gate>")

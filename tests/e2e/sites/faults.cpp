@@ -105,6 +105,7 @@ void master_starts_last(Scene& scene) {
   scene.sites.kill(all_but({store_host}));
   scene.sites.start(all_but({store_host, database_host(scene.master)}));
   demand_wait(scene);
+  demand_loss_refused(scene, "set-writeable", scene.replica);
 }
 
 void crash_loop(Scene& scene) {
@@ -354,6 +355,7 @@ const std::vector<Fault>& faults() {
       {"cut-after-reopening", writes, alone, cut_after_reopening},
       {"nodes-lost-after-reopening", writes, alone, nodes_lost_after_reopening},
       {"cut-after-set-writeable", writes, alone, cut_after_set_writeable},
+      {"switchover-after-restart", writes, alone, switchover_after_restart},
       {"cut-after-switchover", writes, alone, cut_after_switchover},
       {"cut-after-forced-failover", writes, alone, cut_after_forced_failover},
       {"successor-lost-in-switchover", writes, alone, successor_lost_in_switchover},
@@ -423,6 +425,15 @@ const std::vector<Fault>& faults() {
       {"forgotten-only-copy", nothing, alone, forgotten_only_copy},
       {"disabled-only-copy", nothing, alone, disabled_only_copy},
       {"promote-by-hand", writes, alone, promote_by_hand},
+      {"open-before-applying", writes, alone, open_before_applying},
+      {"open-reset-replica", nothing, alone, open_reset_replica},
+      {"open-beside-returned-master", writes, alone, open_beside_returned_master},
+      {"open-beside-silent-master", writes, alone, open_beside_silent_master},
+      {"open-complete-replica", writes, alone, open_complete_replica},
+      {"failover-without-reset-replica", writes, alone, fail_over_without_reset_replica},
+      {"master-returns-to-promotion", writes, alone, master_returns_to_promotion},
+      {"reset-intermediate-master", nothing, alone, reset_intermediate_master},
+      {"improvised-recovery", nothing, alone, improvise_recovery},
       {"unsaved-transactions", writes, alone, block_saving},
       {"donor-dies", nothing, alone, kill_donor},
       {"leader-dies-in-copy", writes, alone, kill_copying_leader},

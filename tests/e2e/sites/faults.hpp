@@ -55,6 +55,7 @@ void kill_master_in_copy(Scene& scene);
 void cut_after_reopening(Scene& scene);
 void nodes_lost_after_reopening(Scene& scene);
 void cut_after_set_writeable(Scene& scene);
+void switchover_after_restart(Scene& scene);
 void cut_after_switchover(Scene& scene);
 void cut_after_forced_failover(Scene& scene);
 void lagging_survivor(Scene& scene);
@@ -101,6 +102,18 @@ void forget_read_lock(Scene& scene);
 void revoke_and_freeze(Scene& scene);
 void lock_out_leader(Scene& scene);
 void promote_by_hand(Scene& scene);
+
+// promotion_faults.cpp
+void demand_loss_refused(Scene& scene, const std::string& command, Site site);
+void open_before_applying(Scene& scene);
+void open_reset_replica(Scene& scene);
+void open_beside_returned_master(Scene& scene);
+void open_beside_silent_master(Scene& scene);
+void open_complete_replica(Scene& scene);
+void fail_over_without_reset_replica(Scene& scene);
+void master_returns_to_promotion(Scene& scene);
+void reset_intermediate_master(Scene& scene);
+void improvise_recovery(Scene& scene);
 
 // return_faults.cpp
 void replica_returns_first(Scene& scene);

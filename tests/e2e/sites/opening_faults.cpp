@@ -77,6 +77,18 @@ void cut_after_set_writeable(Scene& scene) {
   demand(succeeds("enable-global-recoveries"), "recoveries stay disabled");
 }
 
+// The restart has turned semi-sync off on the master, whose role the candidate gets.
+void switchover_after_restart(Scene& scene) {
+  auto& sites = scene.sites;
+  sites.order("disable-global-recoveries");
+  restart_all(scene);
+  const auto command = "switchover shop " + sites.server(scene.replica).endpoint();
+  demand(within(30s, [&] { return sites.ask(command + " --dry-run").exit_status == 0; }), "the switchover is refused");
+  in_background(scene, command);
+  await_opening(scene, scene.replica);
+  resume_recoveries(scene);
+}
+
 void cut_after_switchover(Scene& scene) {
   cut_after(scene, "switchover shop ");
   await_opening(scene, scene.sites.published().value());

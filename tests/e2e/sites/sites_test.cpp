@@ -59,7 +59,8 @@ TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
                  "promote-by-hand nodes-lost-after-reopening unsaved-transactions "
                  "cut-after-switchover lagging-survivor lock-out-leader unseen-move-and-return "
                  "crash-with-fast-clock crash-after-kill-query toggle-on-old-master open-old-master "
-                 "successor-returns-as-replica replica-returns-first replica-crashes-twice in-takeover"));
+                 "successor-returns-as-replica replica-returns-first replica-crashes-twice in-takeover "
+                 "open-reset-replica master-returns-to-promotion switchover-after-restart"));
     for (std::string round; chosen >> round;) rounds.play(named_faults(round));
   });
 }
