@@ -34,18 +34,22 @@ CommitHolders renewed(CommitHolders holders, const ServerState& master, std::spa
   }
   holders.bypass_count = count;
   for (const auto* replica : replicas) {
-    if (recovery::receives_from(*replica, master) || recovery::has_relay_log(*replica, {master.key, nullptr, {}})) {
+    const bool has_connected =
+        recovery::receives_from(*replica, master) || recovery::has_relay_log(*replica, {master.key, nullptr, {}});
+    if (has_connected) {
       std::erase(holders.in_baseline, replica->key);
-    }
-    if (!acknowledges(*replica, master)) {
-      continue;
     }
     const auto holder = std::ranges::find(holders.replicas, replica->key, &ReplicaProcess::key);
     if (holder == holders.replicas.end()) {
-      holders.replicas.push_back({replica->key, replica->started});
+      if (acknowledges(*replica, master)) {
+        holders.replicas.push_back({replica->key, replica->started});
+      }
     } else if (!is_same_start(holder->started, replica->started)) {
       holder->started = replica->started;
       holders.baseline = holders.baseline.united(recovery::logged_by(master));
+      if (!has_connected && !holders.is_in_baseline(replica->key)) {
+        holders.in_baseline.push_back(replica->key);
+      }
     }
   }
   return holders;

@@ -353,6 +353,7 @@ const std::vector<Fault>& faults() {
       {"blackout", writes, alone, blackout},
       {"master-starts-last", nothing, alone, master_starts_last},
       {"cut-after-reopening", writes, alone, cut_after_reopening},
+      {"cut-before-reconnecting", writes, alone, cut_before_reconnecting},
       {"nodes-lost-after-reopening", writes, alone, nodes_lost_after_reopening},
       {"cut-after-set-writeable", writes, alone, cut_after_set_writeable},
       {"switchover-after-restart", writes, alone, switchover_after_restart},

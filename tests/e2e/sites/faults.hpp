@@ -53,6 +53,7 @@ void kill_master_in_copy(Scene& scene);
 
 // opening_faults.cpp
 void cut_after_reopening(Scene& scene);
+void cut_before_reconnecting(Scene& scene);
 void nodes_lost_after_reopening(Scene& scene);
 void cut_after_set_writeable(Scene& scene);
 void switchover_after_restart(Scene& scene);

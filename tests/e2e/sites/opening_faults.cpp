@@ -59,6 +59,13 @@ void cut_after_reopening(Scene& scene) {
   isolate(scene, hosts_of(scene.master));
 }
 
+// One replica has restarted, and has not reached the master since.
+void cut_before_reconnecting(Scene& scene) {
+  scene.sites.kill(all_but({store_host}));
+  scene.sites.cut({database_host(scene.master)}, {database_host(scene.other)});
+  nodes_lost_after_reopening(scene);
+}
+
 void nodes_lost_after_reopening(Scene& scene) {
   restart_all(scene);
   await_opening(scene, scene.master);
