@@ -147,12 +147,10 @@ class Scope {
       }
       // Just after a promotion, only a server that answers is known not to follow the successor.
       const auto& node = topology_.node(*index);
-      const bool answers = node.observation->check.last_check_valid;
-      const bool was_reset = !record.successor && !node.master && answers && node.instance()->read_only;
-      if (record.successor ? !answers : !node.master && !was_reset) {
+      if (record.successor ? !node.observation->check.last_check_valid : !node.master) {
         return false;
       }
-      lost.moved_holders += node.master || was_reset ? 1 : 0;
+      lost.moved_holders += node.master ? 1 : 0;
       if (lost.instance) {
         const auto received = recovery::received_from(*lost.instance, observed_state(*node.instance()));
         lost.holders.baseline = lost.holders.baseline.united(received);

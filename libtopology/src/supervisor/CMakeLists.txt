@@ -11,8 +11,8 @@ target_sources(topology_supervisor PRIVATE
   drains.cpp
   file_store.cpp
   inspector.cpp
-  login_trials.cpp
   last_master.cpp
+  login_trials.cpp
   live_steps.cpp
   lost_replicas.cpp
   marker_injection.cpp

@@ -72,12 +72,6 @@ std::optional<operations::LastMaster> last_master_of(const InstanceKey& member, 
     if (node != nullptr && node->instance() != nullptr && !node->master && key != finding.key &&
         !active.may_be_deposed(key) && std::ranges::count(last.replicas, key) == 0) {
       last.replicas.push_back(key);
-      const auto is_holder = [&](const CommitHolders& holders) {
-        return std::ranges::count(holders.replicas, key, &ReplicaProcess::key) > 0;
-      };
-      // The proof counts its connection itself, now that it is among the replicas.
-      auto& moved = last.master.moved_holders;
-      moved -= moved > 0 && is_holder(record.holders) && !is_holder(last.master.holders) ? 1 : 0;
     }
   }
   return last;

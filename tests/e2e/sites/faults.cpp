@@ -431,7 +431,6 @@ const std::vector<Fault>& faults() {
       {"open-beside-returned-master", writes, alone, open_beside_returned_master},
       {"open-beside-silent-master", writes, alone, open_beside_silent_master},
       {"open-complete-replica", writes, alone, open_complete_replica},
-      {"failover-without-reset-replica", writes, alone, fail_over_without_reset_replica},
       {"master-returns-to-promotion", writes, alone, master_returns_to_promotion},
       {"reset-intermediate-master", nothing, alone, reset_intermediate_master},
       {"improvised-recovery", nothing, alone, improvise_recovery},

@@ -111,7 +111,6 @@ void open_reset_replica(Scene& scene);
 void open_beside_returned_master(Scene& scene);
 void open_beside_silent_master(Scene& scene);
 void open_complete_replica(Scene& scene);
-void fail_over_without_reset_replica(Scene& scene);
 void master_returns_to_promotion(Scene& scene);
 void reset_intermediate_master(Scene& scene);
 void improvise_recovery(Scene& scene);

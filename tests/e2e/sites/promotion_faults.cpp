@@ -156,17 +156,6 @@ void open_complete_replica(Scene& scene) {
   });
 }
 
-// The leader has seen all that the replica had, so the failover does not need it.
-void fail_over_without_reset_replica(Scene& scene) {
-  auto& sites = scene.sites;
-  sites.order("disable-global-recoveries");
-  crash_master(scene);
-  await_relay_log(scene, scene.other);
-  succeed(scene, command_for(scene, "reset-replica", scene.other));
-  resume_recoveries(scene);
-  scene.follow_ups.emplace_back([&scene] { undo_experiments(scene); });
-}
-
 // The operator's server remains the only writer, also if the old master returns for a while.
 void master_returns_to_promotion(Scene& scene) {
   auto& sites = scene.sites;
