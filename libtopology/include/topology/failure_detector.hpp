@@ -19,12 +19,13 @@
 
 namespace topology {
 
-// Whether a replica's IO thread may be restarted, so that it connects to its master anew. That is done when nothing
-// else can tell a frozen master from a living one, and after a short outage, when the replica would wait for its next
-// try (60 s by default): at most once each per suspicion, never when somebody stopped the thread, never after on_dead.
-// For the moment of a restart, rpl_semi_sync_slave_kill_conn_timeout (MariaDB) or replica_net_timeout (MySQL) may be
-// set to one second. Needs the privilege to stop and start replication; without it a frozen master is dead only when
-// its replicas notice by themselves (replica_net_timeout, 60 s by default).
+// Whether a replica's IO thread may be restarted, so that it reconnects to its master. That is done when nothing else
+// can tell a frozen master from a living one, and after a short outage, when the replica would wait for its next try
+// (60 s by default): at most once each per suspicion, and never if an operator has stopped the thread. After on_dead it
+// is done only to a replica that was silent then, and not during keep_confirmations().
+// For the moment of a restart, replica_net_timeout and MariaDB's rpl_semi_sync_slave_kill_conn_timeout may be lowered.
+// Needs the privilege to stop and start replication; without it a frozen master is dead only when its replicas notice
+// by themselves (replica_net_timeout, 60 s by default).
 enum class ReplicaReconnect { when_in_doubt, never };
 
 struct DetectionPolicy {

@@ -50,6 +50,9 @@ struct ServerVersion {
   [[nodiscard]] bool has_tagged_gtid() const noexcept;
   // Group Replication tables with the columns the probe reads (MySQL 8.0+).
   [[nodiscard]] bool has_group_replication() const noexcept;
+  // STOP SLAVE waits until a receiver's attempt to connect has ended, for up to slave_net_timeout, and KILL does not
+  // help (seen on MariaDB 11.8 and not on 10.11; assumed from 11.0 on).
+  [[nodiscard]] bool has_uninterruptible_connect() const noexcept;
 
   friend bool operator==(const ServerVersion&, const ServerVersion&) = default;
 };

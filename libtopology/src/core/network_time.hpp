@@ -19,4 +19,8 @@ enum class Exchange {
   return std::chrono::duration_cast<std::chrono::milliseconds>(static_cast<int>(exchange) * round_trip);
 }
 
+// How long to wait for a STOP on a server with has_uninterruptible_connect(). It covers the default slave_net_timeout
+// of 60 s, and the 127 s after which Linux gives up a connection to a silent host (tcp(7), tcp_syn_retries).
+inline constexpr std::chrono::seconds longest_connection_attempt{130};
+
 }  // namespace topology

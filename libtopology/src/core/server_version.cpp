@@ -102,6 +102,10 @@ bool ServerVersion::has_replica_words() const noexcept {
   return is_mysql_at_least(*this, {8, 0, 26});
 }
 
+bool ServerVersion::has_uninterruptible_connect() const noexcept {
+  return is_mariadb() && number >= VersionNumber{11, 0, 0};
+}
+
 bool ServerVersion::has_binary_log_status() const noexcept {
   return is_mysql_at_least(*this, {8, 4, 0});
 }

@@ -78,6 +78,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   [[nodiscard]] std::chrono::milliseconds contact_limit() const noexcept;
   [[nodiscard]] std::chrono::milliseconds silence_limit() const noexcept;
   [[nodiscard]] bool may_reconnect_replicas() const;
+  void test_returned_replicas(const FailureEvidence& evidence);
 
   std::shared_ptr<DetectionContext> context_;
   WatchedMaster master_;

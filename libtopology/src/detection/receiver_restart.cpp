@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "core/format.hpp"
+
 namespace topology {
 namespace {
 
@@ -41,53 +43,63 @@ bool can_restart_receiver(const ServerVersion& version, const ReplicationChannel
   return is_applying && has_used_all_retries(channel.last_io_error);
 }
 
-ReceiverRestart::ReceiverRestart(const ServerVersion& version, const std::string& channel)
-    : is_mariadb_(version.is_mariadb()) {
+ReceiverRestart::ReceiverRestart(const ServerVersion& version, const std::string& channel, const Reconnect& how)
+    : is_mariadb_(version.is_mariadb()),
+      has_net_timeout_(is_mariadb_ ? version.has_uninterruptible_connect() && how.is_source_suspected
+                                   : how.precedes_recovery) {
   if (is_mariadb_) {
     receiver_ = " SLAVE " + channel_literal(channel) + " IO_THREAD";
-    variable_ = "rpl_semi_sync_slave_kill_conn_timeout";
+    timeouts_.push_back({"@@GLOBAL.rpl_semi_sync_slave_kill_conn_timeout", lowered_timeout});
   } else {
     const std::string replica = version.has_replica_words() ? " REPLICA" : " SLAVE";
     receiver_ = replica + " IO_THREAD FOR CHANNEL " + channel_literal(channel);
-    variable_ = version.number >= VersionNumber{8, 0, 26} ? "replica_net_timeout" : "slave_net_timeout";
+  }
+  if (has_net_timeout_) {
+    timeouts_.push_back({version.has_replica_words() ? "@@GLOBAL.replica_net_timeout" : "@@GLOBAL.slave_net_timeout",
+                         std::max(lowered_timeout, std::chrono::ceil<std::chrono::seconds>(how.connect_limit))});
   }
 }
 
 std::string ReceiverRestart::lowering_check() const {
-  const auto global = "@@GLOBAL." + variable_;
-  return "SELECT " + global + " AS timeout; SET " + global + " = " + global;
+  std::vector<std::string> checks;
+  checks.reserve(timeouts_.size());
+  for (const auto& each : timeouts_) {
+    checks.push_back(format("SELECT {} AS timeout; SET {} = {}", each.variable, each.variable, each.variable));
+  }
+  return join(checks, "; ");
 }
 
-std::optional<std::uint32_t> ReceiverRestart::timeout_to_lower(const mysql::StatementResults& answer) {
-  if (answer.failure || answer.results.empty() || answer.results.front().empty()) {
-    return std::nullopt;
+void ReceiverRestart::take_timeouts(const mysql::StatementResults& answer) {
+  for (std::size_t i = 0; i < timeouts_.size() && 2 * i + 1 < answer.results.size(); ++i) {
+    if (const auto& rows = answer.results[2 * i]; !rows.empty()) {
+      timeouts_[i].original = std::chrono::seconds(rows.row(0).number<std::uint32_t>("timeout").value_or(0));
+    }
   }
-  const auto timeout = answer.results.front().row(0).number<std::uint32_t>("timeout");
-  return timeout == 1U ? std::nullopt : timeout;
 }
 
-std::string ReceiverRestart::statements(std::optional<std::uint32_t> timeout) const {
-  auto restart = "STOP" + receiver_ + "; " + start();
-  if (!timeout) {
-    return restart;
+std::string ReceiverRestart::assignments(std::chrono::seconds Timeout::* value) const {
+  std::string text;
+  for (const auto& each : timeouts_) {
+    if (each.is_lowered()) {
+      text += format("{} {} = {}", text.empty() ? "SET" : ",", each.variable, (each.*value).count());
+    }
   }
+  return text;
+}
+
+std::string ReceiverRestart::statements() const {
   // START returns before the new thread has read the variable.
-  const auto* const pause = is_mariadb_ ? "; " : "; DO SLEEP(0.03); ";
-  return restore(lowered_timeout.count()) + "; " + restart + pause + restore(*timeout);
+  const auto restart = format("STOP{}; {}{}", receiver_, start(), shortens_attempt() ? "; DO SLEEP(0.03)" : "");
+  return restore().empty() ? restart : format("{}; {}; {}", assignments(&Timeout::lowered), restart, restore());
 }
 
-std::string ReceiverRestart::restore(std::uint32_t timeout) const {
-  return "SET @@GLOBAL." + variable_ + " = " + std::to_string(timeout);
-}
-
-ReceiverRestart::Duration ReceiverRestart::connect_limit(Duration usual, Duration took,
-                                                         std::optional<std::uint32_t> timeout) const noexcept {
-  if (is_mariadb_) {
-    // So slow a STOP was a login that failed, and its time counts.
-    return took < lowered_timeout ? usual : std::max<Duration>(usual - took, std::chrono::milliseconds(25));
+ReceiverRestart::Duration ReceiverRestart::connect_limit(Duration usual, Duration took) const noexcept {
+  if (shortens_attempt()) {  // it ends by itself, with an error
+    return std::max<Duration>(usual, timeouts_.back().lowered + std::chrono::milliseconds(200));
   }
-  // The attempt ends by itself, with an error.
-  return timeout ? std::max<Duration>(usual, lowered_timeout + std::chrono::milliseconds(200)) : usual;
+  // So slow a STOP was a login that failed, and its time counts.
+  const bool has_tried_login = is_mariadb_ && took >= lowered_timeout;
+  return has_tried_login ? std::max<Duration>(usual - took, std::chrono::milliseconds(25)) : usual;
 }
 
 }  // namespace topology

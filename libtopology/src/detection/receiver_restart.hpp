@@ -3,8 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
-#include <optional>
 #include <string>
+#include <vector>
 
 #include "topology/mysql/session.hpp"
 #include "topology/replication_channel.hpp"
@@ -16,36 +16,54 @@ namespace topology {
 // receiver that stopped by itself after its last retry can be restarted.
 [[nodiscard]] bool can_restart_receiver(const ServerVersion& version, const ReplicationChannel& channel) noexcept;
 
-// With a silent source, stopping a receiver takes 2 s in two cases (measured on MariaDB 10.11 and MySQL 8.4). Setting a
-// timeout to one second for the moment of the restart shortens both. Pure.
-// - MariaDB: a connected semi-sync receiver first logs in to the source to end its dump thread, for as long as
+// How a replica is made to reconnect.
+struct Reconnect {
+  std::chrono::milliseconds connect_limit{0};  // its attempt gets at least so long before it counts as failed
+  bool is_source_suspected = false;
+  bool precedes_recovery = false;  // if the attempt fails, a recovery stops the receiver next
+};
+
+// With a silent source, stopping a receiver is slow in two cases. Lowering a timeout for the moment of the restart
+// shortens each. Pure.
+// - A connected semi-sync receiver of MariaDB first logs in to the source to end its dump thread, for as long as
 //   rpl_semi_sync_slave_kill_conn_timeout allows.
-// - MySQL: a receiver cannot be interrupted while it connects, which would delay the recovery. It reads
+// - A receiver that is connecting takes 2 s to stop on MySQL 8.4, and the rest of its attempt on MariaDB 11.8. It reads
 //   replica_net_timeout when an attempt begins, and stops at once between attempts.
 class ReceiverRestart {
  public:
   using Duration = std::chrono::steady_clock::duration;
 
-  ReceiverRestart(const ServerVersion& version, const std::string& channel);
+  ReceiverRestart(const ServerVersion& version, const std::string& channel, const Reconnect& how);
 
-  // Reads the timeout, and tests the privilege to set it. Changes nothing.
+  // Reads the timeouts, and tests the privilege to set them. Changes nothing. Empty if none is to be lowered.
   [[nodiscard]] std::string lowering_check() const;
-  // From the answer to that; nothing when the timeout cannot or need not be lowered.
-  [[nodiscard]] static std::optional<std::uint32_t> timeout_to_lower(const mysql::StatementResults& answer);
+  // Takes the answer to that. Without it, no timeout is lowered.
+  void take_timeouts(const mysql::StatementResults& answer);
 
-  // With a timeout: lowers it in the first statement, and restores it in the last.
-  [[nodiscard]] std::string statements(std::optional<std::uint32_t> timeout) const;
+  // Unless restore() is empty, the first statement lowers the timeouts and the last one restores them.
+  [[nodiscard]] std::string statements() const;
   [[nodiscard]] std::string start() const { return "START" + receiver_; }
-  [[nodiscard]] std::string restore(std::uint32_t timeout) const;
+  [[nodiscard]] std::string restore() const { return assignments(&Timeout::original); }
 
   // How long the new attempt may take before it counts as failed, given how long the statements took.
-  [[nodiscard]] Duration connect_limit(Duration usual, Duration took,
-                                       std::optional<std::uint32_t> timeout) const noexcept;
+  [[nodiscard]] Duration connect_limit(Duration usual, Duration took) const noexcept;
 
  private:
+  struct Timeout {
+    std::string variable;
+    std::chrono::seconds lowered;
+    std::chrono::seconds original{0};
+
+    [[nodiscard]] bool is_lowered() const noexcept { return lowered < original; }
+  };
+
+  [[nodiscard]] std::string assignments(std::chrono::seconds Timeout::* value) const;
+  [[nodiscard]] bool shortens_attempt() const noexcept { return has_net_timeout_ && timeouts_.back().is_lowered(); }
+
   bool is_mariadb_;
+  bool has_net_timeout_;  // it is the last of timeouts_
   std::string receiver_;  // what follows STOP and START
-  std::string variable_;
+  std::vector<Timeout> timeouts_;
 };
 
 }  // namespace topology

@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "core/network_time.hpp"
 #include "core/pause.hpp"
 #include "detection/contact.hpp"
 #include "mysql/decode.hpp"
@@ -72,6 +73,7 @@ void ReplicaWatch::begin_suspicion(Clock::time_point began) {
   reconnected_.reset();
   reconnect_wanted_.reset();
   reconnect_if_waiting_ = false;
+  has_missed_verdict_ = false;
   memory_.begin_suspicion(connect_limit());
   look_now();
 }
@@ -117,6 +119,10 @@ void ReplicaWatch::reconnect_if_waiting() {
 void ReplicaWatch::leave_alone() noexcept {
   reconnect_wanted_.reset();
   start_owed_.clear();
+  has_missed_verdict_ = memory_.word() == ReplicaTestimony::Word::silent;
+  if (has_missed_verdict_) {
+    reconnected_.reset();
+  }
 }
 
 bool ReplicaWatch::is_reconnecting() const noexcept {
@@ -240,26 +246,30 @@ void ReplicaWatch::take(const std::vector<ReplicationChannel>& channels, Clock::
 // All statements go in one round trip, so that the server finishes them even if this process stops.
 asio::awaitable<void> ReplicaWatch::restart_receiver() {
   const auto how = std::exchange(reconnect_wanted_, std::nullopt).value_or(Reconnect{});
-  const ReceiverRestart restart(version_, channel_ ? channel_->name : "");
+  ReceiverRestart restart(version_, channel_ ? channel_->name : "", how);
   const auto began = Clock::now();
-  const auto deadline = began + restart_limit;
+  // A STOP that was given up would still take effect, in the middle of the recovery.
+  const bool awaits_attempt =
+      version_.has_uninterruptible_connect() && channel_ && channel_->io_thread == ThreadState::other;
+  const auto deadline = began + (awaits_attempt ? longest_connection_attempt : restart_limit);
   restarting_ = true;
   // A host that freezes is silent after a second, whatever it was asked.
   session_->set_liveness_interval(
       std::chrono::ceil<std::chrono::milliseconds>(std::max<Clock::duration>(answer_limit / 2, 2 * connect_time_)));
-  std::optional<std::uint32_t> timeout;
-  if (restore_owed_.empty() && (version_.is_mariadb() || how.precedes_recovery)) {
-    auto question = restart.lowering_check();
-    const auto value = co_await session_->query(std::move(question), deadline);
-    timeout = value ? ReceiverRestart::timeout_to_lower(*value) : std::nullopt;
+  if (auto question = restart.lowering_check(); restore_owed_.empty() && !question.empty()) {
+    const auto timeouts = co_await session_->query(std::move(question), deadline);
+    if (timeouts) {
+      restart.take_timeouts(*timeouts);
+    }
   }
-  auto statements = restart.statements(timeout);
+  auto statements = restart.statements();
   const auto answer = co_await session_->query(std::move(statements), deadline);
   restarting_ = false;
   if (!answer || answer->failure) {
-    const bool may_have_stopped = !answer || answer->results.size() > (timeout ? 1U : 0U);
+    const auto restore = restart.restore();
+    const bool may_have_stopped = !answer || answer->results.size() > (restore.empty() ? 0U : 1U);
     start_owed_ = may_have_stopped ? restart.start() : "";
-    restore_owed_ = timeout ? restart.restore(*timeout) : restore_owed_;
+    restore_owed_ = restore.empty() ? restore_owed_ : restore;
   }
   if (!answer) {
     session_.reset();
@@ -269,7 +279,7 @@ asio::awaitable<void> ReplicaWatch::restart_receiver() {
   session_->set_liveness_interval(std::chrono::milliseconds(0));
   if (!answer->failure) {
     const auto usual = std::max<Clock::duration>(connect_limit(), how.connect_limit);
-    memory_.reconnecting(age(), restart.connect_limit(usual, Clock::now() - began, timeout));
+    memory_.reconnecting(age(), restart.connect_limit(usual, Clock::now() - began));
   }
 }
 

@@ -16,12 +16,6 @@
 
 namespace topology {
 
-// How a replica is made to reconnect.
-struct Reconnect {
-  std::chrono::milliseconds connect_limit{0};  // its attempt gets at least so long before it counts as failed
-  bool precedes_recovery = false;              // if the attempt fails, a recovery stops the receiver next
-};
-
 // Looks now and then as long as nothing is suspected, so that a loss can be told from an old one. Confined to the
 // context's executor. Its coroutine keeps it until the look under way has ended.
 class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
@@ -51,6 +45,8 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   void reconnect_if_waiting();
   // A recovery has begun: its threads are no longer touched.
   void leave_alone() noexcept;
+  // It was silent then, so its connection to the master is untested.
+  [[nodiscard]] bool has_missed_verdict() const noexcept { return has_missed_verdict_; }
   // It was told to, and its attempt may still succeed.
   [[nodiscard]] bool is_reconnecting() const noexcept;
   // For how long it has been connecting anew; nothing when it was not told to.
@@ -100,6 +96,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   std::optional<Clock::time_point> reconnected_;
   std::optional<Reconnect> reconnect_wanted_;
   bool reconnect_if_waiting_ = false;
+  bool has_missed_verdict_ = false;
   bool restarting_ = false;
   // What a restart may have left undone; empty when nothing.
   std::string start_owed_;

@@ -79,6 +79,7 @@ void MasterWatch::judge() {
   if (undecided) {
     let_replicas_reconnect();
   }
+  test_returned_replicas(seen);
   judge_after(pace);
   report(seen);
 }
@@ -120,6 +121,7 @@ void MasterWatch::let_replicas_reconnect() {
   const bool keeps_connections =
       suspicion_->cause == Suspicion::Cause::host_responded && suspicion_->is_newest_attempt(Contact::timed_out);
   const Reconnect how{.connect_limit = is_first ? trial_time : milliseconds(0),
+                      .is_source_suspected = true,
                       .precedes_recovery = is_ping_unanswered && master_.patience <= silence_limit()};
   for (const auto& replica : replicas_) {
     const auto word = replica->testimony().word;
@@ -129,6 +131,23 @@ void MasterWatch::let_replicas_reconnect() {
       if (is_first) {
         return;
       }
+    }
+  }
+}
+
+// A recovery that lacked a replica is repeated when that returns. Its old connection would make the master seem alive
+// until replica_net_timeout, so it is tested as the others were.
+void MasterWatch::test_returned_replicas(const FailureEvidence& evidence) {
+  using Word = ReplicaTestimony::Word;
+  const auto says = [&](Word word) { return std::ranges::count(evidence.replicas, word, &ReplicaTestimony::word) > 0; };
+  const bool is_recovering = !keeps_confirmations_.expired();
+  if (context_->policy.replica_reconnect != ReplicaReconnect::when_in_doubt || is_recovering ||
+      !says(Word::lost_newly) || says(Word::receives)) {
+    return;
+  }
+  for (const auto& replica : replicas_) {
+    if (replica->has_missed_verdict() && replica->testimony().word == Word::connected && replica->can_reconnect()) {
+      replica->reconnect({.is_source_suspected = true, .precedes_recovery = true});
     }
   }
 }

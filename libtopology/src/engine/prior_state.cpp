@@ -67,7 +67,8 @@ mysql::Changes changes_to_restore(const JournaledReplica& prior, const Touched& 
     changes.emplace_back(mysql::StartThreads{prior.channel, Threads::applier});
   }
   if ((touched.source || touched.receiver) && is_started(prior.io_thread)) {
-    changes.emplace_back(mysql::StartThreads{prior.channel, Threads::receiver});
+    changes.emplace_back(
+        mysql::StartThreads{.channel = prior.channel, .threads = Threads::receiver, .source_may_be_silent = true});
   }
   if (switches_applier && !applied) {
     changes.emplace_back(mysql::StopThreads{prior.channel, Threads::applier});

@@ -214,6 +214,21 @@ std::optional<Point> replication_timers(const JudgedServer& server) {
              timeout.count() % 2 * 5));
 }
 
+std::optional<Point> slow_receiver_stop(const JudgedServer& server) {
+  const auto* const channel = server.instance.primary_channel();
+  // The remedy deletes the relay log, so it is not shown in an outage.
+  if (server.settings == nullptr || channel == nullptr || !channel->is_replicating() ||
+      !server.instance.version.has_uninterruptible_connect() ||
+      server.settings->replica_net_timeout <= std::chrono::seconds(10)) {
+    return std::nullopt;
+  }
+  return point(Severity::note, Kind::replication_timers,
+               format("if it is reconnecting to a silent master, a failover waits for up to slave_net_timeout ({} s)",
+                      server.settings->replica_net_timeout.count()),
+               "while the master is up, and on one replica at a time: stop its replication, set slave_net_timeout = 10 "
+               "(also in its option file), run CHANGE MASTER TO MASTER_HEARTBEAT_PERIOD = 5, and start it again");
+}
+
 std::optional<Point> optional_grants(const JudgedServer& server) {
   if (server.settings == nullptr || server.settings->optional_grants.empty()) {
     return std::nullopt;
@@ -300,7 +315,7 @@ std::vector<Point> judge_settings(const JudgedServer& server) {
   std::vector<Point> points;
   for (const Rule rule : {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas,
                           semi_sync_timeout, semi_sync_wait_no_replica, semi_sync_wait_point, sync_binlog, crash_safety,
-                          replication_timers, not_receiving, events_on_replica, optional_grants}) {
+                          replication_timers, slow_receiver_stop, not_receiving, events_on_replica, optional_grants}) {
     if (auto found = rule(server)) {
       found->instance = server.instance.key;
       points.push_back(*std::move(found));

@@ -169,3 +169,20 @@ TEST_CASE("A semi-sync master falls silent together with one of its replicas") {
   CHECK_FALSE(detection.dead.back().judgement.is_proven);
   CHECK(timeout() == timeout_before);
 }
+
+TEST_CASE("A replica that returns with its old connection does not keep a silent master alive") {
+  auto layout = of_flavour(sandbox::star(3));
+  layout.timers = sandbox::server_default_timers;
+  sandbox::Topology servers(layout);
+  Detection detection(sandbox::recovery_account());
+  detection.watch(first_of(servers));
+  servers[2].freeze();
+  servers.master().freeze();
+  REQUIRE(detection.wait([&] { return !detection.dead.empty(); }));
+  servers[2].thaw();
+  const auto is_confirmed_by_both = [&] {
+    const auto judgement = detection.loop.run(detection.detector.investigate(key_of(servers[0]), in(5s)));
+    return judgement.verdict == FailureVerdict::dead && judgement.answering_replicas.size() == 2;
+  };
+  CHECK(support::wait_until(is_confirmed_by_both, 20s));
+}

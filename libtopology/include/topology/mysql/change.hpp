@@ -86,6 +86,8 @@ enum class ReplicationThreads { receiver, applier, both };
 struct StartThreads {
   std::string channel;
   ReplicationThreads threads = ReplicationThreads::both;
+  // Shortens the receiver's first attempt to connect on a server with has_uninterruptible_connect().
+  bool source_may_be_silent = false;
 };
 
 struct StopThreads {

@@ -77,10 +77,12 @@ mysql::Deadline ReplicaSession::statement_deadline() const {
 
 // A receiver that looks up the name of its source cannot be interrupted, and a silent name server keeps it for long.
 std::chrono::milliseconds ReplicaSession::stop_timeout() const {
-  constexpr std::chrono::milliseconds look_up_limit{30'000};
+  constexpr std::chrono::seconds look_up_limit{30};
+  const std::chrono::milliseconds limit =
+      contender_.state.version.has_uninterruptible_connect() ? longest_connection_attempt : look_up_limit;
   const auto* now = channel();
   const bool is_connecting = now != nullptr && now->io_thread == ThreadState::other;
-  return is_connecting ? std::max(options_.statement_timeout, look_up_limit) : options_.statement_timeout;
+  return is_connecting ? std::max(options_.statement_timeout, limit) : options_.statement_timeout;
 }
 
 const ReplicationChannel* ReplicaSession::channel() const noexcept {
