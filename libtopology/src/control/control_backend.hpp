@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
+#include <optional>
 #include <vector>
 
 #include "control/control_statements.hpp"
@@ -29,6 +30,12 @@ struct Applied {
   BinlogCoordinates coordinates{};
 };
 
+// How far a server got with statements that were sent together.
+struct Executed {
+  std::size_t count = 0;
+  std::optional<Error> refusal{};  // of the next statement; the rest was not executed
+};
+
 // One call at a time; the terms are those of ServerControl.
 class ControlBackend {
  public:
@@ -50,13 +57,21 @@ class ControlBackend {
   virtual Answer<bool> wait(Applied wanted, Deadline deadline) = 0;
   // A server executes the statements; a model takes the effect of the change, which outlives the call.
   virtual Answer<void> execute(const Change& change, ControlStatements statements, Deadline deadline) = 0;
+  // The same in exactly one round trip.
+  virtual Answer<Executed> execute_until_refused(const Change& change, ControlStatements statements,
+                                                 Deadline deadline) = 0;
+
+  void announce(const std::string& statement) const {
+    if (on_statement) {
+      on_statement(server.key, statement);
+    }
+  }
 
   ConnectedServer server;
   std::chrono::steady_clock::duration round_trip{};
   decltype(ConnectOptions::on_statement) on_statement;
-  // Client sessions that were ended beside one that could not be. MySQL does not list one as killed while its commit
-  // waits for a semi-sync replica (seen on 9.7).
-  std::vector<std::uint64_t> killed;
+  // The sessions that the last call of end_clients() has listed and not ended. Nothing if it could not list them.
+  std::optional<std::vector<std::uint64_t>> surviving_sessions;
 };
 
 [[nodiscard]] ControlBackend::Answer<ResultSet> ask_one(ControlBackend& backend, ControlStatement statement,
@@ -67,6 +82,8 @@ class ControlBackend {
 [[nodiscard]] ControlStatement client_sessions_statement(const ConnectedServer& server);
 // Rows of client_sessions_statement().
 [[nodiscard]] ControlBackend::Answer<ResultSet> read_client_sessions(ControlBackend& backend, Deadline deadline);
+// See ServerControl::end_client_sessions().
+[[nodiscard]] ControlBackend::Answer<std::size_t> end_clients(ControlBackend& backend, Deadline deadline);
 // Rows of heartbeat_statements().
 [[nodiscard]] ControlBackend::Answer<ResultSet> read_heartbeat_periods(ControlBackend& backend, Deadline deadline);
 [[nodiscard]] std::vector<std::uint64_t> session_ids(const ResultSet& sessions);

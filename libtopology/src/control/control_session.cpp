@@ -178,6 +178,21 @@ asio::awaitable<Result<void>> ControlSession::run(ControlStatements statements, 
   co_return first_error ? Result<void>(*first_error) : Result<void>();
 }
 
+asio::awaitable<Result<Executed>> ControlSession::execute_until_refused(const Change& /*change*/,
+                                                                        ControlStatements statements,
+                                                                        Deadline deadline) {
+  const ControlStatements no_questions;
+  const auto answer = co_await exchange(statements, 0, no_questions, deadline);
+  if (!answer) {
+    co_return session_error(answer.error(), statements);
+  }
+  Executed executed{answer->results.size()};
+  if (answer->failure) {
+    executed.refusal = refused(*answer->failure, statements[executed.count]);
+  }
+  co_return executed;
+}
+
 asio::awaitable<Result<void>> ControlSession::learn_server(Deadline deadline) {
   const auto greeting = parse_server_version(session_->server_version(), "");
   if (greeting.is_binlog_server()) {

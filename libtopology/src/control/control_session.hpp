@@ -33,6 +33,8 @@ class ControlSession final : public ControlBackend {
   Answer<void> execute(const Change& /*change*/, ControlStatements statements, Deadline deadline) override {
     return run(std::move(statements), deadline);
   }
+  Answer<Executed> execute_until_refused(const Change& change, ControlStatements statements,
+                                         Deadline deadline) override;
 
  private:
   explicit ControlSession(std::unique_ptr<Session> session) : session_(std::move(session)) {}

@@ -9,6 +9,7 @@
 
 #include "control/change_source.hpp"
 #include "mysql/dialect.hpp"
+#include "mysql/server_error.hpp"
 
 namespace topology::mysql {
 namespace {
@@ -230,8 +231,8 @@ ControlStatements semi_sync_replica_statements(const VariableNames& variables, b
 }
 
 ControlStatement end_session_statement(std::uint64_t connection_id, Need need) {
-  constexpr unsigned no_such_thread = 1094;
-  return {.text = "KILL " + std::to_string(connection_id), .need = need, .fulfilled_by = {no_such_thread}};
+  return {
+      .text = "KILL " + std::to_string(connection_id), .need = need, .fulfilled_by = {server_errno::no_such_thread}};
 }
 
 ControlStatement client_sessions_statement(const ServerVersion& version, SessionList list) {
@@ -239,12 +240,12 @@ ControlStatement client_sessions_statement(const ServerVersion& version, Session
   const std::string table = list == SessionList::performance_schema ? "performance_schema" : "information_schema";
   // Ending a session of MariaDB that waits for a replica acknowledges its whole commit group, so that clients are told
   // of a success that no replica knows of: by then the others of the group should have no connection any more.
-  const std::string order = version.is_mariadb() ? " ORDER BY STATE LIKE 'Waiting for semi-sync ACK%'" : "";
+  const std::string order = version.is_mariadb() ? " ORDER BY STATE LIKE 'Waiting for semi-sync ACK%', " : " ORDER BY ";
   return {.text = "SELECT ID, USER, HOST, COMMAND, TIME FROM " + table +
                   ".processlist WHERE USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user') "
                   "AND USER NOT LIKE 'mysql.%' AND COMMAND NOT LIKE 'Binlog Dump%' "
                   "AND USER <> LEFT(USER(), CHAR_LENGTH(USER()) - LOCATE('@', REVERSE(USER())))" +
-                  order,
+                  order + "ID DESC",  // sessions of equal length end oldest first
           .need = Need::see_sessions};
 }
 

@@ -14,36 +14,6 @@ namespace asio = boost::asio;
 
 namespace {
 
-void announce(const ControlBackend& backend, const std::string& statement) {
-  if (backend.on_statement) {
-    backend.on_statement(backend.server.key, statement);
-  }
-}
-
-asio::awaitable<Result<std::size_t>> end_clients(ControlBackend& backend, Deadline deadline) {
-  const Change change = EndClientSessions();
-  const auto sessions = co_await read_client_sessions(backend, deadline);
-  if (!sessions) {
-    co_return sessions.error();
-  }
-  announce(backend, "KILL /* each client session */");
-  const auto ids = session_ids(*sessions);
-  auto statements = kill_statements(ids);
-  const auto ended = co_await backend.execute(change, std::move(statements), deadline);
-  if (ended) {
-    co_return ids.size();
-  }
-  // Which of them have ended is known only from a second attempt at each.
-  for (const auto id : ids) {
-    statements = kill_statements({id});
-    const auto killed = co_await backend.execute(change, std::move(statements), deadline);
-    if (killed) {
-      backend.killed.push_back(id);
-    }
-  }
-  co_return ended.error();
-}
-
 ControlStatements statements_of(const ReadAhead& questions, const ConnectedServer& server) {
   auto statements = questions.state ? state_statements(server) : ControlStatements();
   if (questions.log_position) {
@@ -67,7 +37,7 @@ asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change chang
   }
   for (const auto& statement : *statements) {
     if (statement.purpose == Purpose::change) {
-      announce(backend, shown(statement));
+      backend.announce(shown(statement));
     }
   }
   backend.read_ahead(std::move(questions));

@@ -96,7 +96,8 @@ Answer<void> wait_for_applier(ControlBackend& backend, Applied wanted, Deadline 
                        format("{}: not applied within {} ms: {}", backend.server.key, limit.count(), what));
 }
 
-Answer<Texts> busy_sessions(ControlBackend& backend, Deadline deadline) {
+Answer<Texts> busy_sessions(ControlBackend& backend, std::optional<std::vector<std::uint64_t>> among,
+                            Deadline deadline) {
   const auto sessions = co_await read_client_sessions(backend, deadline);
   if (!sessions) {
     co_return sessions.error();
@@ -105,7 +106,7 @@ Answer<Texts> busy_sessions(ControlBackend& backend, Deadline deadline) {
   const auto ids = session_ids(*sessions);
   for (std::size_t i = 0; i < sessions->size(); ++i) {
     const auto command = sessions->row(i).text("COMMAND");
-    if (command != "Sleep" && command != "Killed" && std::ranges::count(backend.killed, ids[i]) == 0) {
+    if (command != "Sleep" && command != "Killed" && (!among || std::ranges::count(*among, ids[i]) > 0)) {
       busy.push_back(describe_session(sessions->row(i)));
     }
   }
@@ -196,7 +197,7 @@ Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
     blockers.push_back("a long write in " + describe_session(writes->row(i)));
   }
   const auto tables = co_await ask_one(backend, std::move(open_tables), deadline);
-  const auto busy = co_await busy_sessions(backend, deadline);
+  const auto busy = co_await busy_sessions(backend, std::nullopt, deadline);
   const auto prepared = co_await ask_one(backend, std::move(xa), deadline);
   if (prepared && !prepared->empty()) {
     blockers.push_back(format("{} prepared XA transactions (XA RECOVER lists them)", prepared->size()));
@@ -364,7 +365,10 @@ Answer<void> ServerControl::wait_for_position(std::string channel, BinlogCoordin
       wait_for_applier(*backend_, {.channel = std::move(channel), .coordinates = std::move(coordinates)}, deadline));
 }
 Answer<Texts> ServerControl::busy_client_sessions(Deadline deadline) {
-  return without_throwing(busy_sessions(*backend_, deadline));
+  return without_throwing(busy_sessions(*backend_, std::nullopt, deadline));
+}
+Answer<Texts> ServerControl::busy_surviving_sessions(Deadline deadline) {
+  return without_throwing(busy_sessions(*backend_, backend_->surviving_sessions, deadline));
 }
 Answer<FailoverSettings> ServerControl::read_failover_settings(Deadline deadline) {
   return without_throwing(failover_settings_of(*backend_, deadline));

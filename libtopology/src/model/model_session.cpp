@@ -234,4 +234,11 @@ ModelSession::Answer<void> ModelSession::execute(const Change& change, ControlSt
   co_return is_alive() ? Result<void>() : Result<void>(lost());
 }
 
+ModelSession::Answer<Executed> ModelSession::execute_until_refused(const Change& change, ControlStatements statements,
+                                                                   Deadline deadline) {
+  const Executed all{statements.size()};
+  const auto done = co_await execute(change, std::move(statements), deadline);
+  co_return done ? Result<Executed>(all) : Result<Executed>(done.error());
+}
+
 }  // namespace topology::mysql

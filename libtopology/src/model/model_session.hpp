@@ -27,6 +27,8 @@ class ModelSession final : public ControlBackend {
   Answer<bool> is_commit_blocked(Deadline deadline) override;
   Answer<bool> wait(Applied wanted, Deadline deadline) override;
   Answer<void> execute(const Change& change, ControlStatements statements, Deadline deadline) override;
+  Answer<Executed> execute_until_refused(const Change& change, ControlStatements statements,
+                                         Deadline deadline) override;
 
  private:
   ModelSession(std::shared_ptr<ServerModel> model, ServerModel::Server& modeled, std::unique_ptr<ControlBackend> real);

@@ -22,6 +22,7 @@ inline constexpr unsigned table_access_denied = 1142;
 inline constexpr unsigned column_access_denied = 1143;
 inline constexpr unsigned unknown_variable = 1193;
 inline constexpr unsigned user_connection_limit = 1203;
+inline constexpr unsigned no_such_thread = 1094;
 inline constexpr unsigned lock_wait_timeout = 1205;
 inline constexpr unsigned specific_access_denied = 1227;
 inline constexpr unsigned client_plugin_missing = 1251;

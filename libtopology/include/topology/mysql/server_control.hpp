@@ -139,11 +139,15 @@ class ServerControl {
   // session was executing may still take effect for a moment.
   [[nodiscard]] boost::asio::awaitable<Result<void>> end_session(std::uint64_t connection_id, Deadline deadline);
 
-  // Ends the sessions of all clients but replicas, this account and the server's own threads, and says how many. Before
-  // read-only on a primary that still lives: otherwise that waits for their commits, and they are told of success.
+  // Ends the sessions of all clients but replicas, this account and the server's own threads, and says how many.
+  // Sessions that begin meanwhile are left alone. It may take several round trips, each of which gets the whole
+  // timeout.
   [[nodiscard]] boost::asio::awaitable<Result<std::size_t>> end_client_sessions(Deadline deadline);
   // Those of them that are executing a statement, for people: "session 12 of root@localhost (Query, 30 s)".
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> busy_client_sessions(Deadline deadline);
+  // The same among the sessions that end_client_sessions() has failed to end. The list alone does not tell them: MySQL
+  // does not show a session as killed while its commit waits for a semi-sync replica (seen on 9.7).
+  [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> busy_surviving_sessions(Deadline deadline);
 
   // "GRANT … TO …" for each privilege that these calls need and the account lacks.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> missing_grants(Deadline deadline);

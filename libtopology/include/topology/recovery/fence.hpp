@@ -15,7 +15,7 @@ namespace topology::recovery {
 
 struct FenceOptions {
   std::chrono::milliseconds statement_timeout{2000};
-  // How long read-only waits for commits under way before a semi-synchronous source stops waiting for replicas.
+  // How long read-only waits for commits under way before their sessions are ended.
   std::chrono::milliseconds commit_patience{200};
 };
 
@@ -37,7 +37,7 @@ boost::asio::awaitable<Result<FenceReport>> fence(mysql::ServerControl& control,
                                                   FenceOptions options);
 }
 
-// One attempt: ends the clients' sessions, makes the server read-only and reads whether it is. After an error the
+// One attempt: makes the server read-only, ends the clients' sessions and reads back the result. After an error the
 // server may still take writes: call it again.
 //
 // A commit that waits for a semi-synchronous replica holds read-only up. MariaDB ends it with its session. MySQL does

@@ -102,7 +102,8 @@ asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()>
   if (!can_be_replaced) {
     co_return false;
   }
-  JournalEntry entry{.step = Step::fence, .instance = key_, .message = "ending its clients' sessions, then read-only"};
+  JournalEntry entry{
+      .step = Step::fence, .instance = key_, .message = "setting read_only and ending its clients' sessions"};
   const bool recorded = co_await context_.begin(std::move(entry));
   if (!recorded) {
     co_return false;

@@ -1,4 +1,4 @@
-// The statement that closes a server, and what helps it when commits hold it up.
+// Sets read_only, and ends the sessions that hold it up.
 #include "topology/recovery/fence.hpp"
 
 #include <boost/asio/steady_timer.hpp>
@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "control/control_backend.hpp"
+#include "core/network_time.hpp"
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "recovery/assessment.hpp"
@@ -19,9 +21,11 @@ using std::chrono::steady_clock;
 
 namespace {
 
-class Closing {
+// read_only is sent first, and keeps new writes out even while it waits. So the sessions to end are a fixed set, and no
+// commit can join the group of a killed session, which MariaDB would acknowledge without a replica (tried on 10.11).
+class Fencing {
  public:
-  Closing(asio::any_io_executor executor, mysql::ServerControl& control, mysql::ConnectOptions connect,
+  Fencing(asio::any_io_executor executor, mysql::ServerControl& control, mysql::ConnectOptions connect,
           FenceOptions options)
       : executor_(std::move(executor)),
         control_(control),
@@ -29,83 +33,99 @@ class Closing {
         options_(options),
         changed_(executor_) {}
 
-  // Opens the second session ahead of time. False if the server has no connection to spare.
-  asio::awaitable<bool> connect_helper() {
-    const auto end = deadline();
-    auto connected = co_await mysql::ServerControl::connect(executor_, connect_, end);
-    if (connected) {
-      helper_ = std::move(*connected);
-    }
-    co_return helper_ != nullptr;
-  }
-
-  [[nodiscard]] std::size_t ended_sessions() const noexcept { return ended_sessions_; }
-
-  // Every task ends by itself: the statement at its deadline, and the help after it.
+  // If the sessions could not be ended in time, read_only is sent once more, with the time that this has shown to take.
   asio::awaitable<Result<void>> run(bool is_semi_sync_source) {
-    std::vector<asio::awaitable<void>> tasks;
-    tasks.push_back(close());
-    tasks.push_back(release_commits(is_semi_sync_source));
-    co_await run_all(std::move(tasks));
-    co_return *closed_;
+    steady_clock::duration timeout =
+        options_.statement_timeout + network_time(Exchange::receiver, control_.round_trip());
+    for (bool is_repeated = false;; is_repeated = true) {
+      const auto begun = steady_clock::now();
+      read_only_.reset();
+      were_ended_in_time_ = false;
+      std::vector<asio::awaitable<void>> tasks;
+      tasks.push_back(set_read_only(begun + timeout));
+      tasks.push_back(release_commits(is_semi_sync_source, begun + timeout));
+      co_await run_all(std::move(tasks));
+      co_await end_sessions();
+      if (*read_only_ || were_ended_in_time_ || is_repeated || !control_.is_alive()) {
+        co_return *read_only_;
+      }
+      timeout += 2 * (steady_clock::now() - begun);
+    }
   }
+
+  FenceReport report;
 
  private:
   [[nodiscard]] mysql::Deadline deadline() const { return steady_clock::now() + options_.statement_timeout; }
+  [[nodiscard]] bool has_helper() const noexcept { return helper_ && helper_->is_alive(); }
 
-  asio::awaitable<void> close() {
-    const auto end = deadline();
-    const auto closed = co_await control_.make_read_only(end);
-    closed_ = closed;
+  asio::awaitable<void> set_read_only(mysql::Deadline end) {
+    const auto done = co_await control_.make_read_only(end);
+    read_only_ = done;
     changed_.cancel();
   }
 
   // Returns at the time, or when the statement has ended.
   asio::awaitable<void> wait_until(steady_clock::time_point time) {
-    if (!closed_) {
+    if (!read_only_) {
       changed_.expires_at(time);
       co_await wait_on(changed_);
     }
   }
 
+  // Without the privilege to end sessions, read_only is still better than nothing.
+  asio::awaitable<void> end_sessions() {
+    auto& session = has_helper() ? *helper_ : control_;
+    const auto end = deadline();
+    const auto ended = co_await session.end_client_sessions(end);
+    report.ended_sessions += ended ? *ended : 0;
+    report.trouble = ended ? "" : ended.error().message();
+  }
+
   // Ending a session also releases its commit from waiting for disk space (tried on MariaDB 10.11; MySQL 8.4 aborts).
-  asio::awaitable<void> release_commits(bool is_semi_sync_source) {
-    const auto patience_ends = steady_clock::now() + options_.commit_patience;
-    co_await wait_until(patience_ends);
-    if (closed_) {
+  asio::awaitable<void> release_commits(bool is_semi_sync_source, mysql::Deadline statement_end) {
+    const auto begun = steady_clock::now();
+    // Until then the statement is certain to be waiting. MySQL takes its limit in whole seconds.
+    const auto pending_until = begun + std::chrono::floor<std::chrono::seconds>(mysql::server_limit(statement_end)) -
+                               network_time(Exchange::answer, control_.round_trip()) - std::chrono::milliseconds(100);
+    auto end = deadline();
+    if (!has_helper()) {  // at once, before the clients that are held up take the last connections
+      auto connected = co_await mysql::ServerControl::connect(executor_, connect_, end);
+      helper_ = connected ? std::move(*connected) : nullptr;
+    }
+    end = begun + options_.commit_patience;
+    co_await wait_until(end);
+    if (read_only_ || !has_helper()) {
       co_return;
     }
-    const auto end = deadline();
-    if (!helper_) {
-      const bool is_connected = co_await connect_helper();
-      if (!is_connected) {
-        co_return;
-      }
-    }
-    auto& helper = *helper_;
-    // Who came before the statement began to wait would be told of success.
-    const auto ended = co_await helper.end_client_sessions(end);
-    ended_sessions_ = ended ? *ended : 0;
+    co_await end_sessions();
     // An idle session that cannot be ended waits for no acknowledgement, and the statement keeps its next write out.
     auto busy = Result<std::vector<std::string>>();
-    if (!ended) {
-      busy = co_await helper.busy_client_sessions(end);
+    if (!report.trouble.empty()) {
+      end = deadline();
+      busy = co_await helper_->busy_surviving_sessions(end);
     }
-    if (!is_semi_sync_source || !busy || !busy->empty() || closed_) {
-      co_return;
+    were_ended_in_time_ = !read_only_ && steady_clock::now() < pending_until;
+    if (is_semi_sync_source && were_ended_in_time_ && busy && busy->empty()) {
+      co_await suspend_semi_sync();
     }
+  }
+
+  // Until the statement has ended.
+  asio::awaitable<void> suspend_semi_sync() {
     mysql::SemiSyncSource role;
-    const auto released = co_await helper.set_semi_sync_source(role, end);
+    auto end = deadline();
+    const auto released = co_await helper_->set_semi_sync_source(role, end);
     if (!released) {
       co_return;
     }
-    while (!closed_) {
+    while (!read_only_) {
       const auto never = steady_clock::time_point::max();
       co_await wait_until(never);
     }
     role.enabled = true;
-    const auto restore_end = deadline();
-    [[maybe_unused]] const auto restored = co_await helper.set_semi_sync_source(role, restore_end);
+    end = deadline();
+    [[maybe_unused]] const auto restored = co_await helper_->set_semi_sync_source(role, end);
   }
 
   asio::any_io_executor executor_;
@@ -113,21 +133,10 @@ class Closing {
   mysql::ConnectOptions connect_;
   FenceOptions options_;
   asio::steady_timer changed_;
-  std::unique_ptr<mysql::ServerControl> helper_;
-  std::size_t ended_sessions_ = 0;      // by the helper
-  std::optional<Result<void>> closed_;  // what the statement came to
+  std::unique_ptr<mysql::ServerControl> helper_;  // null if the server has no connection to spare
+  std::optional<Result<void>> read_only_;         // the result of the statement
+  bool were_ended_in_time_ = false;               // the sessions, while the statement was waiting
 };
-
-// Without the privilege to end sessions read-only is still better than nothing.
-asio::awaitable<void> end_sessions(mysql::ServerControl& control, FenceOptions options, FenceReport& report) {
-  const auto deadline = steady_clock::now() + options.statement_timeout;
-  const auto ended = co_await control.end_client_sessions(deadline);
-  if (ended) {
-    report.ended_sessions += *ended;
-  } else {
-    report.trouble = ended.error().message();
-  }
-}
 
 }  // namespace
 
@@ -147,22 +156,9 @@ asio::awaitable<Result<FenceReport>> detail::fence(mysql::ServerControl& control
   if (!before) {
     co_return before.error();
   }
-  FenceReport report;
-  Closing closing(executor, control, std::move(connect), options);
-  // MariaDB acknowledges a commit that joins the group of a killed session without waiting for a replica (tried on
-  // 10.11). A pending read-only keeps new writes out, so there it precedes the kills.
-  bool closes_first = before->version.is_mariadb() && before->semi_sync.master_status && !before->read_only;
-  if (closes_first) {
-    closes_first = co_await closing.connect_helper();
-  }
-  if (!closes_first) {
-    co_await end_sessions(control, options, report);
-  }
-  const auto closed = co_await closing.run(before->semi_sync.master_enabled);
-  if (closes_first) {
-    report.ended_sessions = closing.ended_sessions();
-    co_await end_sessions(control, options, report);
-  }
+  Fencing fencing(executor, control, std::move(connect), options);
+  const auto closed = co_await fencing.run(before->semi_sync.master_enabled);
+  auto report = std::move(fencing.report);
   const auto look_deadline = steady_clock::now() + options.statement_timeout;
   if (!closed) {
     auto error = closed.error();
