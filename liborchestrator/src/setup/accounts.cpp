@@ -77,7 +77,7 @@ std::vector<std::string> topology_privileges(Cluster& cluster, const Options& op
   const auto& master = cluster.master();
   auto privileges = topology::supervisor::least_privileges(master.version);
   if (uses_clone(cluster, options)) {
-    privileges.insert(privileges.end(), {"BACKUP_ADMIN", "CLONE_ADMIN"});
+    std::ranges::copy(topology::supervisor::clone_privileges(), std::back_inserter(privileges));
   }
   if (const auto events =
           cluster.query(master.key, "SELECT 1 FROM information_schema.EVENTS WHERE STATUS = 'ENABLED' LIMIT 1");

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "setup/files.hpp"
+#include "topology/supervisor/recommendations.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
@@ -69,7 +70,17 @@ std::string describe_servers(const Cluster& cluster, const Options& options) {
   return text;
 }
 
-std::string describe_rebuild(const Cluster& cluster, const Options& options) {
+std::string describe_clone_limits(Cluster& cluster) {
+  const auto tables = cluster.query(cluster.master().key, topology::supervisor::unclonable_tables_query());
+  if (!tables) {
+    return ".\nThe storage engines could not be checked: " + log_text(tables.error().message());
+  }
+  return tables->empty()
+             ? ""
+             : ".\nA rebuild will be refused: " + log_text(topology::supervisor::describe_unclonable(*tables));
+}
+
+std::string describe_rebuild(Cluster& cluster, const Options& options) {
   if (options.rebuild == Rebuild::off) {
     return "not prepared";
   }
@@ -79,11 +90,11 @@ std::string describe_rebuild(const Cluster& cluster, const Options& options) {
       : cluster.master().version.is_mariadb()
           ? "It uses mariadb-backup over SSH; orchestrator-rebuild-mariadb --help says what each host needs"
           : "These servers have no CLONE, so set RebuildProcesses";
-  return fmt::format("{}. {}",
+  return fmt::format("{}. {}{}",
                      options.rebuild == Rebuild::automatic ? "automatic for an old master, if no client was told of "
                                                              "its extra transactions; they are saved to a file first"
                                                            : "on request; the alternative is --rebuild auto",
-                     method);
+                     method, uses_clone(cluster, options) ? describe_clone_limits(cluster) : "");
 }
 
 bool needs_restart(const std::vector<ServerSetting>& lines) {

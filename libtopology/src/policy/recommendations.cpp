@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "control/copy_questions.hpp"
 #include "control/privileges.hpp"
 #include "policy/readiness_rules.hpp"
 #include "recovery/assessment.hpp"
@@ -20,6 +21,18 @@ std::vector<std::string> least_privileges(const ServerVersion& version) {
 std::vector<std::string> event_privileges(const ServerVersion& version) {
   const std::string both(mysql::privilege_for(mysql::Need::events, version));
   return {both.substr(0, both.find(", ")), both.substr(both.find(", ") + 2)};
+}
+
+std::vector<std::string> clone_privileges() {
+  return {"BACKUP_ADMIN", "CLONE_ADMIN", std::string(mysql::table_list_privilege)};
+}
+
+std::string unclonable_tables_query() {
+  return mysql::unclonable_tables_query();
+}
+
+std::string describe_unclonable(const mysql::ResultSet& tables) {
+  return mysql::describe_unclonable(tables);
 }
 
 // One rule names one setting at a time, so the server is judged again as it will be.

@@ -47,6 +47,16 @@ TEST_CASE("a diverged MySQL master is cloned only after its transactions have be
   for (const std::size_t each : {0U, 1U}) shop[each].execute("INSTALL PLUGIN clone SONAME 'mysql_clone.so'");
   const auto uuid = shop[0].query("SELECT @@server_uuid").scalar();
   CHECK_THAT(shop.order("rebuild", {1}, "?accept-data-loss=true"), Contains("neither a replica nor an old master"));
+  shop[1].execute("CREATE TABLE app.old (id INT PRIMARY KEY) ENGINE = MyISAM");
+  const auto forced = [&] { return shop.order("rebuild", {0}, "?accept-data-loss=true&force=true&dry-run=true"); };
+  CHECK_THAT(forced(), Contains("GRANT SHOW VIEW ON *.* TO 'recovery'@'%'"));
+  shop[1].execute("GRANT SHOW VIEW ON *.* TO recovery");
+  shop[1].execute("SET GLOBAL partial_revokes = ON");
+  shop[1].execute("REVOKE SHOW VIEW ON app.* FROM recovery");
+  CHECK_THAT(forced(), Contains("cannot list the tables"));
+  shop[1].execute("GRANT SHOW VIEW ON *.* TO 'recovery'@'%'");
+  CHECK_THAT(forced(), Contains("leaves out the rows of app.old (MyISAM);"));
+  shop[1].execute("ALTER TABLE app.old ENGINE = InnoDB");
   CHECK_THAT(shop.order("rebuild", {0}), Contains("would destroy transactions") && Contains(uuid + ":"));
   CHECK_THAT(
       shop.order("rebuild", {0}, "?accept-data-loss=true&dry-run=true"),
@@ -170,7 +180,7 @@ TEST_CASE("a diverged MariaDB master is rebuilt by a hook, whose result is verif
 
   shop[0].execute("RESET MASTER");
   CHECK_THAT(shop.order("rebuild", {0}), Contains("no GTIDs to compare"));
-  CHECK_THAT(shop.order("rebuild", {0}, "?accept-data-loss=true"), Contains("cannot be compared"));
+  CHECK_THAT(shop.order("rebuild", {0}, "?accept-data-loss=true"), Contains("is not known: a restored copy"));
 
   // As after a restore from mariadb-backup: the donor's rows, an empty binary log, and gtid_slave_pos.
   std::ofstream(script) << "export MYSQL_PWD='" << sandbox::root_account().password << "'\n"

@@ -132,6 +132,41 @@ TEST_CASE("Three commands protect a MySQL cluster", "[.][mysql]") {
   check_three_commands(sandbox::Flavour::mysql);
 }
 
+TEST_CASE("a restored copy of a MariaDB master is attached only when its position has been set") {
+  const std::size_t donor_number = GENERATE(0U, 1U);  // the second was a replica once
+  CAPTURE(donor_number);
+  Newcomer user(sandbox::Flavour::mariadb, {"binlog-format=MIXED"});
+  auto& donor = user.cluster.servers[donor_number];
+  REQUIRE(user.setup({"--account", "guard", "--apply"}).exit_status == 0);
+  user.start_node(user.here + "/out");
+  user.cluster.servers[0].execute("CREATE TABLE app.balance SELECT 0 AS amount");
+  REQUIRE(user.shows("status", "semi-sync  yes"));
+  if (donor_number > 0) REQUIRE(user.shows("switchover shop " + donor.endpoint(), " is now the master"));
+  donor.execute("UPDATE app.balance SET amount = amount + 100");
+
+  sandbox::Server copy(donor.programs(), user.here, {.name = "copy", .server_id = 4711, .settings = {"read-only"}});
+  const auto data = copy.directory() / "data";
+  std::filesystem::remove_all(data);
+  const auto* const script =
+      "mariadb-backup --defaults-file=$0/my.cnf --socket=$0/mysqld.sock --user=root --backup --target-dir=$1 && "
+      "mariadb-backup --no-defaults --prepare --target-dir=$1 && printf %s $(cut -f3 $1/*_binlog_info)";
+  const auto backup = e2e::run(
+      {{"/bin/sh", "-c", script, donor.directory(), data}, {{"MYSQL_PWD", sandbox::root_account().password}}, 60s});
+  INFO(backup.errors);
+  REQUIRE(backup.exit_status == 0);
+  copy.start();
+  donor.execute("UPDATE app.balance SET amount = amount + 1");
+
+  REQUIRE(user.shows("discover " + copy.endpoint(), ""));
+  const auto attach = "attach-replica " + copy.endpoint() + " " + donor.endpoint();
+  REQUIRE(user.shows(attach + " --force 2>&1; test $? != 0", "SET GLOBAL gtid_slave_pos"));
+  CHECK(sandbox::replication_status(copy).empty());
+  copy.execute("SET GLOBAL gtid_slave_pos = '" + backup.output + "'");
+  REQUIRE(user.shows(attach, donor.endpoint()));
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(copy, donor); }, patience));
+  CHECK(copy.query("SELECT amount FROM app.balance").scalar() == "101");
+}
+
 TEST_CASE("setup does not demote a master that replicates from another cluster") {
   Newcomer user(sandbox::Flavour::mariadb);
   auto& servers = user.cluster.servers;
@@ -154,6 +189,7 @@ TEST_CASE("setup stops before GTIDs would break an application", "[.][mysql]") {
   }
   master.execute("CREATE TABLE app.log (id INT) ENGINE = MyISAM");
   master.execute("CREATE TABLE app.orders (id INT)");
+  CHECK_THAT(user.setup({"--account", "guard"}).output, Contains("leaves out the rows of app.log (MyISAM);"));
   auto application = master.connect(sandbox::root_account());
   auto first = std::async(std::launch::async, [&] { return user.run_setup({"--account", "guard", "--apply"}); });
   while (first.wait_for(100ms) != std::future_status::ready) {

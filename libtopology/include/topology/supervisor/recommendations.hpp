@@ -6,6 +6,7 @@
 
 #include "topology/instance.hpp"
 #include "topology/mysql/failover_settings.hpp"
+#include "topology/mysql/result_set.hpp"
 #include "topology/supervisor/readiness.hpp"
 
 namespace topology::supervisor {
@@ -14,6 +15,12 @@ namespace topology::supervisor {
 [[nodiscard]] std::vector<std::string> least_privileges(const ServerVersion& version);
 // Those that it needs as well if scheduled events are to follow the master.
 [[nodiscard]] std::vector<std::string> event_privileges(const ServerVersion& version);
+// Those for a rebuild by CLONE.
+[[nodiscard]] std::vector<std::string> clone_privileges();
+
+// A query for the tables that rule out a rebuild by CLONE, and the sentence for its rows; "" without rows.
+[[nodiscard]] std::string unclonable_tables_query();
+[[nodiscard]] std::string describe_unclonable(const mysql::ResultSet& tables);
 
 // Whether a failover could get a transaction that only this replica has received, so that it should be a semi-sync
 // replica. Pure.

@@ -1,6 +1,5 @@
 // Replaces a server's data with a copy of its master's. All that can be checked is checked before the data is
 // destroyed.
-#include "control/privileges.hpp"
 #include "core/pause.hpp"
 #include "engine/acknowledgements.hpp"
 #include "operations/accounts.hpp"
@@ -9,6 +8,7 @@
 #include "operations/moves.hpp"
 #include "operations/rejoin/attachment.hpp"
 #include "operations/rejoin/comparison.hpp"
+#include "operations/rejoin/copy_checks.hpp"
 #include "operations/rejoin/export_command.hpp"
 #include "operations/rejoin/saved_transactions.hpp"
 #include "recovery/transactions.hpp"
@@ -41,31 +41,6 @@ Done check_roles(Operation& operation, Server& server, Server& master) {
     }
   }
   co_return Result<void>();
-}
-
-Done check_clone(Server& server, std::string_view privilege) {
-  if (server.state.version.is_mariadb() || server.state.version.number < VersionNumber{8, 0, 17}) {
-    co_return refusal(
-        "{} has no CLONE statement; set RebuildProcesses to a command that restores a backup, such as "
-        "orchestrator-rebuild-mariadb",
-        server.key());
-  }
-  const auto plugin = co_await server.ask(&ServerControl::read_variable, "clone_max_concurrency");
-  if (!plugin && is_from_server(plugin.error())) {
-    co_return refusal(
-        "the clone plugin is not loaded on {}; run INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or set "
-        "RebuildProcesses",
-        server.key());
-  }
-  const std::string question = "SHOW GRANTS";
-  const auto grants = co_await server.ask(&ServerControl::select, question, question);
-  if (!plugin || !grants) {
-    co_return plugin ? grants.error() : plugin.error();
-  }
-  co_return grants->empty() || mysql::has_privilege(*grants, privilege) ||
-          mysql::has_privilege(*grants, "ALL PRIVILEGES")
-      ? Result<void>()
-      : refusal("the topology account lacks {} on {}", privilege, server.key());
 }
 
 // By the rules of a rejoin, as if the master had the transactions that may be destroyed.
@@ -191,10 +166,7 @@ Done check_rebuild(Operation& operation, Server& server, Server& master, Server&
     done = refusal("the donor {} is not another replica of {}", donor.key(), master.key());
   }
   if (done && !operation.options.rebuilds_by_hook) {
-    done = co_await check_clone(server, "CLONE_ADMIN");
-  }
-  if (done && !operation.options.rebuilds_by_hook) {
-    done = co_await check_clone(donor, "BACKUP_ADMIN");
+    done = co_await check_clone(server, donor);
   }
   if (done) {
     SourceUse use{.by_gtid = false, .is_compared = true};
@@ -351,12 +323,16 @@ Done rebuild(Operation& operation, Server& server) {
   operation.step(recovery::Step::apply, begun, server.key(), format("copying the data of {}", donor.key()));
   auto copy = operation.options.rebuilds_by_hook ? run_rebuild_hooks(operation) : clone(operation, server, donor);
   done = co_await std::move(copy);
-  const bool is_copied = done.has_value();
+  bool is_copied = done.has_value();
   if (done) {
     operation.keep(server);
     operation.step(recovery::Step::apply, begun, server.key(),
                    "waiting for it to restart; start it if it has shut down");
     done = co_await await_restart(operation, server);
+  }
+  if (done && !operation.options.rebuilds_by_hook && !server.connect_options().model) {
+    done = co_await check_storage_engines(server);  // a table may have been created during the copy
+    is_copied = done.has_value();
   }
   if (done) {
     done = co_await attach_copy(operation, server, master, std::move(*attachment));

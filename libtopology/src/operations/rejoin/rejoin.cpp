@@ -9,6 +9,7 @@
 #include "operations/moves.hpp"
 #include "operations/rejoin/attachment.hpp"
 #include "operations/rejoin/comparison.hpp"
+#include "operations/rejoin/copy_checks.hpp"
 #include "operations/rejoin/export_command.hpp"
 #include "operations/rejoin/saved_transactions.hpp"
 #include "recovery/transactions.hpp"
@@ -20,19 +21,34 @@ namespace {
 
 using mysql::ServerControl;
 
-// A MariaDB server that was made from a backup names what it began with only in gtid_slave_pos.
-Done add_backup_position(Server& server) {
-  if (!server.state.version.is_mariadb()) {
-    co_return Result<void>();
-  }
+boost::asio::awaitable<Result<MariadbGtidPosition>> read_slave_position(Server& server) {
   const auto text = co_await server.ask(&ServerControl::read_variable, "gtid_slave_pos");
-  const auto position = text ? MariadbGtidPosition::parse(*text) : text.error();
-  if (!position) {
-    co_return position.error();
+  co_return text ? MariadbGtidPosition::parse(*text) : text.error();
+}
+
+// A MariaDB server that was made from a backup names what it began with only in gtid_slave_pos.
+Done add_backup_positions(const Operation& operation, Server& server, Server& master) {
+  const auto own = co_await read_slave_position(server);
+  const auto other = co_await read_slave_position(master);
+  if (!own || !other) {
+    co_return own ? other.error() : own.error();
   }
-  for (const auto& gtid : recovery::gtids_of(*position)) {
-    server.state.binlog_state.add(gtid);
+  const recovery::SlavePositions positions{*own, *other};
+  const bool has_log = !server.state.binlog_state.empty();
+  // A cluster may have failed over before its first transaction; find_obstacle() checks that.
+  const bool is_first_master =
+      operation.row->kind == Kind::rejoin && operation.row->variant == Variant::plain && own->empty();
+  if (server.state.channels.empty() && !is_first_master &&
+      recovery::may_apply_twice(server.state, master.state, positions)) {
+    const auto stated = co_await check_stated_position(server, master, positions);
+    if (!stated) {
+      co_return stated;
+    }
   }
+  for (const auto& gtid : recovery::gtids_of(*other)) {
+    master.state.binlog_state.add(gtid);
+  }
+  server.state.binlog_state = has_log ? server.state.binlog_state : *own;
   co_return Result<void>();
 }
 
@@ -106,11 +122,8 @@ Done check_joining(Operation& operation, Server& server, Server& master) {
 // The new master last: what it writes meanwhile would look like a loss otherwise.
 Done compare_masters(Operation& operation, Server& old_master, Server& new_master) {
   auto done = co_await new_master.read();
-  if (done) {
-    done = co_await add_backup_position(new_master);
-  }
-  if (done && old_master.state.binlog_state.empty()) {
-    done = co_await add_backup_position(old_master);
+  if (done && old_master.state.version.is_mariadb() && new_master.state.version.is_mariadb()) {
+    done = co_await add_backup_positions(operation, old_master, new_master);
   }
   if (!done) {
     co_return done;

@@ -6,6 +6,7 @@
 
 #include "backlog.hpp"
 #include "control_fixture.hpp"
+#include "topology/operations/run.hpp"
 #include "topology/recovery/lost_replica.hpp"
 #include "wait_until.hpp"
 
@@ -214,6 +215,26 @@ TEST_CASE("a master without an account for replication gets its siblings', or th
   CHECK(report->end == RejoinEnd::rejoined);
   CHECK(support::wait_until([&] { return rows_of(cluster.old_master()) == rows_of(cluster.new_master()); }, 20s));
 }
+
+#ifndef TEST_WITH_MYSQL
+TEST_CASE("an empty MariaDB server is attached without a position") {
+  sandbox::Topology servers(sandbox::star(1));
+  prepare_for_load(servers[0]);
+  Cluster::write(servers[0]);
+  sandbox::Server empty(servers[0].programs(), servers.directory(), {.server_id = 4711, .settings = {"read-only"}});
+  empty.start();
+  topology::operations::Options options;
+  static_cast<RejoinOptions&>(options) = by_recovery_account();
+  options.credentials_query = credentials_query();
+  const auto request = topology::operations::attach_replica(key_of(empty), key_of(servers[0]));
+  const auto report =
+      EventLoop().run(topology::operations::run(request, std::make_shared<const topology::Topology>(), options, {}));
+  INFO(report.message);
+  REQUIRE(report.end == topology::operations::End::done);
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(empty, servers[0]); }, 20s));
+  CHECK(rows_of(empty) == 1);
+}
+#endif
 
 #ifdef TEST_WITH_MYSQL  // which has a certificate by default since 8.0
 TEST_CASE("without a sibling an old master gets the TLS settings that its successor had") {

@@ -1,0 +1,26 @@
+// The questions that tell what a copy of a server contains.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "topology/mysql/result_set.hpp"
+
+namespace topology::mysql {
+
+// MariaDB: one row. `is_set` says that a statement has set gtid_slave_pos since the server started (tried on 10.5,
+// 10.11 and 11.8). `has_tables` is about InnoDB only, whose list needs no privilege on the tables.
+[[nodiscard]] std::string copy_evidence_query();
+
+// MySQL: the tables whose rows CLONE would leave out, as "schema.table (engine)".
+[[nodiscard]] std::string unclonable_tables_query();
+// For people, with the remedy; "" without rows.
+[[nodiscard]] std::string describe_unclonable(const ResultSet& tables);
+
+// The least privilege with which information_schema lists every table. It gives no access to rows.
+inline constexpr std::string_view table_list_privilege = "SHOW VIEW";
+
+// From the rows of SHOW GRANTS.
+[[nodiscard]] bool sees_all_tables(const ResultSet& grants);
+
+}  // namespace topology::mysql

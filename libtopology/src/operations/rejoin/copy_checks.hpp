@@ -1,0 +1,16 @@
+// Refuses a copy of a server that would be incomplete, or whose position is not known.
+#pragma once
+
+#include "engine/operation.hpp"
+#include "recovery/copy_position.hpp"
+
+namespace topology::operations {
+
+// The plugin and the privileges on both servers, and the donor's tables.
+[[nodiscard]] Done check_clone(Server& server, Server& donor);
+// Refuses a server that has a table whose rows CLONE leaves out.
+[[nodiscard]] Done check_storage_engines(Server& server);
+// For a MariaDB server that recovery::may_apply_twice(): refuses it unless its position was set, or it has no data.
+[[nodiscard]] Done check_stated_position(Server& server, Server& source, recovery::SlavePositions positions);
+
+}  // namespace topology::operations
