@@ -1,5 +1,5 @@
 # Compiles each library and each part of the programs as one file (ORCHESTRATOR_UNITY_BUILD), so that Asio's templates are
-# instantiated once for all of its sources. Whoever edits wants it off: a change of one file compiles the whole part.
+# instantiated once for all of its sources.
 # Names in anonymous namespaces must therefore differ within a target.
 option(ORCHESTRATOR_UNITY_BUILD "Compile the source files of each library and program together" OFF)
 
@@ -25,6 +25,11 @@ list(APPEND orchestrator_compiled_alone
   libtopology/src/mysql/${ORCHESTRATOR_MYSQL_CLIENT}_client.cpp tests/sandbox/src/sql.cpp)
 list(TRANSFORM orchestrator_compiled_alone PREPEND "${PROJECT_SOURCE_DIR}/")
 
+# The quick build is also for editing, so it divides the largest targets into units of so many sources.
+set(orchestrator_batch_of_orchestrator_node 19)
+set(orchestrator_batch_of_topology_recovery 36)
+set(orchestrator_batch_of_topology_supervisor 18)
+
 # orchestrator_enable_unity_build(TARGET SOURCE…): all of its sources as one file, except those that are named.
 function(orchestrator_enable_unity_build target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
@@ -40,4 +45,7 @@ function(orchestrator_compile_together target)
     return()
   endif()
   orchestrator_enable_unity_build(${target} ${orchestrator_compiled_alone})
+  if(ORCHESTRATOR_PRECOMPILE AND orchestrator_batch_of_${target})
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE ${orchestrator_batch_of_${target}})
+  endif()
 endfunction()

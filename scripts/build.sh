@@ -32,32 +32,35 @@ show_ninja_progress() {
   done
 }
 
-# light_optimisation DIRECTORY: ON or OFF. OPTIMISE=fully turns it off. Otherwise a configured directory keeps its
-# setting, so that nothing is compiled twice, and a new one has it with OPTIMISE=lightly.
-light_optimisation() {
-  local configured
-  configured=$(sed -n 's/^ORCHESTRATOR_OPTIMISE_LIGHTLY:[A-Z]*=//p' "$1/CMakeCache.txt" 2>/dev/null || true)
-  case ${OPTIMISE:-} in
-    fully) echo OFF ;;
-    lightly) echo "${configured:-ON}" ;;
-    *) echo "${configured:-OFF}" ;;
-  esac
+# configure PRESET: runs CMake if the options have changed. After other changes, ninja runs it.
+configure() {
+  local preset=$1 directory wanted compiler=clang++-19
+  local -a options=() fresh=()
+  directory=$(build_directory "$preset")
+  case $preset in tsan | fuzz) install_packages "${CLANG_PACKAGES[@]}" ;; esac
+  if [[ $preset == quick ]]; then
+    have "$compiler" || compiler=g++ options+=(-DCMAKE_CXX_COMPILER=g++ -DORCHESTRATOR_PRECOMPILE=OFF)
+    # When the compiler changes, CMake empties its cache and forgets the preset.
+    grep -qs "^CMAKE_CXX_COMPILER:.*[=/]$compiler\$" "$directory/CMakeCache.txt" || fresh=(--fresh)
+  fi
+  # A new warning of an untested compiler must not stop the build.
+  [[ $DISTRIBUTION == bookworm ]] || options+=(-DORCHESTRATOR_WARNINGS_AS_ERRORS=OFF)
+  # CMake also looks for optional packages, and reads this variable.
+  wanted="${options[*]} ${RAFT_CONFORMANCE_DIR:-} $(cat "$ROOT/CMakePresets.json" /var/lib/dpkg/status | cksum)"
+  [[ -e $directory/build.ninja && $(cat "$directory/dev-options" 2>/dev/null) == "$wanted" ]] && return 0
+  run_logged "$directory/dev-configure.log" cmake -S "$ROOT" --preset "$preset" "${fresh[@]}" "${options[@]}" ||
+    die "the configuration failed; if something is missing: ./dev setup"
+  printf '%s\n' "$wanted" >"$directory/dev-options"
 }
 
-# [OPTIMISE=fully|lightly] build PRESET [TARGET…]
+# build PRESET [TARGET…]
 build() {
   local preset=$1 directory started log
   shift
   directory=$(build_directory "$preset")
   log="$directory/dev-build.log"
-  case $preset in tsan | fuzz) install_packages "${CLANG_PACKAGES[@]}" ;; esac
   started=$(now)
-  mkdir -p "$directory"
-  local -a options=("-DORCHESTRATOR_OPTIMISE_LIGHTLY=$(light_optimisation "$directory")")
-  # A new warning of an untested compiler must not stop the build.
-  [[ $DISTRIBUTION == bookworm ]] || options+=(-DORCHESTRATOR_WARNINGS_AS_ERRORS=OFF)
-  run_logged "$directory/dev-configure.log" cmake -S "$ROOT" --preset "$preset" "${options[@]}" ||
-    die "the configuration failed; if something is missing: ./dev setup"
+  configure "$preset"
   : >"$log"
   if ! NINJA_STATUS='@%f/%t@ ' ninja -C "$directory" -j "$(job_count)" "$@" 2>&1 </dev/null | show_ninja_progress "$log"; then
     complain "the build failed; from $log:"
@@ -67,11 +70,24 @@ build() {
   say "built $preset in ${directory#"$ROOT"/} ($(seconds_since "$started"))"
 }
 
+# build_and_fetch 'SERVER…' PRESET [TARGET…]: the servers are downloaded while the compiler works.
+build_and_fetch() {
+  local -a servers
+  read -ra servers <<<"$1"
+  fetch_servers "${servers[@]}" > >(grep --line-buffered -v ' is there: ') &
+  local fetching=$!
+  # shellcheck disable=SC2064 # the variable is local
+  trap "kill $fetching 2>/dev/null || true" EXIT
+  (cd "$ROOT" && build "${@:2}")
+  wait "$fetching"
+  trap - EXIT
+}
+
 build_command() {
   local preset=${1:-release}
   (($# > 0)) && shift
-  setup
-  (cd "$ROOT" && OPTIMISE=fully build "$preset" "$@")
+  setup_for "$preset"
+  (cd "$ROOT" && build "$preset" "$@")
   say "programs: ${ROOT}/$(basename "$(build_directory "$preset")")/bin"
 }
 
@@ -111,11 +127,11 @@ bench() {
   (($# > 0)) && shift
   setup --mysql --consul --etcd
   install_packages iproute2 zookeeper
-  (cd "$ROOT" && OPTIMISE=fully build release build.ninja)
+  (cd "$ROOT" && build release build.ninja)
   mapfile -t programs < <(ninja -C "$ROOT/build" -t targets all | sed -n 's#^\(bench/[^/:]*\): CXX_EXECUTABLE.*#\1#p' |
     grep -F -- "$name" || true)
   ((${#programs[@]} > 0)) || die "no benchmark${name:+ has a name like $name}"
-  (cd "$ROOT" && OPTIMISE=fully build release "${programs[@]}")
+  (cd "$ROOT" && build release "${programs[@]}")
   for program in "${programs[@]}"; do
     [[ $program == */consensus_bench ]] && build_bench_peer
     say "$program"

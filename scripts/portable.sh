@@ -78,7 +78,7 @@ package_portable() {
   local file
   setup
   install_packages "${PACKAGE_PACKAGES[@]}" "${PORTABLE_PACKAGES[@]}"
-  (cd "$ROOT" && OPTIMISE=fully build release orchestrator orchestrator-client)
+  (cd "$ROOT" && build release orchestrator orchestrator-client)
   make_portable_packages "$ROOT/build" "$ROOT/build/portable"
   for file in "$ROOT"/build/portable/*; do say "${file#"$ROOT"/}"; done
 }

@@ -29,7 +29,7 @@ using namespace sandbox;
 
 constexpr const char* usage =
     R"(usage: orchestrator-sandbox [--mysql [VERSIONS]|--mariadb VERSIONS] [--servers N]
-                            [--layout two-tiers|chain|star|co-masters] [--hosts] [--consul] [--json]
+                            [--layout two-tiers|chain|star|co-masters] [--hosts [N]] [--consul] [--json]
 Starts real servers on free loopback ports, prints where they are and stays until Ctrl-C, SIGTERM or the end of its
 standard input (unless that is /dev/null); then removes them with all their files.
   --mysql [V]  MySQL instead of MariaDB: 5.7.20, 8.0.33, 8.4.2 or 9 (the default)
@@ -37,7 +37,7 @@ standard input (unless that is /dev/null); then removes them with all their file
                V may be a list such as 8.0.33,8.4.2: one for each server, the master first; the last is for the rest
   --servers N  how many (4)
   --layout L   who replicates from whom (two-tiers)
-  --hosts      each server on an address of its own: 127.0.0.1, 127.0.0.2 …
+  --hosts [N]  each server on an address of its own, from 127.0.0.N on (1)
   --consul     a Consul agent besides
   --json       prints everything, with the accounts, as one line of JSON
 )";
@@ -54,17 +54,17 @@ struct Options {
   std::vector<std::string> versions{};
   std::size_t servers = 4;
   std::string layout = "two-tiers";
-  bool different_hosts = false;
+  std::optional<std::size_t> first_host{};
   bool consul = false;
   bool help = false;
   Output output = Output::text;
 };
 
-std::size_t server_count(const std::string& text) {
+std::size_t number_of(const std::string& option, const std::string& text) {
   std::size_t count = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
   if (error != std::errc{} || end != text.data() + text.size() || count < 1 || count > 250) {
-    throw UsageError("--servers wants a number from 1 to 250, not '" + text + "'");
+    throw UsageError(option + " wants a number from 1 to 250, not '" + text + "'");
   }
   return count;
 }
@@ -97,11 +97,11 @@ Options parse(int argc, char** argv) {
       options.flavour = Flavour::mariadb;
       options.versions = version_list(value());
     } else if (option == "--servers") {
-      options.servers = server_count(value());
+      options.servers = number_of(option, value());
     } else if (option == "--layout") {
       options.layout = value();
     } else if (option == "--hosts") {
-      options.different_hosts = true;
+      options.first_host = i + 1 < argc && argv[i + 1][0] != '-' ? number_of(option, value()) : 1;
     } else if (option == "--consul") {
       options.consul = true;
     } else if (option == "--json") {
@@ -133,7 +133,7 @@ Layout make_layout(const Options& options) {
     if (options.layout == "co-masters") return co_masters(options.servers);
     throw UsageError("unknown layout " + options.layout);
   };
-  Layout layout = options.different_hosts ? on_different_hosts(named()) : named();
+  Layout layout = options.first_host ? on_different_hosts(named(), *options.first_host) : named();
   layout.flavour = options.flavour;
   if (options.versions.size() > layout.nodes.size()) throw UsageError("there are more versions than servers");
   for (std::size_t i = 0; i < layout.nodes.size(); ++i) {
@@ -265,6 +265,7 @@ int run(const Options& options) {
   if (options.consul) consul.emplace(*consul_program.program, ConsulOptions{.cancel = watcher.token()});
   const ConsulAgent* agent = consul ? &*consul : nullptr;
   Topology topology(layout, {.cancel = watcher.token()});
+  for (auto& server : topology.servers()) server.disconnect();
   const std::string login_file = write_login_file(topology);
   switch (options.output) {
     case Output::text:

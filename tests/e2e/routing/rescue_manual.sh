@@ -2,7 +2,7 @@
 # Runs the commands of docs/how-to/rescue.md as they are written, over sshd and sudo:  rescue_manual.sh SOURCE BUILD
 # shellcheck source=tests/kubernetes/network.sh
 source "$1/tests/kubernetes/network.sh"
-for program in "$servers/sshd/usr/sbin/sshd" ssh sudo; do needs "$program" './dev test fetches it'; done
+for program in "$servers/sshd/usr/sbin/sshd" ssh sudo; do needs "$program" './dev test --full fetches it'; done
 
 # block TEXT: the page's code block that has it.
 block() {

@@ -29,7 +29,7 @@ fs::path unpacked_sshd() {
 SshHosts::SshHosts(fs::path directory) : directory_(std::move(directory)) {
   for (const auto& needed : {unpacked_sshd() / "usr/sbin/sshd", fs::path("/usr/bin/ssh"), fs::path("/usr/bin/sudo"),
                              fs::path("/usr/bin/mariadb-backup")}) {
-    if (!fs::exists(needed)) support::skip_test(needed.string() + " is missing; ./dev test fetches it");
+    if (!fs::exists(needed)) support::skip_test(needed.string() + " is missing; ./dev test --full fetches it");
   }
   for (const auto* each : {"default", "sbin", "run/sshd", "run/home"}) fs::create_directories(directory_ / each);
   if (::chown((directory_ / "run/home").c_str(), 4242, 4242) != 0)

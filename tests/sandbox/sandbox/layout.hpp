@@ -53,6 +53,6 @@ struct Layout {
 // The last node replicates from every other on a channel named after it
 [[nodiscard]] Layout multi_source(std::size_t masters);
 // Gives the nodes the addresses 127.0.0.1, 127.0.0.2 …, so that each looks like a host of its own.
-[[nodiscard]] Layout on_different_hosts(Layout layout);
+[[nodiscard]] Layout on_different_hosts(Layout layout, std::size_t first = 1);
 
 }  // namespace sandbox

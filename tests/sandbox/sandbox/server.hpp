@@ -65,6 +65,8 @@ class Server {
   // By root, on a held connection that is renewed when it has ended.
   void execute(const std::string& sql);
   [[nodiscard]] ResultSet query(const std::string& sql);
+  // Closes that connection.
+  void disconnect() { admin_.reset(); }
 
  private:
   void write_configuration(const std::vector<std::string>& settings) const;

@@ -53,9 +53,9 @@ Layout multi_source(std::size_t masters) {
   return layout;
 }
 
-Layout on_different_hosts(Layout layout) {
+Layout on_different_hosts(Layout layout, std::size_t first) {
   for (std::size_t i = 0; i < layout.nodes.size(); ++i) {
-    layout.nodes[i].address = "127.0.0." + std::to_string(i % 250 + 1);
+    layout.nodes[i].address = "127.0.0." + std::to_string((first + i - 1) % 250 + 1);
   }
   return layout;
 }
