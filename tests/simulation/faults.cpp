@@ -1,0 +1,162 @@
+// Faults of hosts, links and the store, and what an operator does.
+#include "faults.hpp"
+
+#include <fmt/format.h>
+
+#include "leader.hpp"
+#include "world/text.hpp"
+
+namespace simulation {
+
+using namespace std::chrono_literals;
+
+std::optional<Host> Faults::find_host(const std::string& target) const {
+  const auto count = world_.servers.size();
+  if (target == "L") return group_.last_leader();
+  if (target.starts_with('N')) return first_node + static_cast<Host>(target[1] - '1');
+  if (const auto step = std::string_view("MABCD").find(target); step < count) return (judge_.writer() + step) % count;
+  const auto number = std::string_view("12345").find(target);
+  return number < count ? std::optional(number) : std::nullopt;
+}
+
+Faults::Hosts Faults::all_hosts() const {
+  Hosts hosts;
+  for (Host host = 0; host < host_count; ++host) {
+    if (host < world_.servers.size() || host >= first_node) hosts.push_back(host);
+  }
+  return hosts;
+}
+
+void Faults::set_state(Host host, HostState state) {
+  starting_.erase(host);
+  world_.set_state(host, state);
+  if (host >= first_node) group_.follow_state(host);
+}
+
+void Faults::start(Host host) {
+  if (world_.state(host) == HostState::frozen) set_state(host, HostState::running);
+  if (world_.state(host) == HostState::running || starting_.contains(host)) return;
+  set_state(host, HostState::down);
+  starting_[host] = world_.now + (host < first_node ? 2500ms : 1500ms);
+}
+
+void Faults::advance() {
+  for (auto at = starting_.begin(); at != starting_.end();) {
+    const auto [host, ready_at] = *at++;
+    if (world_.now < ready_at) continue;
+    trace_(name_of(host) + " has started");
+    set_state(host, HostState::running);
+  }
+}
+
+bool Faults::change_hosts(const std::string& verb, const Hosts& hosts) {
+  for (const auto host : hosts.empty() ? all_hosts() : hosts) {
+    if (verb == "kill") {
+      set_state(host, HostState::down);
+    } else if (verb == "power" || verb == "blackout") {
+      set_state(host, HostState::without_power);
+    } else if (verb == "freeze") {
+      if (world_.state(host) == HostState::running) set_state(host, HostState::frozen);
+    } else if (verb == "start" || verb == "start-all") {
+      start(host);
+    } else {
+      return false;
+    }
+  }
+  return true;
+}
+
+bool Faults::disturb(const std::string& verb, const Hosts& hosts) {
+  if (verb == "isolate" || verb == "cut") {
+    for (const auto other : verb == "cut" ? hosts : all_hosts()) {
+      if (other != hosts.front()) world_.cut(hosts.front(), other);
+    }
+  } else if (verb == "heal") {
+    world_.heal_links();
+  } else if (verb == "election") {
+    group_.transfer_leadership();
+  } else if (verb == "lag") {
+    world_.servers[hosts.front()].applier_lag = 5s;
+  } else if (verb == "slow-store") {
+    group_.store_delay = 300ms;
+  } else if (verb == "slow-publication") {
+    group_.publication_delay = 2s;
+  } else if (verb == "lose-answer") {
+    group_.loses_next_answer = true;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void Faults::execute_on(Host server, const std::string& statements) {
+  if (world_.state(server) != HostState::running) return;
+  const auto session = world_.connect(server, server);
+  session->has_client = false;
+  world_.send(*session, statements);
+  world_.serve(*session);
+}
+
+bool Faults::run_operators_sql(const std::string& verb, Host server) {
+  const auto& own = world_.servers[server];
+  const bool is_running = world_.state(server) == HostState::running;
+  if (verb == "bypass") {
+    if (!is_running || own.process->settings.semi_sync_source == 0) return true;
+    judge_.note_bypass(server);
+    execute_on(server, fmt::format("SET GLOBAL rpl_semi_sync_{0}_enabled = 0; SET GLOBAL rpl_semi_sync_{0}_enabled = 1",
+                                   world_.is_mariadb() ? "master" : "source"));
+  } else if (verb == "delete-relay-log") {
+    if (!is_running || !own.channel || !own.channel->receiver) return true;
+    judge_.note_relay_log_deletion(server);
+    execute_on(server, "STOP REPLICA; RESET REPLICA; START REPLICA");
+  } else if (verb == "relax-flush") {
+    execute_on(server, "SET GLOBAL innodb_flush_log_at_trx_commit = 0");
+  } else if (verb == "stop-applier") {
+    execute_on(server, "STOP REPLICA SQL_THREAD");
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void Faults::run_command(const std::string& verb, const Hosts& hosts) {
+  auto* const voter = group_.leading_voter();
+  // Beside a writable master, set-writeable is meant to make a second writer.
+  if (voter == nullptr || (verb == "set-writeable" && world_.servers[judge_.writer()].is_writable())) return;
+  voter->process.post([voter, leader = voter->leader, verb, hosts] {
+    voter->process.spawn(verb == "remedies" ? Leader::follow_remedies(leader) : Leader::command(leader, verb, hosts));
+  });
+}
+
+void Faults::cause(const Action& action) {
+  const auto& verb = action.verb;
+  Hosts hosts;
+  auto text = verb;
+  for (const auto& target : action.targets) {
+    const auto host = find_host(target);
+    if (!host) return;
+    hosts.push_back(*host);
+    text += " " + name_of(*host);
+  }
+  trace_(text);
+  if (change_hosts(verb, hosts) || disturb(verb, hosts)) return;
+  has_operator_acted_ = true;
+  if (verb.starts_with("stop-")) stopped_replicas_.insert(hosts.front());
+  if (hosts.empty() || !run_operators_sql(verb, hosts.front())) run_command(verb, hosts);
+}
+
+void Faults::heal() {
+  cause({"heal"});
+  cause({"start-all"});
+  group_.store_delay = group_.publication_delay = 2ms;
+  group_.loses_next_answer = false;
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    auto& server = world_.servers[host];
+    server.applier_lag = {};
+    if (server.process) server.process->settings.flush_log_at_commit = 1;
+    if (stopped_replicas_.contains(host) && server.channel && host != judge_.writer())
+      run_command("start-replica", {host});
+  }
+}
+
+}  // namespace simulation

@@ -1,0 +1,77 @@
+// Three orchestrator nodes with a shared store. Raft has simulators of its own, so only its guarantees are simulated.
+#pragma once
+
+#include "configuration/configuration.hpp"
+#include "node_process.hpp"
+#include "topology/discovery.hpp"
+#include "topology/supervisor/master_monitor.hpp"
+#include "topology/supervisor/store.hpp"
+
+namespace simulation {
+
+class Leader;
+
+[[nodiscard]] topology::InstanceKey key_of(Host server);
+
+struct Voter {
+  Voter(World& world, Host host) : process(world, host) {}
+
+  NodeProcess process;
+  std::optional<topology::supervisor::MasterMonitor> monitor;
+  std::shared_ptr<Leader> leader;  // while it believes that it leads
+  Time in_quorum_at{};
+  std::size_t watched_version = 0;  // of the stored topology
+};
+
+struct GroupEvents {
+  std::function<void(Host, const std::string&)> on_log;
+  // After each write of a supervisor. It may cause faults.
+  std::function<void(const std::vector<topology::supervisor::Command>&)> on_stored;
+};
+
+class Group {
+ public:
+  Group(World& its_world, GroupEvents its_events);
+
+  // Runs the nodes that have work, and returns when the next one will.
+  Time run();
+  // Holds elections. Call it with World::advance().
+  void advance();
+  // Starts, kills or suspends the node's process, after World::set_state().
+  void follow_state(Host node);
+  // To the next voter that can lead.
+  void transfer_leadership();
+
+  // Null unless its writes can be committed.
+  [[nodiscard]] Voter* leading_voter() const;
+  [[nodiscard]] Host last_leader() const { return leader_; }
+  [[nodiscard]] bool can_commit(std::uint64_t term) const;
+
+  World& world;
+  GroupEvents events;
+  orchestrator::Configuration configuration;
+  std::unique_ptr<topology::supervisor::OperationStore> store = topology::supervisor::make_memory_store();
+  topology::DiscoveryMemory stored_topology;
+  std::size_t topology_version = 0;
+  Time store_delay{2};
+  Time publication_delay{5};
+  bool loses_next_answer = false;
+
+ private:
+  [[nodiscard]] Voter* voter(Host node) const { return voters_.at(node - first_node); }
+  [[nodiscard]] bool has_quorum(Host node) const;
+  void elect(Host node);
+  void hand_over_if_unfit();
+  void watch_stored_masters(Voter& follower);
+  boost::asio::awaitable<std::vector<topology::VoterView>> ask_voters(Host asker, topology::InstanceKey master,
+                                                                      topology::mysql::Deadline deadline);
+
+  std::deque<Voter> processes_;  // also the killed ones
+  std::array<Voter*, host_count - first_node> voters_{};
+  Host leader_ = first_node;
+  std::uint64_t term_ = 0;
+  Time led_at_{};
+  Time fit_at_{};
+};
+
+}  // namespace simulation

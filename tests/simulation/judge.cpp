@@ -1,0 +1,236 @@
+// Takes from the product only what it has stored.
+#include "judge.hpp"
+
+#include <fmt/format.h>
+
+#include "topology/recovery/certificate_json.hpp"
+#include "world/text.hpp"
+
+namespace simulation {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr Time time_to_notice = 5s;
+
+Rows received_rows(const Server& server) {
+  auto rows = server.rows;
+  if (server.channel) {
+    for (const auto& entry : server.channel->relay_log) rows.set(entry.transaction.row);
+  }
+  return rows;
+}
+
+}  // namespace
+
+bool Judge::is_readable(Host server) const {
+  return group_.leading_voter() != nullptr && world_.reaches(group_.last_leader(), server);
+}
+
+bool Judge::has_all_commits(Host server) const {
+  return (acknowledged_ & ~received_rows(world_.servers[server])).none();
+}
+
+std::vector<Host> Judge::possible_replicas() const {
+  std::vector<Host> found;
+  const auto& master = world_.servers[writer_];
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    const auto& server = world_.servers[host];
+    if (host != writer_ && (received_rows(server) & ~master.rows).none() &&
+        std::ranges::equal(server.logged, master.logged, std::less_equal())) {
+      found.push_back(host);
+    }
+  }
+  return found;
+}
+
+void Judge::advance() {
+  const auto& master = world_.servers[writer_];
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    const auto& server = world_.servers[host];
+    if (!is_readable(host)) unreadable_at_[host] = world_.now;
+    const bool is_receiving = server.channel && server.channel->source == writer_ && server.channel->receiver;
+    if (master.is_writable() && is_receiving && server.channel->receiver->is_semi_sync &&
+        world_.reaches(writer_, host)) {
+      could_acknowledge_at_[{host, server.process->started}] = watched_time_;
+    }
+  }
+  if (!master.is_writable()) return;
+  if (master.process->settings.semi_sync_source == 0) unprotected_at_ = watched_time_;
+  if (!is_readable(writer_)) return;
+  watched_time_ += World::step;
+  std::erase_if(exceptions_,
+                [&](const Exception& each) { return each.writer == writer_ && each.noticed_at < watched_time_; });
+}
+
+// ---- Safety
+// ----------------------------------------------------------------------------------------------------------
+
+void Judge::note_bypass(Host server) {
+  Rows rows;
+  for (const auto& commit : world_.servers[server].process->waiting) rows.set(commit.transaction.row);
+  exceptions_.push_back({"unseen-bypass", rows, server, watched_time_ + 1s});
+  unprotected_at_ = watched_time_;
+}
+
+void Judge::note_relay_log_deletion(Host server) {
+  const auto& replica = world_.servers[server];
+  exceptions_.push_back(
+      {"unseen-relay-log-deletion", received_rows(replica) & ~replica.rows, writer_, watched_time_ + 2s});
+  unprotected_at_ = watched_time_;
+}
+
+bool Judge::is_listed(Host replica) const {
+  const auto& process = world_.servers[replica].process;
+  return record_ && std::ranges::any_of(record_->holders.replicas, [&](const topology::ReplicaProcess& each) {
+           // A replica may die while its acknowledgement is on the way.
+           return each.key == key_of(replica) &&
+                  (!process || std::chrono::abs(each.started - start_of_run - process->started) < 2s);
+         });
+}
+
+std::string Judge::stored(const std::vector<topology::supervisor::Command>& commands) {
+  std::string text;
+  for (const auto& command : commands) {
+    if (const auto* update = std::get_if<topology::supervisor::UpdateRecovery>(&command)) {
+      recoveries_[update->recovery.uid] = update->recovery;
+    }
+    const auto* const save = std::get_if<topology::supervisor::SaveClusterRecord>(&command);
+    if (save == nullptr || save->text.empty()) continue;
+    record_ = topology::supervisor::decode_cluster_record(save->text).value();
+    for (Host host = 0; host < world_.servers.size(); ++host) {
+      if (world_.servers[host].process && is_listed(host))
+        ever_listed_.emplace(host, world_.servers[host].process->started);
+    }
+    const auto& holders = record_->holders;
+    text = fmt::format("writer {}, count {}, baseline '{}', replicas", record_->last_writer().to_string(),
+                       holders.wait_count, holders.baseline.to_string());
+    for (const auto& each : holders.replicas) text += " " + each.key.to_string();
+  }
+  return text;
+}
+
+void Judge::check_record(Host server, const std::vector<Host>& replicas) {
+  if (!record_) return;
+  const auto listed = std::ranges::count_if(replicas, [this](Host each) { return is_listed(each); });
+  const auto row = commits_.back().transaction.row;
+  const auto is_retired = [&](Host each) {
+    const auto& process = world_.servers[each].process;
+    return process && ever_listed_.contains({each, process->started}) && !is_listed(each);
+  };
+  if (!replicas.empty() && std::ranges::all_of(replicas, is_retired)) {
+    exceptions_.push_back({"retired-replica-reconnected", Rows().set(row), server, watched_time_ + time_to_notice});
+  }
+  if (std::ranges::any_of(exceptions_, [&](const Exception& each) { return each.rows.test(row); })) return;
+  if (record_->last_writer() != key_of(server)) {
+    report_("unrecorded-writer",
+            fmt::format("{} commits, and the record names {}", name_of(server), record_->last_writer().to_string()));
+  } else if (listed < record_->holders.wait_count &&
+             !covers(world_.options.vendor, record_->holders.baseline.to_string(), commits_.back().transaction)) {
+    report_("unrecorded-holder", fmt::format("no listed replica has acknowledged a commit of {}", name_of(server)));
+  }
+}
+
+void Judge::report_loss(Host server, Rows missing, std::size_t new_row) {
+  has_lost_commits_ = true;
+  const auto details = fmt::format("{} commits without {} acknowledged rows", name_of(server), missing.count());
+  for (const auto& each : exceptions_) {
+    missing &= ~each.rows;
+    if (missing.none() || (server != writer_ && each.rows.test(new_row)))
+      return report_("exception:" + each.name, details);
+  }
+  report_("lost-commit", details);
+}
+
+void Judge::committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas) {
+  commits_.push_back({transaction, world_.now});
+  acknowledged_.set(transaction.row);
+  check_record(server, replicas);
+  const auto missing = acknowledged_ & ~world_.servers[server].rows;
+  if (missing.any() && !has_lost_commits_) report_loss(server, missing, transaction.row);
+}
+
+void Judge::made_writable(Host server) {
+  writer_ = server;
+  openings_.emplace_back(server, world_.now);
+  if (world_.servers[server].process->settings.semi_sync_source != 0) return;
+  for (const auto host : possible_replicas()) {
+    const auto& channel = world_.servers[host].channel;
+    if (channel && channel->is_applying && world_.reaches(server, host) &&
+        world_.now - unreadable_at_[host] > time_to_notice) {
+      report_("no-semi-sync",
+              fmt::format("{} is made writable without semi-sync, beside {}", name_of(server), name_of(host)));
+    }
+  }
+}
+
+void Judge::check_certificates() {
+  const auto now = start_of_run + world_.now;
+  for (const auto& [uid, recovery] : recoveries_) {
+    const auto stored = topology::recovery::read_certificate(recovery.certificate);
+    const auto certificate = stored ? certificate_at(*stored, now) : topology::recovery::Certificate();
+    if (certificate.verdict != topology::recovery::CertificateVerdict::lossless || certificate.provisional_until)
+      continue;
+    const auto master = server_at(certificate.master.hostname);
+    const auto returned = std::ranges::find_if(openings_, [&](const auto& each) {
+      return each.first == master && start_of_run + each.second > recovery.started_at;
+    });
+    const auto last = std::find_if(commits_.rbegin(), commits_.rend(), [&](const Commit& each) {
+      return each.transaction.origin == master && (returned == openings_.end() || each.at < returned->second);
+    });
+    if (last != commits_.rend() &&
+        !covers(world_.options.vendor, certificate.successor_set.to_string(), last->transaction)) {
+      report_("false-lossless", fmt::format("the successor of {} lacked an acknowledged commit", name_of(master)));
+    }
+  }
+}
+
+// ---- Liveness
+// --------------------------------------------------------------------------------------------------------
+
+std::string Judge::why_not_replaced() const {
+  if (unprotected_at_ && watched_time_ - *unprotected_at_ <= time_to_notice) return "the master may have the only copy";
+  for (const auto& [id, at] : could_acknowledge_at_) {
+    const auto& [host, started] = id;
+    const bool is_intact = is_readable(host) && world_.servers[host].process->started == started;
+    if (host != writer_ && !is_intact && watched_time_ - at <= time_to_notice)
+      return name_of(host) + " may have had the only copy";
+  }
+  for (const auto host : possible_replicas()) {
+    const auto& channel = world_.servers[host].channel;
+    if (is_readable(host) && has_all_commits(host) && channel && channel->source == writer_ && channel->receiver &&
+        channel->is_applying)
+      return "";
+  }
+  return "no running replica has every acknowledged commit";
+}
+
+std::string Judge::why_waiting() const {
+  if (group_.leading_voter() == nullptr) return "the nodes have no majority";
+  if (!is_readable(writer_) || !has_all_commits(writer_)) return why_not_replaced();
+  const auto can_acknowledge = [&](Host host) {
+    const auto& channel = world_.servers[host].channel;
+    return is_readable(host) && world_.reaches(writer_, host) && (!channel || channel->is_applying);
+  };
+  return std::ranges::any_of(possible_replicas(), can_acknowledge) ? "" : "no replica is left to acknowledge";
+}
+
+std::string Judge::defect() const {
+  const auto& master = world_.servers[writer_];
+  if (!master.is_writable()) return "no server is writable";
+  const auto replicas = possible_replicas();
+  for (const auto host : replicas) {
+    auto above = host;
+    for (auto hops = world_.servers.size(); hops > 0 && above != writer_; --hops) {
+      const auto& server = world_.servers[above];
+      if (server.is_connected() && server.channel->is_applying && !server.is_writable()) above = server.channel->source;
+    }
+    if (above != writer_) return name_of(host) + " does not follow the master";
+  }
+  if (replicas.empty()) return "";
+  if (master.process->settings.semi_sync_source == 0) return "semi-sync is off";
+  return has_committed_since(world_.now - 2s) ? "" : "nothing commits";
+}
+
+}  // namespace simulation

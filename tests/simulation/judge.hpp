@@ -1,0 +1,83 @@
+// Checks the promise of "Durability: wait" against what the simulated servers have really done.
+#pragma once
+
+#include <set>
+
+#include "group.hpp"
+#include "policy/cluster_record.hpp"
+
+namespace simulation {
+
+// The invariants and the exceptions are described in docs/develop/simulator.md.
+class Judge {
+ public:
+  using Report = std::function<void(const std::string& name, const std::string& details)>;
+
+  Judge(Group& group, Report report) : group_(group), world_(group.world), report_(std::move(report)) {}
+
+  // Call it with World::advance().
+  void advance();
+  void committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas);
+  void made_writable(Host server);
+  // Returns the cluster's new record for people; "" if the commands have none.
+  std::string stored(const std::vector<topology::supervisor::Command>& commands);
+  // Before an operator's statements that release the waiting commits, or delete the relay log.
+  void note_bypass(Host server);
+  void note_relay_log_deletion(Host server);
+
+  void check_certificates();
+  // Why the cluster may be without commits; "" if it may not.
+  [[nodiscard]] std::string why_waiting() const;
+  // What keeps the healed cluster from being whole; "" if nothing does.
+  [[nodiscard]] std::string defect() const;
+
+  // The server that was last made writable.
+  [[nodiscard]] Host writer() const { return writer_; }
+  [[nodiscard]] bool has_committed_since(Time time) const { return !commits_.empty() && commits_.back().at > time; }
+  [[nodiscard]] bool has_lost_commits() const { return has_lost_commits_; }
+  // The others that have nothing that the writer lacks.
+  [[nodiscard]] std::vector<Host> possible_replicas() const;
+
+ private:
+  using ProcessId = std::pair<Host, Time>;  // with its start
+
+  struct Commit {
+    Transaction transaction;
+    Time at;
+  };
+  // A loss of these rows is a documented limit, unless the leader has had time to notice its cause.
+  struct Exception {
+    std::string name;
+    Rows rows;
+    Host writer;
+    Time noticed_at;  // on watched_time_
+  };
+
+  void check_record(Host server, const std::vector<Host>& replicas);
+  void report_loss(Host server, Rows missing, std::size_t new_row);
+  [[nodiscard]] bool is_listed(Host replica) const;
+  [[nodiscard]] bool is_readable(Host server) const;
+  [[nodiscard]] bool has_all_commits(Host server) const;
+  [[nodiscard]] std::string why_not_replaced() const;
+
+  Group& group_;
+  World& world_;
+  Report report_;
+  Host writer_ = 0;
+  std::vector<Commit> commits_;
+  Rows acknowledged_;
+  bool has_lost_commits_ = false;
+  std::vector<std::pair<Host, Time>> openings_;
+  std::optional<topology::supervisor::ClusterRecord> record_;
+  std::map<std::string, topology::supervisor::Recovery> recoveries_;  // by uid
+  std::set<ProcessId> ever_listed_;
+  std::vector<Exception> exceptions_;
+  std::array<Time, most_servers> unreadable_at_{};
+
+  // Advances only while a leader reaches a writer that can commit. The times below are on this clock.
+  Time watched_time_{};
+  std::map<ProcessId, Time> could_acknowledge_at_;
+  std::optional<Time> unprotected_at_;  // semi-sync was off or bypassed, or a relay log was deleted
+};
+
+}  // namespace simulation

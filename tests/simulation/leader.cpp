@@ -1,0 +1,154 @@
+// Gives the supervisor a store and a publication that take time, and records the topology by the product's rules.
+#include "leader.hpp"
+
+#include "core/pause.hpp"
+#include "settings/fleet_settings.hpp"
+#include "settings/recovery_policies.hpp"
+#include "topology/stored_observation.hpp"
+#include "world/text.hpp"
+
+namespace simulation {
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+using topology::pause_for;
+
+void Leader::start() {
+  const auto executor = voter_.process.context.get_executor();
+  const auto& configuration = group_.configuration;
+  topology::DiscoveryEvents events;
+  events.on_observed = std::bind_front(&Leader::observed, this);
+  discovery_.emplace(executor, orchestrator::discovery_policy(configuration),
+                     orchestrator::probe_settings(configuration), std::move(events));
+  topology::SupervisorPorts ports(*this);
+  ports.publish = [this](const auto&, const auto&) { return publish(); };
+  ports.store_topology = [this] { return store_topology(); };
+  ports.events.on_log = [this](auto, const auto&, const std::string& text) { log(text); };
+  ports.shared_monitor = &*voter_.monitor;
+  ports.hostname = name_of(voter_.process.host);
+  ports.hold = [self = weak_from_this()] { return self.lock(); };
+  supervisor_.emplace(executor, *discovery_, orchestrator::supervisor_policy(configuration), std::move(ports));
+  discovery_->restore(group_.stored_topology);
+  for (Host server = 0; server < group_.world.servers.size(); ++server) discovery_->add_seed(key_of(server));
+  supervisor_->lead();
+  voter_.process.spawn(record(shared_from_this()));
+  voter_.process.spawn(check_readiness(shared_from_this()));
+}
+
+void Leader::stop() {
+  log("is no longer the leader");
+  leads_ = false;
+  voter_.watched_version = 0;
+  supervisor_->stop();
+  discovery_->stop();
+}
+
+asio::awaitable<bool> Leader::await_quorum(Time delay) {
+  co_await pause_for(delay);
+  while (leads_ && !group_.can_commit(term_)) co_await pause_for(50ms);
+  co_return leads_;
+}
+
+Leader::Answer<std::vector<topology::supervisor::Answer>> Leader::apply(
+    std::vector<topology::supervisor::Command> commands) {
+  const bool is_committed = co_await await_quorum(group_.store_delay);
+  if (!is_committed) co_return topology::make_error(topology::Errc::canceled, "this node is not the leader");
+  auto answers = co_await group_.store->apply(commands);
+  group_.events.on_stored(commands);
+  if (std::exchange(group_.loses_next_answer, false))
+    answers = topology::make_error(topology::Errc::timeout, "the store's answer");
+  co_await pause_for(1ms);
+  co_return answers;
+}
+
+Leader::Answer<void> Leader::publish() {
+  co_await pause_for(group_.publication_delay);
+  co_return topology::Result<void>();
+}
+
+void Leader::observed(const topology::Observation& now, const topology::Observation* before) {
+  if (orchestrator::is_worth_recording(now, recorded_[now.key])) unrecorded_.insert(now.key);
+  if (now.instance && (before == nullptr || !before->instance || before->instance->replicas != now.instance->replicas ||
+                       before->instance->read_only != now.instance->read_only)) {
+    supervisor_->fleet_has_changed();
+  }
+}
+
+// Like Recorder, it leaves the other instances as they were stored.
+asio::awaitable<void> Leader::store_topology() {
+  const auto keys = std::exchange(unrecorded_, {});
+  if (keys.empty()) co_return;
+  auto memory = discovery_->memory();
+  std::erase_if(memory.observations, [&](const auto& each) { return !keys.contains(each.key); });
+  const bool is_committed = co_await await_quorum(group_.store_delay);
+  if (!is_committed) co_return;
+  for (const auto& seen : memory.observations) {
+    recorded_[seen.key] = {
+        seen.instance,   seen.warnings, seen.check.last_check_valid, seen.check.last_seen, seen.not_receiving_since,
+        seen.left_master};
+  }
+  memory = topology::memory_from_stored(topology::memory_to_stored(memory)).value();
+  for (const auto& earlier : group_.stored_topology.observations) {
+    if (!keys.contains(earlier.key)) memory.observations.push_back(earlier);
+  }
+  group_.stored_topology = std::move(memory);
+  ++group_.topology_version;
+}
+
+asio::awaitable<void> Leader::record(std::shared_ptr<Leader> self) {
+  const auto recorded = [&](const topology::InstanceKey& key) {
+    const auto& found = self->recorded_[key];
+    return found.instance ? &found : nullptr;
+  };
+  for (auto next_positions = Time(); self->leads_;) {
+    if (const auto now = self->group_.world.now; now >= next_positions) {
+      const auto masters = orchestrator::masters_to_record(*self->discovery_->topology(), recorded);
+      self->unrecorded_.insert(masters.begin(), masters.end());
+      next_positions = now + orchestrator::position_interval;
+    }
+    co_await self->store_topology();
+    co_await pause_for(100ms);
+  }
+}
+
+// As RecoveryWatch does. The supervisor reads some settings only for this.
+asio::awaitable<void> Leader::check_readiness(std::shared_ptr<Leader> self) {
+  while (self->leads_) {
+    [[maybe_unused]] const auto readiness = co_await self->supervisor_->readiness_of_recovered_clusters();
+    co_await pause_for(3s);
+  }
+}
+
+asio::awaitable<void> Leader::command(std::shared_ptr<Leader> self, std::string name, std::vector<Host> servers) {
+  if (!self->leads_) co_return;
+  const auto key = key_of(servers.at(0));
+  if (name == "recover" || name == "force-master-failover") {
+    const topology::supervisor::RecoveryOrder order{.command = name, .may_live = name != "recover"};
+    const auto report = co_await self->supervisor_->recover(key, order);
+    self->log(name + ": " + (report ? std::string(to_string(report->end)) : report.error().message()));
+    co_return;
+  }
+  topology::operations::Request request(name == "switchover" ? "graceful-master-takeover-auto" : name, key);
+  if (servers.size() > 1) request.destination = key_of(servers[1]);
+  const auto result = co_await self->supervisor_->run(std::move(request));
+  self->log(name + ": " + result.report.message);
+}
+
+asio::awaitable<void> Leader::follow_remedies(std::shared_ptr<Leader> self) {
+  if (!self->leads_) co_return;
+  const auto clusters = co_await self->supervisor_->readiness_of_recovered_clusters();
+  if (!clusters || clusters->empty()) co_return;
+  for (const auto& member : clusters->front().members) {
+    const auto words = split(member.remedy, ' ');
+    std::vector<Host> servers;
+    for (const auto word : words) {
+      if (word.starts_with(address_prefix)) servers.push_back(server_at(word));
+    }
+    if (!servers.empty() && words.size() == servers.size() + 2 && words[0] == "orchestrator-client") {
+      std::string name(words[1]);
+      co_await command(self, std::move(name), std::move(servers));
+    }
+  }
+}
+
+}  // namespace simulation

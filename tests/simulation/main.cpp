@@ -1,0 +1,152 @@
+// The command line of the simulator.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <boost/program_options.hpp>
+#include <fstream>
+#include <iostream>
+
+#include "run.hpp"
+#include "world/text.hpp"
+
+namespace simulation {
+namespace {
+
+constexpr auto finding_names = std::to_array<std::string_view>(
+    {"lost-commit", "unrecorded-writer", "unrecorded-holder", "no-semi-sync", "false-lossless", "needless-wait",
+     "not-healed", "no-next-failover", "not-simulated", "crash"});
+
+struct Options {
+  std::string replayed;
+  std::string file;
+  std::string only;
+  std::int64_t first = 1;
+  std::int64_t count = 1000;
+  bool shrinks = false;
+
+  [[nodiscard]] bool counts(const std::string& finding) const {
+    return only.empty() ? !finding.starts_with("exception:") : std::ranges::count(split(only, ','), finding) > 0;
+  }
+};
+
+Schedule shrunk(const Schedule& schedule, const std::string& finding) {
+  return shrink(schedule, [&](const Schedule& each) { return run(each).findings.contains(finding); });
+}
+
+bool replay(const Options& options) {
+  const auto& text = options.replayed;
+  const bool is_seed = text.find_first_not_of("0123456789") == std::string::npos;
+  auto schedule = is_seed ? random_schedule(parse_schedule("seed=" + text).seed) : parse_schedule(text);
+  const auto is_counted = [&](const auto& finding) { return options.counts(finding.first); };
+  if (options.shrinks) {
+    const auto findings = run(schedule).findings;
+    if (const auto first = std::ranges::find_if(findings, is_counted); first != findings.end())
+      schedule = shrunk(schedule, first->first);
+  }
+  const auto outcome = run(schedule, Timeline::printed);
+  fmt::print("\n{}\n", to_string(schedule));
+  for (const auto& [name, details] : outcome.findings) fmt::print("{}: {}\n", name, details);
+  if (outcome.findings.empty()) fmt::print("all invariants hold\n");
+  return std::ranges::none_of(outcome.findings, is_counted);
+}
+
+bool search(const Options& options) {
+  const auto begun = std::chrono::steady_clock::now();
+  std::map<std::string, std::size_t> counts;
+  std::size_t failed = 0;
+  for (std::int64_t done = 0; done < options.count; ++done) {
+    if (done > 0 && done % 500 == 0) fmt::print("{} of {} schedules; {} have failed\n", done, options.count, failed);
+    const auto schedule = random_schedule(static_cast<std::uint32_t>(options.first + done));
+    bool has_failed = false;
+    for (const auto& [name, details] : run(schedule).findings) {
+      ++counts[name];
+      if (!options.counts(name)) continue;
+      has_failed = true;
+      fmt::print("seed {}: {}: {}\n", schedule.seed, name, details);
+      if (options.shrinks) fmt::print("  {}\n", to_string(shrunk(schedule, name)));
+    }
+    failed += has_failed ? 1 : 0;
+  }
+  for (const auto& [name, count] : counts) fmt::print("{:7} {}\n", count, name);
+  fmt::print("ran {} schedules in {} s; {} failed\n", options.count,
+             (std::chrono::steady_clock::now() - begun) / std::chrono::seconds(1), failed);
+  return failed == 0;
+}
+
+// Each line is "SCHEDULE" or "SCHEDULE => FINDING …". The first one is run twice, to check that runs are repeatable.
+bool check_file(const Options& options) {
+  std::ifstream file(options.file);
+  std::size_t count = 0;
+  std::size_t wrong = 0;
+  for (std::string line; std::getline(file, line);) {
+    std::erase(line, '\r');
+    if (line.empty() || line.starts_with('#')) continue;
+    const auto schedule = parse_schedule(line.substr(0, line.find("=>")));
+    const auto outcome = run(schedule);
+    std::vector<std::string_view> found;
+    for (const auto& [name, details] : outcome.findings) {
+      if (options.counts(name) || name.starts_with("exception:")) found.emplace_back(name);
+    }
+    if (count++ == 0 && run(schedule).trace_hash != outcome.trace_hash)
+      found.emplace_back("another timeline in a second run");
+    if (!std::ranges::is_permutation(found, split(after(line, "=>"), ' '))) {
+      fmt::print("{}\n  found instead: {}\n", line,
+                 found.empty() ? "nothing" : fmt::format("{}", fmt::join(found, " ")));
+      ++wrong;
+    }
+  }
+  if (count == 0) throw std::invalid_argument("cannot read any schedule from " + options.file);
+  fmt::print("ran {} schedules; {} did not end as listed\n", count, wrong);
+  return wrong == 0;
+}
+
+int run_program(int count, char** arguments) {
+  namespace po = boost::program_options;
+  Options options;
+  po::options_description known(
+      "usage: ./dev simulate [OPTION…] [SEED|'SCHEDULE']\n\n"
+      "Runs the real supervisor against simulated servers under random faults, or prints the timeline of one run.\n"
+      "The exit status is 1 if an invariant is violated. See docs/develop/simulator.md.\n\nOptions",
+      110);
+  auto add = known.add_options();
+  add("first", po::value(&options.first)->value_name("SEED"), "the first seed of the search (1)");
+  add("count", po::value(&options.count)->value_name("N"), "how many schedules to run (1000)");
+  add("only", po::value(&options.only)->value_name("NAME,..."), "only these findings are failures");
+  add("shrink", po::bool_switch(&options.shrinks), "simplify each failing schedule");
+  add("check", po::value(&options.file)->value_name("FILE"),
+      "compare each schedule of a file with its listed findings");
+  add("replay", po::value(&options.replayed)->value_name("SEED|SCHEDULE"), "print the timeline of one run");
+  add("help,h", "print this text");
+  po::variables_map given;
+  po::store(po::command_line_parser(count, arguments)
+                .options(known)
+                .positional(po::positional_options_description().add("replay", 1))
+                .run(),
+            given);
+  po::notify(given);
+  if (given.contains("help")) {
+    std::cout << known;
+    return 0;
+  }
+  if (options.first < 0 || options.count < 1) throw std::invalid_argument("--first and --count need positive numbers");
+  for (const auto name : split(options.only, ',')) {
+    if (std::ranges::count(finding_names, name) == 0 && !name.starts_with("exception:")) {
+      throw std::invalid_argument(fmt::format("'{}' is not one of {}", name, fmt::join(finding_names, ", ")));
+    }
+  }
+  const auto mode = !options.file.empty() ? check_file : !options.replayed.empty() ? replay : search;
+  return mode(options) ? 0 : 1;
+}
+
+}  // namespace
+}  // namespace simulation
+
+int main(int count, char** arguments) {
+  try {
+    return simulation::run_program(count, arguments);
+  } catch (const std::exception& error) {
+    fmt::print(stderr, "simulate: {}; see ./dev simulate --help\n", error.what());
+    return 2;
+  }
+}

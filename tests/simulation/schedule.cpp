@@ -1,0 +1,230 @@
+// Reads, writes, draws and shrinks schedules.
+#include "schedule.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <random>
+
+#include "world/text.hpp"
+
+namespace simulation {
+namespace {
+
+// One letter for each target: "s" is a server, and "h" a server or a node.
+const std::map<std::string_view, std::string_view> verbs{{"kill", "h"},
+                                                         {"power", "h"},
+                                                         {"freeze", "h"},
+                                                         {"start", "h"},
+                                                         {"isolate", "h"},
+                                                         {"cut", "hh"},
+                                                         {"heal", ""},
+                                                         {"blackout", ""},
+                                                         {"start-all", ""},
+                                                         {"election", ""},
+                                                         {"lag", "s"},
+                                                         {"slow-store", ""},
+                                                         {"slow-publication", ""},
+                                                         {"lose-answer", ""},
+                                                         {"bypass", "s"},
+                                                         {"relax-flush", "s"},
+                                                         {"delete-relay-log", "s"},
+                                                         {"stop-applier", "s"},
+                                                         {"switchover", "ss"},
+                                                         {"recover", "s"},
+                                                         {"force-master-failover", "s"},
+                                                         {"set-writeable", "s"},
+                                                         {"relocate", "ss"},
+                                                         {"stop-replica", "s"},
+                                                         {"start-replica", "s"},
+                                                         {"restart-replica", "s"},
+                                                         {"remedies", ""}};
+
+// "X" becomes any server and "R" a replica; "/" begins a further event. Some faults matter only together.
+constexpr auto kinds_of_fault = std::to_array<std::string_view>({"kill X",
+                                                                 "power X",
+                                                                 "freeze X",
+                                                                 "isolate X",
+                                                                 "kill X & start X",
+                                                                 "kill R / start R",
+                                                                 "power X & power L",
+                                                                 "cut M R",
+                                                                 "cut M A & cut M B",
+                                                                 "cut M L",
+                                                                 "cut R L",
+                                                                 "cut M R & cut M N1 & cut M N2 & cut M N3",
+                                                                 "heal",
+                                                                 "election",
+                                                                 "kill L & start L",
+                                                                 "freeze L",
+                                                                 "isolate L",
+                                                                 "election & power X",
+                                                                 "blackout & start-all",
+                                                                 "blackout & start-all & kill X",
+                                                                 "lag R",
+                                                                 "lag A & lag B",
+                                                                 "slow-store",
+                                                                 "slow-publication",
+                                                                 "lose-answer",
+                                                                 "cut M A & cut M B / bypass M",
+                                                                 "relax-flush M",
+                                                                 "delete-relay-log R",
+                                                                 "stop-applier R",
+                                                                 "switchover M R",
+                                                                 "slow-publication & switchover M R",
+                                                                 "force-master-failover M",
+                                                                 "recover M",
+                                                                 "set-writeable X",
+                                                                 "relocate A B",
+                                                                 "stop-replica R / start-replica R",
+                                                                 "restart-replica R",
+                                                                 "remedies"});
+
+std::int64_t number_within(std::string_view text, std::int64_t least, std::int64_t most) {
+  const auto number = leading_number(text);
+  if (std::to_string(number) != text || number < least || number > most) {
+    throw std::invalid_argument(fmt::format("'{}' is not a number from {} to {}", text, least, most));
+  }
+  return number;
+}
+
+Action parse_action(std::string_view text) {
+  const auto words = split(text, ' ');
+  const auto verb = verbs.find(words.front());
+  if (verb == verbs.end()) throw std::invalid_argument(fmt::format("unknown action '{}'", words.front()));
+  if (verb->second.size() != words.size() - 1) {
+    throw std::invalid_argument(fmt::format("'{}' needs {} targets", text, verb->second.size()));
+  }
+  for (std::size_t at = 1; at < words.size(); ++at) {
+    const auto known =
+        split(verb->second[at - 1] == 's' ? "M A B C D 1 2 3 4 5" : "M A B C D 1 2 3 4 5 L N1 N2 N3", ' ');
+    if (std::ranges::count(known, words[at]) == 0) {
+      throw std::invalid_argument(fmt::format("in '{}', a target is one of {}", text, fmt::join(known, " ")));
+    }
+  }
+  return {std::string(words.front()), {words.begin() + 1, words.end()}};
+}
+
+Event parse_event(std::string_view text) {
+  if (!has("+#@", text.substr(0, 1)))
+    throw std::invalid_argument(fmt::format("'{}' does not begin with +, # or @", text));
+  Event event{static_cast<Event::Trigger>(text.front()), number_within(text.substr(1, text.find(' ') - 1), 0, 600'000)};
+  for (const auto action : split(after(text, " "), '&')) event.actions.push_back(parse_action(action));
+  return event;
+}
+
+void parse_option(std::string_view word, Schedule& schedule) {
+  const auto value = after(word, "=");
+  if (word == "mysql" || word == "mariadb") {
+    schedule.world.vendor = word == "mysql" ? Vendor::mysql : Vendor::mariadb;
+  } else if (word.starts_with("servers=")) {
+    schedule.world.servers = static_cast<std::size_t>(number_within(value, 2, most_servers));
+  } else if (word.starts_with("pace=")) {
+    schedule.pace = Time(number_within(value, World::step.count(), 1000));
+  } else if (word.starts_with("retry=")) {
+    schedule.world.connect_retry = std::chrono::seconds(number_within(value, 1, 60));
+  } else if (word.starts_with("seed=")) {
+    schedule.seed = static_cast<std::uint32_t>(number_within(value, 0, UINT32_MAX));
+  } else {
+    throw std::invalid_argument(fmt::format("'{}' is not mysql, mariadb, servers=, pace=, retry= or seed=", word));
+  }
+}
+
+// The standard's distributions differ between libraries.
+class Dice {
+ public:
+  explicit Dice(std::uint32_t seed) : engine_(seed) {}
+
+  std::size_t below(std::size_t limit) { return engine_() % limit; }
+  template <class Values>
+  auto one_of(const Values& values) {
+    return values[below(std::size(values))];
+  }
+
+ private:
+  std::mt19937 engine_;
+};
+
+std::string random_trigger(Dice& dice) {
+  const auto kind = dice.below(20);
+  if (kind < 4) return fmt::format("#{}", 1 + dice.below(16));
+  if (kind < 6) return fmt::format("@{}", 1 + dice.below(10));
+  // A long downtime reaches the backoff of the probes.
+  return fmt::format(
+      "+{}", dice.below(kind == 6 ? 120'000 : dice.one_of(std::array<std::size_t, 4>{300, 1500, 7000, 15'000})));
+}
+
+std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
+  std::vector<Schedule> simpler;
+  const auto remove = [](auto& list, std::size_t at) { list.erase(list.begin() + static_cast<std::ptrdiff_t>(at)); };
+  for (auto at = schedule.events.size(); at-- > 0;) remove(simpler.emplace_back(schedule).events, at);
+  if (schedule.world.servers > 3) --simpler.emplace_back(schedule).world.servers;
+  for (std::size_t at = 0; at < schedule.events.size(); ++at) {
+    const auto& event = schedule.events[at];
+    for (std::size_t action = 0; event.actions.size() > 1 && action < event.actions.size(); ++action) {
+      remove(simpler.emplace_back(schedule).events[at].actions, action);
+    }
+    for (const auto unit : {1'000'000, 1000, 100}) {
+      if (event.trigger == Event::Trigger::delay && event.amount % unit != 0) {
+        simpler.emplace_back(schedule).events[at].amount -= event.amount % unit;
+      }
+    }
+  }
+  return simpler;
+}
+
+}  // namespace
+
+Schedule parse_schedule(std::string_view text) {
+  Schedule schedule;
+  for (const auto word : split(text.substr(0, text.find(';')), ' ')) parse_option(word, schedule);
+  for (const auto event : split(after(text, ";"), ';')) schedule.events.push_back(parse_event(event));
+  return schedule;
+}
+
+std::string to_string(const Schedule& schedule) {
+  const auto& world = schedule.world;
+  auto text = fmt::format("{} servers={} pace={} retry={} seed={}", world.vendor == Vendor::mysql ? "mysql" : "mariadb",
+                          world.servers, schedule.pace.count(), world.connect_retry.count(), schedule.seed);
+  for (const auto& event : schedule.events) {
+    text += fmt::format("; {}{}", static_cast<char>(event.trigger), event.amount);
+    for (const auto& action : event.actions) {
+      text += (&action == event.actions.data() ? " " : " & ") + action.verb;
+      for (const auto& target : action.targets) text += " " + target;
+    }
+  }
+  return text;
+}
+
+// Each schedule has only a few kinds of fault, so that they meet each other.
+Schedule random_schedule(std::uint32_t seed) {
+  Dice dice(seed);
+  Schedule schedule{.seed = seed};
+  schedule.world.vendor = dice.one_of(std::array{Vendor::mysql, Vendor::mariadb});
+  schedule.world.servers = dice.one_of(std::array<std::size_t, 8>{2, 3, 3, 3, 3, 3, 4, 5});
+  schedule.world.connect_retry = std::chrono::seconds(dice.one_of(std::array{2, 60}));
+  schedule.pace = Time(dice.one_of(std::array{50, 100, 500}));
+  std::vector<std::string_view> kinds{"kill M", "start X"};
+  for (auto count = 2 + dice.below(4); count > 0; --count) kinds.push_back(dice.one_of(kinds_of_fault));
+  const auto servers = std::string_view("MABCD").substr(0, schedule.world.servers);
+  for (auto count = 2 + dice.below(6); count > 0; --count) {
+    std::string kind(dice.one_of(kinds));
+    std::ranges::replace(kind, 'X', dice.one_of(servers));
+    std::ranges::replace(kind, 'R', dice.one_of(servers.substr(1)));
+    for (const auto actions : split(kind, '/'))
+      schedule.events.push_back(parse_event(fmt::format("{} {}", random_trigger(dice), actions)));
+  }
+  return schedule;
+}
+
+Schedule shrink(Schedule schedule, const std::function<bool(const Schedule&)>& fails) {
+  for (;;) {
+    auto simpler = simpler_schedules(schedule);
+    const auto found = std::ranges::find_if(simpler, fails);
+    if (found == simpler.end()) return schedule;
+    schedule = std::move(*found);
+  }
+}
+
+}  // namespace simulation

@@ -1,0 +1,39 @@
+// A cluster and the faults that happen to it, as one line of text.
+#pragma once
+
+#include "world/world.hpp"
+
+namespace simulation {
+
+struct Action {
+  std::string verb;
+  std::vector<std::string> targets{};
+};
+
+struct Event {
+  enum class Trigger : char { delay = '+', statement = '#', store_write = '@' };
+
+  Trigger trigger = Trigger::delay;
+  std::int64_t amount = 0;  // milliseconds or a count, from the event before
+  std::vector<Action> actions{};
+};
+
+// "mysql servers=3 pace=100 retry=60 seed=1; +500 kill A; #3 election & power M"; see docs/develop/simulator.md.
+struct Schedule {
+  WorldOptions world{};
+  Time pace{100};  // between the rows of a client
+  std::uint32_t seed = 1;
+  std::vector<Event> events{};
+};
+
+// Throws std::invalid_argument with the part that is wrong.
+[[nodiscard]] Schedule parse_schedule(std::string_view text);
+[[nodiscard]] std::string to_string(const Schedule& schedule);
+
+// The same seed gives the same schedule on every machine.
+[[nodiscard]] Schedule random_schedule(std::uint32_t seed);
+
+// Removes events, actions and servers, and rounds delays, for as long as the result still fails.
+[[nodiscard]] Schedule shrink(Schedule schedule, const std::function<bool(const Schedule&)>& fails);
+
+}  // namespace simulation

@@ -1,0 +1,91 @@
+// Simulated database servers and the network between them.
+#pragma once
+
+#include <functional>
+#include <stdexcept>
+#include <string_view>
+
+#include "world/server.hpp"
+
+namespace simulation {
+
+enum class Contact { answers, refused, silent };
+enum class HostState { running, down, without_power, frozen };
+
+// The product or a schedule has used something that is not simulated. The run then proves nothing.
+class NotSimulated : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+struct WorldOptions {
+  Vendor vendor = Vendor::mysql;
+  std::size_t servers = 3;
+  std::chrono::seconds connect_retry{60};
+};
+
+struct WorldEvents {
+  // A client was told OK. The replicas are those that have acknowledged the commit.
+  std::function<void(Host, const Transaction&, const std::vector<Host>& replicas)> on_commit = [](auto&&...) {};
+  std::function<void(Host)> on_writable = [](Host) {};
+  // After a statement that may change a server. It may cause faults.
+  std::function<void(const Session&, const std::string& statement)> on_change = [](auto&&...) {};
+};
+
+// Begins with a semi-sync master, server 0, and its connected replicas. Has no clock, threads or I/O. contracts.txt
+// compares it with real servers.
+class World {
+ public:
+  static constexpr Time step{10};
+
+  explicit World(const WorldOptions& given);
+
+  // Call it once for each `step` of `now`.
+  void advance();
+
+  [[nodiscard]] Contact contact(Host from, Host to) const;
+  [[nodiscard]] bool reaches(Host from, Host to) const { return contact(from, to) == Contact::answers; }
+  [[nodiscard]] HostState state(Host host) const { return states_.at(host); }
+  // Crashes, starts, freezes or thaws the host's process.
+  void set_state(Host host, HostState state);
+  void cut(Host one, Host other) { cuts_.at(one).at(other) = cuts_.at(other).at(one) = true; }
+  void heal_links() { cuts_ = {}; }
+
+  // Begins the commit of a client's row, unless the server refuses it or holds it back.
+  void write(Host server);
+
+  // The server must answer. A session from the server's own host is an operator's.
+  [[nodiscard]] std::shared_ptr<Session> connect(Host client, Host server);
+  void send(Session& session, std::string_view statements) const;
+  // Executes as many of its statements as can end now.
+  void serve(Session& session);
+
+  // For the statements.
+  void commit(Host server, const Transaction& transaction, WaitingCommit::Owner owner);
+  [[nodiscard]] Transaction next_transaction(Host server);
+  void complete_commit(Host server, const std::vector<Host>& replicas);
+  void start_receiver(Host replica);
+  void delete_relay_log(Host replica);
+  [[nodiscard]] bool is_mariadb() const { return options.vendor == Vendor::mariadb; }
+
+  WorldOptions options;
+  WorldEvents events;
+  Time now{};
+  std::vector<Server> servers;
+
+ private:
+  void crash(Host host);
+  void boot(Host host);
+  void serve_all(Host server);
+  void connect_receiver(Host replica);
+  void receive(Host replica);
+  void apply(Host replica);
+  void collect_acknowledgements(Host source);
+
+  std::array<HostState, host_count> states_{};
+  std::array<std::array<bool, host_count>, host_count> cuts_{};
+  std::uint64_t last_id_ = 0;
+  std::size_t next_row_ = 0;
+};
+
+}  // namespace simulation
