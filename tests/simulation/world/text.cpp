@@ -15,7 +15,7 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
   while (!text.empty()) {
     auto end = text.find(separator);
     while (end != std::string_view::npos && has(text.substr(0, end), "'") &&
-           std::count(text.data(), text.data() + end, '\'') % 2 == 1) {
+           std::ranges::count(text.substr(0, end), '\'') % 2 == 1) {
       end = text.find(separator, end + 1);
     }
     const auto part = text.substr(0, end);
