@@ -11,8 +11,8 @@
 namespace topology::mysql {
 
 std::string copy_evidence_query() {
-  return "SELECT GLOBAL_VALUE_ORIGIN = 'SQL' AS is_set, EXISTS (SELECT 1 FROM information_schema.INNODB_SYS_TABLES "
-         "WHERE NAME LIKE '%/%' AND NAME NOT LIKE 'mysql/%') AS has_tables "
+  return "SELECT GLOBAL_VALUE_ORIGIN = 'SQL' AS is_set, EXISTS (SELECT 1 FROM information_schema.TABLES "
+         "WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')) AS has_tables "
          "FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_NAME = 'GTID_SLAVE_POS'";
 }
 
@@ -49,7 +49,7 @@ bool sees_all_tables(const ResultSet& grants) {
     }
     return has_privilege(grants, privilege);
   };
-  constexpr std::array<std::string_view, 3> sufficient{table_list_privilege, "SELECT", "REFERENCES"};
+  constexpr std::array<std::string_view, 4> sufficient{table_list_privilege, "SELECT", "REFERENCES", "ALL PRIVILEGES"};
   return std::ranges::any_of(sufficient, is_global);
 }
 

@@ -9,7 +9,7 @@
 namespace topology::mysql {
 
 // MariaDB: one row. `is_set` says that a statement has set gtid_slave_pos since the server started (tried on 10.5,
-// 10.11 and 11.8). `has_tables` is about InnoDB only, whose list needs no privilege on the tables.
+// 10.11 and 11.8). `has_tables` is about those that the account may see: check sees_all_tables().
 [[nodiscard]] std::string copy_evidence_query();
 
 // MySQL: the tables whose rows CLONE would leave out, as "schema.table (engine)".

@@ -87,6 +87,17 @@ Result<void> check_rebuild_source(const operations::Request& request, const oper
                  fenced->second);
 }
 
+asio::awaitable<std::optional<BinlogCoordinates>> find_promotion(OperationStore& store, InstanceKey server) {
+  const auto question = [server](StoreView& view) { return view.recoveries({.successor = server}); };
+  const auto promotions = co_await store.ask(question);
+  for (std::size_t at = 0; promotions && at < promotions->size(); ++at) {
+    if (const auto start = parse_binlog_coordinates((*promotions)[at].successor_coordinates)) {
+      co_return *start;
+    }
+  }
+  co_return std::nullopt;
+}
+
 }  // namespace
 
 asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& request, operations::Options& options) {
@@ -143,6 +154,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   if (request.accept_data_loss) {
     co_return refusal("a server cannot rejoin with transactions that its master lacks; nothing was done");
   }
+  options.promoted_at = co_await find_promotion(tools_.parts.store, request.instance);
   auto rejoin = rejoin_request(*view.topology, *found);
   request.destination = rejoin.new_master;
   request.siblings = std::move(rejoin.siblings);

@@ -69,6 +69,8 @@ struct Options : recovery::RejoinOptions {
   std::function<std::optional<LastMaster>(const InstanceKey&)> last_master = [](const InstanceKey&) {
     return std::nullopt;
   };
+  // For rejoin: where the old master's binary log ended when it was last promoted, if that is on record.
+  std::optional<BinlogCoordinates> promoted_at{};
 };
 
 // Shared between an operation and whoever started it, on one executor.

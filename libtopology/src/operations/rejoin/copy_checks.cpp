@@ -1,18 +1,27 @@
 // Asks the servers; an answer that the account may not see in full proves nothing.
 #include "operations/rejoin/copy_checks.hpp"
 
+#include <algorithm>
+
+#include "control/control_statements.hpp"
 #include "control/copy_questions.hpp"
 #include "control/privileges.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::operations {
 
 namespace {
 
+constexpr std::string_view position_remedy =
+    "Run SET GLOBAL gtid_slave_pos = 'POSITION' on it, with the position of its data, and try again; mariadb-backup "
+    "writes that to xtrabackup_binlog_info or mariadb_backup_binlog_info";
+
 boost::asio::awaitable<Result<mysql::ResultSet>> select_rows(Server& server, const std::string& query) {
   return server.ask(&mysql::ServerControl::select, query, std::string());
 }
 
-Done check_clone_plugin(Server& server, std::string_view privilege) {
+// Returns the account's grants.
+boost::asio::awaitable<Result<mysql::ResultSet>> check_clone_plugin(Server& server, std::string_view privilege) {
   if (server.state.version.is_mariadb() || server.state.version.number < VersionNumber{8, 0, 17}) {
     co_return refusal(
         "{} has no CLONE statement; set RebuildProcesses to a command that restores a backup, such as "
@@ -31,19 +40,18 @@ Done check_clone_plugin(Server& server, std::string_view privilege) {
   if (!plugin || !grants) {
     co_return plugin ? grants.error() : plugin.error();
   }
-  co_return grants->empty() || mysql::has_privilege(*grants, privilege) ||
-          mysql::has_privilege(*grants, "ALL PRIVILEGES")
-      ? Result<void>()
-      : refusal("the topology account lacks {} on {}", privilege, server.key());
+  if (!grants->empty() && !mysql::has_privilege(*grants, privilege) &&
+      !mysql::has_privilege(*grants, "ALL PRIVILEGES")) {
+    co_return refusal("the topology account lacks {} on {}", privilege, server.key());
+  }
+  co_return grants;
 }
 
-Done check_table_list(Server& donor) {
-  std::string question = "SHOW GRANTS";
-  const auto grants = co_await select_rows(donor, question);
-  if (!grants || grants->empty() || mysql::sees_all_tables(*grants)) {  // only a model has no rows
-    co_return grants ? Result<void>() : grants.error();
+Done check_table_list(Server& donor, const mysql::ResultSet& grants) {
+  if (grants.empty() || mysql::sees_all_tables(grants)) {  // only a model has no rows
+    co_return Result<void>();
   }
-  question = "SELECT CURRENT_USER()";
+  const std::string question = "SELECT CURRENT_USER()";
   const auto account = co_await select_rows(donor, question);
   if (!account) {
     co_return account.error();
@@ -51,6 +59,42 @@ Done check_table_list(Server& donor) {
   co_return refusal(
       "CLONE copies only InnoDB tables, and the topology account cannot list the tables of {}; run on the master: {}",
       donor.key(), mysql::grant_text(mysql::table_list_privilege, account->row(0).text(std::size_t{0})));
+}
+
+// A master that has written nothing returns with the position of its promotion. A copy of its successor would name the
+// old master itself there, as otherwise happens only if its predecessor wrote nothing either.
+boost::asio::awaitable<bool> is_idle_master(const Operation& operation, Server& server, MariadbGtidPosition position) {
+  const bool names_itself = std::ranges::count(gtids_of(position), server.state.server_id, &MariadbGtid::server_id) > 0;
+  const auto& promoted_at = operation.options.promoted_at;
+  if (!names_itself || !promoted_at) {
+    co_return !names_itself;
+  }
+  const auto question =
+      format("SELECT BINLOG_GTID_POS({}, {})", mysql::quoted(promoted_at->file), promoted_at->position);
+  const auto rows = co_await select_rows(server, question);
+  const auto then = MariadbGtidPosition::parse(rows && !rows->empty() ? rows->row(0).text(std::size_t{0}) : "");
+  co_return then.has_value() && then->contains(server.state.binlog_state);
+}
+
+// An operator has set the position, or the server is empty.
+Done check_stated_position(Server& server, MariadbGtidPosition position) {
+  auto question = mysql::copy_evidence_query();
+  const auto evidence = co_await select_rows(server, question);
+  if (!evidence || (!evidence->empty() && evidence->row(0).flag("is_set"))) {
+    co_return evidence ? Result<void>() : evidence.error();
+  }
+  const bool may_be_empty = position.empty() && !evidence->empty() && !evidence->row(0).flag("has_tables");
+  if (may_be_empty) {
+    question = "SHOW GRANTS";
+    const auto grants = co_await select_rows(server, question);
+    if (!grants || mysql::sees_all_tables(*grants)) {
+      co_return grants ? Result<void>() : grants.error();
+    }
+  }
+  co_return refusal(
+      "the position of {} is not known: a restored copy has the gtid_slave_pos of its donor (here '{}'), and could "
+      "apply transactions twice. {}{}",
+      server.key(), position, position_remedy, may_be_empty ? ". The position of an empty server is ''" : "");
 }
 
 }  // namespace
@@ -65,40 +109,41 @@ Done check_storage_engines(Server& server) {
 }
 
 Done check_clone(Server& server, Server& donor) {
-  auto done = co_await check_clone_plugin(server, "CLONE_ADMIN");
-  if (done) {
-    done = co_await check_clone_plugin(donor, "BACKUP_ADMIN");
+  auto grants = co_await check_clone_plugin(server, "CLONE_ADMIN");
+  if (grants) {
+    grants = co_await check_clone_plugin(donor, "BACKUP_ADMIN");
   }
-  if (done) {
-    done = co_await check_table_list(donor);
+  if (!grants) {
+    co_return grants.error();
   }
+  auto done = co_await check_table_list(donor, *grants);
   if (done) {
     done = co_await check_storage_engines(donor);
   }
   co_return done;
 }
 
-Done check_stated_position(Server& server, Server& source, recovery::SlavePositions positions) {
-  const auto says = [](const mysql::ResultSet& rows, std::string_view column) {
-    return !rows.empty() && rows.row(0).flag(column);
-  };
-  const auto question = mysql::copy_evidence_query();
-  const auto own = co_await select_rows(server, question);
-  if (!own || says(*own, "is_set")) {
-    co_return own ? Result<void>() : own.error();
+Done check_position(const Operation& operation, Server& server, const Server& source,
+                    recovery::SlavePositions positions) {
+  using enum recovery::CopyPosition;
+  const auto judged = recovery::judge_position(server.state, source.state, positions);
+  if (judged == behind_log) {
+    co_return refusal(
+        "the position of {} is not known: its binary log ends at '{}', but gtid_slave_pos is '{}'. If it is a restored "
+        "copy, first remove the logs of its old data with RESET MASTER. {}",
+        server.key(), server.state.binlog_state.united({}), positions.server, position_remedy);
   }
-  if (positions.server.empty() && !says(*own, "has_tables")) {
-    const auto other = co_await select_rows(source, question);
-    if (!other || says(*other, "has_tables")) {  // so it is no copy of the source
-      co_return other ? Result<void>() : other.error();
-    }
+  const bool is_old_master = operation.row->kind == Kind::rejoin && operation.row->variant == Variant::plain;
+  // A cluster may have failed over before its first transaction; find_obstacle() checks that.
+  bool is_known = judged == proved || (is_old_master && positions.server.empty());
+  if (!is_known && is_old_master && judged == at_promotion) {
+    is_known = co_await is_idle_master(operation, server, positions.server);
   }
-  co_return refusal(
-      "the position of {} is not known: a restored copy has the gtid_slave_pos of its donor (here '{}'), and could "
-      "apply "
-      "transactions twice. Run SET GLOBAL gtid_slave_pos = 'POSITION' on it, with the position of its data, and try "
-      "again; mariadb-backup writes that to xtrabackup_binlog_info or mariadb_backup_binlog_info",
-      server.key(), positions.server);
+  if (is_known) {
+    co_return Result<void>();
+  }
+  auto stated = co_await check_stated_position(server, positions.server);
+  co_return stated;
 }
 
 }  // namespace topology::operations

@@ -10,7 +10,8 @@ namespace topology::operations {
 [[nodiscard]] Done check_clone(Server& server, Server& donor);
 // Refuses a server that has a table whose rows CLONE leaves out.
 [[nodiscard]] Done check_storage_engines(Server& server);
-// For a MariaDB server that recovery::may_apply_twice(): refuses it unless its position was set, or it has no data.
-[[nodiscard]] Done check_stated_position(Server& server, Server& source, recovery::SlavePositions positions);
+// Refuses a MariaDB server without a source unless its position is proved, or was set by an operator.
+[[nodiscard]] Done check_position(const Operation& operation, Server& server, const Server& source,
+                                  recovery::SlavePositions positions);
 
 }  // namespace topology::operations

@@ -35,14 +35,10 @@ Done add_backup_positions(const Operation& operation, Server& server, Server& ma
   }
   const recovery::SlavePositions positions{*own, *other};
   const bool has_log = !server.state.binlog_state.empty();
-  // A cluster may have failed over before its first transaction; find_obstacle() checks that.
-  const bool is_first_master =
-      operation.row->kind == Kind::rejoin && operation.row->variant == Variant::plain && own->empty();
-  if (server.state.channels.empty() && !is_first_master &&
-      recovery::may_apply_twice(server.state, master.state, positions)) {
-    const auto stated = co_await check_stated_position(server, master, positions);
-    if (!stated) {
-      co_return stated;
+  if (server.state.channels.empty()) {
+    const auto known = co_await check_position(operation, server, master, positions);
+    if (!known) {
+      co_return known;
     }
   }
   for (const auto& gtid : recovery::gtids_of(*other)) {

@@ -217,7 +217,7 @@ TEST_CASE("a master without an account for replication gets its siblings', or th
 }
 
 #ifndef TEST_WITH_MYSQL
-TEST_CASE("an empty MariaDB server is attached without a position") {
+TEST_CASE("a MariaDB server is attached without a position only if it is known to be empty") {
   sandbox::Topology servers(sandbox::star(1));
   prepare_for_load(servers[0]);
   Cluster::write(servers[0]);
@@ -227,8 +227,18 @@ TEST_CASE("an empty MariaDB server is attached without a position") {
   static_cast<RejoinOptions&>(options) = by_recovery_account();
   options.credentials_query = credentials_query();
   const auto request = topology::operations::attach_replica(key_of(empty), key_of(servers[0]));
-  const auto report =
-      EventLoop().run(topology::operations::run(request, std::make_shared<const topology::Topology>(), options, {}));
+  const auto attach = [&] {
+    return EventLoop().run(
+        topology::operations::run(request, std::make_shared<const topology::Topology>(), options, {}));
+  };
+  empty.execute("SET sql_log_bin = 0");
+  empty.execute("CREATE DATABASE hidden");
+  empty.execute("CREATE TABLE hidden.t (id INT) ENGINE = Aria");
+  REQUIRE_THAT(attach().message, Catch::Matchers::Contains("is not known"));
+  empty.execute("GRANT SHOW VIEW ON *.* TO " + sandbox::recovery_account().name);
+  REQUIRE_THAT(attach().message, Catch::Matchers::Contains("is not known"));
+  empty.execute("DROP DATABASE hidden");
+  const auto report = attach();
   INFO(report.message);
   REQUIRE(report.end == topology::operations::End::done);
   REQUIRE(support::wait_until([&] { return sandbox::caught_up(empty, servers[0]); }, 20s));

@@ -1,0 +1,93 @@
+// A MariaDB copy that starts beside the binary logs of the data that it has replaced.
+#include "catch.hpp"
+#include "operations/supervised_cluster.hpp"
+
+namespace restored_copy {
+namespace {
+
+using namespace std::chrono_literals;
+using Catch::Matchers::StartsWith;
+
+struct Shop : e2e::SupervisedCluster {
+  Shop()
+      : SupervisedCluster({.settings = {"binlog-format=MIXED"}},
+                          {{"AutoRejoinDeposedMaster", "true"}, {"RecoveryPeriodBlockSeconds", "0"}}) {
+    (*this)[0].execute("CREATE TABLE app.balance SELECT 0 AS amount");
+    for (const std::size_t each : {1U, 2U}) REQUIRE(catches_up(each, 0));
+    order("register-candidate", {2}, "/must_not");
+  }
+
+  bool catches_up(std::size_t replica, std::size_t master) {
+    const bool has_all =
+        support::wait_until([&] { return sandbox::caught_up((*this)[replica], (*this)[master]); }, 30s);
+    UNSCOPED_INFO(server().log());
+    return has_all;
+  }
+
+  // Of servers 0 and 1, the other one takes over and writes.
+  void crash(std::size_t master) {
+    (*this)[master].kill();
+    cluster().set_role_at_start(master, e2e::DatabaseCluster::Role::replica);
+    REQUIRE(publishes(1 - master));
+    (*this)[1 - master].execute("UPDATE app.balance SET amount = amount + 100");
+    REQUIRE(catches_up(2, 1 - master));
+  }
+
+  // From server 1. Returns the position of the backup.
+  std::string restore(std::size_t number) {
+    const auto* const script =
+        "cd $1 && mv data old && "
+        "mariadb-backup --defaults-file=$0/my.cnf --socket=$0/mysqld.sock --user=root --backup --target-dir=$1/data && "
+        "mariadb-backup --no-defaults --prepare --target-dir=$1/data && mv old/binlog.* data && "
+        "printf %s $(cut -f3 data/*_binlog_info)";
+    const auto backup = e2e::run({{"/bin/sh", "-c", script, (*this)[1].directory(), (*this)[number].directory()},
+                                  {{"MYSQL_PWD", sandbox::root_account().password}},
+                                  60s});
+    INFO(backup.errors);
+    REQUIRE(backup.exit_status == 0);
+    cluster().start(number);
+    return backup.output;
+  }
+};
+
+TEST_CASE("a copy beside old binary logs is attached only when its position has been set") {
+  const std::size_t host = GENERATE(0U, 2U);  // of the old master, or of a replica
+  CAPTURE(host);
+  Shop shop;
+  shop.crash(0);
+  if (host == 2) shop[host].stop();
+  shop[1].execute("UPDATE app.balance SET amount = amount + 10");
+  const auto position = shop.restore(host);
+  shop[1].execute("UPDATE app.balance SET amount = amount + 1");
+  const auto is_attached = [&] { return !sandbox::replication_status(shop[host]).empty(); };
+  const auto attach = [&] { return shop.order("attach-replica", {host, 1}); };
+  REQUIRE(support::wait_until(
+      [&] { return e2e::contains(host == 0 ? shop.server().log() : attach(), "is not known: ") || is_attached(); },
+      30s));
+  CHECK_FALSE(is_attached());
+  if (!is_attached()) {
+    shop[host].execute("RESET MASTER");
+    shop[host].execute("SET GLOBAL gtid_slave_pos = '" + position + "'");
+    if (host == 2) REQUIRE_THAT(attach(), StartsWith(R"({"Code":"OK")"));
+  }
+  REQUIRE(shop.catches_up(host, 1));
+  CHECK(shop[host].query("SELECT amount FROM app.balance").scalar() == "111");
+}
+
+TEST_CASE("a crashed master that has written nothing since its promotion rejoins") {
+  const std::size_t switchovers = GENERATE(1U, 2U);
+  CAPTURE(switchovers);
+  Shop shop;
+  std::size_t master = 0;
+  for (std::size_t turn = 0; turn < switchovers; ++turn, master = 1 - master) {
+    REQUIRE_THAT(shop.order("graceful-master-takeover-auto", {master, 1 - master}), StartsWith(R"({"Code":"OK")"));
+    REQUIRE(shop.publishes(1 - master));
+  }
+  shop.crash(master);
+  shop.cluster().start(master);
+  REQUIRE(shop.catches_up(master, 1 - master));
+  CHECK(shop[master].query("SELECT amount FROM app.balance").scalar() == "100");
+}
+
+}  // namespace
+}  // namespace restored_copy
