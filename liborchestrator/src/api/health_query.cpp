@@ -6,6 +6,7 @@
 
 #include "api/cluster_health.hpp"
 #include "api/readiness_json.hpp"
+#include "net/tasks.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -131,6 +132,7 @@ boost::asio::awaitable<topology::Result<FleetHealth>> read_health(const ApiServi
   if (!clusters) {
     co_return clusters.error();
   }
+  const auto ended_changes = services.protection_changes->ended;
   auto health = co_await read_protection(services.operators);
   if (!health) {
     co_return health.error();
@@ -146,7 +148,16 @@ boost::asio::awaitable<topology::Result<FleetHealth>> read_health(const ApiServi
     clusters->insert(clusters->end(), more->begin(), more->end());
   }
   health->verdicts = judge_clusters(Call(services), std::move(*clusters), health->records);
+  health->may_be_outdated = services.protection_changes->begun != ended_changes;
   co_return health;
+}
+
+OperatorStore::Outcome<std::vector<state::Answer>> apply_protection_change(const ApiServices& services,
+                                                                           std::vector<state::Command> commands) {
+  ++services.protection_changes->begun;
+  const auto end = net::on_release([changes = services.protection_changes] { ++changes->ended; });
+  auto applied = co_await services.operators.apply(std::move(commands));
+  co_return applied;
 }
 
 boost::asio::awaitable<std::string> read_health_json(const ApiServices& services, topology::ClusterId cluster) {

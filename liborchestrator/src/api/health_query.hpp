@@ -23,4 +23,9 @@ struct HealthQuery {
 [[nodiscard]] boost::asio::awaitable<std::string> read_health_json(const ApiServices& services,
                                                                    topology::ClusterId cluster);
 
+// Applies an operator's commands that may change a record of protection. The state has no conditional write, so this
+// keeps the leader from overwriting the record with a conclusion from its earlier value.
+[[nodiscard]] OperatorStore::Outcome<std::vector<state::Answer>> apply_protection_change(
+    const ApiServices& services, std::vector<state::Command> commands);
+
 }  // namespace orchestrator::api

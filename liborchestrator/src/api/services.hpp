@@ -166,6 +166,12 @@ struct ApiServices {
   Recoveries& recoveries;
   FailoverReadiness& readiness;
   Operations& operations;
+  // Counts the calls of apply_protection_change(). Never null.
+  struct ProtectionChanges {
+    std::size_t begun = 0;
+    std::size_t ended = 0;
+  };
+  std::shared_ptr<ProtectionChanges> protection_changes = std::make_shared<ProtectionChanges>();
 };
 
 }  // namespace orchestrator::api

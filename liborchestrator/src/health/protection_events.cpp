@@ -54,6 +54,9 @@ void ProtectionEvents::add_vanished(const topology::ClusterId& id, const FleetHe
 }
 
 std::vector<ProtectionEvent> ProtectionEvents::check(const FleetHealth& health, const topology::Topology& topology) {
+  if (health.may_be_outdated) {
+    return {};
+  }
   const auto before = std::exchange(pending_, {});
   const auto is_confirmed = [&](const topology::ClusterId& cluster, Protection protection) {
     pending_.emplace(cluster, protection);

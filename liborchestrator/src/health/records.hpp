@@ -19,6 +19,7 @@ struct FleetHealth {
   ProtectionRecords records{};  // of all clusters, also forgotten ones
   // Their masters as last recorded, by which any leader finds the cluster that has absorbed one of them.
   std::map<topology::ClusterId, topology::InstanceKey> masters{};
+  bool may_be_outdated = false;  // an operator was changing a record meanwhile
 };
 
 // Protection::none removes the record.

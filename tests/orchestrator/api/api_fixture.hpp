@@ -121,6 +121,7 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
  public:
   using Answers = std::vector<orchestrator::state::Answer>;
   std::optional<orchestrator::state::Error> refusal;
+  std::function<void()> before_apply = [] {};
 
   StoreOfOperators() : state_(orchestrator::state::open_sqlite({.file = ":memory:"}).value()) {
     propose({orchestrator::state::RaiseVersion{static_cast<std::uint64_t>(orchestrator::state::state_version)}});
@@ -128,6 +129,7 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
 
   Outcome<Answers> apply(std::vector<orchestrator::state::Command> commands) override {
     if (refusal) co_return *refusal;
+    before_apply();
     co_return propose(commands);
   }
   [[nodiscard]] orchestrator::state::AnnotationsPtr annotations() const override { return annotations_; }
@@ -319,11 +321,14 @@ class ApiFixture {
         {},
         recoveries,
         readiness,
-        *operations});
+        *operations,
+        protection_changes_});
   }
 
  private:
   FleetOfValues* asked_ = &fleet;
+  using ProtectionChanges = orchestrator::api::ApiServices::ProtectionChanges;
+  std::shared_ptr<ProtectionChanges> protection_changes_ = std::make_shared<ProtectionChanges>();
 };
 
 // The value of a key somewhere in a JSON text, as it is written.

@@ -1,6 +1,8 @@
 // Routes by which operators acknowledge recoveries.
+#include "api/health_query.hpp"
 #include "api_fixture.hpp"
 #include "catch.hpp"
+#include "health/protection_events.hpp"
 
 using namespace orchestrator;
 using Catch::Matchers::Contains;
@@ -69,4 +71,34 @@ TEST_CASE("what cannot be meant is refused") {
     CAPTURE(path);
     CHECK(fixture.get("/api/" + std::string(path) + "?comment=c").status == 500);
   }
+}
+
+TEST_CASE("a check of protection does not overwrite an acknowledgement that it has not seen") {
+  const std::string route = GENERATE(as<std::string>(), "ack-lost-protection/shop?comment=retired", "unprotect/shop");
+  const bool has_seen_loss = GENERATE(false, true);  // else it only records the master
+  CAPTURE(route, has_seen_loss);
+  using Point = topology::supervisor::ReadinessPoint;
+  ApiFixture fixture;
+  const auto& known = *fixture.fleet.known;
+  auto& shop = fixture.readiness.clusters.emplace_back();
+  shop.cluster = topology::cluster_info(known, known.cluster(known.find_cluster("shop").value()));
+  shop.master = {"db1.example.com", 3306};
+  shop.points.push_back({Point::Severity::prevents, Point::Kind::filter, {}, "cause"});
+  fixture.operators.propose({api::record_protection(shop.cluster.id, api::Protection::active)});
+  const auto health = [services = fixture.services()] {
+    boost::asio::io_context loop;
+    auto read = boost::asio::co_spawn(loop, api::read_health(*services, {}), boost::asio::use_future);
+    loop.run();
+    return read.get().value();
+  };
+  api::ProtectionEvents events;
+  std::vector<state::Command> commands;
+  const auto check = [&] { commands = api::commands_for(events.check(health(), known), {}); };
+  if (has_seen_loss) check();
+
+  fixture.operators.before_apply = check;
+  REQUIRE_THAT(fixture.get("/api/" + route).body, StartsWith(R"({"Code":"OK")"));
+  if (!commands.empty()) fixture.operators.propose(commands);
+  CHECK(api::name_of(health().records.at(shop.cluster.id)) == api::name_of(api::Protection::acknowledged));
+  CHECK_FALSE(health().may_be_outdated);
 }

@@ -151,7 +151,7 @@ asio::awaitable<Reply> ack_lost_protection(const ApiServices& services, RequestC
     commands.push_back(record_protection(cluster.id, Protection::acknowledged));
   }
   commands.push_back(cluster_audit_line(call, "ack-lost-protection", cluster, comment));
-  const auto applied = co_await services.operators.apply(std::move(commands));
+  const auto applied = co_await apply_protection_change(services, std::move(commands));
   if (!applied) {
     co_return Reply::unconfirmed(applied.error());
   }

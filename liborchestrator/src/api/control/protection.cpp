@@ -115,7 +115,7 @@ asio::awaitable<Reply> change_cluster(const ApiServices& services, RequestContex
   if (!recorded) {
     co_return Reply::unconfirmed(recorded.error());
   }
-  const auto applied = co_await services.operators.apply(std::move(commands));
+  const auto applied = co_await apply_protection_change(services, std::move(commands));
   co_return applied ? Reply::done(message, json_text(cluster.alias)) : Reply::unconfirmed(applied.error());
 }
 
