@@ -72,8 +72,10 @@ constexpr Key recovery_keys[] = {
     recovery<&R::detection_block>("FailureDetectionPeriodBlockMinutes", "How long a detected failure stays active."),
     recovery<&R::recovery_block_minutes>("RecoveryPeriodBlockMinutes",
                                          "RecoveryPeriodBlockSeconds in minutes, used when that key is absent."),
-    recovery<&R::recovery_block>("RecoveryPeriodBlockSeconds",
-                                 "Time after a recovery within which the cluster is not recovered again."),
+    recovery<&R::recovery_block>(
+        "RecoveryPeriodBlockSeconds",
+        "Time after a recovery within which the cluster is not recovered again. Unless this key is given, a lossless "
+        "recovery under Durability wait stops blocking when the cluster is whole, up to three times in an hour."),
     recovery<&R::ignore_hostname_filters>("RecoveryIgnoreHostnameFilters", "Hosts that are never analysed."),
     recovery<&R::master_cluster_filters>(
         "RecoverMasterClusterFilters",

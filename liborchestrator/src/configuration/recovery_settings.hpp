@@ -48,6 +48,7 @@ struct RecoverySettings {
   std::chrono::minutes detection_block{60};
   std::chrono::minutes recovery_block_minutes{60};  // read only through recovery_block
   std::chrono::seconds recovery_block{3600};
+  bool is_recovery_block_given = false;  // by either key
   std::vector<Pattern> ignore_hostname_filters;
   std::vector<std::string> master_cluster_filters;
   std::vector<std::string> intermediate_master_cluster_filters;

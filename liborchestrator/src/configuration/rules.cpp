@@ -197,6 +197,7 @@ class Rules {
 
   void check_recovery() {
     auto& recovery = values_.recovery;
+    recovery.is_recovery_block_given = given("RecoveryPeriodBlockMinutes") || given("RecoveryPeriodBlockSeconds");
     if (given("RecoveryPeriodBlockMinutes") && !given("RecoveryPeriodBlockSeconds")) {
       recovery.recovery_block = recovery.recovery_block_minutes;
     }

@@ -259,6 +259,7 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.restores_settings = from.restore_settings;
   policy.recovers_locked_semi_sync_master = from.recover_locked_semi_sync_master;
   policy.recovery_block = from.recovery_block;
+  policy.max_automatic_acknowledgements = from.is_recovery_block_given ? 0 : 3;
   policy.lost_instances_downtime = from.lost_instances_downtime;
   policy.max_automatic_recoveries = from.max_automatic_recoveries;
   policy.max_automatic_recoveries_period = from.max_automatic_recoveries_period;

@@ -24,6 +24,7 @@ target_sources(topology_supervisor PRIVATE
   planned_operations.cpp
   readiness_service.cpp
   rebuilds.cpp
+  recovery_blocks.cpp
   recovery_hooks.cpp
   recovery_model.cpp
   recovery_run.cpp

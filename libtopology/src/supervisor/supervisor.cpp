@@ -175,6 +175,7 @@ void Supervisor::Impl::prepare() {
   stalled_ = std::make_shared<StalledMasters>(active_, operations_);
   rebuilds_ = std::make_shared<Rebuilds>(active_, operations_);
   advisor_ = std::make_shared<Advisor>(active_, operations_, rebuilds_);
+  blocks_ = std::make_shared<RecoveryBlocks>(active_);
   drains_ = std::make_unique<Drains>(Drains{operations_, active_->tools()});
   lost_replicas_ = std::make_shared<LostReplicas>(policy_, parts_, is_busy);
 }
@@ -258,6 +259,7 @@ void Supervisor::Impl::look() {
     repairs_->check_soon();
     stalled_->look_at(now);
     rebuilds_->look_at(now);
+    blocks_->check_soon();
     look_at_findings(*now.topology);
   }
 }

@@ -13,6 +13,7 @@
 #include "supervisor/marker_injection.hpp"
 #include "supervisor/planned_operations.hpp"
 #include "supervisor/readiness_service.hpp"
+#include "supervisor/recovery_blocks.hpp"
 #include "supervisor/repairs.hpp"
 #include "supervisor/stalled_masters.hpp"
 #include "topology/supervisor.hpp"
@@ -88,6 +89,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<StalledMasters> stalled_;
   std::shared_ptr<Rebuilds> rebuilds_;
   std::shared_ptr<Advisor> advisor_;
+  std::shared_ptr<RecoveryBlocks> blocks_;
   std::unique_ptr<Drains> drains_;
   std::unique_ptr<ReadinessService> readiness_;
   std::shared_ptr<const Topology> watched_;        // the picture that the monitor got last

@@ -4,6 +4,7 @@
 #include <sys/mount.h>
 
 #include <algorithm>
+#include <boost/json.hpp>
 #include <csignal>
 #include <cstdio>
 #include <fstream>
@@ -188,6 +189,25 @@ ProgramRun Deployment::order(const std::string& arguments) const {
   auto answer = ask(arguments);
   say("$ " + arguments + " -> " + std::to_string(answer.exit_status) + "\n" + answer.output + answer.errors);
   return answer;
+}
+
+void Deployment::acknowledge_blocking() const {
+  boost::json::array recoveries;
+  for (int page = 0;; ++page) {
+    const auto answer = ask("api audit-recovery/" + std::to_string(page));
+    if (answer.exit_status != 0) return;
+    const auto listed = boost::json::parse(answer.output).as_array();
+    if (listed.empty()) break;
+    recoveries.insert(recoveries.end(), listed.begin(), listed.end());
+  }
+  const auto automatic = std::ranges::count_if(
+      recoveries, [](const auto& each) { return each.at("AcknowledgedComment").as_string().ends_with("whole again"); });
+  for (const auto& each : recoveries) {
+    const auto* const certificate = each.as_object().if_contains("Certificate");
+    const bool ends_by_itself = automatic < 3 && certificate != nullptr && certificate->at("Verdict") == "LOSSLESS";
+    if (each.at("IsSuccessful") == true && each.at("Acknowledged") == false && !ends_by_itself)
+      order("api 'ack-recovery/" + boost::json::serialize(each.at("Id")) + "?comment=seen'");
+  }
 }
 
 std::optional<Site> Deployment::leader() const {

@@ -60,6 +60,8 @@ class Deployment {
   [[nodiscard]] ProgramRun ask(const std::string& arguments) const;
   // The same, and prints the answer.
   ProgramRun order(const std::string& arguments) const;
+  // Acknowledges the recoveries that are meant to block a whole cluster: all but the first three lossless ones.
+  void acknowledge_blocking() const;
   [[nodiscard]] std::optional<Site> leader() const;
   void make_leader(Site site) const;
   [[nodiscard]] std::optional<Site> published() const;

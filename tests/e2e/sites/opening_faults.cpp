@@ -137,7 +137,9 @@ void there_and_back(Scene& scene) {
   sites.start({database_host(scene.master)});
   const auto is_whole = [&] {
     sites.restart_rebuilt();
-    return is_ready() && sites.ask("status").exit_status == 0 && sites.ask("downtimed").output.empty();
+    sites.acknowledge_blocking();
+    return sites.takes_writes(1s) && sites.ask("failover-readiness shop").exit_status == 0 &&
+           sites.ask("status").exit_status == 0 && sites.ask("downtimed").output.empty();
   };
   demand(within(60s, is_whole), "the old master does not rejoin");
   sites.kill({database_host(sites.published().value())});

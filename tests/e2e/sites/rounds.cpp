@@ -110,7 +110,7 @@ std::string Rounds::defect() {
 
 // Called while the cluster has a defect. status rests on probes, so it gets some seconds.
 void Rounds::check_no_false_ok() {
-  static_cast<void>(sites_.ask("ack-cluster-recoveries -alias shop -r seen"));
+  sites_.acknowledge_blocking();
   const auto now = std::chrono::steady_clock::now();
   falsely_ok_since_ =
       sites_.ask("status").exit_status == 0 ? std::optional(falsely_ok_since_.value_or(now)) : std::nullopt;
@@ -181,7 +181,7 @@ void Rounds::check_replicas() {
 
 void Rounds::check_status() const {
   const auto is_ok = [this] {
-    static_cast<void>(sites_.ask("ack-cluster-recoveries -alias shop -r seen"));
+    sites_.acknowledge_blocking();
     return sites_.ask("status").exit_status == 0;
   };
   if (!within(40s, is_ok)) throw std::runtime_error("the cluster is whole, and status does not say so");

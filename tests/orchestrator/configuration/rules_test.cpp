@@ -130,6 +130,9 @@ TEST_CASE("A long poll interval needs no second key") {
 }
 
 TEST_CASE("Values that follow from others are filled in") {
+  CHECK_FALSE(apply("{}").values.recovery.is_recovery_block_given);
+  CHECK(apply(R"({"RecoveryPeriodBlockMinutes": 60})").values.recovery.is_recovery_block_given);
+  CHECK(apply(R"({"RecoveryPeriodBlockSeconds": 3600})").values.recovery.is_recovery_block_given);
   CHECK(apply(R"({"RecoveryPeriodBlockMinutes": 2})").values.recovery.recovery_block == std::chrono::minutes(2));
   CHECK(apply(R"({"RecoveryPeriodBlockMinutes": 2, "RecoveryPeriodBlockSeconds": 7})").values.recovery.recovery_block ==
         std::chrono::seconds(7));

@@ -60,6 +60,9 @@ struct SupervisorPolicy {
     return std::vector<std::string>();
   };
   bool clones_mysql = false;  // the hooks of a rebuild are for MariaDB only
+  // Under Durability::wait, so many lossless recoveries of a cluster in an hour are acknowledged when it is whole
+  // again, which ends recovery_block. Not for a cluster that has a recovery_block of its own.
+  int max_automatic_acknowledgements = 0;
 };
 
 }  // namespace topology::supervisor

@@ -1,0 +1,31 @@
+// Ends the block after a lossless recovery when its cluster is whole again.
+#pragma once
+
+#include <memory>
+#include <span>
+
+#include "supervisor/active_recoveries.hpp"
+
+namespace topology::supervisor {
+
+// See SupervisorPolicy::max_automatic_acknowledgements. An ordinary acknowledgement is stored, so that the next leader
+// and nodes of earlier releases know it too. Confined to one executor.
+class RecoveryBlocks : public std::enable_shared_from_this<RecoveryBlocks> {
+ public:
+  explicit RecoveryBlocks(std::shared_ptr<ActiveRecoveries> active)
+      : active_(std::move(active)), tools_(active_->tools()) {}
+
+  // Call it about once a second.
+  void check_soon();
+
+ private:
+  static boost::asio::awaitable<void> check(std::shared_ptr<RecoveryBlocks> self);
+  [[nodiscard]] bool may_end(const Recovery& recovery, std::span<const Recovery> recent) const;
+  [[nodiscard]] bool is_whole(const Cluster& cluster, const FleetView& view) const;
+
+  std::shared_ptr<ActiveRecoveries> active_;
+  RecoveryTools tools_;
+  std::chrono::steady_clock::time_point next_check_{};
+};
+
+}  // namespace topology::supervisor

@@ -1,0 +1,72 @@
+// When a recovery stops blocking the next one without an operator.
+#include "catch.hpp"
+#include "operations/supervised_cluster.hpp"
+
+namespace recovery_block {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct Shop : e2e::SupervisedCluster {
+  explicit Shop(const std::string& entry)
+      : SupervisedCluster({.servers = 2, .semi_sync = sandbox::SemiSync::on},
+                          {{"Clusters", R"([{"Match": "*", )" + entry + "}]"}, {"AutoRejoinDeposedMaster", "true"}}) {}
+
+  bool says(const std::vector<std::string>& command, const std::string& text) {
+    std::string last;
+    const bool has_said =
+        support::wait_until([&] { return e2e::contains(last = server().client(command).output, text); }, 40s, 100ms);
+    UNSCOPED_INFO(last << server().log());
+    return has_said;
+  }
+
+  // A replica that has only just started proves nothing.
+  void crash_master() {
+    auto& replica = (*this)[1 - master];
+    REQUIRE(support::wait_until([&] { return cluster().waits_for_replicas(master); }, 40s));
+    (*this)[master].execute("INSERT INTO app.written VALUES (" + std::to_string(++rows) + ")");
+    const auto uptime = [&] { return std::stoi(replica.query("SHOW GLOBAL STATUS LIKE 'Uptime'").text("Value")); };
+    REQUIRE(support::wait_until([&, then = uptime()] { return uptime() > then + 3; }, 30s));
+    (*this)[master].kill();
+  }
+
+  void fail_over_and_rejoin() {
+    crash_master();
+    REQUIRE(publishes(1 - master));
+    REQUIRE(says({"status"}, "is not acknowledged"));
+    cluster().set_role_at_start(master, e2e::DatabaseCluster::Role::replica);
+    cluster().start(master);
+    master = 1 - master;
+  }
+
+  void check_blocked() {
+    crash_master();
+    CHECK(says({"api", "blocked-recoveries"}, "BlockingRecoveryId"));
+    CHECK_FALSE(is_writable(1 - master));
+  }
+
+  std::size_t master = 0;
+  int rows = 0;
+};
+
+TEST_CASE("three lossless recoveries in an hour stop blocking when the cluster is whole") {
+  Shop shop(R"("Durability": "wait")");
+  for (int turn = 0; turn < 3; ++turn) {
+    shop.fail_over_and_rejoin();
+    REQUIRE(shop.says({"status"}, "semi-sync  yes"));
+    REQUIRE(shop.server().stop() == 0);
+    shop.server().start();
+  }
+  shop.fail_over_and_rejoin();
+  shop.check_blocked();
+}
+
+TEST_CASE("a lossless recovery keeps blocking with an explicit period, or without Durability wait") {
+  Shop shop(GENERATE(as<std::string>(), R"("Durability": "wait", "RecoveryPeriodBlockSeconds": 3600)",
+                     R"("Durability": "lose")"));
+  shop.fail_over_and_rejoin();
+  shop.check_blocked();
+}
+
+}  // namespace
+}  // namespace recovery_block
