@@ -4,6 +4,7 @@ target_sources(topology_supervisor PRIVATE
   advisor.cpp
   aftermath.cpp
   certificate_settlement.cpp
+  completed_commits.cpp
   crash_evidence.cpp
   deposed_master_watch.cpp
   deposed_masters.cpp

@@ -4,8 +4,11 @@
 #include <chrono>
 #include <utility>
 
+#include "core/format.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
+#include "recovery/transactions.hpp"
+#include "supervisor/completed_commits.hpp"
 #include "topology/recovery/certificate_json.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/supervisor/ports.hpp"
@@ -84,11 +87,16 @@ void CertificateSettlement::may_be_running() {
   }
 }
 
-void CertificateSettlement::fenced(FencedMaster master) {
+void CertificateSettlement::fenced(FencedMaster master, mysql::ConnectOptions login) {
   counts_refusals_ = false;
   master.refusals = std::exchange(refusals_, std::nullopt);
-  add([master = std::move(master)](Certificate certificate) {
+  add([this, master = std::move(master), login = std::move(login)](Certificate certificate) {
     const auto ended = end_of(master, certificate.survived_before.value_or(SystemTime()), certificate.master_started);
+    // A later reading would also show the commits that the fence has ended.
+    const bool is_first_reading = certificate.provisional_until || certificate.down_since;
+    if (is_first_reading && ended.restart != Restart::none && !certificate.successor_set.contains(ended.transactions)) {
+      restarted_with_extra_ = login;
+    }
     return settle(std::move(certificate), ended);
   });
 }
@@ -125,6 +133,29 @@ asio::awaitable<void> CertificateSettlement::write_all(std::shared_ptr<Certifica
   self->is_writing_ = false;
 }
 
+// A restart resets the counters that show a bypass of semi-sync, so only the binary log can still show one.
+asio::awaitable<std::optional<recovery::Certificate>> CertificateSettlement::check_extra_transactions(
+    Certificate certificate) {
+  const auto login = std::exchange(restarted_with_extra_, std::nullopt);
+  if (!login || certificate.verdict != recovery::CertificateVerdict::lossless) {
+    co_return certificate;
+  }
+  const std::function<bool()> is_wanted = [this] { return !is_over_; };
+  const auto completed = co_await has_completed_commits(*login, certificate.successor_set, is_wanted);
+  if (is_over_ || (!completed && is_retryable(completed.error()))) {
+    co_return std::nullopt;
+  }
+  if (!completed || *completed) {
+    certificate.verdict = recovery::CertificateVerdict::bounded;
+    certificate.reason =
+        format("{} {}; it may have acknowledged transactions that only it has: {}", certificate.master,
+               completed ? "logged commits that cannot all have been waiting for a replica"
+                         : format("restarted, and its binary logs cannot be read ({})", completed.error().message()),
+               recovery::brief(certificate.missing));
+  }
+  co_return certificate;
+}
+
 asio::awaitable<bool> CertificateSettlement::write(std::vector<Revision> revisions) {
   const auto question = [uid = uid_](StoreView& view) { return view.recoveries({.uid = uid}); };
   const auto recoveries = co_await store_.ask(question);
@@ -141,6 +172,11 @@ asio::awaitable<bool> CertificateSettlement::write(std::vector<Revision> revisio
   for (const auto& revision : revisions) {
     revised = revision(std::move(revised));
   }
+  auto checked = co_await check_extra_transactions(std::move(revised));
+  if (!checked) {
+    co_return false;
+  }
+  revised = std::move(*checked);
   if (revised == *stored) {
     co_return true;
   }

@@ -11,6 +11,7 @@
 
 #include "net/tasks.hpp"
 #include "supervisor/log.hpp"
+#include "topology/mysql/server_control.hpp"
 #include "topology/recovery/certificate.hpp"
 #include "topology/server_state.hpp"
 #include "topology/supervisor/store.hpp"
@@ -55,7 +56,8 @@ class CertificateSettlement : public std::enable_shared_from_this<CertificateSet
   void may_be_running();
   // Another server has its address, so that refusals say nothing about it any more.
   void lost_address() { counts_refusals_ = false; }
-  void fenced(FencedMaster master);
+  // `login` is for reading its binary logs.
+  void fenced(FencedMaster master, mysql::ConnectOptions login);
 
   [[nodiscard]] bool is_writing() const noexcept { return is_writing_; }
   [[nodiscard]] bool is_over() const noexcept { return is_over_; }
@@ -71,6 +73,8 @@ class CertificateSettlement : public std::enable_shared_from_this<CertificateSet
   static boost::asio::awaitable<void> write_all(std::shared_ptr<CertificateSettlement> self);
   // False when it must be tried again.
   boost::asio::awaitable<bool> write(std::vector<Revision> revisions);
+  // Nothing when it must be tried again.
+  boost::asio::awaitable<std::optional<Certificate>> check_extra_transactions(Certificate certificate);
 
   net::Tasks tasks_;
   OperationStore& store_;
@@ -80,6 +84,7 @@ class CertificateSettlement : public std::enable_shared_from_this<CertificateSet
   boost::asio::steady_timer timer_;
   std::vector<Revision> pending_;
   std::optional<Refusals> refusals_;
+  std::optional<mysql::ConnectOptions> restarted_with_extra_;  // set by a revision
   bool counts_refusals_ = true;
   bool is_writing_ = false;
   bool is_over_ = false;

@@ -221,7 +221,7 @@ asio::awaitable<void> DeposedMasterWatch::settle_certificate(ServerControl& cont
     const auto deadline = steady_clock::now() + look_timeout;
     master.crashed_log_start = co_await find_crashed_log(control, master.state, deadline);
   }
-  certificate_->fenced(std::move(master));
+  certificate_->fenced(std::move(master), options().connect_options(master_.key));
 }
 
 asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& state) {

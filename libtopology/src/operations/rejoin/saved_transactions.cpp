@@ -5,10 +5,10 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <boost/algorithm/hex.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <filesystem>
 
+#include "core/log_event.hpp"
 #include "mysql/blocking_calls.hpp"
 #include "operations/checks.hpp"
 #include "operations/rejoin/comparison.hpp"
@@ -34,7 +34,8 @@ class SavedLog {
   }
 
   void take(std::string_view event) {
-    const auto type = number(event, 4, 1);
+    using enum log_event::Type;
+    const auto type = log_event::number(event, 4, 1);
     if (type == format_description) {
       description_ = event;
     }
@@ -61,31 +62,8 @@ class SavedLog {
   [[nodiscard]] const ServerState& master_with_saved() const { return saved_; }
 
  private:
-  enum Type : std::uint8_t {
-    stop = 3,
-    rotate = 4,
-    format_description = 15,
-    heartbeat = 27,
-    mysql_gtid = 33,
-    anonymous_gtid = 34,
-    tagged_gtid = 42,
-    mariadb_gtid = 162
-  };
-  static constexpr std::size_t header_bytes = 19;
-
-  // Little-endian; bytes beyond the event count as zero.
-  static std::uint64_t number(std::string_view event, std::size_t offset, std::size_t bytes) {
-    std::uint64_t value = 0;
-    for (auto at = std::min(offset + bytes, event.size()); at > offset; --at) {
-      value = value << 8U | static_cast<unsigned char>(event[at - 1]);
-    }
-    return value;
-  }
-
-  // A byte of flags, the UUID and the number.
   bool note_mysql_gtid(std::string_view event) {
-    const auto uuid = boost::algorithm::hex(std::string(event.substr(std::min(header_bytes + 1, event.size()), 16)));
-    const auto gtid = TransactionSet::parse(Flavour::mysql, format("{}:{}", uuid, number(event, header_bytes + 17, 8)));
+    const auto gtid = log_event::mysql_gtid_of(event);
     const bool is_extra = !gtid || !shared_.contains(*gtid);
     if (gtid && is_extra) {
       saved_.executed = saved_.executed.united(*gtid);
@@ -95,6 +73,7 @@ class SavedLog {
 
   // The number and the domain; the server id is in the header.
   bool note_mariadb_gtid(std::string_view event) {
+    using log_event::header_bytes, log_event::number;
     const MariadbGtid gtid{static_cast<std::uint32_t>(number(event, header_bytes + 8, 4)),
                            static_cast<std::uint32_t>(number(event, 5, 4)), number(event, header_bytes, 8)};
     const auto last = recovery::mariadb_position(shared_).domain(gtid.domain);
