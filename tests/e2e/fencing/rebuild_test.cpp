@@ -80,17 +80,18 @@ TEST_CASE("a diverged MySQL master is cloned only after its transactions have be
 }
 
 TEST_CASE("a rebuild lists and saves an errant transaction that the master has overtaken") {
-  const sandbox::TemporaryDirectory saved;
-  SupervisedCluster shop({.servers = 2}, {{"RebuildSaveDirectory", e2e::quoted(saved.path().string())},
-                                          {"RebuildProcesses", R"(["false"])"}});
+  const sandbox::TemporaryDirectory directory;
+  const auto saved = directory.path() / "saved";
+  SupervisedCluster shop({.servers = 2},
+                         {{"RebuildSaveDirectory", e2e::quoted(saved.string())}, {"RebuildProcesses", R"(["false"])"}});
   shop[1].execute("SET GLOBAL gtid_strict_mode = OFF");
   shop[1].execute("CREATE DATABASE only_here");
   for (const std::string row : {"1", "2", "3"}) shop[0].execute("INSERT INTO app.written VALUES (" + row + ")");
   REQUIRE(support::wait_until([&] { return sandbox::caught_up(shop[1], shop[0]); }, 30s));
   REQUIRE_THAT(shop.order("rebuild", {1}), Contains("would destroy transactions"));
   CHECK_THAT(shop.order("rebuild", {1}, "?accept-data-loss=true"), Contains("RebuildProcesses 1: exit status 1"));
-  REQUIRE_FALSE(std::filesystem::is_empty(saved.path()));
-  std::ifstream file(std::filesystem::directory_iterator(saved.path())->path());
+  REQUIRE_FALSE(std::filesystem::is_empty(saved));
+  std::ifstream file(std::filesystem::directory_iterator(saved)->path());
   CHECK_THAT(std::string(std::istreambuf_iterator<char>(file), {}), Contains("only_here") && !Contains("written"));
 }
 
