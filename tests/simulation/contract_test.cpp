@@ -92,7 +92,7 @@ class SimulatedServers {
   }
 
   simulation::World world_{
-      {test::is_mysql ? simulation::Vendor::mysql : simulation::Vendor::mariadb, server_count, 1s}};
+      {test::is_mysql ? simulation::Vendor::mysql : simulation::Vendor::mariadb, server_count, 1s, true}};
   int acknowledged_ = 0;
 };
 

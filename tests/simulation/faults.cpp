@@ -41,6 +41,9 @@ void Faults::start(Host host) {
 }
 
 void Faults::advance() {
+  for (auto& server : world_.servers) {  // replicas that do not flush are not simulated
+    if (server.process && server.channel) server.process->settings.flush_log_at_commit = 1;
+  }
   for (auto at = starting_.begin(); at != starting_.end();) {
     const auto [host, ready_at] = *at++;
     if (world_.now < ready_at) continue;
@@ -110,6 +113,8 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
     judge_.note_relay_log_deletion(server);
     execute_on(server, "STOP REPLICA; RESET REPLICA; START REPLICA");
   } else if (verb == "relax-flush") {
+    if (!is_running || !own.is_writable()) return true;
+    judge_.note_relaxed_flush(server);
     execute_on(server, "SET GLOBAL innodb_flush_log_at_trx_commit = 0");
   } else if (verb == "stop-applier") {
     execute_on(server, "STOP REPLICA SQL_THREAD");

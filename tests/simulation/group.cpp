@@ -17,7 +17,7 @@ using topology::VoterView;
 namespace {
 
 // The keys of `orchestrator setup`, without the block after a recovery and without rebuilds.
-orchestrator::Configuration configuration_of_setup() {
+orchestrator::Configuration configuration_of_setup(std::chrono::seconds write_alone_after) {
   const auto* const text = R"({
     "MySQLTopologyUser": "orchestrator", "MySQLTopologyPassword": "simulated",
     "ReplicationUser": "orchestrator_repl", "ReplicationPassword": "simulated",
@@ -29,6 +29,7 @@ orchestrator::Configuration configuration_of_setup() {
   auto loaded =
       orchestrator::load_configuration({.paths = {}, .text = text}, [](std::string_view) { return std::nullopt; });
   if (!loaded.configuration) throw std::logic_error(orchestrator::report_of(loaded));
+  loaded.configuration->recovery.clusters.front().write_alone_after = write_alone_after;
   return std::move(*loaded.configuration);
 }
 
@@ -44,8 +45,8 @@ topology::InstanceKey key_of(Host server) {
   return {address_of(server), 3306};
 }
 
-Group::Group(World& its_world, GroupEvents its_events)
-    : world(its_world), events(std::move(its_events)), configuration(configuration_of_setup()) {
+Group::Group(World& its_world, std::chrono::seconds write_alone_after, GroupEvents its_events)
+    : world(its_world), events(std::move(its_events)), configuration(configuration_of_setup(write_alone_after)) {
   for (Host node = first_node; node < host_count; ++node) follow_state(node);
   elect(first_node);
 }

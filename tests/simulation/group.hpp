@@ -31,7 +31,7 @@ struct GroupEvents {
 
 class Group {
  public:
-  Group(World& its_world, GroupEvents its_events);
+  Group(World& its_world, std::chrono::seconds write_alone_after, GroupEvents its_events);
 
   // Runs the nodes that have work, and returns when the next one will.
   Time run();

@@ -28,6 +28,11 @@ bool Judge::is_readable(Host server) const {
   return group_.leading_voter() != nullptr && world_.reaches(group_.last_leader(), server);
 }
 
+bool Judge::has_restarted(Host server) const {
+  const auto& process = world_.servers[server].process;
+  return !process || process->started > 0s;
+}
+
 bool Judge::has_all_commits(Host server) const {
   return (acknowledged_ & ~received_rows(world_.servers[server])).none();
 }
@@ -37,7 +42,7 @@ std::vector<Host> Judge::possible_replicas() const {
   const auto& master = world_.servers[writer_];
   for (Host host = 0; host < world_.servers.size(); ++host) {
     const auto& server = world_.servers[host];
-    if (host != writer_ && (received_rows(server) & ~master.rows).none() &&
+    if (host != writer_ && !server.has_crashed_unflushed && (received_rows(server) & ~master.rows).none() &&
         std::ranges::equal(server.logged, master.logged, std::less_equal())) {
       found.push_back(host);
     }
@@ -53,25 +58,30 @@ void Judge::advance() {
     const bool is_receiving = server.channel && server.channel->source == writer_ && server.channel->receiver;
     if (master.is_writable() && is_receiving && server.channel->receiver->is_semi_sync &&
         world_.reaches(writer_, host)) {
-      could_acknowledge_at_[{host, server.process->started}] = watched_time_;
+      could_acknowledge_at_[{host, server.process->started}] = committing_time_;
     }
   }
   if (!master.is_writable()) return;
   if (master.process->settings.semi_sync_source == 0) unprotected_at_ = watched_time_;
   if (!is_readable(writer_)) return;
   watched_time_ += World::step;
+  if (has_committed_since(world_.now - 1s)) committing_time_ += World::step;
+  if (master.has_crashed_unflushed) return;
   std::erase_if(exceptions_,
                 [&](const Exception& each) { return each.writer == writer_ && each.noticed_at < watched_time_; });
 }
 
-// ---- Safety
-// ----------------------------------------------------------------------------------------------------------
+// ---- Safety ---------------------------------------------------------------------------------------------------------
 
 void Judge::note_bypass(Host server) {
   Rows rows;
   for (const auto& commit : world_.servers[server].process->waiting) rows.set(commit.transaction.row);
   exceptions_.push_back({"unseen-bypass", rows, server, watched_time_ + 1s});
   unprotected_at_ = watched_time_;
+}
+
+void Judge::note_relaxed_flush(Host server) {
+  exceptions_.push_back({"unseen-relaxed-flush", ~acknowledged_, server, watched_time_ + 3s});
 }
 
 void Judge::note_relay_log_deletion(Host server) {
@@ -81,13 +91,10 @@ void Judge::note_relay_log_deletion(Host server) {
   unprotected_at_ = watched_time_;
 }
 
+// A failover waits for a replica that is listed with a former process, unless it is sealed.
 bool Judge::is_listed(Host replica) const {
-  const auto& process = world_.servers[replica].process;
-  return record_ && std::ranges::any_of(record_->holders.replicas, [&](const topology::ReplicaProcess& each) {
-           // A replica may die while its acknowledgement is on the way.
-           return each.key == key_of(replica) &&
-                  (!process || std::chrono::abs(each.started - start_of_run - process->started) < 2s);
-         });
+  return record_ && record_->term().find(key_of(replica)) != nullptr &&
+         std::ranges::count(record_->holders.sealed, key_of(replica)) == 0;
 }
 
 std::string Judge::stored(const std::vector<topology::supervisor::Command>& commands) {
@@ -106,7 +113,9 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     const auto& holders = record_->holders;
     text = fmt::format("writer {}, count {}, baseline '{}', replicas", record_->last_writer().to_string(),
                        holders.wait_count, holders.baseline.to_string());
-    for (const auto& each : holders.replicas) text += " " + each.key.to_string();
+    for (const auto& each : holders.replicas) {
+      text += " " + each.key.to_string() + (holders.is_in_baseline(each.key) ? " (in baseline)" : "");
+    }
   }
   return text;
 }
@@ -121,6 +130,9 @@ void Judge::check_record(Host server, const std::vector<Host>& replicas) {
   };
   if (!replicas.empty() && std::ranges::all_of(replicas, is_retired)) {
     exceptions_.push_back({"retired-replica-reconnected", Rows().set(row), server, watched_time_ + time_to_notice});
+  } else if (listed == 0 && world_.options.has_role_in_option_file && !replicas.empty() &&
+             std::ranges::all_of(replicas, [this](Host each) { return has_restarted(each); })) {
+    exceptions_.push_back({"role-in-option-file", Rows().set(row), server, watched_time_ + time_to_notice});
   }
   if (std::ranges::any_of(exceptions_, [&](const Exception& each) { return each.rows.test(row); })) return;
   if (record_->last_writer() != key_of(server)) {
@@ -146,6 +158,8 @@ void Judge::report_loss(Host server, Rows missing, std::size_t new_row) {
 void Judge::committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas) {
   commits_.push_back({transaction, world_.now});
   acknowledged_.set(transaction.row);
+  // An acknowledgement that was on its way may reach an old master, whose successor has that commit.
+  if (server != writer_ && world_.servers[writer_].rows.test(transaction.row)) return;
   check_record(server, replicas);
   const auto missing = acknowledged_ & ~world_.servers[server].rows;
   if (missing.any() && !has_lost_commits_) report_loss(server, missing, transaction.row);
@@ -186,15 +200,14 @@ void Judge::check_certificates() {
   }
 }
 
-// ---- Liveness
-// --------------------------------------------------------------------------------------------------------
+// ---- Liveness -------------------------------------------------------------------------------------------------------
 
 std::string Judge::why_not_replaced() const {
   if (unprotected_at_ && watched_time_ - *unprotected_at_ <= time_to_notice) return "the master may have the only copy";
   for (const auto& [id, at] : could_acknowledge_at_) {
     const auto& [host, started] = id;
     const bool is_intact = is_readable(host) && world_.servers[host].process->started == started;
-    if (host != writer_ && !is_intact && watched_time_ - at <= time_to_notice)
+    if (host != writer_ && !is_intact && committing_time_ - at <= time_to_notice)
       return name_of(host) + " may have had the only copy";
   }
   for (const auto host : possible_replicas()) {
@@ -208,12 +221,16 @@ std::string Judge::why_not_replaced() const {
 
 std::string Judge::why_waiting() const {
   if (group_.leading_voter() == nullptr) return "the nodes have no majority";
+  if (world_.servers[writer_].has_crashed_unflushed && is_readable(writer_)) return "the master has crashed unflushed";
   if (!is_readable(writer_) || !has_all_commits(writer_)) return why_not_replaced();
   const auto can_acknowledge = [&](Host host) {
     const auto& channel = world_.servers[host].channel;
     return is_readable(host) && world_.reaches(writer_, host) && (!channel || channel->is_applying);
   };
-  return std::ranges::any_of(possible_replicas(), can_acknowledge) ? "" : "no replica is left to acknowledge";
+  const bool may_write_alone = group_.configuration.recovery.clusters.front().write_alone_after > 0s;
+  return may_write_alone || std::ranges::any_of(possible_replicas(), can_acknowledge)
+             ? ""
+             : "no replica is left to acknowledge";
 }
 
 std::string Judge::defect() const {

@@ -21,8 +21,9 @@ class Judge {
   void made_writable(Host server);
   // Returns the cluster's new record for people; "" if the commands have none.
   std::string stored(const std::vector<topology::supervisor::Command>& commands);
-  // Before an operator's statements that release the waiting commits, or delete the relay log.
+  // Before an operator's statements that release the waiting commits, relax flushing, or delete the relay log.
   void note_bypass(Host server);
+  void note_relaxed_flush(Host server);
   void note_relay_log_deletion(Host server);
 
   void check_certificates();
@@ -57,6 +58,7 @@ class Judge {
   void report_loss(Host server, Rows missing, std::size_t new_row);
   [[nodiscard]] bool is_listed(Host replica) const;
   [[nodiscard]] bool is_readable(Host server) const;
+  [[nodiscard]] bool has_restarted(Host server) const;
   [[nodiscard]] bool has_all_commits(Host server) const;
   [[nodiscard]] std::string why_not_replaced() const;
 
@@ -74,9 +76,11 @@ class Judge {
   std::vector<Exception> exceptions_;
   std::array<Time, most_servers> unreadable_at_{};
 
-  // Advances only while a leader reaches a writer that can commit. The times below are on this clock.
-  Time watched_time_{};
+  // Advances only while a leader reaches a writer that commits: until then a lost replica may have the only copy.
+  Time committing_time_{};
   std::map<ProcessId, Time> could_acknowledge_at_;
+  // Advances only while a leader reaches a writable writer.
+  Time watched_time_{};
   std::optional<Time> unprotected_at_;  // semi-sync was off or bypassed, or a relay log was deleted
 };
 

@@ -34,8 +34,9 @@ class Run {
       : schedule_(schedule),
         timeline_(timeline),
         world_(world),
-        group_(world, {[this](Host node, const std::string& text) { trace(name_of(node), text); },
-                       std::bind_front(&Run::stored, this)}),
+        group_(world, schedule.write_alone_after,
+               {[this](Host node, const std::string& text) { trace(name_of(node), text); },
+                std::bind_front(&Run::stored, this)}),
         judge_(group_, std::bind_front(&Run::report, this)),
         faults_(group_, judge_, [this](const std::string& text) { trace("FAULT", text); }) {
     world.events.on_commit = std::bind_front(&Run::committed, this);
@@ -158,6 +159,10 @@ class Run {
     faults_.heal();
     const auto is_whole = [this] { return judge_.defect().empty(); };
     for (int round = 1; !settles(is_whole, 6s, 30s); ++round) {
+      if (world_.servers[judge_.writer()].has_crashed_unflushed) {
+        if (round > 1) return report("exception:unflushed-master", "no replica can replace it");
+        faults_.cause({"force-master-failover", {"M"}});
+      }
       if (round == 4) return report("not-healed", judge_.defect());
       if (faults_.has_operator_acted()) faults_.cause({"remedies"});
     }

@@ -124,10 +124,15 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.pace = Time(number_within(value, World::step.count(), 1000));
   } else if (word.starts_with("retry=")) {
     schedule.world.connect_retry = std::chrono::seconds(number_within(value, 1, 60));
+  } else if (word == "role-in-file") {
+    schedule.world.has_role_in_option_file = true;
+  } else if (word.starts_with("alone=")) {
+    schedule.write_alone_after = std::chrono::seconds(number_within(value, 0, 15));
   } else if (word.starts_with("seed=")) {
     schedule.seed = static_cast<std::uint32_t>(number_within(value, 0, UINT32_MAX));
   } else {
-    throw std::invalid_argument(fmt::format("'{}' is not mysql, mariadb, servers=, pace=, retry= or seed=", word));
+    throw std::invalid_argument(
+        fmt::format("'{}' is not mysql, mariadb, servers=, pace=, retry=, role-in-file, alone= or seed=", word));
   }
 }
 
@@ -159,6 +164,8 @@ std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
   std::vector<Schedule> simpler;
   const auto remove = [](auto& list, std::size_t at) { list.erase(list.begin() + static_cast<std::ptrdiff_t>(at)); };
   for (auto at = schedule.events.size(); at-- > 0;) remove(simpler.emplace_back(schedule).events, at);
+  if (schedule.world.has_role_in_option_file) simpler.emplace_back(schedule).world.has_role_in_option_file = false;
+  if (schedule.write_alone_after.count() > 0) simpler.emplace_back(schedule).write_alone_after = {};
   if (schedule.world.servers > 3) --simpler.emplace_back(schedule).world.servers;
   for (std::size_t at = 0; at < schedule.events.size(); ++at) {
     const auto& event = schedule.events[at];
@@ -187,6 +194,8 @@ std::string to_string(const Schedule& schedule) {
   const auto& world = schedule.world;
   auto text = fmt::format("{} servers={} pace={} retry={} seed={}", world.vendor == Vendor::mysql ? "mysql" : "mariadb",
                           world.servers, schedule.pace.count(), world.connect_retry.count(), schedule.seed);
+  if (world.has_role_in_option_file) text += " role-in-file";
+  if (const auto alone = schedule.write_alone_after.count(); alone > 0) text += fmt::format(" alone={}", alone);
   for (const auto& event : schedule.events) {
     text += fmt::format("; {}{}", static_cast<char>(event.trigger), event.amount);
     for (const auto& action : event.actions) {
@@ -215,6 +224,8 @@ Schedule random_schedule(std::uint32_t seed) {
     for (const auto actions : split(kind, '/'))
       schedule.events.push_back(parse_event(fmt::format("{} {}", random_trigger(dice), actions)));
   }
+  schedule.world.has_role_in_option_file = dice.below(5) == 0;
+  schedule.write_alone_after = std::chrono::seconds(dice.below(schedule.world.servers == 2 ? 2 : 10) == 0 ? 3 : 0);
   return schedule;
 }
 

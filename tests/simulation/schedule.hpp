@@ -23,6 +23,7 @@ struct Schedule {
   WorldOptions world{};
   Time pace{100};  // between the rows of a client
   std::uint32_t seed = 1;
+  std::chrono::seconds write_alone_after{0};
   std::vector<Event> events{};
 };
 

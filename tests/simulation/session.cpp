@@ -128,6 +128,12 @@ asio::awaitable<Result<ResultSet>> Session::execute(std::string statement, Deadl
   co_return std::move(answer->results.front());
 }
 
+// Sessions and commit groups are not simulated, so the log never shows a bypass.
+asio::awaitable<Result<void>> Session::read_binary_logs(std::string /*file*/,
+                                                        std::function<void(std::string_view)> /*take*/) {
+  co_return Result<void>();
+}
+
 asio::awaitable<Result<void>> Session::ping(Deadline deadline) {
   std::string statement = "DO 0";
   const auto answer = co_await query(std::move(statement), deadline);

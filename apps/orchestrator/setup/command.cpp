@@ -37,6 +37,7 @@ struct Texts {
   std::string nodes;
   std::string install_directory;
   std::string data_directory;
+  int write_alone_seconds = 0;
 };
 
 po::options_description describe_flags(Options& options, Texts& texts) {
@@ -55,6 +56,9 @@ po::options_description describe_flags(Options& options, Texts& texts) {
   add("semi-sync", text(texts.semi_sync, "CHOICE"),
       "when no replica acknowledges a commit: wait (and lose nothing), or lose (go on after 10 s); off leaves "
       "semi-sync as it is. Default: wait with two replicas or more, else lose");
+  add("write-alone-after", po::value(&texts.write_alone_seconds)->value_name("SECONDS"),
+      "for pairs: like --semi-sync wait, but a master without a replica commits alone after this time, and is then not "
+      "replaced until a replica has caught up");
   add("rebuild", text(texts.rebuild, "CHOICE", "manual"),
       "manual prepares the rebuild command: CLONE on MySQL, mariadb-backup over SSH on MariaDB. auto also rebuilds an "
       "old master if no client was told of its extra transactions; off prepares nothing");
@@ -109,6 +113,7 @@ Result<void> check_texts(const Texts& texts, Options& options) {
     return failure("--rebuild takes manual, auto or off, not '{}'", texts.rebuild);
   }
   options.rebuild = static_cast<Rebuild>(rebuild - rebuilds.begin());
+  options.write_alone_after = std::chrono::seconds(texts.write_alone_seconds);
   options.observation = std::chrono::seconds(texts.observation_seconds);
   if (const auto address = parse_listen_address(texts.listen)) {
     options.listen = {address->host, address->port};

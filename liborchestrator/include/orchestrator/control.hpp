@@ -29,7 +29,8 @@ class Exchange;
 struct ProtectOptions {
   topology::Durability durability = topology::Durability::undeclared;
   std::optional<bool> auto_rebuild{};
-  std::string_view owner{};  // shown by health unless the caller has logged in
+  std::string_view owner{};                                 // shown by health unless the caller has logged in
+  std::optional<std::chrono::seconds> write_alone_after{};  // WriteAloneAfterSeconds; zero is never
 };
 
 // Get one from Client::create() or Node::control(). The leader runs each call with the checks, locks, hooks and audit

@@ -46,6 +46,7 @@ struct Options {
   std::filesystem::path install_directory = "/etc/orchestrator";
   std::filesystem::path data_directory = "/var/lib/orchestrator";
   ClientOptions group{};  // to which a further cluster is added; without URLs, that of the files in `output`
+  std::chrono::seconds write_alone_after{0};  // WriteAloneAfterSeconds; implies SemiSync::wait
 };
 
 using OptionLines = std::map<topology::InstanceKey, std::vector<topology::supervisor::ServerSetting>>;

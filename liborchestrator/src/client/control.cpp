@@ -237,6 +237,7 @@ Control::Pending<void> Control::protect(std::string_view cluster, ProtectOptions
     body["durability"] = options.durability == topology::Durability::wait ? "wait" : "lose";
   }
   if (!options.owner.empty()) body["owner"] = options.owner;
+  if (options.write_alone_after) body["writeAloneAfter"] = std::to_string(options.write_alone_after->count());
   if (options.auto_rebuild) body["rebuild"] = *options.auto_rebuild ? "auto" : "manual";
   return perform<void>(*this, cluster_action(cluster, "protect", body));
 }

@@ -11,11 +11,12 @@ namespace orchestrator {
 namespace {
 
 constexpr auto cluster_entry_keys = std::to_array<std::string_view>(
-    {"Match", "Durability", "AutoRebuild", "ClientAddresses", "ClientCheckUser", "ClientCheckPassword",
-     "ClientCheckCAFile", "AutoRejoinDeposedMaster", "RecoverNonWriteableMaster", "RestoreSettingsAfterRecovery",
-     "RecoveryPeriodBlockSeconds", "MasterFailoverPatienceMilliseconds", "MaxLostTransactions",
-     "FailMasterPromotionOnLagMinutes", "PreventCrossDataCenterMasterFailover", "PreventCrossRegionMasterFailover",
-     "ReasonableReplicationLagSeconds", "ReasonableMaintenanceReplicationLagSeconds"});
+    {"Match", "Durability", "WriteAloneAfterSeconds", "AutoRebuild", "ClientAddresses", "ClientCheckUser",
+     "ClientCheckPassword", "ClientCheckCAFile", "AutoRejoinDeposedMaster", "RecoverNonWriteableMaster",
+     "RestoreSettingsAfterRecovery", "RecoveryPeriodBlockSeconds", "MasterFailoverPatienceMilliseconds",
+     "MaxLostTransactions", "FailMasterPromotionOnLagMinutes", "PreventCrossDataCenterMasterFailover",
+     "PreventCrossRegionMasterFailover", "ReasonableReplicationLagSeconds",
+     "ReasonableMaintenanceReplicationLagSeconds"});
 
 constexpr auto server_entry_keys = std::to_array<std::string_view>({"Match",
                                                                     "Protect",
@@ -52,6 +53,12 @@ std::string read_member(std::string_view name, const boost::json::value& value, 
     entry.auto_rebuild = value == true;
     return value.is_bool() ? "" : "AutoRebuild must be true or false";
   }
+  if (name == "WriteAloneAfterSeconds") {
+    entry.write_alone_after = std::chrono::seconds(value.is_int64() ? value.get_int64() : -1);
+    return topology::is_write_alone_delay(entry.write_alone_after)
+               ? ""
+               : "WriteAloneAfterSeconds must be a number from 0 (never) to 86400";
+  }
   if (name == "Durability") {
     entry.durability = value == "wait" ? topology::Durability::wait : topology::Durability::lose;
     return value == "wait" || value == "lose" ? "" : R"(Durability must be "wait" or "lose")";
@@ -61,6 +68,9 @@ std::string read_member(std::string_view name, const boost::json::value& value, 
 }
 
 std::string check_entry(const ClusterEntry& entry) {
+  if (entry.write_alone_after.count() > 0 && entry.durability != topology::Durability::wait) {
+    return R"(WriteAloneAfterSeconds needs "Durability": "wait" in the same entry)";
+  }
   return entry.match.empty() ? R"(Match must be a cluster filter, such as "alias=shop")" : "";
 }
 
@@ -68,6 +78,7 @@ void print_members(const ClusterEntry& entry, boost::json::object& object) {
   if (entry.durability != topology::Durability::undeclared) {
     object["Durability"] = entry.durability == topology::Durability::wait ? "wait" : "lose";
   }
+  if (entry.write_alone_after.count() > 0) object["WriteAloneAfterSeconds"] = entry.write_alone_after.count();
   if (entry.auto_rebuild) object["AutoRebuild"] = true;
   if (!entry.client_addresses.empty()) object["ClientAddresses"] = boost::json::value_from(entry.client_addresses);
 }
@@ -80,7 +91,8 @@ std::string read_protection(const boost::json::value& value, ServerEntry& entry)
                                            : read_member(name, member, cluster);
     if (!problem.empty()) return "Protect: " + problem;
   }
-  return cluster.match.empty() ? R"(Protect must be an object such as {"Alias": "pay", "Seeds": ["pay-1:3306"]})" : "";
+  return cluster.match.empty() ? R"(Protect must be an object such as {"Alias": "pay", "Seeds": ["pay-1:3306"]})"
+                               : check_entry(cluster);
 }
 
 std::string read_member(std::string_view name, const boost::json::value& value, ServerEntry& entry) {
@@ -159,7 +171,9 @@ Section key_table::entries_section() {
       Key{"Clusters", field<&Configuration::recovery, &RecoverySettings::clusters>,
           "Settings by cluster; the first entry that matches counts. Match is written like an element "
           "of RecoverMasterClusterFilters. Durability is wait (a failover needs proof that no "
-          "acknowledged commit is lost) or lose (it prefers a writer). With AutoRebuild true, an old "
+          "acknowledged commit is lost) or lose (it prefers a writer). "
+          "Under wait, a master without replicas commits alone after WriteAloneAfterSeconds, if that is set. "
+          "With AutoRebuild true, an old "
           "master is rebuilt if no client was told of its extra transactions. ClientAddresses lists where "
           "applications write; the leader checks that each leads to the master. An entry may also set some general "
           "keys; see the guide to several clusters."},

@@ -26,6 +26,7 @@ struct ClusterEntry {
   bool auto_rebuild = false;
   std::vector<std::string> client_addresses{};
   Overrides overrides{};
+  std::chrono::seconds write_alone_after{0};
 
   friend bool operator==(const ClusterEntry&, const ClusterEntry&) = default;
 };

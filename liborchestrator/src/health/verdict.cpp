@@ -63,8 +63,8 @@ class HealthAssessment {
   // The other points that weaken one are advice about settings, or are reported with their members.
   static bool spoils_failover(const Point& point) {
     using enum Point::Kind;
-    constexpr std::array kinds{missing_grants, binary_log, no_gtid,        cannot_follow,
-                               login_refused,  hook,       single_failure, rescue};
+    constexpr std::array kinds{missing_grants, binary_log,     no_gtid, cannot_follow, login_refused,
+                               hook,           single_failure, rescue,  option_file};
     return point.severity == Point::Severity::weakens && std::ranges::count(kinds, point.kind) > 0;
   }
   [[nodiscard]] bool has_drained_member() const {
@@ -279,7 +279,7 @@ class HealthAssessment {
         continue;  // ending it would not help
       }
       if (point.kind == Point::Kind::unknown_input || point.kind == Point::Kind::unstable_filter ||
-          point.kind == Point::Kind::accounts) {
+          point.kind == Point::Kind::accounts || point.kind == Point::Kind::durability_setting) {
         add(Aspect::settings, Level::warning, point);
       } else if (point.kind == Point::Kind::only_copy && verdict_.readiness.cluster.has_automated_master_recovery) {
         add(Aspect::failover, Level::warning, point);

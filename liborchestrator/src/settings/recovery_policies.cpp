@@ -53,7 +53,7 @@ auto by_cluster(const std::vector<ClusterEntry>& entries, const Setting& setting
 }
 
 topology::ClusterSettings own_settings(const ClusterEntry& entry) {
-  if (!entry.overrides.values) return {};
+  if (!entry.overrides.values) return {.write_alone_after = entry.write_alone_after};
   const auto given = [&entry](std::string_view key, auto value) {
     return entry.overrides.has(key) ? std::optional(value) : std::nullopt;
   };
@@ -69,7 +69,8 @@ topology::ClusterSettings own_settings(const ClusterEntry& entry) {
           .recovery_block = given("RecoveryPeriodBlockSeconds", from.recovery_block),
           .auto_rejoin_deposed_master = given("AutoRejoinDeposedMaster", from.auto_rejoin_deposed_master),
           .recover_non_writeable_master = given("RecoverNonWriteableMaster", from.recover_non_writeable_master),
-          .restores_settings = given("RestoreSettingsAfterRecovery", from.restore_settings)};
+          .restores_settings = given("RestoreSettingsAfterRecovery", from.restore_settings),
+          .write_alone_after = entry.write_alone_after};
 }
 
 std::optional<std::chrono::milliseconds> own_patience(const ClusterEntry& entry) {
@@ -82,6 +83,9 @@ std::vector<std::string> origins_in(const ClusterEntry& entry) {
   std::vector<std::string> parts;
   if (entry.durability != topology::Durability::undeclared) {
     parts.emplace_back(entry.durability == topology::Durability::wait ? "Durability wait" : "Durability lose");
+  }
+  if (entry.write_alone_after.count() > 0) {
+    parts.push_back(fmt::format("WriteAloneAfterSeconds {}", entry.write_alone_after.count()));
   }
   if (entry.auto_rebuild) parts.emplace_back("AutoRebuild");
   for (const auto* key : entry.overrides.keys) {

@@ -59,6 +59,9 @@ json::object with_policy(json::object entry, const Options& options, const std::
   if (!durability.empty()) {
     entry["Durability"] = durability;
   }
+  if (options.write_alone_after.count() > 0) {
+    entry["WriteAloneAfterSeconds"] = options.write_alone_after.count();
+  }
   if (options.rebuild == Rebuild::automatic) {
     entry["AutoRebuild"] = true;
   }

@@ -142,10 +142,11 @@ Result<std::string> add_to_group(Cluster& cluster, const Options& options, const
     done = done ? blocking(group.discover(server.key)) : done;
   }
   using enum topology::Durability;
-  const ProtectOptions protection{durability.empty()     ? undeclared
-                                  : durability == "wait" ? wait
-                                                         : lose,
-                                  options.rebuild == Rebuild::automatic};
+  ProtectOptions protection{durability.empty()     ? undeclared
+                            : durability == "wait" ? wait
+                                                   : lose,
+                            options.rebuild == Rebuild::automatic};
+  if (options.write_alone_after.count() > 0) protection.write_alone_after = options.write_alone_after;
   done = done ? blocking(group.set_alias(cluster.master().key.to_string(), options.alias)) : done;
   done = done ? blocking(group.protect(options.alias, protection)) : done;
   return done ? "" : done.error().message;

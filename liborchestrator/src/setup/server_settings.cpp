@@ -40,15 +40,21 @@ class SettingsPlanner {
   SettingsPlanner(Cluster& cluster, const Options& options) : cluster_(cluster), options_(options) {
     const auto& present = cluster.master().semi_sync;
     const auto usual = count_ackers(cluster) > 1 ? SemiSync::wait : SemiSync::lose;
-    const auto choice = options.semi_sync.value_or(usual);
+    const auto asked =
+        options.write_alone_after.count() > 0 ? options.semi_sync.value_or(SemiSync::wait) : options.semi_sync;
+    const auto choice = asked.value_or(usual);
     if (choice != SemiSync::off) {
-      timeout_ = !options.semi_sync && present.master_enabled ? present.master_timeout
-                 : choice == SemiSync::wait                   ? endless_timeout
-                                                              : usual_timeout;
+      timeout_ = !asked && present.master_enabled ? present.master_timeout
+                 : choice == SemiSync::wait       ? endless_timeout
+                                                  : usual_timeout;
     }
   }
 
   Result<SettingsPlan> run() {
+    if (const auto alone = options_.write_alone_after;
+        !topology::is_write_alone_delay(alone) || (alone.count() > 0 && !waits())) {
+      return failure("--write-alone-after takes 0 (never) to 86400 seconds, and needs --semi-sync wait");
+    }
     if (timeout_ && count_ackers(cluster_) == 0) {
       return failure("no replica of {} is replicating without a delay or filters; start one, or use --semi-sync off",
                      cluster_.master().key.to_string());
@@ -62,11 +68,13 @@ class SettingsPlanner {
       add_roles();
     }
     plan_.semi_sync = describe_choice();
-    plan_.durability = !timeout_ ? "" : *timeout_ >= endless_timeout ? "wait" : "lose";
+    plan_.durability = !timeout_ ? "" : waits() ? "wait" : "lose";
     return std::move(plan_);
   }
 
  private:
+  [[nodiscard]] bool waits() const { return timeout_ >= endless_timeout; }
+
   [[nodiscard]] std::string describe_choice() const {
     if (!timeout_) {
       return "unchanged; without it, a failover may lose the last commits";
@@ -75,17 +83,22 @@ class SettingsPlanner {
         cluster_.master().version.is_mariadb()
             ? "MariaDB acknowledges a waiting commit that is killed, as by a driver's query timeout"
             : "MySQL acknowledges waiting commits when it is shut down";
-    return *timeout_ >= endless_timeout
-               ? "wait. orchestrator promotes a replica only with proof that it has every acknowledged commit; "
-                 "otherwise the cluster waits for the missing servers or for --accept-data-loss. Writes also stop "
-                 "while no replica acknowledges. A sole survivor of a failover runs without semi-sync until it has a "
-                 "replica. " +
-                     release +
-                     "; on a master that is cut off, such commits can be lost. The alternative is --semi-sync lose"
-               : fmt::format(
-                     "lose. After {} ms without a replica the master goes on, and a failover may then lose "
-                     "commits. The alternative is --semi-sync wait, which needs a spare replica",
-                     timeout_->count());
+    const auto alone = options_.write_alone_after.count();
+    const auto limit =
+        alone > 0 ? fmt::format(", for at most {} s; the master then commits alone, and is not replaced", alone)
+        : count_ackers(cluster_) < 2 ? ", unless you add --write-alone-after SECONDS"
+                                     : "";
+    return waits() ? "wait. orchestrator promotes a replica only with proof that it has every acknowledged commit; "
+                     "otherwise the cluster waits for the missing servers or for --accept-data-loss. Writes also stop "
+                     "while no replica acknowledges" +
+                         limit + ". A sole survivor of a failover runs without semi-sync until it has a replica. " +
+                         release +
+                         "; on a master that is cut off, such commits can be lost. The alternative is --semi-sync lose"
+                   : fmt::format(
+                         "lose. After {} ms without a replica the master goes on, and a failover may then lose "
+                         "commits. The alternative is --semi-sync wait, which needs a spare replica, or for a pair "
+                         "--write-alone-after SECONDS",
+                         timeout_->count());
   }
 
   void add_setting(const Instance& server, const ServerSetting& setting) {
@@ -175,19 +188,28 @@ class SettingsPlanner {
     if (&server != &cluster_.master() && !server.read_only) {
       plan_.steps.push_back(operation_step(cluster_, server.key, "set-read-only"));
     }
-    const auto& role = future.semi_sync;
+    if (timeout_) {
+      add_semi_sync_lines(server, future.semi_sync);
+    }
+    return {};
+  }
+
+  // Under `wait` the leader enables a replica's role after storing it. Before 10.6.19, 10.11.9 and 11.4.3, MariaDB also
+  // truncates the binary log of a crashed master that starts with that role (MDEV-33465).
+  void add_semi_sync_lines(const Instance& server, const topology::SemiSync& role) {
     const auto effect = [](bool is_in_effect) {
       return is_in_effect ? ServerSetting::Effect::at_next_start : ServerSetting::Effect::at_once;
     };
-    if (timeout_) {
-      add_setting(server, {fmt::format("rpl_semi_sync_{}_timeout", role.master_plugin_new_words ? "source" : "master"),
-                           std::to_string(timeout_->count()), effect(role.master_timeout == *timeout_)});
+    const auto source = fmt::format("rpl_semi_sync_{}", role.master_plugin_new_words ? "source" : "master");
+    const auto replica = fmt::format("rpl_semi_sync_{}", role.replica_plugin_new_words ? "replica" : "slave");
+    add_setting(server,
+                {source + "_timeout", std::to_string(timeout_->count()), effect(role.master_timeout == *timeout_)});
+    if (waits()) {
+      add_setting(server, {source + "_enabled", "OFF", ServerSetting::Effect::at_next_start});
+      add_setting(server, {replica + "_enabled", "OFF", ServerSetting::Effect::at_next_start});
+    } else if (should_acknowledge(server, cluster_.master())) {
+      add_setting(server, {replica + "_enabled", "ON", effect(role.replica_enabled)});
     }
-    if (timeout_ && should_acknowledge(server, cluster_.master())) {
-      add_setting(server, {fmt::format("rpl_semi_sync_{}_enabled", role.replica_plugin_new_words ? "replica" : "slave"),
-                           "ON", effect(role.replica_enabled)});
-    }
-    return {};
   }
 
   // The source role is in no option file: it would stall the applier of a replica. orchestrator moves and restores it.

@@ -20,10 +20,11 @@ Command cluster_row(std::string_view kind, const std::string& cluster, boost::js
 
 Command protection_command(const std::string& cluster, const std::optional<Annotations::Protection>& protection) {
   if (!protection) return cluster_row("protect", cluster, {});
-  return cluster_row("protect", cluster,
-                     {{"durability", static_cast<int>(protection->durability)},
-                      {"auto_rebuild", protection->auto_rebuild},
-                      {"owner", protection->owner}});
+  boost::json::object fields{{"durability", static_cast<int>(protection->durability)},
+                             {"auto_rebuild", protection->auto_rebuild},
+                             {"owner", protection->owner}};
+  if (protection->write_alone_after) fields["write_alone_after"] = protection->write_alone_after->count();
+  return cluster_row("protect", cluster, std::move(fields));
 }
 
 Command pause_command(const std::string& cluster, const std::optional<Annotations::Pause>& pause) {
@@ -39,6 +40,9 @@ void add_cluster_command(Annotations& annotations, const KeyValue& row) try {
   if (text("kind") == "protect") {
     annotations.protections[text("cluster")] = {static_cast<topology::Durability>(value.at("durability").as_int64()),
                                                 value.at("auto_rebuild").as_bool(), text("owner")};
+    if (const auto* seconds = value.as_object().if_contains("write_alone_after")) {
+      annotations.protections[text("cluster")].write_alone_after = std::chrono::seconds(seconds->as_int64());
+    }
   } else if (text("kind") == "pause") {
     annotations.pauses[text("cluster")] = {text("owner"), text("reason"),
                                            Time(Time::duration(value.at("ends_at").as_int64()))};

@@ -37,6 +37,8 @@ struct ClusterSettings {
   std::optional<bool> recover_non_writeable_master{};
   std::optional<bool> restores_settings{};
   std::string pause{};  // why nothing is recovered or repaired automatically now; "" if that is not so
+  // Under Durability::wait: how long a master waits without replicas before it commits alone; zero for ever.
+  std::chrono::seconds write_alone_after{0};
 };
 
 [[nodiscard]] ClusterInfo cluster_info(const Topology& topology, const Cluster& cluster);

@@ -16,6 +16,7 @@
 namespace topology {
 
 struct ServerState;
+class WriteTerms;  // internal: a Supervisor's record of which server may commit, and which may acknowledge
 
 // The numbers are stored.
 enum class Durability {
@@ -26,6 +27,11 @@ enum class Durability {
 
 // The largest semi-sync timeout that MySQL accepts, about 49 days.
 inline constexpr std::chrono::milliseconds endless_semi_sync_timeout{4'294'967'295};
+
+// The range of WriteAloneAfterSeconds; zero is never.
+[[nodiscard]] inline bool is_write_alone_delay(std::chrono::seconds delay) noexcept {
+  return delay.count() >= 0 && delay <= std::chrono::days(1);
+}
 
 // Whether a master with these settings waits for a replica throughout any failover.
 [[nodiscard]] inline bool waits_indefinitely(const SemiSync& master) noexcept {
@@ -58,6 +64,8 @@ struct CommitHolders {
   std::optional<std::uint64_t> bypass_count{};
   // The master was shut down while commits waited, and has not answered since. Only it may have these commits.
   bool released_at_shutdown = false;
+  // Those of `in_baseline` that were read after the master's process had ended. They may also restart or fail.
+  std::vector<InstanceKey> sealed{};
 
   [[nodiscard]] bool is_in_baseline(const InstanceKey& replica) const {
     return std::ranges::count(in_baseline, replica) > 0;

@@ -138,6 +138,17 @@ ControlStatements start_threads_statements(const ServerVersion& version, const S
           {"SET GLOBAL slave_net_timeout = @net_timeout", Need::replication_threads, Purpose::restore}};
 }
 
+ControlStatements replica_role_statements(const ServerVersion& version, const VariableNames& variables,
+                                          const SemiSyncReplica& role) {
+  auto statements = semi_sync_replica_statements(variables, role.enabled);
+  if (const auto& channel = role.restarted_channel) {
+    std::ranges::move(stop_statements(version, *channel, ReplicationThreads::receiver), std::back_inserter(statements));
+    std::ranges::move(start_statements(version, *channel, ReplicationThreads::receiver),
+                      std::back_inserter(statements));
+  }
+  return statements;
+}
+
 ControlStatements access_statements(const ServerVersion& version, WriteAccess access, std::chrono::milliseconds limit) {
   if (access == WriteAccess::writable) {
     return writable_statements(version);
@@ -272,51 +283,50 @@ Planned statements_for(ControlBackend& backend, const Change& change, Deadline d
   const auto& version = backend.server.version;
   const auto& variables = backend.server.variables;
   return std::visit(
-      Overloaded{[&](const StartThreads& start) { return at_once(start_threads_statements(version, start)); },
-                 [&](const StopThreads& stop) { return at_once(stop_statements(version, stop.channel, stop.threads)); },
-                 [&](const ApplyUntil& until) { return one(until_text(version, until), Need::replication_threads); },
-                 [&](const SourceChange& source) { return source_statements(backend, source, deadline); },
-                 [&](const ForgetSource& forget) { return at_once(forget_source_statements(version, forget.channel)); },
-                 [&](const SetDelay& set) { return one(delay_text(version, set), Need::replication_threads); },
-                 [&](const SkipTransaction& skip) { return at_once(skip_statements(version, skip.channel)); },
-                 [&](const SetWriteAccess& set) {
-                   return at_once(access_statements(version, set.access, server_limit(deadline)));
-                 },
-                 [&](const PersistRole&) { return persist_statements(backend, deadline); },
-                 [&](const LockCommits&) { return at_once(lock_statements(version, server_limit(deadline))); },
-                 [&](const SemiSyncSource& source) { return at_once(semi_sync_source_statements(variables, source)); },
-                 [&](const SemiSyncReplica& replica) {
-                   return at_once(semi_sync_replica_statements(variables, replica.enabled));
-                 },
-                 [](const EndSession& end) { return at_once({end_session_statement(end.id, Need::nothing)}); },
-                 [](const EndClientSessions&) { return at_once({}); },  // see ServerControl::end_client_sessions()
-                 [&](const KillApplier&) { return kill_applier_statements(backend, deadline); },
-                 [](const KillQuery& kill) { return one(format("KILL QUERY {}", kill.id), Need::end_sessions); },
-                 [&](const SetEvent& set) { return event_statements(backend, set, deadline); },
-                 [](const SetEventScheduler& set) {
-                   return one(format("SET GLOBAL event_scheduler = {}", set.enabled ? "ON" : "OFF"), Need::variables);
-                 },
-                 [](const FlushLogs&) { return one("FLUSH BINARY LOGS", Need::replication_reset); },
-                 [](const RequestAcknowledgement&) { return one("FLUSH ENGINE LOGS", Need::replication_reset); },
-                 [](const PurgeLogs& purge) {
-                   return one("PURGE BINARY LOGS TO " + mysql::quoted(purge.file), Need::purge_logs);
-                 },
-                 [](const InjectEmpty& inject) {
-                   const auto* gtids = inject.transactions.mysql();
-                   return at_once(gtids == nullptr ? ControlStatements() : inject_statements(*gtids));
-                 },
-                 [&](const ResetGtids& reset) { return at_once(reset_statements(version, reset.executed)); },
-                 [](const CloneFrom& clone) { return at_once(clone_statements(clone)); },
-                 [&](const SetVariable& set) { return one(variable_text(version, set), Need::variables); },
-                 [](const InstallPlugin& plugin) {
-                   return at_once(unlogged({{format("INSTALL PLUGIN {} SONAME {}", identifier(plugin.name),
-                                                    mysql::quoted(plugin.library))}}));
-                 },
-                 [](const ProvideAccount& account) { return at_once(account_statements(account)); },
-                 // In the spelling that PseudoGTIDPattern settings for the Go program expect.
-                 [](const WriteMarker& marker) {
-                   return one("drop view if exists `_pseudo_gtid_`." + identifier(marker.name), Need::nothing);
-                 }},
+      Overloaded{
+          [&](const StartThreads& start) { return at_once(start_threads_statements(version, start)); },
+          [&](const StopThreads& stop) { return at_once(stop_statements(version, stop.channel, stop.threads)); },
+          [&](const ApplyUntil& until) { return one(until_text(version, until), Need::replication_threads); },
+          [&](const SourceChange& source) { return source_statements(backend, source, deadline); },
+          [&](const ForgetSource& forget) { return at_once(forget_source_statements(version, forget.channel)); },
+          [&](const SetDelay& set) { return one(delay_text(version, set), Need::replication_threads); },
+          [&](const SkipTransaction& skip) { return at_once(skip_statements(version, skip.channel)); },
+          [&](const SetWriteAccess& set) {
+            return at_once(access_statements(version, set.access, server_limit(deadline)));
+          },
+          [&](const PersistRole&) { return persist_statements(backend, deadline); },
+          [&](const LockCommits&) { return at_once(lock_statements(version, server_limit(deadline))); },
+          [&](const SemiSyncSource& source) { return at_once(semi_sync_source_statements(variables, source)); },
+          [&](const SemiSyncReplica& replica) { return at_once(replica_role_statements(version, variables, replica)); },
+          [](const EndSession& end) { return at_once({end_session_statement(end.id, Need::nothing)}); },
+          [](const EndClientSessions&) { return at_once({}); },  // see ServerControl::end_client_sessions()
+          [&](const KillApplier&) { return kill_applier_statements(backend, deadline); },
+          [](const KillQuery& kill) { return one(format("KILL QUERY {}", kill.id), Need::end_sessions); },
+          [&](const SetEvent& set) { return event_statements(backend, set, deadline); },
+          [](const SetEventScheduler& set) {
+            return one(format("SET GLOBAL event_scheduler = {}", set.enabled ? "ON" : "OFF"), Need::variables);
+          },
+          [](const FlushLogs&) { return one("FLUSH BINARY LOGS", Need::replication_reset); },
+          [](const RequestAcknowledgement&) { return one("FLUSH ENGINE LOGS", Need::replication_reset); },
+          [](const PurgeLogs& purge) {
+            return one("PURGE BINARY LOGS TO " + mysql::quoted(purge.file), Need::purge_logs);
+          },
+          [](const InjectEmpty& inject) {
+            const auto* gtids = inject.transactions.mysql();
+            return at_once(gtids == nullptr ? ControlStatements() : inject_statements(*gtids));
+          },
+          [&](const ResetGtids& reset) { return at_once(reset_statements(version, reset.executed)); },
+          [](const CloneFrom& clone) { return at_once(clone_statements(clone)); },
+          [&](const SetVariable& set) { return one(variable_text(version, set), Need::variables); },
+          [](const InstallPlugin& plugin) {
+            return at_once(unlogged(
+                {{format("INSTALL PLUGIN {} SONAME {}", identifier(plugin.name), mysql::quoted(plugin.library))}}));
+          },
+          [](const ProvideAccount& account) { return at_once(account_statements(account)); },
+          // In the spelling that PseudoGTIDPattern settings for the Go program expect.
+          [](const WriteMarker& marker) {
+            return one("drop view if exists `_pseudo_gtid_`." + identifier(marker.name), Need::nothing);
+          }},
       change);
 }
 

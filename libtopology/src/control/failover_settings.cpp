@@ -9,6 +9,7 @@
 #include <string>
 
 #include "control/privileges.hpp"
+#include "core/format.hpp"
 
 namespace topology::mysql {
 namespace {
@@ -30,6 +31,16 @@ std::string_view read_only_statement(const ServerVersion& version) noexcept {
          "persisted.VARIABLE_VALUE AS PERSISTED FROM performance_schema.variables_info AS info "
          "LEFT JOIN performance_schema.persisted_variables AS persisted USING (VARIABLE_NAME) "
          "WHERE info.VARIABLE_NAME IN ('read_only', 'super_read_only')";
+}
+
+// The same row for another variable.
+std::string origin_statement(const ServerVersion& version, std::string_view name) {
+  return format("SELECT @@GLOBAL.{} AS VALUE, {} WHERE VARIABLE_NAME = '{}'", name,
+                version.is_mariadb()
+                    ? "GLOBAL_VALUE_ORIGIN AS SOURCE, NULL AS PERSISTED FROM information_schema.SYSTEM_VARIABLES"
+                    : "VARIABLE_SOURCE AS SOURCE, VARIABLE_VALUE AS PERSISTED FROM performance_schema.variables_info "
+                      "LEFT JOIN performance_schema.persisted_variables USING (VARIABLE_NAME)",
+                name);
 }
 
 // Of one variable that is off unless something sets it.
@@ -110,6 +121,11 @@ ControlStatements failover_settings_statements(const ServerVersion& version, con
   statements.push_back({.text = std::move(values)});
   if (const auto read_only = read_only_statement(version); !read_only.empty()) {
     statements.push_back({.text = std::string(read_only)});
+    for (const std::string_view name : {"rpl_semi_sync_slave_enabled", "rpl_semi_sync_replica_enabled"}) {
+      if (variables.contains(name)) {
+        statements.push_back({.text = origin_statement(version, name)});
+      }
+    }
   }
   return statements;
 }
@@ -174,6 +190,7 @@ FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers,
     settings.read_only_after_restart = any_after_restart(answers[2]);
     settings.is_read_only_persisted = is_any_persisted(answers[2]);
   }
+  settings.starts_as_semi_sync_replica = answers.size() > 3 && any_after_restart(answers[3]) == true;
   constexpr VersionNumber first_with_system_user{8, 0, 16};
   if (!version.is_mariadb() && version.number >= first_with_system_user && !has_privilege(answers[0], "SYSTEM_USER")) {
     settings.optional_grants.push_back(

@@ -137,6 +137,10 @@ std::string_view to_string(Kind kind) noexcept {
       return "single-failure";
     case Kind::lost_history:
       return "lost-history";
+    case Kind::durability_setting:
+      return "durability-setting";
+    case Kind::option_file:
+      return "option-file";
     case Kind::accounts:
       return "accounts";
     case Kind::rescue:

@@ -83,6 +83,7 @@ void Fleet::grant_claimed_alias(const Cluster& cluster) {
 
 void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
   inputs_.successors[cluster] = successor;
+  inputs_.cluster_ids[successor] = cluster;  // it may have got another id while it was down
   picture_is_old_ = true;
 }
 

@@ -88,8 +88,8 @@ boost::asio::awaitable<recovery::Survivors> read_survivors(Operation& operation,
   recovery::Survivors survivors;
   if (auto& master = operation.server(last.master.key); master.is_read()) {
     const auto known = operation.options.recall(master.key());
-    const auto reopening = co_await assess_reopening(master, replicas, known);
-    survivors = {&master.state, reopening && reopening->facts.lost_history.empty()};
+    const auto reopening = co_await assess_reopening(operation, master, replicas, known);
+    survivors = {&master.state, reopening && reopening->lost_history.empty()};
   }
   for (const auto* replica : replicas) {
     auto& contender = survivors.replicas.emplace_back(described(operation, *replica));

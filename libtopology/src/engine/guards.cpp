@@ -156,19 +156,6 @@ Done check_new_source(Operation& operation, Server& replica, mysql::SourceChange
   co_return done;
 }
 
-// A replica or a co-master may take writes on purpose.
-Result<void> check_writer(Operation& operation, const Server& server) {
-  const auto* const replaced =
-      operation.row->kind == Kind::takeover ? &operation.server(operation.request.instance) : nullptr;
-  auto facts = writers_beside(operation, server, replaced);
-  if (replaced == nullptr && !facts.other_writers.empty()) {
-    operation.report.warnings.push_back(
-        format("{} takes writes too", join(std::exchange(facts.other_writers, {}), ", ")));
-  }
-  const auto allowed = enforce(may_take_writes(described(operation, server), facts), operation.request.overrides());
-  return allowed ? allowed : explained(allowed.error(), "{} cannot be made writable", server.key());
-}
-
 // For a stopped MariaDB channel with GTIDs; "" for any other.
 std::string how_to_apply_stopped(const ReplicationChannel* channel) {
   if (channel == nullptr || !channel->uses_mariadb_gtid() || is_started(channel->io_thread) ||
@@ -235,6 +222,19 @@ safety::WriteFacts writers_beside(Operation& operation, const Server& server, co
                       std::back_inserter(facts.other_writers));
   }
   return facts;
+}
+
+// A replica or a co-master may take writes on purpose.
+Result<void> check_writer(Operation& operation, const Server& server) {
+  const auto* const replaced =
+      operation.row->kind == Kind::takeover ? &operation.server(operation.request.instance) : nullptr;
+  auto facts = writers_beside(operation, server, replaced);
+  if (replaced == nullptr && !facts.other_writers.empty()) {
+    operation.report.warnings.push_back(
+        format("{} takes writes too", join(std::exchange(facts.other_writers, {}), ", ")));
+  }
+  const auto allowed = enforce(may_take_writes(described(operation, server), facts), operation.request.overrides());
+  return allowed ? allowed : explained(allowed.error(), "{} cannot be made writable", server.key());
 }
 
 // The replicas are asked: MySQL's count of clients still includes one that has stopped (seen on 8.0.33 and 8.4.2).

@@ -23,6 +23,8 @@ using safety::SourceRole;
 // Refuses to continue from a read-only server that lacks commits of its cluster's last master, while that master takes
 // no writes.
 [[nodiscard]] Done check_abandoned_commits(Operation& operation, Server& server);
+// The other rules for a server that is to take writes.
+[[nodiscard]] Result<void> check_writer(Operation& operation, const Server& server);
 
 struct SourceUse {
   std::string channel{};

@@ -7,6 +7,7 @@
 #include "engine/lock_waits.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
+#include "engine/write_terms.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace topology::operations {
@@ -187,9 +188,8 @@ Done Operation::admit(Server& server, const Changes& changes) {
   co_return Result<void>();
 }
 
-// A takeover lists the successor's holders itself.
 void Operation::report_state(const Server& server) const {
-  if (ports.on_servers_read && server.is_read() && !takeover) {
+  if (ports.on_servers_read && server.is_read()) {
     ports.on_servers_read(std::array{&server.state});
   }
 }
@@ -246,8 +246,11 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   if (urgency_ == Urgency::planned || std::holds_alternative<mysql::StartThreads>(change)) {
     done = co_await check_relay_log(*this, server, change);
   }
+  const auto begun = Clock::now();
+  if (done && options.write_terms) {
+    done = co_await record_in_term(*this, server, change);
+  }
   if (done) {
-    const auto begun = Clock::now();
     const auto turn = co_await server.take_turn();
     done = turn ? Result<void>() : Result<void>(turn.error());
     if (done && urgency_ == Urgency::recovery) {

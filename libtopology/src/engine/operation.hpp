@@ -85,6 +85,8 @@ class Operation {
   }
   // An error when the operation is to be given up.
   [[nodiscard]] Result<void> check_canceled() const;
+  // An error when this program may no longer change the cluster.
+  [[nodiscard]] Done check_lease();
   // Adds a step that began at that time to the report.
   void step(recovery::Step step, Clock::time_point begun, const InstanceKey& server, std::string message);
   void failed(recovery::Step step, Clock::time_point begun, const InstanceKey& server, const Error& error);
@@ -130,7 +132,6 @@ class Operation {
   [[nodiscard]] bool can_make_second_writer() const noexcept;
   void note_peers();
   void report_state(const Server& server) const;
-  [[nodiscard]] Done check_lease();
   [[nodiscard]] Done check_journaled(Server& server);
   [[nodiscard]] boost::asio::awaitable<void> change_all(Server& server, Changes changes,
                                                         std::optional<Clock::time_point> deadline,

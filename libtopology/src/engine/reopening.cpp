@@ -6,19 +6,15 @@
 
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
+#include "engine/waits.hpp"
+#include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"
-#include "recovery/durability_proof.hpp"
 
 namespace topology::operations {
 namespace {
 
-bool will_acknowledge(const ServerState* replica) {
-  return replica->semi_sync.replica_enabled &&
-         std::ranges::any_of(replica->channels, is_started, &ReplicationChannel::io_thread);
-}
-
-bool acknowledges(const ServerState& replica, const ServerState& master) {
-  return replica.semi_sync.replica_status && recovery::receives_from(replica, master);
+bool has_started_receiver(const ServerState& replica) {
+  return std::ranges::any_of(replica.channels, is_started, &ReplicationChannel::io_thread);
 }
 
 bool is_restarted_holder(const ServerState& replica, const CommitHolders& holders) {
@@ -26,43 +22,37 @@ bool is_restarted_holder(const ServerState& replica, const CommitHolders& holder
   return holder != holders.replicas.end() && !is_same_start(holder->started, replica.started);
 }
 
-// A read-only master acknowledges nothing, so its log covers all that the former processes had received.
-CommitHolders renewed(CommitHolders holders, const ServerState& master, std::span<const ServerState* const> replicas) {
-  const auto count = master.semi_sync.bypass_count();  // a restart has reset it
-  if (std::exchange(holders.released_at_shutdown, false) || (count > 0 && holders.bypass_count != count)) {
-    holders.baseline = holders.baseline.united(recovery::logged_by(master));
-  }
-  holders.bypass_count = count;
-  for (const auto* replica : replicas) {
-    const bool has_connected =
-        recovery::receives_from(*replica, master) || recovery::has_relay_log(*replica, {master.key, nullptr, {}});
-    if (has_connected) {
-      std::erase(holders.in_baseline, replica->key);
-    }
-    const auto holder = std::ranges::find(holders.replicas, replica->key, &ReplicaProcess::key);
-    if (holder == holders.replicas.end()) {
-      if (acknowledges(*replica, master)) {
-        holders.replicas.push_back({replica->key, replica->started});
-      }
-    } else if (!is_same_start(holder->started, replica->started)) {
-      holder->started = replica->started;
-      holders.baseline = holders.baseline.united(recovery::logged_by(master));
-      if (!has_connected && !holders.is_in_baseline(replica->key)) {
-        holders.in_baseline.push_back(replica->key);
-      }
-    }
-  }
-  return holders;
+bool has_lost_role(const ServerState& master, const recovery::ReadOnlyMaster& known) {
+  return known.semi_sync && is_in_effect(*known.semi_sync, master) != true;
 }
 
-Changes restore_source_role(const ServerState& master, std::span<const ServerState* const> replicas,
-                            const recovery::ReadOnlyMaster& known) {
-  if (!known.semi_sync || is_in_effect(*known.semi_sync, master) == true) {
-    return {};
+Done enlist(Operation& operation, Server& replica) {
+  const auto channel = replica.state.channels.front();
+  mysql::Change role = mysql::SemiSyncReplica{true, channel.name};
+  auto done = co_await operation.attempt(replica, std::move(role));
+  if (done && channel.is_replicating()) {
+    done = co_await verify_receiving(operation, replica, channel.name);
   }
-  const bool can_commit = master.semi_sync.available && !master.lacks_semi_sync_source &&
-                          std::ranges::count_if(replicas, will_acknowledge) >= known.semi_sync->wait_for_replica_count;
-  return can_commit || known.durability == Durability::wait ? Changes{*known.semi_sync} : Changes();
+  co_return done;
+}
+
+// A shutdown ends the binary log with a Stop event (tried on MariaDB 10.11 and MySQL 8.4).
+boost::asio::awaitable<bool> was_shut_down(Server& server) {
+  constexpr std::uint64_t stop_event_bytes = 23;  // with its checksum
+  const std::string listing = "SHOW BINARY LOGS";
+  const auto files = co_await server.ask(&mysql::ServerControl::select, listing, listing);
+  // Each start begins a new file. The process that logged the last transaction decides.
+  for (auto at = files ? files->size() : 0; at-- > 0;) {
+    const std::string name(files->row(at).text("Log_name"));
+    const auto size = files->row(at).number<std::uint64_t>("File_size").value_or(stop_event_bytes);
+    const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, name);
+    if (!before || !before->contains(recovery::logged_by(server.state)) || at == 0) {
+      const mysql::LogRange end{{name, size - stop_event_bytes}, "", 1};
+      const auto last = co_await server.ask(&mysql::ServerControl::read_log_events, end);
+      co_return last && !last->empty() && last->front().type == "Stop";
+    }
+  }
+  co_return false;
 }
 
 }  // namespace
@@ -72,8 +62,9 @@ Done await_restarted_holders(Operation& operation, Server& master, std::vector<S
   using namespace std::chrono_literals;
   const auto is_awaited = [&](const Server* replica) {
     const auto& state = replica->state;
-    return replica->is_read() && is_restarted_holder(state, holders) && will_acknowledge(&state) &&
-           !(acknowledges(state, master.state) && state.received.contains(recovery::logged_by(master.state)));
+    return replica->is_read() && is_restarted_holder(state, holders) && has_started_receiver(state) &&
+           !(recovery::receives_from(state, master.state) &&
+             state.received.contains(recovery::logged_by(master.state)));
   };
   const auto deadline = Clock::now() + 2s;
   auto read = Result<void>();
@@ -86,10 +77,22 @@ Done await_restarted_holders(Operation& operation, Server& master, std::vector<S
   co_return read;
 }
 
-boost::asio::awaitable<Result<Reopening>> assess_reopening(Server& master, const std::vector<Server*>& replicas,
-                                                           const recovery::ReadOnlyMaster& known) {
-  Reopening reopening;
-  auto& facts = reopening.facts;
+boost::asio::awaitable<std::string> describe_unflushed_crash(Operation& operation, Server& server) {
+  const auto& terms = operation.options.write_terms;
+  const auto process = term_of(operation, server) ? terms->unflushed_process(server.key()) : std::nullopt;
+  if (!process || is_same_start(*process, server.state.started)) {
+    co_return std::string();
+  }
+  const bool is_flushed = co_await was_shut_down(server);
+  co_return is_flushed ? ""
+                       : "has crashed while innodb_flush_log_at_trx_commit or sync_binlog was not 1, so it may lack "
+                         "acknowledged commits";
+}
+
+boost::asio::awaitable<Result<safety::WriteFacts>> assess_reopening(Operation& operation, Server& master,
+                                                                    const std::vector<Server*>& replicas,
+                                                                    const recovery::ReadOnlyMaster& known) {
+  safety::WriteFacts facts;
   std::vector<const ServerState*> read;
   std::vector<InstanceKey> unread;
   for (const auto* replica : replicas) {
@@ -103,13 +106,15 @@ boost::asio::awaitable<Result<Reopening>> assess_reopening(Server& master, const
     }
   }
   if (!master.state.read_only) {
-    co_return reopening;
+    co_return facts;
   }
   facts.lost_history = recovery::describe_lost_history(master.state, read, {known.last_seen, known.was_seen_writable});
-  reopening.first = restore_source_role(master.state, read, known);
+  if (facts.lost_history.empty()) {
+    facts.lost_history = co_await describe_unflushed_crash(operation, master);
+  }
   // A master that has lost its role has restarted. With sync_binlog=1 it has kept all that it acknowledged.
   if (facts.lost_history.empty() && known.durability == Durability::wait && !unread.empty() &&
-      !reopening.first.empty()) {
+      has_lost_role(master.state, known)) {
     const auto syncs = co_await master.ask(&mysql::ServerControl::read_variable, "sync_binlog");
     if (!syncs) {
       co_return syncs.error();
@@ -119,10 +124,60 @@ boost::asio::awaitable<Result<Reopening>> assess_reopening(Server& master, const
           format("has restarted without sync_binlog=1, and cannot be compared with {}", join(unread, ", "));
     }
   }
-  if (facts.lost_history.empty() && known.holders.wait_count > 0) {
-    reopening.holders = renewed(known.holders, master.state, read);
+  co_return facts;
+}
+
+Done restore_roles(Operation& operation, Server& master, const std::vector<Server*>& replicas,
+                   const recovery::ReadOnlyMaster& known) {
+  const auto count =
+      known.semi_sync ? known.semi_sync->wait_for_replica_count : guaranteed_copies(master.state.semi_sync);
+  // With both threads stopped, MariaDB would delete the relay log.
+  auto receiving = replicas;
+  std::erase_if(receiving, [](const Server* each) {
+    const auto& channels = each->state.channels;
+    return channels.size() != 1 || !is_started(channels.front().io_thread) || !is_started(channels.front().sql_thread);
+  });
+  std::vector<Done> parts;
+  for (auto* replica : replicas_to_enlist(operation, master, receiving, count)) {
+    parts.push_back(enlist(operation, *replica));
   }
-  co_return reopening;
+  [[maybe_unused]] const auto enlisted = co_await all_of(std::move(parts));  // a repair tries again
+
+  const auto will_acknowledge = [](const Server* each) {
+    return each->is_read() && each->state.semi_sync.replica_enabled && has_started_receiver(each->state);
+  };
+  const bool can_commit = master.state.semi_sync.available && !master.state.lacks_semi_sync_source &&
+                          std::ranges::count_if(replicas, will_acknowledge) >= count;
+  const auto term = term_of(operation, master);
+  const bool must_wait = known.durability == Durability::wait && (!term || term->holders.wait_count > 0);
+  auto done = Result<void>();
+  if (has_lost_role(master.state, known) && (can_commit || must_wait)) {
+    mysql::Change role = *known.semi_sync;
+    done = co_await operation.attempt(master, std::move(role));
+  }
+  co_return done;
+}
+
+Done store_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
+                     const recovery::ReadOnlyMaster& known, const recovery::RecordHolders& record) {
+  auto open = opening_of(master, replicas);
+  open.is_forced = operation.request.allows(Refusal::data_loss);
+  if (const auto term = term_of(operation, master); term && operation.row != nullptr) {
+    open.revoked = term->writer;  // by check_abandoned_commits()
+  }
+  recovery::TermEvent event = std::move(open);
+  auto done = Result<void>();
+  if (record && known.holders.wait_count > 0) {
+    const auto own = recovery::next({.writer = master.key(), .holders = known.holders}, event);
+    done = own ? done : own.error();
+    if (done) {
+      done = co_await record(master.key(), own->holders);
+    }
+  }
+  if (done) {
+    done = co_await change_term(operation, master, std::move(event));
+  }
+  co_return done;
 }
 
 }  // namespace topology::operations

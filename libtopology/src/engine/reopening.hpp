@@ -6,23 +6,26 @@
 
 namespace topology::operations {
 
-struct Reopening {
-  safety::WriteFacts facts;  // for safety::may_any_take_writes()
-  Changes first;             // to be made before read_only is turned off
-  // To be stored before that too, so that any leader can replace the master from its first commit on.
-  std::optional<CommitHolders> holders;
-};
-
-// For both functions, the master and its replicas have just been read, as far as they answer.
+// For these functions, the master and its replicas have just been read, as far as they answer.
 
 // Holders that have restarted may have lost their relay logs, which leaves the master with the only copy of some
 // acknowledged commits. This gives them a short time to fetch these again. Errors: the master no longer answers.
 [[nodiscard]] Done await_restarted_holders(Operation& operation, Server& master, std::vector<Server*> replicas,
                                            const CommitHolders& holders);
 
-// Errors: the master no longer answers.
-[[nodiscard]] boost::asio::awaitable<Result<Reopening>> assess_reopening(Server& master,
-                                                                         const std::vector<Server*>& replicas,
-                                                                         const recovery::ReadOnlyMaster& known);
+// The facts for safety::may_any_take_writes(). Errors: the master no longer answers.
+[[nodiscard]] boost::asio::awaitable<Result<safety::WriteFacts>> assess_reopening(
+    Operation& operation, Server& master, const std::vector<Server*>& replicas, const recovery::ReadOnlyMaster& known);
+
+// Gives the master and its replicas the semi-sync roles that a restart has reset. Errors: of the master only.
+[[nodiscard]] Done restore_roles(Operation& operation, Server& master, const std::vector<Server*>& replicas,
+                                 const recovery::ReadOnlyMaster& known);
+
+// Stores the write term in which the master takes writes; see recovery::term::Open. `record` may be empty.
+[[nodiscard]] Done store_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
+                                   const recovery::ReadOnlyMaster& known, const recovery::RecordHolders& record);
+
+// Why the tables and the binary log of a former master may disagree; "" if they do not.
+[[nodiscard]] boost::asio::awaitable<std::string> describe_unflushed_crash(Operation& operation, Server& server);
 
 }  // namespace topology::operations

@@ -4,6 +4,7 @@
 #include "engine/acknowledgements.hpp"
 #include "engine/reopening.hpp"
 #include "engine/waits.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
@@ -184,6 +185,58 @@ Done set_delay(Operation& operation, Server& replica, ReplicationChannel channel
   co_return done;
 }
 
+Done check_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
+                     const recovery::ReadOnlyMaster& known) {
+  auto done = co_await await_restarted_holders(operation, master, replicas, known.holders);
+  if (!done) {
+    co_return done;
+  }
+  auto facts = co_await assess_reopening(operation, master, replicas, known);
+  if (!facts) {
+    co_return facts.error();
+  }
+  std::ranges::copy(recovery::promoted_elsewhere(*operation.topology, master.key()),
+                    std::back_inserter(facts->other_writers));
+  co_return enforce(safety::may_any_take_writes(*facts), operation.request.overrides());
+}
+
+// A master passes the same checks as in a recovery, and gets a write term. A server that takes writes beside a writable
+// master, or as a replica, gets none.
+Done prepare_reopening(Operation& operation, Server& server) {
+  auto done = co_await check_abandoned_commits(operation, server);
+  if (!done || !server.state.read_only) {
+    co_return done;
+  }
+  const auto replicas = operation.replicas_of(server.key());
+  const auto term = term_of(operation, server);
+  auto& writer = term ? operation.server(term->writer) : server;
+  const bool is_replica = (replicas.empty() && !server.state.channels.empty()) ||
+                          std::ranges::any_of(server.state.channels, is_started, &ReplicationChannel::io_thread);
+  if (is_replica && std::ranges::count(replicas, &writer) == 0) {  // and no co-master
+    co_return done;
+  }
+  auto others = replicas;
+  others.insert(others.end(), writer.is_read() || writer.has_failed() ? 0 : 1, &writer);
+  co_await operation.read_all(others);
+  const auto known = operation.options.recall(server.key());
+  if (!is_replica) {
+    done = co_await check_reopening(operation, server, replicas, known);
+  }
+  if (!done) {
+    co_return explained(done.error(), "{} cannot be made writable", server.key());
+  }
+  const auto warnings = operation.report.warnings;
+  done = check_writer(operation, server);  // a term is not undone, so nothing may refuse after it
+  operation.report.warnings = warnings;
+  if (done) {
+    done = co_await restore_roles(operation, server, replicas, known);
+  }
+  if (done && (!writer.is_read() || writer.state.read_only)) {
+    done = co_await store_reopening(operation, server, replicas, known, operation.ports.record_holders);
+  }
+  co_return done;
+}
+
 }  // namespace
 
 Done change_replication(Operation& operation, Server& replica) {
@@ -224,37 +277,6 @@ Done change_replication(Operation& operation, Server& replica) {
     done = co_await set_source_again(operation, replica, *channel);
   }
   co_return done;
-}
-
-// A master passes the same checks as in a recovery. A replica may take writes on purpose, so the engine only warns of
-// the other writers there.
-Done prepare_reopening(Operation& operation, Server& master) {
-  auto done = co_await check_abandoned_commits(operation, master);
-  const auto replicas = operation.replicas_of(master.key());
-  if (!done || !master.state.read_only || (replicas.empty() && !master.state.channels.empty()) ||
-      std::ranges::any_of(master.state.channels, is_started, &ReplicationChannel::io_thread)) {
-    co_return done;
-  }
-  co_await operation.read_all(replicas);
-  const auto known = operation.options.recall(master.key());
-  done = co_await await_restarted_holders(operation, master, replicas, known.holders);
-  if (!done) {
-    co_return done;
-  }
-  auto reopening = co_await assess_reopening(master, replicas, known);
-  if (!reopening) {
-    co_return reopening.error();
-  }
-  std::ranges::copy(recovery::promoted_elsewhere(*operation.topology, master.key()),
-                    std::back_inserter(reopening->facts.other_writers));
-  done = enforce(safety::may_any_take_writes(reopening->facts), operation.request.overrides());
-  if (done && reopening->holders && operation.ports.record_holders) {
-    done = co_await operation.ports.record_holders(master.key(), *reopening->holders);
-  }
-  if (done) {
-    done = co_await operation.apply(master, std::move(reopening->first));
-  }
-  co_return done ? done : explained(done.error(), "{} cannot be made writable", master.key());
 }
 
 Done change_role(Operation& operation, Server& server) {
@@ -310,8 +332,13 @@ Done change_role(Operation& operation, Server& server) {
 
 // An event that is enabled and a receiver that is started stay so, even if a later change fails.
 Done repair(Operation& operation, Server& server) {
-  const auto is_provisioning = [](const mysql::Change& change) {  // stays if a later change fails
-    return std::holds_alternative<mysql::SetVariable>(change) || std::holds_alternative<mysql::InstallPlugin>(change) ||
+  // Under a write term, a role that an undo had lowered would pass for an operator's choice.
+  const bool keeps_roles = term_of(operation, server).has_value();
+  const auto is_provisioning = [keeps_roles](const mysql::Change& change) {  // stays if a later change fails
+    const bool is_role =
+        std::holds_alternative<mysql::SemiSyncSource>(change) || std::holds_alternative<mysql::SemiSyncReplica>(change);
+    return (is_role && keeps_roles) || std::holds_alternative<mysql::SetVariable>(change) ||
+           std::holds_alternative<mysql::InstallPlugin>(change) ||
            std::holds_alternative<mysql::ProvideAccount>(change) || std::holds_alternative<mysql::WriteMarker>(change);
   };
   const auto changes = operation.request.repair ? operation.request.repair(server.state) : Changes();

@@ -2,6 +2,7 @@
 #include "operations/takeover.hpp"
 
 #include "engine/waits.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
@@ -425,6 +426,30 @@ Done Takeover::window() {
   co_return done;
 }
 
+// The journal and the write term are stored at the same time. Other replicas are admitted when they are moved.
+Done make_candidate_writable(Operation& operation, Server& master, const TakeoverSetup& setup) {
+  auto& candidate = *setup.candidate;
+  std::vector<Server*> ackers(setup.old_master_connects && !setup.is_master_lost ? 1 : 0, &master);
+  for (const auto* list : {&setup.early_ackers, &setup.late_ackers}) {
+    std::ranges::transform(*list, std::back_inserter(ackers), &Sibling::server);
+  }
+  auto open = opening_of(candidate, ackers);
+  open.revoked = master.key();
+  open.baseline = setup.plan.final_transactions;
+  open.is_forced = master.was_writable() || operation.request.allows(Refusal::data_loss);
+  operation.ports.handle->is_committed = true;
+  operation.takeover = setup.plan;
+  std::vector<Done> parts;
+  parts.push_back(operation.save());
+  parts.push_back(change_term(operation, master, std::move(open)));
+  auto done = co_await all_of(std::move(parts));
+  if (done) {
+    const SetWriteAccess writable{WriteAccess::writable};
+    done = co_await operation.attempt(candidate, writable);
+  }
+  co_return done;
+}
+
 }  // namespace
 
 Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling sibling, Clock::time_point deadline) {
@@ -475,10 +500,7 @@ Done take_over(Operation& operation, Server& master) {
   done = done ? operation.check_canceled() : done;
   if (done) {
     const auto begun = Clock::now();
-    const SetWriteAccess open{WriteAccess::writable};
-    operation.ports.handle->is_committed = true;
-    operation.takeover = takeover.setup().plan;
-    done = co_await operation.attempt(*takeover.setup().candidate, open);
+    done = co_await make_candidate_writable(operation, master, takeover.setup());
     if (done) {
       operation.step(Step::promote, begun, operation.takeover->candidate, "takes writes");
       limit_silence(master, takeover.setup(), std::nullopt);

@@ -340,14 +340,14 @@ Done check_restart(Operation& operation, Server& master, const std::vector<Serve
     co_return Result<void>();
   }
   const auto known = operation.options.recall(master.key());
-  auto reopening = co_await assess_reopening(master, replicas, known);
+  const auto reopening = co_await assess_reopening(operation, master, replicas, known);
   if (!reopening) {
     co_return reopening.error();
   }
-  auto done = enforce(safety::may_any_take_writes({.lost_history = reopening->facts.lost_history}),
-                      operation.request.overrides());
+  auto done =
+      enforce(safety::may_any_take_writes({.lost_history = reopening->lost_history}), operation.request.overrides());
   if (done) {
-    done = co_await operation.apply(master, std::move(reopening->first));
+    done = co_await restore_roles(operation, master, replicas, known);
   }
   co_return done ? done : explained(done.error(), "{} cannot hand over its role", master.key());
 }

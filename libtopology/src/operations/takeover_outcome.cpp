@@ -1,5 +1,7 @@
 // Decides whether a takeover is finished or undone.
 #include "core/pause.hpp"
+#include "core/server_start.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 #include "operations/takeover.hpp"
@@ -52,6 +54,36 @@ Changes take_restart(Server& replica) {
   return restart;
 }
 
+// A lost candidate that is the writer has acknowledged nothing only if the listed processes have nothing of it.
+bool can_replicas_testify(Operation& operation, const Server& candidate) {
+  const auto term = term_of(operation, candidate);
+  const auto is_intact = [&](const ReplicaProcess& listed) {
+    const auto& replica = operation.server(listed.key);
+    return replica.is_read() && is_same_start(listed.started, replica.state.started);
+  };
+  return !term || term->writer != candidate.key() ||
+         (term->holders.wait_count > 0 && std::ranges::all_of(term->holders.replicas, is_intact));
+}
+
+// Once the candidate is known to have completed no commit.
+Done return_term(Operation& operation, Server& master, const Server& candidate) {
+  const auto term = term_of(operation, candidate);
+  if (!term || term->writer != candidate.key()) {
+    co_return Result<void>();
+  }
+  recovery::term::Return back{master.key(), term->holders.wait_count, term->holders.replicas};
+  auto replicas = operation.takeover->siblings;
+  replicas.insert(replicas.end(), candidate.is_read() ? 1 : 0, candidate.key());
+  for (const auto& key : replicas) {
+    if (const auto& seen = operation.server(key).instance; seen != nullptr && seen->semi_sync.replica_enabled) {
+      back.replicas.push_back({key, seen->started});
+    }
+  }
+  auto returning = change_term(operation, candidate, std::move(back));
+  const auto done = co_await std::move(returning);
+  co_return done;
+}
+
 // The candidate may have been made writable, and is asked. If it is gone, the old master comes back only when no
 // replica has anything of the candidate's, and after the candidate is on the fence list: as in a failover to it.
 boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& master, Server& candidate) {
@@ -85,6 +117,9 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
     if (!read) {
       co_return read.error();
     }
+  }
+  if (!can_replicas_testify(operation, candidate)) {
+    co_return true;
   }
   const auto stopped = co_await stop_ackers(operation, replicas, candidate);
   if (!stopped) {
@@ -137,6 +172,11 @@ Done conclude_takeover(Operation& operation, Server& master, std::optional<mysql
   }
   // Once the undo has begun, the candidate's state no longer tells whether it was opened.
   if (!opened && !plan.is_open) {
+    const auto returned = co_await return_term(operation, master, candidate);
+    if (!returned) {
+      operation.is_left = true;
+      co_return returned;
+    }
     take_restart(master);
     for (const auto& key : plan.siblings) {
       take_restart(operation.server(key));

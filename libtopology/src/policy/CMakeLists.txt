@@ -26,5 +26,6 @@ target_sources(topology_supervisor PRIVATE
   recovery_order.cpp
   recovery_pace.cpp
   repair_rules.cpp
+  role_rules.cpp
   step_remarks.cpp)
 orchestrator_add_headers(topology supervisor supervisor/recommendations.hpp)

@@ -5,14 +5,12 @@
 #include "core/server_start.hpp"
 #include "core/stored_json.hpp"
 #include "policy/fleet_evidence.hpp"
-#include "recovery/assessment.hpp"
-#include "topology/replication_links.hpp"
 
 namespace topology {
 
 BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
 BOOST_DESCRIBE_STRUCT(CommitHolders, (),
-                      (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown))
+                      (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown, sealed))
 
 }  // namespace topology
 
@@ -20,12 +18,13 @@ namespace topology::supervisor {
 
 BOOST_DESCRIBE_STRUCT(DrainedState, (), (was_writable, was_stopped, was_semi_sync_replica, master_wait_count))
 BOOST_DESCRIBE_STRUCT(MemberNote, (),
-                      (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error))
-BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual))
-BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges))
+                      (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
+                       unflushed_process))
+BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual, is_being_lowered))
+BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded, address))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
-                       missing_events, durability, holders, members, notes, successor))
+                       missing_events, durability, holders, members, notes, successor, term_number, has_former_source))
 
 namespace {
 
@@ -40,60 +39,13 @@ Process follow_start(std::chrono::sys_seconds& started, const Node& node) {
   return is_same && server.uptime > 2 * start_tolerance ? Process::same : Process::restarted;
 }
 
-// A holder is added at once. It is dropped, or replaced by its next process, only when the master no longer counts it.
-// All that the master has at that moment becomes the baseline, since the holder may have had the only other copy.
-void follow_holders(ClusterRecord& record, const Topology& topology, const Node& master) {
-  auto& holders = record.holders;
-  const auto& server = *master.instance();
-  const auto logged = TransactionSet::parse(
-      server.version.flavour, server.version.is_mariadb() ? server.gtid_binlog_state : server.executed_gtid_set);
-  if (!waits_indefinitely(server.semi_sync) || !logged) {
-    holders = {};
-    return;
-  }
-  std::vector<ReplicaProcess> connected;
-  std::vector<ReplicaProcess> unseen;
-  bool is_master_newer = true;
-  for (const auto index : replicas_on_any_channel(master)) {
-    const auto& node = topology.node(index);
-    const auto& seen = node.observation->check;
-    if (recovery::is_acknowledging(node)) {
-      connected.push_back({node.key(), node.instance()->started});
-      is_master_newer = is_master_newer && master.observation->check.last_seen >
-                                               seen.last_seen - node.instance()->uptime + start_tolerance;
-    } else if (node.instance() != nullptr && !seen.last_check_valid && node.instance()->semi_sync.replica_enabled) {
-      unseen.push_back({node.key(), node.instance()->started});
-    }
-  }
-  const auto wait_count = guaranteed_copies(server.semi_sync);
-  const bool has_unseen_clients = server.semi_sync.master_clients > connected.size();
-  const auto has_ended = [&](const ReplicaProcess& holder) {
-    const auto now = std::ranges::find(connected, holder.key, &ReplicaProcess::key);
-    return now == connected.end() ? !has_unseen_clients : !is_same_start(now->started, holder.started);
-  };
-  // Without enough replicas the master's log may end in commits that will never be acknowledged.
-  const bool commits = std::min<std::size_t>(connected.size(), server.semi_sync.master_clients) >= wait_count;
-  const bool has_dropped = commits && is_master_newer && std::erase_if(holders.replicas, has_ended) > 0;
-  // A probe that began earlier lacks the baseline's newest transactions; a later one shows that the master has lost
-  // them.
-  if (master.observation->check.last_attempted >= record.baseline_extended_at && !logged->contains(holders.baseline)) {
-    holders.baseline = *logged;
-  } else if (has_dropped || wait_count > holders.wait_count) {
-    holders.baseline = logged->united(holders.baseline);
-  }
-  holders.wait_count = wait_count;
-  holders.bypass_count = holders.bypass_count.value_or(server.semi_sync.bypass_count());
-  connected.insert(connected.end(), unseen.begin(), has_unseen_clients ? unseen.end() : unseen.begin());
-  for (auto& each : connected) {
-    if (std::ranges::count(holders.replicas, each.key, &ReplicaProcess::key) == 0) {
-      holders.replicas.push_back(std::move(each));
-    }
-  }
-}
-
-void follow_value(KeptValue& value, std::uint64_t seen, Process process) {
-  value.wanted = process == Process::same && seen < value.actual ? seen : std::max(value.wanted, seen);
+// Returns whether an operator has lowered it.
+bool follow_value(KeptValue& value, std::uint64_t seen, Process process) {
+  const bool is_chosen = process == Process::same && seen < value.actual && !value.is_being_lowered;
+  value.wanted = is_chosen ? seen : std::max(value.wanted, seen);
+  value.is_being_lowered = value.is_being_lowered && seen == value.actual;
   value.actual = seen;
+  return is_chosen;
 }
 
 KeptReplica& entry_of(std::vector<KeptReplica>& replicas, const InstanceKey& key) {
@@ -109,13 +61,43 @@ void follow_replicas(ClusterRecord& record, const Topology& topology, const Node
     const auto& node = topology.node(index);
     if (record.wait_count.wanted > 0 && node.observation->check.last_check_valid) {
       auto& entry = entry_of(record.replicas, node.key());
-      follow_value(entry.acknowledges, node.instance()->semi_sync.replica_enabled ? 1 : 0,
-                   follow_start(entry.started, node));
+      const bool has_role = node.instance()->semi_sync.replica_enabled;
+      const bool is_disabled = follow_value(entry.acknowledges, has_role ? 1 : 0, follow_start(entry.started, node));
+      entry.is_excluded = !has_role && (entry.is_excluded || is_disabled);
+      entry.address = node.observation->address.empty() ? entry.address : node.observation->address;
     }
   }
 }
 
 }  // namespace
+
+Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
+  auto changed = recovery::next(term(), event);
+  if (!changed) {
+    return changed.error();
+  }
+  if (changed->writer != last_writer()) {
+    successor = changed->writer == master ? std::nullopt : std::optional(changed->writer);
+  }
+  term_number = changed->number;
+  holders = std::move(changed->holders);
+  return {};
+}
+
+bool ClusterRecord::observe(const recovery::TermEvent& event) {
+  const auto before = holders;
+  return change_term(event) && holders != before;
+}
+
+const KeptReplica* ClusterRecord::find_replica(const InstanceKey& key) const {
+  const auto found = std::ranges::find(replicas, key, &KeptReplica::key);
+  return found == replicas.end() ? nullptr : &*found;
+}
+
+bool ClusterRecord::excludes(const InstanceKey& replica) const {
+  const auto* const kept = find_replica(replica);
+  return kept != nullptr && kept->is_excluded;
+}
 
 const Node* serving_master(const Topology& topology, const Cluster& cluster) {
   const auto index = topology.writable_master(cluster);
@@ -124,21 +106,12 @@ const Node* serving_master(const Topology& topology, const Cluster& cluster) {
                                                                                                               : nullptr;
 }
 
-ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor, CommitHolders holders,
-                             const Topology& topology) {
-  const auto index = topology.find(successor);
-  for (const auto replica : index ? topology.node(*index).replicas : std::vector<NodeIndex>()) {
-    const auto& node = topology.node(replica);
-    if (recovery::is_acknowledging(node) &&
-        std::ranges::count(holders.replicas, node.key(), &ReplicaProcess::key) == 0) {
-      holders.replicas.push_back({node.key(), node.instance()->started});
-    }
-  }
-  if (const auto* const server = index ? topology.node(*index).instance() : nullptr) {
-    holders.bypass_count = server->semi_sync.bypass_count();
+// One that an earlier release has made writable, or that is left read-only, has no write term yet.
+ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor) {
+  if (record.last_writer() != successor) {
+    record.holders = {};
   }
   record.successor = successor;
-  record.holders = record.holders.wait_count > 0 && holders.wait_count > 0 ? std::move(holders) : CommitHolders();
   return record;
 }
 
@@ -187,9 +160,7 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
     follow_value(record.waits_after_sync, role.wait_point == "AFTER_SYNC" ? 1 : 0, process);
   }
   follow_replicas(record, topology, master);
-  if (record.durability == Durability::wait) {
-    follow_holders(record, topology, master);
-  }
+  record.has_former_source = record.has_former_source && master.instance()->is_replica();
   if (events != nullptr) {
     record.events = *events;
     std::erase_if(record.missing_events, [events](const auto& each) { return std::ranges::count(*events, each) > 0; });
@@ -213,11 +184,14 @@ ClusterRecord declared(ClusterRecord record, Durability durability) {
 }
 
 std::optional<mysql::SemiSyncSource> last_source_role(const ClusterRecord& record) {
-  if (record.wait_count.actual == 0) {
+  // A master that has committed alone waits again if it has a replica.
+  const auto count = record.has_term() && record.wait_count.wanted > 0
+                         ? std::max(1U, record.holders.wait_count)
+                         : static_cast<std::uint32_t>(record.wait_count.actual);
+  if (count == 0) {
     return std::nullopt;
   }
-  return mysql::SemiSyncSource{true, static_cast<std::uint32_t>(record.wait_count.actual),
-                               std::chrono::milliseconds(record.timeout_ms.wanted),
+  return mysql::SemiSyncSource{true, count, std::chrono::milliseconds(record.timeout_ms.wanted),
                                record.waits_after_sync.wanted > 0 ? "AFTER_SYNC" : ""};
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "policy/member_note.hpp"
+#include "recovery/write_term.hpp"
 #include "topology/durability.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/supervisor/records.hpp"
@@ -17,8 +18,9 @@ namespace topology::supervisor {
 
 // A setting of which more is safer.
 struct KeptValue {
-  std::uint64_t wanted = 0;  // what an operator last chose
-  std::uint64_t actual = 0;  // what was last seen
+  std::uint64_t wanted = 0;       // what an operator last chose
+  std::uint64_t actual = 0;       // what was last seen
+  bool is_being_lowered = false;  // by the leader, so its next fall is no operator's choice
 
   [[nodiscard]] bool is_lowered() const noexcept { return actual < wanted; }
   friend bool operator==(const KeptValue&, const KeptValue&) = default;
@@ -28,6 +30,8 @@ struct KeptReplica {
   InstanceKey key{};
   std::chrono::sys_seconds started{};
   KeptValue acknowledges{};
+  bool is_excluded = false;  // an operator has disabled its role
+  std::string address{};     // by which the master lists its session
 
   friend bool operator==(const KeptReplica&, const KeptReplica&) = default;
 };
@@ -47,11 +51,23 @@ struct ClusterRecord {
   std::vector<InstanceKey> members{};                   // sorted; see follow_members()
   std::vector<MemberNote> notes{};
   std::optional<InstanceKey> successor{};  // promoted since `master` was last seen to take writes
-  // Not stored: when this leader last extended the holders' baseline from a ping or a replica.
-  SystemTime baseline_extended_at{};
+  std::uint64_t term_number = 0;
+  bool has_former_source = false;  // the last writer's promotion could not remove its channel
 
   // The server that `holders` is about.
   [[nodiscard]] const InstanceKey& last_writer() const noexcept { return successor ? *successor : master; }
+
+  // The write term is stored in the fields that earlier releases read.
+  [[nodiscard]] bool has_term() const noexcept { return durability == Durability::wait && last_writer().is_valid(); }
+  [[nodiscard]] recovery::WriteTerm term() const { return {term_number, last_writer(), holders}; }
+  // Errors: those of recovery::next().
+  [[nodiscard]] Result<void> change_term(const recovery::TermEvent& event);
+  // For an event that cannot be refused. Returns whether the term has changed.
+  bool observe(const recovery::TermEvent& event);
+
+  // Null if the server has not been seen as a replica of a semi-sync master.
+  [[nodiscard]] const KeptReplica* find_replica(const InstanceKey& key) const;
+  [[nodiscard]] bool excludes(const InstanceKey& replica) const;
 
   // It has something that a successor must get.
   [[nodiscard]] bool has_settings() const noexcept {
@@ -70,10 +86,8 @@ using ClusterRecords = std::map<ClusterId, ClusterRecord>;
 // The writable master that answered its last probe; null when the cluster has none, or is a replication group.
 [[nodiscard]] const Node* serving_master(const Topology& topology, const Cluster& cluster);
 
-// Stored with the end of a recovery or takeover, since the successor may be lost before its first probe. The replicas
-// that it had before are added to `holders`.
-[[nodiscard]] ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor, CommitHolders holders,
-                                           const Topology& topology);
+// Stored with the end of a recovery or takeover, since the successor may be lost before its first probe.
+[[nodiscard]] ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor);
 
 // A recovery or takeover has made the server the master, and it has been seen to take writes.
 [[nodiscard]] ClusterRecord inherited(ClusterRecord record, const InstanceKey& successor);

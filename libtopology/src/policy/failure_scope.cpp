@@ -80,21 +80,13 @@ class Scope {
       lost.recorded_wait_count = static_cast<std::uint32_t>(record.wait_count.actual);
     }
     lost.durability = lost.standby_of ? Durability::undeclared : declared;
-    if (lost.durability != Durability::wait || record.last_writer() != lost.key) {
+    if (lost.durability != Durability::wait) {
       return;
     }
-    lost.holders = record.holders;
-    recovery::note_bypass(lost.holders, lost.pings.answered);
-    if (!lost.pings.answered.empty()) {
-      recovery::note_shutdown(lost.holders, lost.pings.answered.back(), view_.now);
-    }
-    drop_moved_holders(lost, replicas, record);
-    for (const auto& replica : replicas) {
-      const auto& server = *replica.instance;
-      const auto seen = topology_.node(*topology_.find(server.key)).observation->check.last_seen;
-      // Uptime is a difference of whole seconds, so it may be up to a second too large.
-      note_restart(lost, {server.key, server.started},
-                   std::min<SystemTime>(seen, seen - server.uptime + std::chrono::seconds(1)));
+    lost.recorded_wait_count = static_cast<std::uint32_t>(record.wait_count.wanted);
+    if (record.last_writer() == lost.key) {
+      lost.holders = next(record.term(), recovery::term::Pinged{lost.pings.answered, view_.now}).value().holders;
+      drop_moved_holders(lost, replicas, record);
     }
   }
 

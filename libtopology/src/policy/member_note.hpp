@@ -29,10 +29,12 @@ struct MemberNote {
   std::uint32_t copies = 0;         // rebuilds that have begun since its data was last known to be complete
   std::chrono::sys_seconds rescue_worked{};  // in a rehearsal
   std::string rescue_error{};                // of the latest rehearsal
+  // The start of its process that took writes under Durability::wait without flushing both logs at each commit.
+  std::optional<std::chrono::sys_seconds> unflushed_process{};
 
   [[nodiscard]] bool is_empty() const {
     return !drain && harmless.empty() && applier_error == 0 && copies == 0 &&
-           rescue_worked == std::chrono::sys_seconds() && rescue_error.empty();
+           rescue_worked == std::chrono::sys_seconds() && rescue_error.empty() && !unflushed_process;
   }
 
   void show_applier_error(ServerState& server) const {

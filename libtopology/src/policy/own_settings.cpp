@@ -8,7 +8,8 @@ namespace topology::supervisor {
 namespace {
 
 ClusterSettings with_commands(ClusterSettings own, const Cluster& cluster, const Annotations& said) {
-  if (said.protections.contains(cluster.id)) {
+  if (const auto found = said.protections.find(cluster.id); found != said.protections.end()) {
+    own.write_alone_after = found->second.write_alone_after.value_or(own.write_alone_after);
     for (auto* each : {&own.auto_rejoin_deposed_master, &own.recover_non_writeable_master, &own.restores_settings}) {
       *each = each->value_or(true);
     }
@@ -25,8 +26,10 @@ std::string describe(const Annotations::Protection& protection) {
   const auto* const durability = protection.durability == Durability::wait   ? ", Durability wait"
                                  : protection.durability == Durability::lose ? ", Durability lose"
                                                                              : "";
-  return format("protect by {} (overrides the configuration): automatic recovery{}{}", protection.owner, durability,
-                protection.auto_rebuild ? ", AutoRebuild" : "");
+  return format(
+      "protect by {} (overrides the configuration): automatic recovery{}{}{}", protection.owner, durability,
+      protection.auto_rebuild ? ", AutoRebuild" : "",
+      protection.write_alone_after ? format(", WriteAloneAfterSeconds {}", protection.write_alone_after->count()) : "");
 }
 
 }  // namespace

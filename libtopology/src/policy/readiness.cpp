@@ -452,7 +452,8 @@ class Assessment {
                                .failover_time = time_to_replace_silent_master + patience,
                                .cluster_uses_gtids = uses_gtids(),
                                .follows_by_markers = follows_by_markers(node),
-                               .master_settings = settings_of(master_.key())});
+                               .master_settings = settings_of(master_.key()),
+                               .has_write_term = facts_.policy.durability(cluster_) == Durability::wait});
     }
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&

@@ -133,10 +133,10 @@ class DataPoints {
     const auto problem = format("{}: if only it has the last transaction, a failover {}", reason,
                                 channel->sql_delay.count() > 0 ? "waits for the delay" : "needs --accept-data-loss");
     if (master_.semi_sync.master_enabled && replica.state.semi_sync.replica_status) {
-      points_.push_back({Severity::weakens, Kind::semi_sync_replicas, key, "it acknowledges and " + problem,
-                         client_command("disable-semi-sync-replica", key)});
+      points_.push_back({Severity::weakens, replica.state.log_bin ? Kind::semi_sync_replicas : Kind::only_copy, key,
+                         "it acknowledges and " + problem, client_command("disable-semi-sync-replica", key)});
     } else if (!master_.semi_sync.master_enabled && choice_.successor.value_or(key) != key && replica.trouble.empty() &&
-               is_started(channel->io_thread)) {
+               is_started(channel->io_thread) && replica.state.log_bin) {  // or else binary-log names it
       points_.push_back({Severity::weakens, Kind::only_copy, key, "it " + problem,
                          "use semi-sync with the other replicas, or move it below one of them"});
     }

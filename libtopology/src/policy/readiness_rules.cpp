@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "core/format.hpp"
+#include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
@@ -192,6 +193,43 @@ std::optional<Point> crash_safety(const JudgedServer& server) {
                ServerSetting{"innodb_flush_log_at_trx_commit", "1"});
 }
 
+std::optional<Point> unflushed_master(const JudgedServer& server) {
+  const auto* const settings = server.settings;
+  if (!server.has_write_term || !server.is_master() || settings == nullptr ||
+      recovery::flushes_each_commit(settings->flush_log_at_commit.value_or(1), settings->sync_binlog.value_or(1))) {
+    return std::nullopt;
+  }
+  return point(
+      Severity::weakens, Kind::durability_setting,
+      "it does not flush each commit, so after a crash it is neither made writable nor rejoined (Durability is "
+      "\"wait\")",
+      "SET GLOBAL innodb_flush_log_at_trx_commit = 1, GLOBAL sync_binlog = 1, and the same in its option file");
+}
+
+// MDEV-33465.
+bool truncates_log_as_replica(const ServerVersion& version) {
+  const auto& number = version.number;
+  const auto is_within = [&](VersionNumber first, VersionNumber fixed) { return first <= number && number < fixed; };
+  return version.is_mariadb() && (is_within({10, 6, 0}, {10, 6, 19}) || is_within({10, 7, 0}, {10, 11, 9}) ||
+                                  is_within({11, 0, 0}, {11, 4, 3}));
+}
+
+std::optional<Point> role_in_option_file(const JudgedServer& server) {
+  if (!server.has_write_term || server.settings == nullptr || !server.settings->starts_as_semi_sync_replica) {
+    return std::nullopt;
+  }
+  const auto line =
+      format("rpl_semi_sync_{}_enabled", server.instance.semi_sync.replica_plugin_new_words ? "replica" : "slave");
+  const bool truncates = truncates_log_as_replica(server.instance.version);
+  return point(
+      Severity::weakens, truncates ? Kind::durability_setting : Kind::option_file,
+      format("it starts with {}, so {}", line,
+             truncates ? "after a crash this release deletes acknowledged commits from its binary log (MDEV-33465)"
+                       : "after a restart it acknowledges commits before that is on record"),
+      format("set {}=OFF in its option file{}; the leader enables the role", line,
+             server.instance.version.is_mariadb() ? "" : ", and run RESET PERSIST IF EXISTS " + line));
+}
+
 // MySQL Reference Manual, "CHANGE REPLICATION SOURCE TO Statement": the period does not follow a changed timeout.
 std::optional<Point> replication_timers(const JudgedServer& server) {
   if (server.settings == nullptr || server.is_master()) {
@@ -315,7 +353,8 @@ std::vector<Point> judge_settings(const JudgedServer& server) {
   std::vector<Point> points;
   for (const Rule rule : {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas,
                           semi_sync_timeout, semi_sync_wait_no_replica, semi_sync_wait_point, sync_binlog, crash_safety,
-                          replication_timers, slow_receiver_stop, not_receiving, events_on_replica, optional_grants}) {
+                          unflushed_master, role_in_option_file, replication_timers, slow_receiver_stop, not_receiving,
+                          events_on_replica, optional_grants}) {
     if (auto found = rule(server)) {
       found->instance = server.instance.key;
       points.push_back(*std::move(found));

@@ -22,6 +22,7 @@ struct JudgedServer {
   bool cluster_uses_gtids = true;              // true if any replica does, or if there is only one replica
   bool follows_by_markers = false;             // it has no GTIDs, and a failover would use Pseudo-GTID
   const mysql::FailoverSettings* master_settings = nullptr;
+  bool has_write_term = false;  // its cluster has Durability::wait
 
   [[nodiscard]] bool is_master() const noexcept { return &instance == &master; }
 };

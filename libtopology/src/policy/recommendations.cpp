@@ -35,11 +35,14 @@ std::string describe_unclonable(const mysql::ResultSet& tables) {
   return mysql::describe_unclonable(tables);
 }
 
-// One rule names one setting at a time, so the server is judged again as it will be.
+// recommended_settings() asks for a binary log.
 bool should_acknowledge(const Instance& replica, const Instance& master) {
-  return recovery::why_cannot_pass_on(replica, master).empty();
+  auto logging = replica;
+  logging.log_bin = true;
+  return recovery::why_cannot_pass_on(logging, master).empty();
 }
 
+// One rule names one setting at a time, so the server is judged again as it will be.
 std::vector<ServerSetting> recommended_settings(const Instance& server, const mysql::FailoverSettings& settings) {
   auto logging = server;
   logging.log_bin = true;

@@ -23,22 +23,6 @@ bool acknowledges(const Node* replica) {
   return replica->instance()->semi_sync.replica_enabled && replica->instance()->semi_sync.replica_status;
 }
 
-// The role takes effect when the receiver connects. A replica that is a semi-sync source would stall its own applier.
-Changes set_replica_role(const ServerState& state, const ReplicationChannel& seen, bool enabled) {
-  const auto* const channel = state.channel(seen.name);
-  const auto& role = state.semi_sync;
-  if (channel == nullptr || channel->source != seen.source || !channel->is_replicating() ||
-      state.lacks_semi_sync_replica || (role.replica_enabled == enabled && role.replica_status == enabled)) {
-    return {};
-  }
-  Changes changes{mysql::SemiSyncReplica{enabled}, mysql::StopThreads{seen.name, ReplicationThreads::receiver},
-                  mysql::StartThreads{seen.name, ReplicationThreads::receiver}};
-  if (role.master_enabled && role.master_clients == 0) {
-    changes.insert(changes.begin(), mysql::SemiSyncSource());
-  }
-  return changes;
-}
-
 Changes restart_idle_receiver(const ServerState& state, const ReplicationChannel& seen) {
   const auto* const channel = state.channel(seen.name);
   if (channel == nullptr || channel->source != seen.source || !channel->is_replicating() ||
@@ -57,6 +41,25 @@ bool has_given_up(const ReplicationChannel& channel) {
          std::ranges::count(incurable, channel.last_io_errno) == 0;
 }
 
+Repair unfinished_promotion(const Node& successor, const ClusterRecord& record, const FleetView& view) {
+  const auto& key = successor.key();
+  const auto& seen = *successor.instance()->primary_channel();
+  const auto forget_source = [seen, read_only = successor.instance()->read_only](const ServerState& state) {
+    const auto* const channel = state.channel(seen.name);
+    return state.read_only == read_only && channel != nullptr && channel->source == seen.source
+               ? Changes{mysql::StopThreads{seen.name}, mysql::ForgetSource{seen.name}}
+               : Changes();
+  };
+  ReadinessPoint point{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, key,
+                       format("the promotion of {} is unfinished: it still has {} as its source", key,
+                              view.topology->node(*successor.master).key()),
+                       client_command("repair", key)};
+  const bool is_automatic = record.durability != Durability::undeclared &&
+                            downtime_of(*view.annotations, key, view.now) == nullptr &&
+                            maintenance_of(*view.annotations, key, view.now) == nullptr;
+  return {std::move(point), forget_source, is_automatic};
+}
+
 class RepairRules {
  public:
   RepairRules(const Cluster& cluster, const Node& master, const FleetView& view, const SupervisorPolicy& policy)
@@ -67,8 +70,10 @@ class RepairRules {
       return {};
     }
     restore_source(record);
-    restore_replicas(record);
-    enforce_replicas();
+    if (!record.has_term()) {  // see role_repairs_of()
+      restore_replicas(record);
+      enforce_replicas();
+    }
     reconnect_replicas(record);
     move_events(record);
     for (const auto index : cluster_.members) {
@@ -167,7 +172,7 @@ class RepairRules {
   Repair& add_replica_role(Kind kind, const Node& replica, std::string problem, bool enabled) {
     auto& repair = add(kind, replica, std::move(problem), true);
     repair.changes = [seen = *replica.instance()->primary_channel(), enabled](const ServerState& state) {
-      return set_replica_role(state, seen, enabled);
+      return set_replica_role(state, seen, {enabled});
     };
     return repair;
   }
@@ -320,6 +325,22 @@ class RepairRules {
 
 }  // namespace
 
+// The role takes effect when the receiver connects. A replica that is a semi-sync source would stall its own applier.
+Changes set_replica_role(const ServerState& state, const ReplicationChannel& seen, mysql::SemiSyncReplica role) {
+  const auto* const channel = state.channel(seen.name);
+  const auto& now = state.semi_sync;
+  if (channel == nullptr || channel->source != seen.source || !channel->is_replicating() ||
+      state.lacks_semi_sync_replica || (now.replica_enabled == role.enabled && now.replica_status == role.enabled)) {
+    return {};
+  }
+  Changes changes{role, mysql::StopThreads{seen.name, ReplicationThreads::receiver},
+                  mysql::StartThreads{seen.name, ReplicationThreads::receiver}};
+  if (now.master_enabled && now.master_clients == 0) {
+    changes.insert(changes.begin(), mysql::SemiSyncSource());
+  }
+  return changes;
+}
+
 std::vector<Repair> repairs_of(const Cluster& cluster, const ClusterRecord& record, const FleetView& view,
                                const SupervisorPolicy& policy) {
   const auto* const master = serving_master(*view.topology, cluster);
@@ -348,20 +369,19 @@ std::vector<Repair> finish_promotion(const Cluster& cluster, const DeposedMaster
       !node.instance()->read_only) {
     return {};
   }
-  const auto forget_source = [seen = *node.instance()->primary_channel()](const ServerState& state) {
-    const auto* const channel = state.channel(seen.name);
-    return state.read_only && channel != nullptr && channel->source == seen.source
-               ? Changes{mysql::StopThreads{seen.name}, mysql::ForgetSource{seen.name}}
-               : Changes();
-  };
-  ReadinessPoint point{
-      ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, node.key(),
-      format("the promotion of {} is unfinished: it still has {} as its source", node.key(), old_master.key),
-      client_command("repair", node.key())};
-  const bool is_automatic = record.durability != Durability::undeclared &&
-                            downtime_of(*view.annotations, node.key(), view.now) == nullptr &&
-                            maintenance_of(*view.annotations, node.key(), view.now) == nullptr;
-  return {{std::move(point), forget_source, is_automatic}};
+  return {unfinished_promotion(node, record, view)};
+}
+
+std::vector<Repair> remove_former_source(const Cluster& cluster, const FleetView& view) {
+  const auto& record = view.record_of(cluster.id);
+  const auto index =
+      record.has_term() && record.has_former_source ? view.topology->find(record.last_writer()) : std::nullopt;
+  const auto* const node = index ? &view.topology->node(*index) : nullptr;
+  if (node == nullptr || !node->observation->check.last_check_valid || !node->master ||
+      !std::ranges::binary_search(record.members, view.topology->node(*node->master).key())) {
+    return {};
+  }
+  return {unfinished_promotion(*node, record, view)};
 }
 
 }  // namespace topology::supervisor

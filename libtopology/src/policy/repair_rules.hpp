@@ -17,7 +17,13 @@ struct Repair {
   std::function<mysql::Changes(const ServerState&)> changes{};
   bool is_automatic = false;      // the policy allows it without an operator
   std::chrono::seconds delay{0};  // for which the finding must last before an automatic repair
+  bool is_essential = false;      // commits depend on it, so a pause and the global switch do not hold it
+  bool lowers_role = false;       // see KeptValue::is_being_lowered
 };
+
+// Enables or disables the semi-sync role of a replica that still replicates as it was seen to.
+[[nodiscard]] mysql::Changes set_replica_role(const ServerState& state, const ReplicationChannel& seen,
+                                              mysql::SemiSyncReplica role);
 
 // The record is of the cluster's present master. Servers that are downtimed or in maintenance are left out, and so is
 // the whole cluster if its master is. Pure.
@@ -28,5 +34,7 @@ struct Repair {
 // Without that channel it is a restarted master like any other. While it is down, there is only a finding. Pure.
 [[nodiscard]] std::vector<Repair> finish_promotion(const Cluster& cluster, const DeposedMaster& old_master,
                                                    const FleetView& view, const SupervisorPolicy& policy);
+// The same for the writer of a write term, wherever the channel has put it in the topology. Pure.
+[[nodiscard]] std::vector<Repair> remove_former_source(const Cluster& cluster, const FleetView& view);
 
 }  // namespace topology::supervisor

@@ -93,6 +93,9 @@ std::string why_cannot_pass_on(const Instance& replica, const Instance& master) 
   if (channel->sql_delay.count() > 0) {
     return "is delayed";
   }
+  if (!replica.log_bin) {
+    return "has no binary log";
+  }
   const bool is_shared = channel->filters == master.replication_filters ||
                          (master.is_replica() && channel->filters == master.primary_channel()->filters);
   return channel->has_filters && !is_shared ? "has replication filters" : "";

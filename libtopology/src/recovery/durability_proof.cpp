@@ -36,14 +36,33 @@ TransactionSet written_by(const Instance& master, const TransactionSet& transact
   return originating_on(origin, transactions);
 }
 
+// A master whose port is closed has ended. Both vendors show ECONNREFUSED as "(111" (seen on MariaDB 10.11 and
+// MySQL 8.4).
+bool has_seen_end(const ServerState& replica, const LostMaster& lost) {
+  const auto* const channel = source_channel(replica, lost);
+  return channel != nullptr && is_from(*channel, lost) && channel->last_io_error.find("(111") != std::string::npos;
+}
+
 // A master that is only silent could go on committing with this replica.
 bool may_acknowledge_more(const Contender& replica, const LostMaster& lost) {
   return !replica.failure.empty() && may_reach(replica.state, lost) &&
          is_started(source_channel(replica.state, lost)->sql_thread);
 }
 
+// The count of the newer reading; a probe is newer than a ping if it has more transactions.
+std::size_t last_client_count(const LostMaster& lost) {
+  const auto readings = last_readings(lost);
+  const auto* const ping = last_writable_ping(lost.pings.answered);
+  const bool is_probe_newer =
+      readings.size() == 2 && !pinged_set(*ping).contains(logged_by(observed_state(*lost.instance)));
+  return readings.empty() ? 0 : readings[is_probe_newer ? 1 : 0]->master_clients;
+}
+
 // `holder` is null for a replica that is not on record.
 std::string why_not_intact(const Contender& replica, const ReplicaProcess* holder, const LostMaster& lost) {
+  if (std::ranges::count(lost.holders.sealed, replica.state.key) > 0) {
+    return "";
+  }
   if (!replica.trouble.empty()) {
     return "cannot be read";
   }
@@ -76,12 +95,10 @@ TransactionSet known_to_be_acknowledged(const std::vector<MasterLastSeen>& pings
 
 }  // namespace
 
-// A master whose port is closed has ended. Both vendors show ECONNREFUSED as "(111" (seen on MariaDB 10.11 and
-// MySQL 8.4).
 bool may_reach(const ServerState& replica, const LostMaster& lost) {
   const auto* const channel = source_channel(replica, lost);
   return channel != nullptr && is_from(*channel, lost) && is_started(channel->io_thread) &&
-         channel->last_io_error.find("(111") == std::string::npos;
+         !has_seen_end(replica, lost);
 }
 
 // A deleted relay log begins again with file 1, and the first connection rotates it (tried on MariaDB 10.11 and
@@ -127,11 +144,15 @@ void note_relay_log(LostMaster& lost, const ServerState& replica) {
                           (!replica.received.empty() && !has_uncounted_relay_log(replica, lost));
   if (!is_counted || channel.io_thread == ThreadState::running) {
     std::erase(holders.in_baseline, replica.key);
+    std::erase(holders.sealed, replica.key);
     return;
   }
   holders.baseline = holders.baseline.united(received_from(*lost.instance, replica));
   if (!holders.is_in_baseline(replica.key)) {
     holders.in_baseline.push_back(replica.key);
+  }
+  if (has_seen_end(replica, lost) && std::ranges::count(holders.sealed, replica.key) == 0) {
+    holders.sealed.push_back(replica.key);
   }
 }
 
@@ -142,22 +163,6 @@ void note_relay_log(LostMaster& lost, const Contender& replica) {
     if (probed && lost.instance != nullptr && is_from(channel, lost) &&
         lost.holders.is_in_baseline(replica.state.key)) {
       lost.holders.baseline = lost.holders.baseline.united(written_by(*lost.instance, *probed));
-    }
-  }
-}
-
-void note_restart(LostMaster& lost, const ReplicaProcess& process, SystemTime running_at) {
-  const auto holder = std::ranges::find(lost.holders.replicas, process.key, &ReplicaProcess::key);
-  if (holder == lost.holders.replicas.end() || is_same_start(holder->started, process.started)) {
-    return;
-  }
-  for (const auto& ping : lost.pings.answered) {
-    const auto logged = pinged_set(ping);
-    if (ping.at > running_at && !logged.empty() && logged.contains(lost.holders.baseline)) {
-      lost.holders.baseline = logged;
-      lost.restarted_holders.push_back(process.key);
-      *holder = process;
-      return;
     }
   }
 }
@@ -233,10 +238,9 @@ std::string doubt_about_holders(const LostMaster& lost, std::span<const Contende
       (is_holder ? doubts : unrecorded).push_back(format("{} {}", replica.state.key, reason));
     }
   }
-  std::size_t clients = 0;
+  const auto clients = last_client_count(lost);
   std::size_t needed = std::max(1U, lost.holders.wait_count);
   for (const auto* reading : last_readings(lost)) {
-    clients = std::max<std::size_t>(clients, reading->master_clients);
     needed = std::min<std::size_t>(needed, std::max(1U, reading->master_wait_for_replica_count));
   }
   // A client beyond those on record has connected since. It may be any other replica, or a server that is not known.

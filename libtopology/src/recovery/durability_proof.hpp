@@ -1,7 +1,7 @@
 // Proves, before a promotion, that the successor gets every acknowledged commit (Durability::wait).
 //
 // The proof rests on LostMaster::holders, which survives an election and uses no clock of a node. The master's last
-// pings are newer, and can only refute it. See docs/develop/decisions/0023-durability-is-declared.md.
+// pings are newer, and can only refute it. See docs/develop/decisions/0025-the-write-term.md.
 #pragma once
 
 #include <span>
@@ -10,6 +10,11 @@
 #include "topology/recovery/choice.hpp"
 
 namespace topology::recovery {
+
+// A crash loses nothing. MariaDB also flushes with innodb_flush_log_at_trx_commit = 3.
+[[nodiscard]] inline bool flushes_each_commit(std::uint64_t flush_log_at_commit, std::uint64_t sync_binlog) noexcept {
+  return (flush_log_at_commit == 1 || flush_log_at_commit == 3) && sync_binlog == 1;
+}
 
 // The replica's receiver is started, and does not show that the master has ended.
 [[nodiscard]] bool may_reach(const ServerState& replica, const LostMaster& lost);
@@ -28,10 +33,6 @@ namespace topology::recovery {
 void note_relay_log(LostMaster& lost, const ServerState& replica);
 // The same, and also from its last probe: the log may have been deleted and only partly fetched again since.
 void note_relay_log(LostMaster& lost, const Contender& replica);
-
-// A holder that has restarted counts again if the master answered a ping afterwards. What the master had at that ping
-// joins the baseline. `running_at` is by this node's clock.
-void note_restart(LostMaster& lost, const ReplicaProcess& process, SystemTime running_at);
 
 // If commits have bypassed semi-sync since `holders` was updated, the master's transactions join the baseline.
 void note_bypass(CommitHolders& holders, std::span<const MasterLastSeen> pings);

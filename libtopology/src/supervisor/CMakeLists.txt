@@ -42,6 +42,8 @@ target_sources(topology_supervisor PRIVATE
   supervisor.cpp
   takeover_record.cpp
   undrain.cpp
-  what_if.cpp)
+  what_if.cpp
+  record_keeper.cpp
+  term_reviews.cpp)
 orchestrator_add_headers(topology supervisor inspector.hpp supervisor.hpp supervisor/log.hpp supervisor/master_monitor.hpp
   supervisor/order.hpp supervisor/policy.hpp supervisor/ports.hpp supervisor/store.hpp)

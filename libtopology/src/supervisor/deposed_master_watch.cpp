@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/pause.hpp"
+#include "engine/write_terms.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "supervisor/crash_evidence.hpp"
 #include "supervisor/refusal_check.hpp"
@@ -225,6 +226,11 @@ asio::awaitable<void> DeposedMasterWatch::settle_certificate(ServerControl& cont
 }
 
 asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& state) {
+  // A writer that was lost during its promotion returns with its former source.
+  if (const auto& terms = context_->options.write_terms;
+      state.read_only && may_watch() && terms && terms->find(master_.successor)) {
+    co_return false;
+  }
   auto witnesses = master_.followers;
   witnesses.insert(witnesses.begin(), master_.successor);
   witnesses.resize(std::min(witnesses.size(), most_witnesses));

@@ -5,8 +5,12 @@
 
 #include "core/error_numbers.hpp"
 #include "core/pause.hpp"
+#include "core/server_start.hpp"
+#include "engine/write_terms.hpp"
+#include "policy/overdue_probe.hpp"
 #include "policy/own_settings.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/durability_proof.hpp"
 #include "supervisor/lease.hpp"
 
 namespace topology::supervisor {
@@ -18,18 +22,23 @@ using std::chrono::steady_clock;
 namespace {
 
 // The names and addresses of unreachable replicas that the master still counts, although it can commit without them.
-std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const Node& master) {
+std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const Node& master,
+                                                const ClusterRecord& record, const RecoveryTools& tools) {
   std::vector<std::string> lost;
   std::vector<std::string> living;
   std::uint32_t ackers = 0;
   for (const auto index : master.replicas) {
     const auto& replica = topology.node(index);
     const auto& check = replica.observation->check;
-    auto& hosts = !check.last_check_valid && !proves_alive(check.error_number) && check.last_checked != SystemTime()
-                      ? lost
-                      : living;
-    hosts.insert(hosts.end(), {replica.key().hostname, replica.observation->address});
-    ackers += recovery::is_acknowledging(replica) ? 1 : 0;
+    const auto latest = tools.parts.discovery.observation(replica.key());
+    const bool is_lost =
+        (!check.last_check_valid && !proves_alive(check.error_number) && check.last_checked != SystemTime()) ||
+        (latest && is_overdue(*latest, tools.policy.analysis.view.poll_interval, std::chrono::system_clock::now()));
+    auto& hosts = is_lost && record.term().find(replica.key()) != nullptr ? lost : living;
+    const auto* const kept = record.find_replica(replica.key());  // this leader may never have reached it
+    hosts.insert(hosts.end(),
+                 {replica.key().hostname, replica.observation->address, kept == nullptr ? "" : kept->address});
+    ackers += !is_lost && recovery::is_acknowledging(replica) ? 1 : 0;
   }
   const auto& role = master.instance()->semi_sync;
   const bool are_spare = role.master_clients > ackers && ackers >= std::max(1U, role.master_wait_for_replica_count);
@@ -63,6 +72,7 @@ struct MasterInspection::Master {
   steady_clock::time_point next_events{};
   std::vector<std::string> lost_hosts;  // see hosts_of_lost_replicas()
   steady_clock::time_point next_disconnect{};
+  bool has_write_term = false;
   bool lacks_privilege = false;
   bool is_retired = false;
 };
@@ -86,21 +96,26 @@ MasterInspection::Task MasterInspection::Master::read_events(mysql::ServerContro
 void MasterInspection::watch(const Topology& topology) {
   constexpr int most_new_sessions = 50;
   int started = 0;
+  const auto view = tools_.parts.view();
   std::map<InstanceKey, std::shared_ptr<Master>> wanted;
   for (const auto& cluster : topology.clusters()) {
     const auto index = topology.writable_master(cluster);
     const auto* const node = index ? &topology.node(*index) : nullptr;
-    if (node == nullptr || node->replicas.empty() || node->matches(tools_.policy.analysis.ignore)) {
+    if (node == nullptr || (node->replicas.empty() && !view.record_of(cluster.id).has_term()) ||
+        node->matches(tools_.policy.analysis.ignore)) {
       continue;
     }
     const auto known = masters_.find(node->key());
     if (known != masters_.end() && is_same_server(known->second->identity, identity_of(*node->instance()))) {
       const bool waits = tools_.policy.durability(cluster) == Durability::wait &&
                          tools_.policy.analysis.recovers_master(cluster) && !is_paused(cluster, tools_.policy);
-      known->second->lost_hosts = waits ? hosts_of_lost_replicas(topology, *node) : std::vector<std::string>();
+      known->second->lost_hosts = waits ? hosts_of_lost_replicas(topology, *node, view.record_of(cluster.id), tools_)
+                                        : std::vector<std::string>();
+      known->second->has_write_term = view.record_of(cluster.id).has_term();
       wanted.insert(masters_.extract(known));
     } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {
       const auto added = wanted.emplace(node->key(), std::make_shared<Master>(executor_, *node->instance())).first;
+      added->second->has_write_term = view.record_of(cluster.id).has_term();
       tools_.parts.tasks.spawn_loop("master inspection",
                                     [self = shared_from_this(), master = added->second] { return run(self, master); });
     }
@@ -153,6 +168,31 @@ MasterInspection::Task MasterInspection::disconnect_lost_replicas(Master& master
   }
 }
 
+// A restart may reset the settings, so they must be on record before a crash.
+MasterInspection::Task MasterInspection::check_flushing(Master& master, mysql::ServerControl& control) {
+  const auto& terms = *tools_.policy.operations.write_terms;
+  const auto deadline = steady_clock::now() + 2s;
+  const std::string question =
+      "SELECT @@GLOBAL.innodb_flush_log_at_trx_commit AS flush_log, @@GLOBAL.sync_binlog AS sync_log";
+  const auto values = co_await control.select(question, question, deadline);
+  if (!values || values->empty()) {
+    co_return;
+  }
+  const auto value = [&](std::string_view name) { return values->row(0).number<std::uint64_t>(name).value_or(0); };
+  const bool flushes = recovery::flushes_each_commit(value("flush_log"), value("sync_log"));
+  const auto recorded = terms.unflushed_process(master.key);
+  if (flushes && !recorded) {
+    co_return;
+  }
+  const auto state = co_await control.read_state(deadline);
+  if (state && !state->read_only && (flushes || !recorded || !is_same_start(*recorded, state->started))) {
+    const std::function<void(MemberNote&)> change = [&](MemberNote& note) {
+      note.unflushed_process = flushes ? std::nullopt : std::optional(state->started);
+    };
+    [[maybe_unused]] const auto stored = co_await tools_.parts.amend(master.key, change);
+  }
+}
+
 // A privilege that has been granted shows only in a new session.
 MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerControl& control) {
   master.lacks_privilege = false;
@@ -180,8 +220,11 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
     if (!is_suspicious && !master.lacks_privilege && steady_clock::now() >= master.next_events) {
       co_await master.read_events(control, 2 * usual);
     }
+    if (master.has_write_term) {
+      co_await check_flushing(master, control);
+    }
     if (master.lost_hosts.empty()) {
-      master.next_disconnect = steady_clock::now() + 2s;
+      master.next_disconnect = std::min(master.next_disconnect, steady_clock::now() + 10s);
     } else if (!is_suspicious && steady_clock::now() >= master.next_disconnect) {
       co_await disconnect_lost_replicas(master, control);
     }

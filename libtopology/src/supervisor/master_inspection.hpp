@@ -33,6 +33,7 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
 
   static Task run(std::shared_ptr<MasterInspection> self, std::shared_ptr<Master> master);
   Task inspect(Master& master, mysql::ServerControl& control);
+  Task check_flushing(Master& master, mysql::ServerControl& control);
   Task disconnect_lost_replicas(Master& master, mysql::ServerControl& control);
 
   boost::asio::any_io_executor executor_;

@@ -97,7 +97,6 @@ void PlannedOperations::connect(Job& job, operations::Ports& ports) {
     };
     return run_operation_hooks(port, moment, operation_hook_values(job.request, *topology), show);
   };
-  ports.record_holders = tools_.parts.record_holders;
   if (job.is_rebuild()) {
     ports.record = [this, &job](const operations::Report& report) {
       return record_copy(job.request.instance, report.saved_to);

@@ -35,12 +35,13 @@ struct RecoveryParts : SupervisorPorts {
   RepairPoints repair_points;
   // Runs a planned operation with its locks, journal and lease.
   std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate;
-  // See Repairs::amend().
+  // See RecordKeeper::load().
+  std::function<boost::asio::awaitable<bool>()> load_records;
+  // See RecordKeeper::amend().
   std::function<boost::asio::awaitable<Result<void>>(InstanceKey, std::function<void(MemberNote&)>)> amend;
-  recovery::RecordHolders record_holders;
-  // See Repairs::note_servers().
+  // See RecordKeeper::note_servers().
   std::function<void(const std::shared_ptr<const Topology>&, std::span<const ServerState* const>)> note_servers;
-  std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // kept by Repairs
+  std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // see RecordKeeper
   std::shared_ptr<MemberNotes> notes = std::make_shared<MemberNotes>();              // of all records
   std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // by operations and recoveries
 };

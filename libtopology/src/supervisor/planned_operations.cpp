@@ -328,8 +328,9 @@ PlannedOperations::Task PlannedOperations::abandon(JobPtr job, std::string reaso
 asio::awaitable<void> PlannedOperations::resume_interrupted() {
   auto& store = tools_.parts.store;
   if (!is_loaded_) {
+    const bool has_records = co_await tools_.parts.load_records();
     const auto journals = co_await store.ask(std::mem_fn(&StoreView::journals));
-    if (!journals) {
+    if (!has_records || !journals) {
       co_return;
     }
     for (const auto& [uid, text] : *journals) {

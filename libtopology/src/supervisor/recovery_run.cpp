@@ -317,7 +317,6 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   if (run.unfinished) {
     note_earlier_donors(tools, *run.unfinished);
   }
-  options.record_holders = tools.parts.record_holders;
   options.on_servers_read = std::bind_front(tools.parts.note_servers, view.topology);
   options.renew = [&tools](recovery::Contender& contender) { renew(contender, tools); };
   auto confirmations = tools.parts.monitor.detector().keep_confirmations(finding.key);

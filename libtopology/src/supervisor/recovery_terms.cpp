@@ -53,12 +53,15 @@ HookPort hooks_of(const RecoveryOrder& order, const RecoveryTools& tools) {
   return order.without_hooks ? HookPort() : tools.parts.hooks;
 }
 
-std::vector<Command> record_successor(const RecoveryParts& parts, const ClusterId& cluster, const Topology& before,
+std::vector<Command> record_successor(const RecoveryParts& parts, const ClusterId& cluster, bool keeps_ring,
                                       const RecoveryReport& report) {
   std::vector<Command> commands;
   if (const auto found = parts.records->find(cluster); found != parts.records->end() && found->second.has_settings()) {
     auto& record = found->second;
-    record = with_successor(std::move(record), *report.successor, report.holders, before);
+    record = with_successor(std::move(record), *report.successor);
+    record.has_former_source = !keeps_ring && std::ranges::any_of(report.steps, [](const recovery::StepReport& each) {
+      return each.step == recovery::Step::forget_source && each.failed;
+    });
     commands.emplace_back(SaveClusterRecord{cluster, encode(record)});
   }
   // A downtime that is left from an earlier recovery would block the successor's own failover.
@@ -105,8 +108,10 @@ JournalTerms journal_terms(const Finding& finding, const RecoveryRun& run, const
   terms.blocks_since = terms.detection.detected_at -
                        recovery_block_of(finding.cluster.id, *tools.parts.discovery.topology(), tools.policy);
   terms.has_post_hooks = has_post_hooks(hooks_of(order, tools), kind_of(finding));
-  terms.on_replaced = [&parts = tools.parts, cluster = finding.cluster.id, before = tools.parts.discovery.topology()](
-                          const RecoveryReport& report) { return record_successor(parts, cluster, *before, report); };
+  terms.on_replaced = [&parts = tools.parts, cluster = finding.cluster.id,
+                       keeps_ring = order.is_takeover() && finding.facts.is_co_master](const RecoveryReport& report) {
+    return record_successor(parts, cluster, keeps_ring, report);
+  };
   terms.log = tools.parts.log;
   if (order.is_takeover()) {
     terms.has_post_hooks = terms.has_post_hooks || tools.parts.hooks.has_commands(HookMoment::post_graceful_takeover);

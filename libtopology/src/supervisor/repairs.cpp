@@ -6,7 +6,8 @@
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovery_order.hpp"
-#include "recovery/durability_proof.hpp"
+#include "policy/role_rules.hpp"
+#include "topology/remedy.hpp"
 
 namespace topology::supervisor {
 
@@ -26,42 +27,20 @@ bool is_about_events(const Repair& repair) {
 
 }  // namespace
 
-Repairs::Repairs(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
-                 std::shared_ptr<MasterInspection> inspection)
-    : active_(std::move(active)),
-      operations_(std::move(operations)),
-      inspection_(std::move(inspection)),
+Repairs::Repairs(Parts parts)
+    : active_(std::move(parts.active)),
+      operations_(std::move(parts.operations)),
+      inspection_(std::move(parts.inspection)),
+      keeper_(std::move(parts.keeper)),
+      reviews_(std::move(parts.reviews)),
       tools_(active_->tools()) {}
 
 bool Repairs::is_busy(const ClusterId& cluster) const {
-  return is_stopped_ || active_->is_busy(cluster) || operations_->holds(cluster) || repairing_.contains(cluster);
+  return is_stopped_ || !active_->knows_history() || active_->is_busy(cluster) || operations_->holds(cluster) ||
+         repairing_.contains(cluster);
 }
 
 // ---- The records ---------------------------------------------------------------------------------------------------
-
-asio::awaitable<bool> Repairs::load() {
-  if (is_loaded_) {
-    co_return true;
-  }
-  const auto texts = co_await tools_.parts.store.ask(std::mem_fn(&StoreView::cluster_records));
-  if (!texts || is_loaded_) {
-    co_return is_loaded_;
-  }
-  for (const auto& [cluster, text] : *texts) {
-    if (auto record = decode_cluster_record(text)) {
-      for (const auto& note : record->notes) {
-        notes_.emplace(note.key, note);
-      }
-      stored_.emplace(cluster, std::move(*record));
-    } else {
-      tools_.parts.log.error({}, "the stored settings of cluster {} cannot be read: {}", cluster,
-                             record.error().message());
-    }
-  }
-  records_ = stored_;
-  is_loaded_ = true;
-  co_return true;
-}
 
 // A master that was changed by hand has the settings that its operator wants.
 Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) {
@@ -71,6 +50,12 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
     co_return;
   }
   auto record = records_[cluster.id];
+  const auto is_promoting_it = [&](const auto& each) {
+    return each.second.successor == master->key() && is_busy(each.first);
+  };
+  if (record.master != master->key() && std::ranges::any_of(records_, is_promoting_it)) {
+    co_return;
+  }
   if ((record.master != master->key() || record.successor == master->key()) && record.has_settings()) {
     RecoveryQuery query{.cluster_id = cluster.id, .successor = master->key(), .stage = RecoveryStage::ended};
     query.page.size = 1;
@@ -85,7 +70,7 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
     const auto uid = is_promoted ? found->front().uid : std::string();
     const auto read_steps = [uid](StoreView& view) { return view.steps(uid); };
     const auto steps = co_await tools_.parts.store.ask(read_steps);
-    if (!steps) {
+    if (!steps || is_busy(cluster.id) || records_[cluster.id].term_number != record.term_number) {
       co_return;
     }
     record = records_[cluster.id];
@@ -95,8 +80,10 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
       moved = std::exchange(record.events, {});
       record = found->front().errors.empty() ? without_carried_settings(record) : record;
     }
-    record = is_promoted ? inherited(std::move(record), master->key())
-                         : ClusterRecord{.members = record.members, .notes = record.notes};
+    record =
+        is_promoted || (record.has_term() && record.successor == master->key())
+            ? inherited(std::move(record), master->key())
+            : ClusterRecord{.members = record.members, .notes = record.notes, .term_number = record.term_number + 1};
     record.events = std::move(moved);
   }
   // What a new master or a restart has lost was not changed by another tool, so no backoff applies.
@@ -110,69 +97,9 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
   follow_members(record.members, cluster, topology);
   record = declared(std::move(record), tools_.policy.durability(cluster));
   records_[cluster.id] = updated(std::move(record), topology, *master, inspection_->events_of(master->key()));
-}
-
-void Repairs::file_notes() {
-  std::erase_if(notes_, [](const auto& each) { return each.second.is_empty(); });
-  for (auto& [cluster, record] : records_) {
-    record.notes.clear();
+  if (records_[cluster.id].has_term()) {
+    reviews_->consider(cluster.id, topology, *master);
   }
-  for (const auto& [key, note] : notes_) {
-    records_[note.cluster].notes.push_back(note);
-  }
-}
-
-asio::awaitable<Result<void>> Repairs::amend(InstanceKey server, std::function<void(MemberNote&)> change) {
-  const bool is_loaded = co_await load();
-  const auto topology = tools_.parts.discovery.topology();
-  const auto index = topology->find(server);
-  if (!is_loaded || !index) {
-    co_return make_error(Errc::busy, is_loaded ? format("{} has been forgotten", server) : "the state cannot be read");
-  }
-  const MemberNote empty{server, topology->cluster_of(topology->node(*index)).id};
-  change(notes_.try_emplace(server, empty).first->second);
-  const auto saved = co_await save();
-  co_return saved;
-}
-
-asio::awaitable<Result<void>> Repairs::record_holders(InstanceKey master, CommitHolders holders) {
-  const auto topology = tools_.parts.discovery.topology();
-  const auto index = topology->find(master);
-  const auto record = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
-  if (record != records_.end() && record->second.last_writer() == master) {
-    record->second.holders = std::move(holders);
-    record->second.baseline_extended_at = std::chrono::system_clock::now();
-  }
-  if (tools_.parts.store_topology) {  // it identifies the master's new process
-    co_await tools_.parts.store_topology();
-  }
-  const auto saved = co_await save();
-  co_return saved;
-}
-
-void Repairs::note_servers(const Topology& topology, std::span<const ServerState* const> servers) {
-  std::set<ClusterId> changed;
-  for (const auto* server : servers) {
-    const auto index = topology.find(server->key);
-    const auto record = index ? records_.find(topology.cluster_of(topology.node(*index)).id) : records_.end();
-    if (record != records_.end() && note_relay_log(record->second, topology, *server)) {
-      auto& time = (*tools_.parts.operated_at)[server->key];
-      time = std::max(time, std::chrono::system_clock::now());
-      record->second.baseline_extended_at = std::chrono::system_clock::now();
-      changed.insert(record->first);
-    }
-  }
-  for (const auto& cluster : changed) {
-    tools_.parts.tasks.spawn("storing a cluster record", save_record(shared_from_this(), cluster, records_[cluster]));
-  }
-}
-
-// After a failure the stored record is unknown, so the next check writes it again.
-Repairs::Task Repairs::save_record(std::shared_ptr<Repairs> self, ClusterId cluster, ClusterRecord record) {
-  std::vector<Command> commands;
-  commands.emplace_back(SaveClusterRecord{cluster, encode(record)});
-  const auto saved = co_await self->tools_.parts.store.apply(std::move(commands));
-  self->stored_[cluster] = saved ? std::move(record) : ClusterRecord();
 }
 
 void Repairs::check_holders(const FleetView& view) {
@@ -181,68 +108,30 @@ void Repairs::check_holders(const FleetView& view) {
   }
   const auto earlier = std::exchange(checked_topology_, view.topology);
   for (auto& [cluster, record] : records_) {
+    // A writer that failed just after its promotion may return as a cluster of its own.
+    const auto writer = record.has_term() && record.successor && !is_busy(cluster)
+                            ? view.topology->find(*record.successor)
+                            : std::nullopt;
+    if (const auto* const node = writer ? &view.topology->node(*writer) : nullptr;
+        node != nullptr && node->observation->check.last_check_valid && !node->master &&
+        view.topology->cluster_of(*node).id != cluster &&
+        !view.record_of(view.topology->cluster_of(*node).id).has_term()) {
+      tools_.parts.discovery.note_successor(cluster, node->key());
+    }
     if (record.holders.wait_count == 0) {
       continue;
     }
-    const auto baseline = record.holders.baseline;
     const auto& detector = tools_.parts.monitor.detector();
     const auto ping = detector.last_seen(record.last_writer());
-    if (ping && record.holders.bypass_count != ping->semi_sync.bypass_count()) {
-      recovery::note_bypass(record.holders, detector.pings(record.last_writer()).answered);
-    }
-    if (ping) {
-      recovery::note_shutdown(record.holders, *ping, view.now);
+    if (ping && (record.holders.bypass_count != ping->semi_sync.bypass_count() || ping->precedes_shutdown ||
+                 record.holders.released_at_shutdown)) {
+      record.observe(recovery::term::Pinged{detector.pings(record.last_writer()).answered, view.now});
     }
     note_refetching(record, *view.topology, *earlier, ping);
     if (!is_busy(cluster)) {
-      follow_relay_logs(record, view, *earlier, ping);
-    }
-    if (record.holders.baseline != baseline || record.baseline_extended_at > view.now) {
-      record.baseline_extended_at = view.now;
+      follow_relay_logs(record, view);
     }
   }
-}
-
-// After a failure the next check tries again. The first records of a large fleet are spread over several checks.
-asio::awaitable<Result<void>> Repairs::save() {
-  constexpr std::size_t most_first_records = 200;
-  file_notes();
-  std::map<ClusterId, ClusterRecord> next;
-  std::vector<Command> commands;
-  for (const auto& [cluster, record] : records_) {
-    const auto before = stored_.find(cluster);
-    const bool is_urgent = record.has_settings() || !record.notes.empty();
-    if (record.is_worth_storing() &&
-        (before == stored_.end() ? is_urgent || next.size() < most_first_records : before->second != record)) {
-      next.emplace(cluster, record);
-      commands.emplace_back(SaveClusterRecord{cluster, encode(record)});
-    }
-  }
-  std::vector<ClusterId> deleted;
-  for (const auto& [cluster, record] : stored_) {
-    if (const auto now = records_.find(cluster); now == records_.end() || !now->second.is_worth_storing()) {
-      deleted.push_back(cluster);
-      commands.emplace_back(SaveClusterRecord{cluster, ""});
-    }
-  }
-  if (commands.empty()) {
-    co_return Result<void>();
-  }
-  const auto saved = co_await tools_.parts.store.apply(std::move(commands));
-  if (saved) {
-    for (const auto& [cluster, record] : next) {
-      const auto before = stored_.find(cluster);
-      if (const auto wanted = describe_wanted(record);
-          record.has_settings() && (before == stored_.end() || describe_wanted(before->second) != wanted)) {
-        tools_.parts.log.info({.instance = record.master.to_string()}, "a successor of {} will get {}", record.master,
-                              wanted);
-      }
-    }
-    std::ranges::for_each(deleted, [this](const ClusterId& cluster) { stored_.erase(cluster); });
-    next.merge(stored_);
-    stored_ = std::move(next);
-  }
-  co_return saved ? Result<void>() : saved.error();
 }
 
 void Repairs::check_soon() {
@@ -258,7 +147,7 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
     self->last_check_ = begun;
     self->is_checking_ = false;
   });
-  const bool is_loaded = co_await self->load();
+  const bool is_loaded = co_await self->keeper_->load();
   const auto view = self->tools_.parts.view();
   const auto clusters = is_loaded ? view.topology->clusters() : std::span<const Cluster>();
   self->check_holders(view);
@@ -271,7 +160,7 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
       if (repair.changes && serving_master(*view.topology, cluster) == nullptr) {
         self->tools_.parts.discovery.note_successor(cluster.id, repair.point.instance);
       }
-      if (repair.is_automatic && repair.changes && !is_paused(cluster, self->tools_.policy)) {
+      if (repair.is_automatic && repair.changes && (repair.is_essential || !is_paused(cluster, self->tools_.policy))) {
         due.emplace_back(&cluster, std::move(repair));
       }
     }
@@ -282,13 +171,13 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
                   [&](const auto& each) { return std::ranges::count(clusters, each.first, &Cluster::id) == 0; });
   }
   std::erase_if(self->notes_, [&](const auto& each) { return !clusters.empty() && !view.topology->find(each.first); });
-  [[maybe_unused]] const auto saved = co_await self->save();
+  [[maybe_unused]] const auto saved = co_await self->keeper_->save();
   auto disabled = Result<bool>(true);
   if (!due.empty()) {
     disabled = co_await self->tools_.parts.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
   }
   for (auto& [cluster, repair] : due) {
-    if (disabled && !*disabled) {
+    if (disabled && (!*disabled || repair.is_essential)) {
       self->consider(*cluster, view, std::move(repair));
     }
   }
@@ -298,6 +187,9 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
 // ---- Findings ------------------------------------------------------------------------------------------------------
 
 std::vector<Repair> Repairs::find(const Cluster& cluster, const FleetView& view) const {
+  if (auto repairs = remove_former_source(cluster, view); !repairs.empty()) {
+    return repairs;
+  }
   const auto* const master = serving_master(*view.topology, cluster);
   if (master == nullptr) {
     const auto* const old_master = active_->deposed().find(view.topology->node(cluster.root).key());
@@ -308,6 +200,10 @@ std::vector<Repair> Repairs::find(const Cluster& cluster, const FleetView& view)
     return {};
   }
   auto repairs = repairs_of(cluster, record->second, view, tools_.policy);
+  if (record->second.has_term()) {
+    const auto ping = tools_.parts.monitor.detector().last_seen(master->key());
+    std::ranges::move(role_repairs_of(cluster, view, tools_.policy, ping), std::back_inserter(repairs));
+  }
   // A hook may have enabled the events, which the first inspection of the new master shows.
   const bool awaits_events = !master->replicas.empty() && inspection_->events_of(master->key()) == nullptr;
   for (auto& repair : repairs) {
@@ -330,6 +226,14 @@ std::vector<ReadinessPoint> Repairs::points(const Cluster& cluster, const FleetV
     points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::locked, master->key(),
                       "a global read lock blocks its writes",
                       "end the backup, or KILL the session that ran FLUSH TABLES WITH READ LOCK"});
+  }
+  const auto& root = view.topology->node(cluster.root);
+  if (const auto& process = view.note_on(root.key()).unflushed_process;
+      process && view.record_of(cluster.id).has_term() && root.observation->check.last_check_valid &&
+      root.instance()->read_only && !is_same_start(*process, root.instance()->started)) {
+    points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, root.key(),
+                      "it did not flush each commit before its restart, and may lack acknowledged commits",
+                      client_command("force-master-failover", root.key())});
   }
   return points;
 }
@@ -356,7 +260,8 @@ void Repairs::consider(const Cluster& cluster, const FleetView& view, Repair rep
       repairing_.size() >= most_parallel_repairs) {
     return;
   }
-  attempts.backoff = std::clamp<Clock::duration>(2 * attempts.backoff, first_backoff, longest_backoff);
+  attempts.backoff = std::clamp<Clock::duration>(2 * attempts.backoff, first_backoff,
+                                                 repair.is_essential ? 2 * first_backoff : longest_backoff);
   attempts.next = now + attempts.backoff;
   repairing_.insert(cluster.id);
   tools_.parts.tasks.spawn("repair",
@@ -367,6 +272,13 @@ Repairs::Task Repairs::attempt(std::shared_ptr<Repairs> self, ClusterInfo cluste
   const auto& point = repair.point;
   operations::Request request("repair", point.instance);
   request.repair = repair.changes;
+  if (repair.lowers_role) {
+    auto& record = self->records_[cluster.id];
+    const auto kept = std::ranges::find(record.replicas, point.instance, &KeptReplica::key);
+    (kept == record.replicas.end() ? record.wait_count : kept->acknowledges).is_being_lowered = true;
+    const auto saved = co_await self->keeper_->save(cluster.id);
+    request.repair = saved ? request.repair : nullptr;
+  }
   const auto result = co_await self->operations_->run(request);
   self->repairing_.erase(cluster.id);
   const auto& report = result.report;
@@ -403,7 +315,9 @@ operations::Request Repairs::completed(operations::Request request) const {
     return request;
   }
   auto repairs = find(view.topology->cluster_of(view.topology->node(*index)), view);
-  std::erase_if(repairs, [&](const Repair& each) { return each.point.instance != request.instance || !each.changes; });
+  std::erase_if(repairs, [&](const Repair& each) {
+    return each.point.instance != request.instance || !each.changes || each.lowers_role;
+  });
   request.repair = [repairs = std::move(repairs)](const ServerState& state) {
     mysql::Changes all;
     for (const auto& repair : repairs) {
@@ -418,7 +332,7 @@ operations::Request Repairs::completed(operations::Request request) const {
 void Repairs::record_members(const InstanceKey& server) {
   const auto topology = tools_.parts.discovery.topology();
   const auto index = topology->find(server);
-  if (!is_loaded_ || !index) {
+  if (!keeper_->is_loaded() || !index) {
     return;
   }
   const auto& cluster = topology->cluster_of(topology->node(*index));
@@ -455,10 +369,10 @@ void Repairs::note_done(const operations::Request& request, const ClusterId& clu
     inspection_->forget_events(record.master);
   } else if (request.instance == record.master && row.kind == Kind::semi_sync_source) {
     record.wait_count = record.timeout_ms = record.waits_after_sync = {};
-    record.holders.wait_count = disables ? 0 : record.holders.wait_count;
   } else if (const auto replica = std::ranges::find(record.replicas, request.instance, &KeptReplica::key);
              replica != record.replicas.end() && row.kind == Kind::semi_sync_replica && disables) {
     replica->acknowledges = {};
+    replica->is_excluded = true;
   }
 }
 

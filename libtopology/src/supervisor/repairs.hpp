@@ -4,18 +4,24 @@
 #include "policy/repair_rules.hpp"
 #include "supervisor/master_inspection.hpp"
 #include "supervisor/planned_operations.hpp"
+#include "supervisor/term_reviews.hpp"
 
 namespace topology::supervisor {
 
-// Nothing is recorded or repaired in a cluster while a recovery or an operation runs there, and nothing is repaired
-// while recoveries are disabled. Belongs to one term of leadership, and is confined to one executor.
+// Nothing is recorded or repaired in a cluster while a recovery or an operation runs there, and only essential
+// repairs run while recoveries are disabled. Belongs to one term of leadership, and is confined to one executor.
 class Repairs : public std::enable_shared_from_this<Repairs> {
  public:
-  Repairs(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
-          std::shared_ptr<MasterInspection> inspection);
+  struct Parts {
+    std::shared_ptr<ActiveRecoveries> active;
+    std::shared_ptr<PlannedOperations> operations;
+    std::shared_ptr<MasterInspection> inspection;
+    std::shared_ptr<RecordKeeper> keeper;
+    std::shared_ptr<TermReviews> reviews;
+  };
 
-  // Reads the records once. No recovery may begin before that has succeeded.
-  [[nodiscard]] boost::asio::awaitable<bool> load();
+  explicit Repairs(Parts parts);
+
   // In the background, unless a check is running. Call it about once a second.
   void check_soon();
   void stop() noexcept { is_stopped_ = true; }
@@ -23,14 +29,6 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   [[nodiscard]] std::vector<ReadinessPoint> points(const Cluster& cluster, const FleetView& view) const;
   // See AnalysisEvidence.
   [[nodiscard]] std::unordered_map<InstanceKey, std::string> lowered_semi_sync() const;
-
-  // Changes the note on a server, and returns when that is stored. After an error it may still be stored later.
-  [[nodiscard]] boost::asio::awaitable<Result<void>> amend(InstanceKey server, std::function<void(MemberNote&)> change);
-
-  // See recovery::RecordHolders.
-  [[nodiscard]] boost::asio::awaitable<Result<void>> record_holders(InstanceKey master, CommitHolders holders);
-  // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
-  void note_servers(const Topology& topology, std::span<const ServerState* const> servers);
 
   // Fills in the changes of a request for a repair; returns any other as it is.
   [[nodiscard]] operations::Request completed(operations::Request request) const;
@@ -51,10 +49,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
 
   static Task check(std::shared_ptr<Repairs> self);
   Task follow(const Cluster& cluster, const Topology& topology);
-  [[nodiscard]] boost::asio::awaitable<Result<void>> save();
-  static Task save_record(std::shared_ptr<Repairs> self, ClusterId cluster, ClusterRecord record);
   void check_holders(const FleetView& view);
-  void file_notes();
   void record_members(const InstanceKey& server);
   void consider(const Cluster& cluster, const FleetView& view, Repair repair);
   static Task attempt(std::shared_ptr<Repairs> self, ClusterInfo cluster, Repair repair);
@@ -65,16 +60,16 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   std::shared_ptr<ActiveRecoveries> active_;
   std::shared_ptr<PlannedOperations> operations_;
   std::shared_ptr<MasterInspection> inspection_;
+  std::shared_ptr<RecordKeeper> keeper_;
+  std::shared_ptr<TermReviews> reviews_;
   RecoveryTools tools_;
   ClusterRecords& records_ = *tools_.parts.records;
   MemberNotes& notes_ = *tools_.parts.notes;
-  std::map<ClusterId, ClusterRecord> stored_;  // as the store has them
   std::shared_ptr<const Topology> checked_topology_ = std::make_shared<const Topology>();
   std::map<Subject, Attempts> attempts_;
   std::set<ClusterId> repairing_;  // one repair at a time in each
   Clock::time_point last_check_{};
   Clock::time_point next_purge_ = Clock::now() + std::chrono::hours(1);
-  bool is_loaded_ = false;
   bool is_checking_ = false;
   bool is_stopped_ = false;
 };

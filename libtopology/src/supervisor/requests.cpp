@@ -143,7 +143,7 @@ asio::awaitable<Supervisor::Readiness> Supervisor::Impl::with_advice(std::shared
                                                                      asio::awaitable<Readiness> question,
                                                                      Advisor::Asker asker) {
   const net::Tasks::Guest guest(self->parts_.tasks);
-  const bool has_records = co_await self->repairs_->load();
+  const bool has_records = co_await self->keeper_->load();
   auto clusters = co_await std::move(question);
   if (clusters && !has_records) {
     co_return make_error(Errc::busy, "the records of the clusters cannot be read");
@@ -156,7 +156,7 @@ asio::awaitable<Supervisor::Readiness> Supervisor::Impl::with_advice(std::shared
 
 asio::awaitable<DrainResult> Supervisor::Impl::drain(std::shared_ptr<Impl> self, DrainRequest request) {
   const net::Tasks::Guest guest(self->parts_.tasks);
-  const bool has_records = co_await self->repairs_->load();
+  const bool has_records = co_await self->keeper_->load();
   DrainRun run(*self->drains_, std::move(request));
   auto done = has_records ? check_refusal_names(run.options.allow) : make_error(Errc::busy, "the state cannot be read");
   for (const auto& server : run.request.servers) {
@@ -180,7 +180,7 @@ asio::awaitable<Result<TransactionSet>> Supervisor::Impl::acknowledge_errant(std
   auto stored = Result<void>();
   if (!errant.empty()) {
     const std::function<void(MemberNote&)> accept = [errant](MemberNote& note) { note.harmless = errant; };
-    stored = co_await self->repairs_->amend(replica, accept);
+    stored = co_await self->keeper_->amend(replica, accept);
   }
   co_return stored ? Result<TransactionSet>(errant) : stored.error();
 }

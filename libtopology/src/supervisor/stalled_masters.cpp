@@ -77,7 +77,11 @@ void StalledMasters::follow(Episode& episode, const Node& master, const FleetVie
       !is_paused(cluster, policy) && downtime_of(*view.annotations, master.key(), view.now) == nullptr &&
       maintenance_of(*view.annotations, master.key(), view.now) == nullptr && !active_->may_be_deposed(master.key());
   const bool is_busy = active_->is_busy(cluster.id) || operations_->holds(cluster.id);
-  const auto ready = is_managed ? ready_replicas(master, view) : std::vector<const Node*>();
+  auto ready = is_managed ? ready_replicas(master, view) : std::vector<const Node*>();
+  // A master that may write alone is not replaced by replicas that cannot connect to it.
+  if (episode.releases > 1 && policy.analysis.settings_of(cluster).write_alone_after.count() > 0) {
+    std::erase_if(ready, [](const Node* each) { return !each->instance()->primary_channel()->is_replicating(); });
+  }
   // A large transaction, or a replica that catches up, keeps the master waiting for a good reason.
   for (const auto* replica : ready) {
     if (const auto& received = replica->instance()->primary_channel()->read_coordinates; episode.received < received) {

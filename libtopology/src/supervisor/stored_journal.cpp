@@ -169,6 +169,9 @@ asio::awaitable<Result<void>> StoredJournal::finish(const RecoveryReport& report
   }
   const auto update = commands.size();
   commands.emplace_back(UpdateRecovery{recovery});
+  if (report.has_lost_successor) {
+    terms_.acknowledgement = "the successor needs a recovery of its own";
+  }
   if (!terms_.acknowledgement.empty()) {
     AcknowledgeRecoveries acknowledgement;
     acknowledgement.scope = AckScope::uid;

@@ -105,6 +105,13 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
   evidence.commit_stalls = stalled_->stalls();
   evidence.commit_stalls.merge(inspection_->commit_stalls());
   evidence.successors = active_->deposed().successors(*now.topology);
+  for (const auto& cluster : now.topology->clusters()) {  // one that may write alone needs no replica either
+    const auto& record = now.record_of(cluster.id);
+    if (record.has_term() &&
+        (record.successor || policy_.analysis.settings_of(cluster).write_alone_after.count() > 0)) {
+      evidence.successors.insert(record.last_writer());
+    }
+  }
   evidence.lowered_semi_sync = repairs_->lowered_semi_sync();
   auto policy = policy_.analysis;
   policy.include_no_problem = healthy == Healthy::included;
@@ -119,6 +126,7 @@ void Supervisor::Impl::complete_policy() {
   policy_.operations.new_lease = [&store = parts_.store] {
     return [lease = std::make_shared<Lease>(store)] { return lease->may_act(); };
   };
+  policy_.operations.write_terms = policy_.recovery.write_terms = keeper_;
   for (auto* options : {&policy_.recovery.connect_options, &policy_.operations.connect_options}) {
     *options = [weak = weak_from_this(), plain = std::move(*options)](const InstanceKey& key) {
       auto connect = plain(key);
@@ -134,6 +142,9 @@ void Supervisor::Impl::complete_policy() {
 }
 
 void Supervisor::Impl::prepare() {
+  keeper_ = std::make_shared<RecordKeeper>(parts_, policy_, [this](const ClusterId& cluster) {
+    return active_->is_busy(cluster) || operations_->holds(cluster);
+  });
   complete_policy();
   wake_ = [weak = weak_from_this()] {
     if (const auto self = weak.lock()) {
@@ -157,12 +168,10 @@ void Supervisor::Impl::prepare() {
   };
   parts_.operate = [this](operations::Request request) { return operations_->run(std::move(request)); };
   parts_.amend = [this](InstanceKey server, auto change) {
-    return repairs_->amend(std::move(server), std::move(change));
+    return keeper_->amend(std::move(server), std::move(change));
   };
-  parts_.record_holders = [this](InstanceKey master, CommitHolders holders) {
-    return repairs_->record_holders(std::move(master), std::move(holders));
-  };
-  parts_.note_servers = [this](const auto& topology, auto servers) { repairs_->note_servers(*topology, servers); };
+  parts_.load_records = [this] { return keeper_->load(); };
+  parts_.note_servers = [this](const auto& topology, auto servers) { keeper_->note_servers(*topology, servers); };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
   readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);
@@ -171,7 +180,8 @@ void Supervisor::Impl::prepare() {
   };
   markers_ = std::make_shared<MarkerInjection>(executor_, active_, is_busy);
   inspection_ = std::make_shared<MasterInspection>(executor_, active_->tools(), wake_);
-  repairs_ = std::make_shared<Repairs>(active_, operations_, inspection_);
+  auto reviews = std::make_shared<TermReviews>(parts_, policy_, keeper_, is_busy, wake_);
+  repairs_ = std::make_shared<Repairs>(Repairs::Parts{active_, operations_, inspection_, keeper_, std::move(reviews)});
   stalled_ = std::make_shared<StalledMasters>(active_, operations_);
   rebuilds_ = std::make_shared<Rebuilds>(active_, operations_);
   advisor_ = std::make_shared<Advisor>(active_, operations_, rebuilds_);
@@ -194,8 +204,7 @@ asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
   while (!self->stopped_) {
     // First, so that the recoveries that are resumed or begun find the interrupted operations at work.
     co_await self->operations_->resume_interrupted();
-    const bool has_records = co_await self->repairs_->load();
-    if (!self->active_->knows_history() && self->operations_->is_loaded() && has_records) {
+    if (!self->active_->knows_history() && self->operations_->is_loaded()) {
       co_await self->active_->learn_history();
     }
     co_await self->active_->end_backoffs();

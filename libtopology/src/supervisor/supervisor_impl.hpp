@@ -80,6 +80,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   MasterMonitor& monitor_;
   RecoveryParts parts_;
   boost::asio::steady_timer timer_;
+  std::shared_ptr<RecordKeeper> keeper_;
   std::shared_ptr<ActiveRecoveries> active_;
   std::shared_ptr<LostReplicas> lost_replicas_;
   std::shared_ptr<PlannedOperations> operations_;

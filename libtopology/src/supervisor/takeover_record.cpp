@@ -1,8 +1,6 @@
 // The record is made at the end: until then the journal of the operation says what is left to do.
 #include "supervisor/takeover_record.hpp"
 
-#include <map>
-
 #include "engine/operation_journal.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/recovery/journal.hpp"
@@ -62,26 +60,6 @@ recovery::RecoveryReport as_recovery(const InstanceKey& master, const operations
 TransactionSet handed_over_in(const std::string& operation_journal) {
   const auto saved = operations::decode_journal(operation_journal);
   return saved && saved->takeover ? saved->takeover->final_transactions : TransactionSet();
-}
-
-// The old master, and those of its semi-sync replicas that may have been moved.
-CommitHolders possible_holders(const InstanceKey& master, const operations::Report& report,
-                               const Discovery& discovery) {
-  std::map<InstanceKey, bool> connected{{master, false}};
-  for (const auto& replica : report.replicas) {
-    connected[replica.key] = replica.is_connected;
-  }
-  CommitHolders holders{.wait_count = report.semi_sync_wait_count};
-  for (const auto& [key, is_connected] : connected) {
-    const auto seen = discovery.observation(key);
-    if (seen && seen->instance && (key == master || seen->instance->semi_sync.replica_enabled)) {
-      holders.replicas.push_back({key, seen->instance->started});
-      if (!is_connected) {
-        holders.in_baseline.push_back(key);
-      }
-    }
-  }
-  return holders;
 }
 
 }  // namespace
@@ -234,8 +212,6 @@ asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& r
   auto result = as_recovery(finding_.key, report);
   result.uid = journal_.recovery().uid;
   result.epoch = *epoch;
-  result.holders = possible_holders(finding_.key, report, tools_.parts.discovery);
-  result.holders.baseline = handed_over_in(operation_journal_);
   const bool has_rejoined = std::ranges::count(report.replicas, finding_.key, &operations::ReplicaResult::key) > 0;
   if (has_rejoined) {
     journal_.add_last_remark(settlement_remark({.key = finding_.key, .recovery_uid = result.uid}, Settlement::rejoined,

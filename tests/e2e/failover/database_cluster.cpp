@@ -42,7 +42,7 @@ std::vector<std::string> settings_of_role(const ClusterPlan& plan, Role role) {
 
 std::vector<std::string> settings_of(const ClusterPlan& plan, bool is_master) {
   auto settings = plan.settings;
-  settings.emplace_back(keep_commits);
+  settings.insert(settings.begin(), keep_commits);
   if (plan.semi_sync == sandbox::SemiSync::on) {
     const bool is_mysql = plan.flavour == sandbox::Flavour::mysql;
     if (is_mysql) settings.emplace_back("plugin-load-add=semisync_source.so;semisync_replica.so");

@@ -9,7 +9,9 @@ using namespace std::chrono_literals;
 
 struct Shop : e2e::SupervisedCluster {
   explicit Shop(const std::string& entry)
-      : SupervisedCluster({.servers = 2, .semi_sync = sandbox::SemiSync::on},
+      : SupervisedCluster({.servers = 2,
+                           .semi_sync = sandbox::SemiSync::on,
+                           .settings = {"innodb-flush-log-at-trx-commit=1", "sync-binlog=1"}},
                           {{"Clusters", R"([{"Match": "*", )" + entry + "}]"}, {"AutoRejoinDeposedMaster", "true"}}) {}
 
   bool says(const std::vector<std::string>& command, const std::string& text) {

@@ -117,7 +117,11 @@ Reply binary_logs(const Call& call) {
 Reply logged_before(const Call& call) {
   Gtids all{};
   Transaction last;
-  for (const auto& each : std::span(call.server.log).first(call.server.file_starts.at(named_file(call) - 1))) {
+  const auto file = named_file(call);
+  const auto offset = call.text.starts_with("SELECT") ? leading_number(after(call.text, "', ")) : 0;
+  std::size_t count = 0;
+  while (count < transactions_in(call.server, file) && static_cast<std::int64_t>(offset_after(count)) < offset) ++count;
+  for (const auto& each : std::span(call.server.log).first(call.server.file_starts.at(file - 1) + count)) {
     all[each.origin] = each.sequence;
     last = each;
   }
@@ -128,6 +132,7 @@ Reply logged_before(const Call& call) {
 Reply last_log_event(const Call& call) {
   const auto transactions = transactions_in(call.server, named_file(call));
   const auto size = static_cast<std::int64_t>(offset_after(transactions));
+  if (leading_number(after(call.text, " FROM ")) == size - 23) return {.error = 1220};  // where a Stop event would be
   if (leading_number(after(call.text, " FROM ")) != size - 31) throw NotSimulated(std::string(call.text));
   return transactions == 0 ? Reply{.error = 1220} : one_row({{"Event_type", "Xid"}, {"End_log_pos", to_string(size)}});
 }
@@ -207,6 +212,7 @@ Reply table_denied(const Call& /*call*/) {
 }
 
 constexpr auto queries = std::to_array<Rule>({
+    {"SELECT @@GLOBAL.rpl_semi_sync_", " AS PERSISTED", no_rows},
     {"SELECT @@GLOBAL.", "", select_variables},
     {"SHOW GLOBAL STATUS WHERE Variable_name IN", "", show_variables<status_variable>},
     {"SHOW GLOBAL VARIABLES WHERE Variable_name IN", "", show_variables<variable>},
@@ -221,8 +227,10 @@ constexpr auto queries = std::to_array<Rule>({
      [](const Call& call) { return call.process.waiting.empty() ? Reply() : one_value("1"); }},
     {"SHOW BINARY LOGS", "", binary_logs},
     {"SHOW BINLOG EVENTS", "' LIMIT 1, 1", logged_before},
+    {"SHOW BINLOG EVENTS", " FROM 4 ", no_rows},
     {"SHOW BINLOG EVENTS", "", last_log_event},
-    {"SELECT BINLOG_GTID_POS", ", 4)", logged_before},
+    {"SELECT BINLOG_GTID_POS", "", logged_before},
+    {"SELECT ", " AS has_tables", no_rows},
     {"SELECT ID, USER", "'unauthenticated user'", client_sessions},
     {"SELECT ID, USER", "FOR UPDATE", long_writes},
     {"SELECT ID ", "WHERE ID = ", one_session},

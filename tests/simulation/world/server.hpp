@@ -50,7 +50,7 @@ struct Settings {
   std::int64_t read_only = 1;
   std::int64_t super_read_only = 0;
   std::int64_t semi_sync_source = 0;
-  std::int64_t semi_sync_replica = 1;
+  std::int64_t semi_sync_replica = 0;
   std::int64_t wait_count = 1;
   std::int64_t net_timeout = 60;
   std::int64_t kill_conn_timeout = 5;
@@ -157,6 +157,7 @@ struct Server {
   // How much of the log InnoDB has flushed, and gtid_slave_pos at that moment.
   std::size_t flushed = 0;
   Transaction flushed_slave_position{};
+  bool has_crashed_unflushed = false;
   std::optional<Channel> channel{};
   std::optional<Process> process{};
   Time applier_lag{};

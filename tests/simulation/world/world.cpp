@@ -42,6 +42,7 @@ void World::crash(Host host) {
   for (const auto& [id, session] : server.process->sessions) session->is_open = false;
   if (server.process->settings.flush_log_at_commit != 1) {
     for (auto at = server.flushed; at < server.log.size(); ++at) server.rows.reset(server.log[at].row);
+    server.has_crashed_unflushed = true;
     server.slave_position = server.flushed_slave_position;
   }
   server.process.reset();
@@ -59,6 +60,8 @@ void World::crash(Host host) {
 void World::boot(Host host) {
   auto& server = servers[host];
   server.process = Process{.started = now - 1s, .executed = server.logged};
+  const bool is_set_up = now == 0s && host > 0;
+  server.process->settings.semi_sync_replica = options.has_role_in_option_file || is_set_up ? 1 : 0;
   if (server.channel) {
     server.channel->io_position = server.slave_position;
     server.channel->is_applying = true;

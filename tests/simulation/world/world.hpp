@@ -22,6 +22,7 @@ struct WorldOptions {
   Vendor vendor = Vendor::mysql;
   std::size_t servers = 3;
   std::chrono::seconds connect_retry{60};
+  bool has_role_in_option_file = false;  // rpl_semi_sync_replica_enabled, as release 0.5 advised
 };
 
 struct WorldEvents {

@@ -5,6 +5,7 @@
 #include "policy/holder_relay_logs.hpp"
 #include "policy/planning.hpp"
 #include "policy/recovery_history.hpp"
+#include "policy/role_rules.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/semi_sync.hpp"
 
@@ -27,6 +28,7 @@ void run_for(Instance& server, std::chrono::seconds uptime) {
 void as_set_up(Instance& server) {
   run_for(server, 1000s);
   server.server_uuid = "00000000-0000-0000-0000-00000000000" + server.key.hostname.substr(2);
+  if (server.key == key("db1")) server.server_id = 1;
   server.gtid_mode = "ON";
   server.executed_gtid_set = up_to(10);
   auto& role = server.semi_sync;
@@ -54,10 +56,18 @@ struct Declared {
     poll();
   }
 
+  std::shared_ptr<const Instance> master() { return std::make_shared<const Instance>(fleet["db1"]); }
+
   // The record is stored each time, as if the leader changed.
   void poll() {
     const auto topology = fleet.build();
     record = updated(declared(record, durability), topology, topology_test::node(topology, "db1"), nullptr);
+    recovery::term::Review review{.clients = fleet["db1"].semi_sync.master_clients, .writer = master()};
+    for (const auto* name : {"db2", "db3"}) {
+      if (fleet.check(name).last_check_valid) review.before.push_back(observed_state(fleet[name]));
+    }
+    review.after = review.before;
+    if (record.has_term()) record.observe(review);
     record = decode_cluster_record(encode(record)).value();
   }
 
@@ -66,12 +76,11 @@ struct Declared {
         {.at = at, .gtid = up_to(last), .semi_sync = fleet["db1"].semi_sync, .waits_without_replicas = true});
   }
 
-  void check_relay_logs(const Topology& earlier = {}) {
+  void check_relay_logs() {
     const FleetView view{.topology = std::make_shared<const Topology>(fleet.build()),
                          .annotations = {},
                          .operated_at = std::make_shared<const OperationTimes>(operated_at)};
-    follow_relay_logs(record, view, earlier,
-                      pings.answered.empty() ? std::nullopt : std::optional(pings.answered.back()));
+    follow_relay_logs(record, view);
     record = decode_cluster_record(encode(record)).value();
   }
 
@@ -123,9 +132,12 @@ TEST_CASE_METHOD(Declared, "A dead replica is not needed once another has all th
   fleet["db1"].semi_sync.master_clients = 1;
   fleet["db1"].executed_gtid_set = up_to(12);
   poll();
-  CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
+  CHECK_THAT(fail_over(), Contains("db3:3306 cannot be read"));
   fleet["db2"].executed_gtid_set = up_to(12);
+  poll();
   CHECK(fail_over() == "db2");
+  fleet["db2"].executed_gtid_set = up_to(11);
+  CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
 }
 
 TEST_CASE_METHOD(Declared, "A receiver that cannot be stopped could acknowledge for a master that is only silent") {
@@ -160,13 +172,8 @@ TEST_CASE_METHOD(Declared, "A restarted replica proves nothing until the master 
   ping(topology_test::now - 8s, 10);
   run_for(fleet["db3"], 5s);
   CHECK_THAT(fail_over(), Contains("db3:3306 has restarted"));
-  SECTION("by a ping") {
-    ping(topology_test::now, 11);
-  }
-  SECTION("by a probe") {
-    fleet["db1"].executed_gtid_set = up_to(11);
-    poll();
-  }
+  fleet["db1"].executed_gtid_set = up_to(11);
+  poll();
   CHECK_THAT(fail_over(), Contains("lacks commits"));
   fleet["db2"].executed_gtid_set = up_to(11);
   CHECK(fail_over() == "db2");
@@ -242,7 +249,7 @@ struct OnlyCopy : Declared {
 
   ReplicationChannel& channel() { return fleet["db3"].channels[0]; }
 
-  void read_in_operation() { note_relay_log(record, fleet.build(), observed_state(fleet["db3"])); }
+  void read_in_operation() { record.observe(recovery::term::RelayLogRead{master(), observed_state(fleet["db3"])}); }
 
   void delete_relay_log() {
     const std::string how = GENERATE("change of an option", "reset", "move", "move and return");
@@ -290,23 +297,23 @@ TEST_CASE_METHOD(OnlyCopy, "A failover needs only the recorded content of a dele
   }
   SECTION("the master has answered after the deletion was first seen") {
     delete_relay_log();
-    const auto earlier = fleet.build();
-    ping(topology_test::now + 1s, 11);
-    fleet.check("db3").last_seen = topology_test::now + 2s;
-    check_relay_logs(earlier);
+    fleet["db1"].executed_gtid_set = up_to(11);
+    poll();
   }
   CHECK_THAT(fail_over(), Contains("db2:3306 lacks commits"));
   fleet["db2"].executed_gtid_set = up_to(11);
   CHECK(fail_over() == "db2");
 }
 
-TEST_CASE_METHOD(OnlyCopy, "Only a later probe of the master removes transactions from the baseline") {
+TEST_CASE_METHOD(OnlyCopy, "A replica may restart once it has been read after the end of the master's process") {
+  const bool has_ended = GENERATE(false, true);
+  channel().last_io_error = has_ended ? "Can't connect (111)" : "Can't connect (110)";
   read_in_operation();
-  const bool is_later = GENERATE(false, true);
-  record.baseline_extended_at = topology_test::now + (is_later ? -1s : 1s);
-  fleet["db1"].semi_sync.master_clients = GENERATE(1U, 2U);
-  poll();
-  CHECK(record.holders.baseline.to_string() == up_to(is_later ? 10 : 11));
+  run_for(fleet["db3"], 1s);
+  channel().retrieved_gtid_set.clear();
+  CHECK_THAT(fail_over(), Contains(has_ended ? "lacks commits" : "has restarted"));
+  fleet["db2"].executed_gtid_set = up_to(11);
+  CHECK((fail_over() == "db2") == has_ended);
 }
 
 TEST_CASE_METHOD(OnlyCopy, "A replica that was attached just before the failure may be reset once it has been read") {
@@ -341,15 +348,19 @@ TEST_CASE_METHOD(OnlyCopy, "A replica that fetches its relay log again does not 
 struct JustPromoted : Declared {
   JustPromoted() {
     fleet["db1"].executed_gtid_set = up_to(12);
-    holders.baseline = TransactionSet::parse(Flavour::mysql, up_to(12)).value();
+    opening.baseline = TransactionSet::parse(Flavour::mysql, up_to(12)).value();
     record.master = key("db0");
   }
 
   void end_recovery() {
-    record = decode_cluster_record(encode(with_successor(record, key("db1"), holders, fleet.build()))).value();
+    REQUIRE(record.change_term(opening));
+    record = decode_cluster_record(encode(with_successor(record, key("db1")))).value();
   }
 
-  CommitHolders holders = record.holders;
+  recovery::term::Open opening{.writer = key("db1"),
+                               .revoked = key("db0"),
+                               .role = fleet["db1"].semi_sync,
+                               .replicas = {observed_state(fleet["db2"]), observed_state(fleet["db3"])}};
 };
 
 TEST_CASE_METHOD(JustPromoted, "A second failover needs the commits that the first master had acknowledged") {
@@ -374,7 +385,7 @@ TEST_CASE_METHOD(JustPromoted, "The record of its predecessor proves nothing for
   fleet["db2"].executed_gtid_set = up_to(12);
   fleet["db1"].read_only = true;  // as it was last probed
   SECTION("it was opened without semi-sync") {
-    holders.wait_count = 0;
+    opening.role = {};
     end_recovery();
     CHECK_THAT(fail_over(), Contains("has not been seen to wait"));
   }
@@ -383,8 +394,7 @@ TEST_CASE_METHOD(JustPromoted, "The record of its predecessor proves nothing for
   }
   SECTION("a replica was lost with it, before a probe had seen the move") {
     fleet.add("db0", "", as_set_up).add("db4", "db0", as_set_up);
-    holders.replicas.push_back({key("db4"), fleet["db4"].started});
-    holders.in_baseline.push_back(key("db4"));
+    opening.replicas.push_back(observed_state(fleet["db4"]));
     end_recovery();
     CHECK(fail_over() == "db2");
     fleet.check("db4").last_check_valid = false;
@@ -398,6 +408,20 @@ TEST_CASE_METHOD(Declared, "Commits do not change the stored record") {
   fleet.look_again();
   poll();
   CHECK(record == before);
+}
+
+TEST_CASE_METHOD(Declared, "The leader restores a replica's role after a restart, and not after an operator's change") {
+  const bool has_restarted = GENERATE(false, true);
+  if (has_restarted) run_for(fleet["db3"], 5s);
+  fleet["db3"].semi_sync.replica_enabled = fleet["db3"].semi_sync.replica_status = false;
+  poll();
+  const auto topology = std::make_shared<const Topology>(fleet.build());
+  const auto& cluster = topology_test::cluster(*topology, "db1");
+  const FleetView view{topology, std::make_shared<const Annotations>(), topology_test::now,
+                       std::make_shared<const ClusterRecords>(ClusterRecords{{cluster.id, record}})};
+  const auto repairs = role_repairs_of(cluster, view, policy, std::nullopt);
+  CHECK(repairs.size() == (has_restarted ? 1U : 0U));
+  CHECK(std::ranges::all_of(repairs, &Repair::is_essential));
 }
 
 TEST_CASE("The recovery of an intermediate master blocks only its own kind") {

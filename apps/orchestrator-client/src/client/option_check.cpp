@@ -60,6 +60,7 @@ Result<OptionCheck> check_options(const Command& command, const Options& options
       OptionUse{"--role", !options.role.empty(), command.has("{role}")},
       OptionUse{"--durability", !options.durability.empty(), command.has("{&protection}"), true},
       OptionUse{"--rebuild", !options.rebuild.empty(), command.has("{&protection}"), true},
+      OptionUse{"--write-alone-after", !options.write_alone_after.empty(), command.has("{&protection}"), true},
       OptionUse{"--kill", !options.kill.empty(), command.has("{?kill}"), true},
       OptionUse{"--kill-dc", !options.kill_dc.empty(), command.has("{?kill}"), true},
       OptionUse{"--dc", !options.data_center.empty(), command.has("{servers}"), true},

@@ -155,6 +155,7 @@ constexpr std::array rows{
   Row{{'\0', "role", "ROLE", "", "The role of an API token: viewer, operator or admin"}, as_name<&Options::role>},
   Row{{'\0', "durability", "CHOICE", "", "For protect: wait or lose"}, as_name<&Options::durability>},
   Row{{'\0', "rebuild", "CHOICE", "", "For protect: auto or manual"}, as_name<&Options::rebuild>},
+  Row{{'\0', "write-alone-after", "SECONDS", "", "For protect with --durability wait: when a master without replicas commits alone; 0 is never"}, as_name<&Options::write_alone_after>},
   Row{{'\0', "clusters", "REGEX", "", "The clusters that an API token is limited to"}, checked<keep_clusters>},
   Row{{'\0', "uid", "UID", "", "A recovery, as audit-recovery prints it"}, as_name<&Options::uid>},
   Row{{'\0', "kill", "INSTANCES", "", "The instances that fail in what-if, separated by commas; nothing is really killed"}, as_name<&Options::kill>},

@@ -59,7 +59,8 @@ Result<std::string> expand_parameter(std::string_view placeholder, const Options
   if (placeholder == "{&binlog}") return parameter_if_given("value", options.binlog);
   if (placeholder == "{&query}") return parameter_if_given("value", options.query);
   if (placeholder == "{&protection}") {
-    return parameter_if_given("durability", options.durability) + parameter_if_given("rebuild", options.rebuild);
+    return parameter_if_given("durability", options.durability) + parameter_if_given("rebuild", options.rebuild) +
+           parameter_if_given("writeAloneAfter", options.write_alone_after);
   }
   if (placeholder == "{&duration}") {
     return options.is_duration_given ? parameter_if_given("duration", options.duration) : std::string();

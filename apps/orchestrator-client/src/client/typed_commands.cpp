@@ -16,6 +16,7 @@
 #include "client/stores.hpp"
 #include "client/what_if.hpp"
 #include "shared/simple_duration.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -31,6 +32,9 @@ std::string protect_cluster(const Invocation& in) {
   if (rebuild == "auto" || rebuild == "manual") wanted.auto_rebuild = rebuild == "auto";
   if ((!durability.empty() && wanted.durability == undeclared) || (!rebuild.empty() && !wanted.auto_rebuild)) {
     throw Stop{Failure{"durability is wait or lose, and rebuild is auto or manual; nothing was done"}};
+  }
+  if (const auto& text = in.options.write_alone_after; !text.empty()) {
+    wanted.write_alone_after = std::chrono::seconds(parse_number<std::int64_t>(text).value_or(-1));
   }
   return in.api.message_of(in.api.protect(in.cluster(), wanted));
 }

@@ -51,7 +51,7 @@ constexpr std::array argument_table{
     Argument{"{?kill}", "--kill or --kill-dc", "--kill", "db1:3306,db2:3306"},
     Argument{"{&clusters}", "[--clusters]"},
     Argument{"{&duration}", "[-u]"},
-    Argument{"{&protection}", "[--durability] [--rebuild]"},
+    Argument{"{&protection}", "[--durability] [--rebuild] [--write-alone-after]"},
 };
 
 std::vector<Argument> arguments_of(const Command& command) {

@@ -49,6 +49,15 @@ PlannedChange plan_protect(const Call& call, const RequestContext& context, cons
       (!rebuild.empty() && rebuild != "auto" && rebuild != "manual")) {
     return Reply::invalid("durability is wait or lose, and rebuild is auto or manual; nothing was done");
   }
+  if (const auto& text = query_value(context, "writeAloneAfter"); !text.empty()) {
+    const auto delay = std::chrono::seconds(parse_number<std::int64_t>(text).value_or(-1));
+    if (!topology::is_write_alone_delay(delay) ||
+        (delay.count() > 0 && durability != "wait" && (durability == "lose" || protection.durability != wait))) {
+      return Reply::invalid(
+          "write-alone-after takes 0 (never) to 86400 seconds, and needs durability wait; nothing was done");
+    }
+    protection.write_alone_after = delay;
+  }
   if (rebuild == "auto" && !call.settings->saves_transactions) {
     return Reply::failure(ControlErrc::refused, "an automatic rebuild needs RebuildSaveDirectory; nothing was done");
   }
@@ -60,9 +69,13 @@ PlannedChange plan_protect(const Call& call, const RequestContext& context, cons
   protection.durability = durability.empty() ? protection.durability : durability == "wait" ? wait : lose;
   protection.auto_rebuild = rebuild.empty() ? protection.auto_rebuild : rebuild == "auto";
   protection.owner = requester_of(context);
-  return ClusterChange{{state::protection_command(cluster.id, protection)},
-                       "is recovered automatically" + (durability.empty() ? "" : ", with durability " + durability) +
-                           (protection.auto_rebuild ? "; old masters are rebuilt" : "")};
+  const auto alone =
+      protection.durability == wait && protection.write_alone_after ? protection.write_alone_after->count() : 0;
+  return ClusterChange{
+      {state::protection_command(cluster.id, protection)},
+      "is recovered automatically" + (durability.empty() ? "" : ", with durability " + durability) +
+          (protection.auto_rebuild ? "; old masters are rebuilt" : "") +
+          (alone > 0 ? "; a master without replicas commits alone after " + std::to_string(alone) + " s" : "")};
 }
 
 PlannedChange plan_unprotect(const Call& call, const RequestContext& /*context*/, const topology::Cluster& cluster) {

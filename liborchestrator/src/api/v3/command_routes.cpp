@@ -37,8 +37,9 @@ struct CommandRoute {
   std::vector<std::string> flags{};  // booleans, and the texts of optional_texts
 };
 
-constexpr auto optional_texts = std::to_array<std::string_view>(
-    {"allow", "clusters", "durability", "rebuild", "instances", "dc", "owner", "duration", "timeout", "tag"});
+constexpr auto optional_texts =
+    std::to_array<std::string_view>({"allow", "clusters", "durability", "rebuild", "writeAloneAfter", "instances", "dc",
+                                     "owner", "duration", "timeout", "tag"});
 
 std::vector<CommandRoute> reading_routes() {
   return {
@@ -94,7 +95,7 @@ std::vector<CommandRoute> action_routes() {
        control::protect_cluster,
        {},
        {},
-       {"durability", "rebuild", "owner"}},
+       {"durability", "rebuild", "writeAloneAfter", "owner"}},
       {"clusters/:clusterHint/publish", "submit-masters-to-kv-stores", control::submit_masters},
       {"clusters/:clusterHint/resume", "resume", control::resume_cluster},
       {"clusters/:clusterHint/unprotect", "unprotect", control::unprotect_cluster},

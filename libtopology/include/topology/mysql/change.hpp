@@ -79,6 +79,8 @@ struct SemiSyncSource {
 
 struct SemiSyncReplica {
   bool enabled = false;  // takes effect when the receiver starts next
+  // A channel whose receiver is restarted in the same request, so that a lost session does not leave it stopped.
+  std::optional<std::string> restarted_channel{};
 };
 
 enum class ReplicationThreads { receiver, applier, both };

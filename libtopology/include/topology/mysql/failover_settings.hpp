@@ -43,6 +43,7 @@ struct FailoverSettings {
   bool runs_events = false;                                    // MariaDB: its scheduler has an event to run
   bool lacks_markers = false;                  // its log was searched for a Pseudo-GTID marker without result
   std::vector<BinlogCoordinates> locked_at{};  // where its applier has waited for a lock for a second
+  bool starts_as_semi_sync_replica = false;    // by its option file; false also if a statement has hidden that
 
   friend bool operator==(const FailoverSettings&, const FailoverSettings&) = default;
 };

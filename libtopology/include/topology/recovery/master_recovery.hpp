@@ -69,8 +69,9 @@ struct RecoveryOptions {
   std::chrono::milliseconds rescue_timeout{30'000};  // for starting the donor and replicating from it
   // Called when the master has returned during a rescue; start_donor should then return soon. May be empty.
   std::function<void()> cancel_donor = {};
-  RecordHolders record_holders = {};   // called by open_master() before the master takes writes; may be empty
-  OnServersRead on_servers_read = {};  // called by recover_master() before it moves a replica; may be empty
+  RecordHolders record_holders = {};             // called by open_master() before the master takes writes; may be empty
+  OnServersRead on_servers_read = {};            // called by recover_master() before it moves a replica; may be empty
+  std::shared_ptr<WriteTerms> write_terms = {};  // set by a Supervisor
 };
 
 // What braces become in a call: see topology/views.hpp.

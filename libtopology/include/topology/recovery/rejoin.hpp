@@ -6,6 +6,7 @@
 #include <concepts>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -13,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "topology/durability.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/mysql/connect_options.hpp"
 #include "topology/server_state.hpp"
@@ -72,6 +74,7 @@ struct RejoinOptions {
   // Supervisor sets it, so that nothing runs with its options and without a lease. May be empty.
   using MayAct = std::function<boost::asio::awaitable<bool>()>;
   std::function<MayAct()> new_lease{};
+  std::shared_ptr<WriteTerms> write_terms{};  // set by a Supervisor
 
   [[nodiscard]] bool has_account() const noexcept { return replication_account || !credentials_query.empty(); }
 };

@@ -79,6 +79,9 @@ struct RecoveryReport {
   std::vector<StepReport> steps{};
   std::vector<std::string> errors{};
   CommitHolders holders{};  // of the successor of a master, since it was made writable
+  // Under Durability::wait: the successor failed while it was made writable. It may have acknowledged commits, so it
+  // is the master, and needs a recovery of its own.
+  bool has_lost_successor = false;
 
   [[nodiscard]] bool successful() const noexcept { return end == RecoveryEnd::recovered; }
 };

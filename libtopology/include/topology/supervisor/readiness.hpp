@@ -109,6 +109,8 @@ struct ReadinessPoint {
     only_copy,            // a failover would need an operator if this replica alone had the last transaction
     rescue,               // the outcome of rehearse-rescue on the master
     accounts,             // its servers have different ones, or accept only the previous one
+    durability_setting,   // Durability::wait: a setting of the server can lose acknowledged commits
+    option_file,          // Durability::wait: the server acknowledges after a restart, before it is on record
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

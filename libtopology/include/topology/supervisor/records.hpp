@@ -148,6 +148,7 @@ struct Annotations {
     Durability durability = Durability::undeclared;  // else that of the policy
     bool auto_rebuild = false;                       // likewise
     std::string owner{};
+    std::optional<std::chrono::seconds> write_alone_after{};  // else that of the policy
   };
   struct Pause {
     std::string owner{};

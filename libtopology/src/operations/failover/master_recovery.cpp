@@ -11,6 +11,7 @@
 #include "core/pause.hpp"
 #include "engine/forgotten_channel.hpp"
 #include "engine/run_all.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/failover/living_master.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "operations/failover/replica_sessions.hpp"
@@ -77,7 +78,8 @@ class MasterRecovery {
 
   [[nodiscard]] JournalEntry evidence() const;
   void draw_certificate();
-  void list_holders();
+  void report_followers();
+  [[nodiscard]] bool has_stored_writer();
 
   MasterFailure failure_;
   RecoveryOptions options_;
@@ -284,6 +286,9 @@ asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
     co_await lose(replica, begun, std::move(obstacle));
     co_return;
   }
+  if (replica.is_usable() && succession_.is_listed(replica) && !replica.contender().state.semi_sync.replica_enabled) {
+    [[maybe_unused]] const auto enabled = co_await replica.enable_semi_sync_replica();  // it follows in any case
+  }
   moved = co_await replica.follow(successor, std::move(position));
   if (moved) {
     replicas_.report_follower(replica, successor, begun);
@@ -383,24 +388,24 @@ void MasterRecovery::draw_certificate() {
   report_.certificate->rescued = succession_.rescued();
 }
 
-// A replica that has failed may have been moved before that.
-void MasterRecovery::list_holders() {
-  report_.holders.baseline = succession_.transactions();
+// Their relay logs are needed from now on.
+void MasterRecovery::report_followers() {
+  std::vector<const ServerState*> states;
   for (const auto& replica : replicas_.all()) {
-    const auto& state = replica->contender().state;
-    if (replica->key() != report_.successor && state.semi_sync.replica_enabled) {
-      report_.holders.replicas.push_back({replica->key(), state.started});
-      if (!receives_from(replica->server().state, succession_.successor().contender().state)) {
-        report_.holders.in_baseline.push_back(replica->key());
-      }
+    if (replica->is_following()) {
+      states.push_back(&replica->server().state);
+      std::erase(report_.holders.in_baseline, replica->key());
     }
+  }
+  if (options_.on_servers_read) {
+    options_.on_servers_read(states);
   }
 }
 
 // The successor's session does one thing at a time.
 asio::awaitable<void> MasterRecovery::settle_successor() {
   co_await forget_source();
-  if (options_.promotion != Promotion::writable) {
+  if (options_.promotion != Promotion::writable || report_.has_lost_successor) {
     co_return;
   }
   const auto begun = steady_clock::now();
@@ -416,7 +421,7 @@ asio::awaitable<void> MasterRecovery::settle_successor() {
 }
 
 asio::awaitable<void> MasterRecovery::hand_over() {
-  const bool is_writable = options_.promotion == Promotion::writable;
+  const bool is_writable = options_.promotion == Promotion::writable && !report_.has_lost_successor;
   std::chrono::milliseconds limit = acker_limit;
   for (const auto& replica : replicas_.all()) {
     limit = replica->is_usable() ? std::max(limit, replica->server().network_time(Exchange::receiver)) : limit;
@@ -440,6 +445,12 @@ asio::awaitable<void> MasterRecovery::hand_over() {
   std::ranges::sort(report_.lost);
 }
 
+// By the program that began this recovery.
+bool MasterRecovery::has_stored_writer() {
+  const auto term = term_of(context_.engine, context_.engine.server(failure_.lost.key));
+  return term && std::ranges::count(interrupted_.promoted, term->writer) > 0;
+}
+
 asio::awaitable<bool> MasterRecovery::claim() {
   using Start = RecoveryContext::Start;
   return context_.claim(failure_.journal.empty() ? Start::anew : Start::resumed, [this] { return replicas_.open(); });
@@ -460,7 +471,9 @@ asio::awaitable<RecoveryReport> MasterRecovery::run() {
     }
     co_await hand_over();
     draw_certificate();
-    list_holders();
+    report_followers();
+  } else if (has_stored_writer() && report_.end == RecoveryEnd::failed) {
+    context_.leave_unfinished("the successor may have taken writes, so nothing is undone");
   } else {
     co_await replicas_.thaw();
     const auto* const other = replicas_.other_master();

@@ -4,7 +4,9 @@
 
 #include "core/format.hpp"
 #include "core/pause.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/failover/succession.hpp"
+#include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "recovery/semi_sync.hpp"
@@ -39,6 +41,10 @@ asio::awaitable<Succession::Attempt> Succession::open() {
   const auto running = context_.show_running(Step::promote, successor_->key(), "making it the master");
   auto attempt = Attempt::try_another;
   const auto done = co_await stop_and_open(attempt);
+  if (!done && is_writer() && !context_.is_left()) {
+    keep_lost_successor(begun, done.error().message());
+    co_return Attempt::succeeded;
+  }
   if (!done) {
     auto reason = done.error().message();
     context_.failed(Step::promote, begun, successor_->key(), reason);
@@ -105,11 +111,8 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
     attempt = Attempt::succeeded;
     co_return done;
   }
-  const auto ackers = std::ranges::count_if(replicas_.all(), [this](const auto& replica) {
-    return replica.get() != successor_ && replica->is_usable() && replica->will_receive() &&
-           replica->contender().state.semi_sync.replica_enabled && obstacle_to(*replica).empty();
-  });
-  const auto count = static_cast<std::uint32_t>(ackers);
+  auto ackers = plan_ackers();
+  const auto count = static_cast<std::uint32_t>(ackers.size());
   ackers_.reset();
   co_await set_semi_sync(count);
   if (const auto is_protected = check_semi_sync(); !is_protected) {
@@ -119,16 +122,94 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
     start_ = co_await successor_->log_position();
   }
   report_.successor_coordinates = start_.empty() ? "" : start_.to_string();
-  const auto& since_opening = promoted_.state.read_only ? successor_->server().state : promoted_.state;
-  report_.holders.wait_count = guaranteed_copies(since_opening.semi_sync);
+  done = co_await store_term(std::move(ackers));
+  if (!done) {
+    co_return done;
+  }
   done = co_await make_writable();
   if (done) {
     attempt = Attempt::succeeded;
   } else if (!context_.is_left()) {
-    co_await confirm_read_only(*successor_);
+    co_await give_up_successor(done.error());
   }
   co_return done;
 }
+
+// ---- The write term ------------------------------------------------------------------------------------------------
+
+bool Succession::is_writer() const {
+  const auto term = term_of(context_.engine, successor_->server());
+  return term && term->writer == successor_->key();
+}
+
+bool Succession::is_listed(const ReplicaSession& replica) const {
+  const auto term = term_of(context_.engine, successor_->server());
+  const auto& holders = is_writer() ? term->holders : report_.holders;  // a dry run stores nothing
+  return term && std::ranges::count(holders.replicas, replica.key(), &ReplicaProcess::key) > 0;
+}
+
+// The replicas that will follow with the semi-sync role. Those that lack it get it when they are moved.
+std::vector<ServerState> Succession::plan_ackers() const {
+  std::vector<operations::Server*> followers;
+  for (const auto& replica : replicas_.all()) {
+    if (replica.get() != successor_ && replica->is_usable() && replica->will_receive() &&
+        obstacle_to(*replica).empty()) {
+      followers.push_back(&replica->server());
+    }
+  }
+  const auto enlisted = replicas_to_enlist(context_.engine, successor_->server(), followers, lost_.recorded_wait_count);
+  std::vector<ServerState> ackers;
+  for (const auto* follower : followers) {
+    if (follower->state.semi_sync.replica_enabled || std::ranges::count(enlisted, follower) > 0) {
+      ackers.emplace_back(follower->state).semi_sync.replica_enabled = true;
+    }
+  }
+  return ackers;
+}
+
+asio::awaitable<Result<void>> Succession::store_term(std::vector<ServerState> ackers) {
+  auto open = opening_of(successor_->server(), {});
+  open.revoked = lost_.key;
+  open.role = promoted_.state.read_only ? open.role : promoted_.state.semi_sync;
+  open.baseline = has_;
+  open.replicas = std::move(ackers);
+  open.is_forced = policy_.accept_any_loss || lost_.durability != Durability::wait;
+  TermEvent event = std::move(open);
+  report_.holders = next({.writer = lost_.key}, event).value().holders;
+  if (is_writer() && !promoted_.state.read_only) {  // it has lost only its standby
+    co_return Result<void>();
+  }
+  const auto done = co_await change_term(context_.engine, successor_->server(), std::move(event));
+  if (!done && is_writer()) {
+    context_.leave_unfinished(done.error().message());
+  }
+  co_return done;
+}
+
+// Another replica may be tried only if this one has refused the statement, or if the cluster has no write term.
+asio::awaitable<void> Succession::give_up_successor(Error error) {
+  auto& server = successor_->server();
+  if (!is_writer()) {
+    co_await confirm_read_only(*successor_);
+  } else if (!is_resumed_ && !is_outcome_unknown(error) && successor_->is_usable() && server.state.read_only) {
+    TermEvent back = term::Return{lost_.key, lost_.holders.wait_count, lost_.holders.replicas};
+    const auto returned = co_await change_term(context_.engine, server, std::move(back));
+    if (!returned) {
+      context_.leave_unfinished(returned.error().message());
+    }
+  }
+}
+
+// It may have acknowledged commits, so the other replicas follow it. It is then recovered like any failed master.
+void Succession::keep_lost_successor(RecoveryContext::Clock::time_point begun, const std::string& cause) {
+  report_.successor = successor_->key();
+  report_.end = RecoveryEnd::recovered;
+  report_.has_lost_successor = true;
+  context_.failed(Step::promote, begun, successor_->key(),
+                  "failed while it was made writable, and needs a recovery of its own: " + cause);
+}
+
+// ---- Semi-sync -----------------------------------------------------------------------------------------------------
 
 // Only a sole survivor may open without semi-sync in a cluster that waits.
 Result<void> Succession::check_semi_sync() const {
@@ -206,11 +287,20 @@ asio::awaitable<void> Succession::keep_semi_sync(std::uint32_t ackers) {
   }
 }
 
+// Commits wait for a listed replica whose move is still under way.
 asio::awaitable<void> Succession::match_semi_sync_to_followers() {
-  const auto ackers = std::ranges::count_if(replicas_.all(), [](const auto& replica) {
-    return replica->is_following() && replica->contender().state.semi_sync.replica_status;
+  const auto ackers = std::ranges::count_if(replicas_.all(), [this](const auto& replica) {
+    return replica->is_following() ? replica->contender().state.semi_sync.replica_status
+                                   : replica->is_busy() && is_listed(*replica);
   });
-  return set_semi_sync(static_cast<std::uint32_t>(ackers));
+  const auto count = static_cast<std::uint32_t>(ackers);
+  if (count < ackers_ && is_writer()) {  // a lower count on record would keep a lost successor from being replaced
+    co_await successor_->refresh();
+    if (!successor_->is_usable() || successor_->server().has_restarted()) {
+      co_return;
+    }
+  }
+  co_await set_semi_sync(count);
 }
 
 // Before another one is opened: nobody may write to two servers.
@@ -338,6 +428,14 @@ asio::awaitable<bool> Succession::resume(const std::vector<InstanceKey>& promote
     co_return false;
   }
   co_await wait_for(*successor_);
+  if (is_writer() && !successor_->is_usable()) {
+    has_ = term_of(context_.engine, successor_->server())->holders.baseline;
+    promoted_ = successor_->contender();
+    promoted_.state = observed_state(*promoted_.instance);
+    promoted_ = caught_up(promoted_, has_);
+    keep_lost_successor(begun, successor_->contender().trouble);
+    co_return true;
+  }
   if (!successor_->is_usable()) {
     const bool replaced = co_await replace_lost_successor();
     co_return replaced;
@@ -348,9 +446,22 @@ asio::awaitable<bool> Succession::resume(const std::vector<InstanceKey>& promote
     succeed(begun, "takes writes already");
     co_return true;
   }
-  co_await look_again();
+  if (is_writer() && successor_->server().has_restarted()) {
+    keep_lost_successor(begun, "it has restarted");
+    co_return true;
+  }
+  if (!is_writer()) {
+    co_await look_again();
+  }
   if (!is_dead_) {
     co_return false;
+  }
+  // Without a stored term it has not taken writes, and the proof must be made again.
+  const bool needs_proof = !is_writer() && lost_.durability == Durability::wait;
+  if (needs_proof) {
+    co_await replicas_.freeze(policy_);
+    const bool replaced = co_await run();
+    co_return replaced;
   }
   const auto attempt = co_await open();
   if (attempt != Attempt::try_another) {

@@ -49,14 +49,13 @@ class MasterOpening {
   asio::awaitable<bool> open();
   Task read_master(Result<void>& read);
   void judge_master(const Result<void>& read);
-  Task record_holders();
   void refuse(RecoveryEnd end, const InstanceKey& instance, std::string reason);
 
   ReadOnlyMaster master_;
   RecoveryContext context_;
   operations::Server& server_;  // the master
   RecordHolders record_holders_;
-  operations::Reopening reopening_;
+  std::vector<operations::Server*> replicas_;
   bool is_open_ = false;
 };
 
@@ -102,14 +101,13 @@ asio::awaitable<bool> MasterOpening::look() {
   std::vector<Task> tasks;
   auto read = Result<void>();
   tasks.push_back(read_master(read));
-  std::vector<operations::Server*> replicas;
   for (const auto& replica : master_.replicas) {
-    replicas.push_back(&context_.engine.server(replica));
+    replicas_.push_back(&context_.engine.server(replica));
   }
-  tasks.push_back(context_.engine.read_all(replicas));
+  tasks.push_back(context_.engine.read_all(replicas_));
   co_await run_all(std::move(tasks));
   if (read) {
-    read = co_await await_restarted_holders(context_.engine, server_, replicas, master_.holders);
+    read = co_await await_restarted_holders(context_.engine, server_, replicas_, master_.holders);
   }
   judge_master(read);
   if (!context_.report.errors.empty()) {
@@ -119,13 +117,12 @@ asio::awaitable<bool> MasterOpening::look() {
     refuse(RecoveryEnd::master_is_alive, master_.key, "takes writes already");
     co_return false;
   }
-  auto assessed = co_await assess_reopening(server_, replicas, master_);
+  const auto assessed = co_await assess_reopening(context_.engine, server_, replicas_, master_);
   if (!assessed) {
     refuse(RecoveryEnd::failed, master_.key, assessed.error().message());
     co_return false;
   }
-  reopening_ = std::move(*assessed);
-  if (auto veto = first_veto(safety::may_any_take_writes(reopening_.facts)); !veto.empty()) {
+  if (auto veto = first_veto(safety::may_any_take_writes(*assessed)); !veto.empty()) {
     refuse(RecoveryEnd::refused, master_.key, std::move(veto));
     co_return false;
   }
@@ -135,22 +132,8 @@ asio::awaitable<bool> MasterOpening::look() {
 
 // ---- Opening -------------------------------------------------------------------------------------------------------
 
-// The earlier record remains true, so a failure does not keep the master read-only.
-asio::awaitable<void> MasterOpening::record_holders() {
-  if (!reopening_.holders || !record_holders_) {
-    co_return;
-  }
-  const auto begun = steady_clock::now();
-  const auto recorded = co_await record_holders_(master_.key, *reopening_.holders);
-  if (!recorded) {
-    context_.failed(Step::save_evidence, begun, master_.key,
-                    "cannot record its semi-sync replicas: " + recorded.error().message());
-  }
-}
-
 asio::awaitable<bool> MasterOpening::open() {
   if (!is_open_) {
-    co_await record_holders();
     JournalEntry entry{.step = Step::promote, .instance = master_.key, .message = "opening it for writes again"};
     const bool allowed = co_await context_.begin(std::move(entry));
     if (!allowed) {
@@ -158,17 +141,18 @@ asio::awaitable<bool> MasterOpening::open() {
     }
     const auto begun = steady_clock::now();
     const auto running = context_.show_running(Step::promote, master_.key, "opening it for writes again");
-    for (const auto& change : reopening_.first) {
-      const auto restored = co_await context_.engine.attempt(server_, change);
-      if (!restored) {
-        context_.failed(Step::promote, begun, master_.key, "cannot restore semi-sync: " + restored.error().message());
-      }
-      if (!restored && master_.durability == Durability::wait) {
-        co_return false;
-      }
+    const auto restored = co_await restore_roles(context_.engine, server_, replicas_, master_);
+    if (!restored) {
+      context_.failed(Step::promote, begun, master_.key, "cannot restore semi-sync: " + restored.error().message());
     }
-    mysql::Change writable = mysql::SetWriteAccess{mysql::WriteAccess::writable};
-    const auto opened = co_await context_.engine.attempt(server_, std::move(writable));
+    if (!restored && master_.durability == Durability::wait) {
+      co_return false;
+    }
+    auto opened = co_await store_reopening(context_.engine, server_, replicas_, master_, record_holders_);
+    if (opened) {
+      mysql::Change writable = mysql::SetWriteAccess{mysql::WriteAccess::writable};
+      opened = co_await context_.engine.attempt(server_, std::move(writable));
+    }
     if (!opened) {
       context_.failed(Step::promote, begun, master_.key, opened.error().message());
       co_return false;

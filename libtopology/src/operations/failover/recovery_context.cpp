@@ -24,6 +24,7 @@ operations::Options engine_options(const RecoveryOptions& recovery) {
   options.pseudo_gtid = recovery.pseudo_gtid;
   options.credentials_query = recovery.credentials_query;
   options.replication_account = recovery.replication_account;
+  options.write_terms = recovery.write_terms;
   return options;
 }
 

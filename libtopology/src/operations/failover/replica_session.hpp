@@ -67,6 +67,8 @@ class ReplicaSession {
   [[nodiscard]] bool will_receive() const noexcept { return is_started(before_.io_thread); }
   // follow() has seen it receive from its new source.
   [[nodiscard]] bool is_following() const noexcept { return is_following_; }
+  // It answers, but a statement that stops its threads has timed out and may still take effect.
+  [[nodiscard]] bool is_busy() const noexcept { return may_stop_late_ && (is_usable() || is_unread(Unread::alive)); }
   // follow() has rolled back a half-received transaction, as far as its tables allow.
   [[nodiscard]] bool has_rolled_back() const noexcept { return has_rolled_back_; }
   // Null when it has none from the lost master.
@@ -132,6 +134,8 @@ class ReplicaSession {
   [[nodiscard]] Done make_writable();
   [[nodiscard]] Done make_read_only();
   [[nodiscard]] Done set_semi_sync(mysql::SemiSyncSource source);
+  // Takes effect when it is moved.
+  [[nodiscard]] Done enable_semi_sync_replica() { return change(mysql::SemiSyncReplica{true}); }
   // Sets its role as a source back to what it was before the recovery.
   [[nodiscard]] Done restore_semi_sync();
   [[nodiscard]] Done forget_source();

@@ -55,6 +55,8 @@ class Succession {
   [[nodiscard]] boost::asio::awaitable<Result<BinlogCoordinates>> find_position(ReplicaSession& replica);
   // Makes it wait for no more replicas than have been seen to follow it, and for as many as it may.
   [[nodiscard]] boost::asio::awaitable<void> match_semi_sync_to_followers();
+  // Whether its write term lists the replica, which must then follow with the semi-sync role.
+  [[nodiscard]] bool is_listed(const ReplicaSession& replica) const;
   // Reports an error if it has reached max_connections.
   [[nodiscard]] boost::asio::awaitable<void> report_connections();
 
@@ -90,6 +92,11 @@ class Succession {
   [[nodiscard]] boost::asio::awaitable<Attempt> open();
   [[nodiscard]] Change stop_and_open(Attempt& attempt);
   [[nodiscard]] Change make_writable();
+  [[nodiscard]] bool is_writer() const;
+  [[nodiscard]] std::vector<ServerState> plan_ackers() const;
+  [[nodiscard]] Change store_term(std::vector<ServerState> ackers);
+  Task give_up_successor(Error error);
+  void keep_lost_successor(RecoveryContext::Clock::time_point begun, const std::string& cause);
   Task set_semi_sync(std::uint32_t ackers);
   [[nodiscard]] Result<void> check_semi_sync() const;
   Task keep_semi_sync(std::uint32_t ackers);

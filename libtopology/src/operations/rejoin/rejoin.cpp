@@ -2,7 +2,9 @@
 #include "topology/recovery/rejoin.hpp"
 
 #include "engine/acknowledgements.hpp"
+#include "engine/reopening.hpp"
 #include "engine/waits.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/accounts.hpp"
 #include "operations/events.hpp"
 #include "operations/functions.hpp"
@@ -174,10 +176,14 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
   }
   // A restart or a failover may have turned the master's semi-sync off. It returns only with a replica.
   const auto known = operation.options.recall(master.key());
+  const auto term = term_of(operation, master);
   const bool acknowledges =
-      (known.durability != Durability::undeclared && server.state.semi_sync.replica_enabled) ||
-      (sibling != nullptr ? sibling->state.semi_sync.replica_enabled
-                          : master.state.semi_sync.master_enabled || (master.state.read_only && known.semi_sync));
+      term ? term->holders.replicas.size() <= std::max(1U, term->holders.wait_count) ||
+                 server.state.semi_sync.replica_enabled
+           : (known.durability != Durability::undeclared && server.state.semi_sync.replica_enabled) ||
+                 (sibling != nullptr
+                      ? sibling->state.semi_sync.replica_enabled
+                      : master.state.semi_sync.master_enabled || (master.state.read_only && known.semi_sync));
   co_return Attachment{std::move(change), acknowledges};
 }
 
@@ -215,6 +221,12 @@ Done rejoin(Operation& operation, Server& old_master) {
   if (!done || (present != nullptr && present->is_replicating())) {
     report.message = format("{} replicates from {} already", old_master.key(), new_master.key());
     co_return done;
+  }
+  if (operation.row->variant == Variant::plain && !operation.request.force) {
+    const auto crash = co_await describe_unflushed_crash(operation, old_master);
+    if (!crash.empty()) {
+      co_return refusal("{} {}; rebuild it, or compare its data and use --force", old_master.key(), crash);
+    }
   }
   auto attachment = co_await plan_attachment(operation, old_master, new_master);
   done = attachment ? check_other_channels(operation, old_master, attachment->change.channel) : attachment.error();

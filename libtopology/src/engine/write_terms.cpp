@@ -1,0 +1,117 @@
+// The record leads, and the servers follow.
+#include "engine/write_terms.hpp"
+
+#include <algorithm>
+
+#include "recovery/ackers.hpp"
+#include "recovery/assessment.hpp"
+
+namespace topology::operations {
+namespace {
+
+// The sources whose commits the replica can acknowledge because of the change.
+std::vector<InstanceKey> sources_acknowledged_after(const mysql::Change& change, const ServerState& replica) {
+  std::vector<InstanceKey> sources;
+  if (const auto* role = std::get_if<mysql::SemiSyncReplica>(&change); role != nullptr && role->enabled) {
+    std::ranges::transform(replica.channels, std::back_inserter(sources), &ReplicationChannel::source);
+  } else if (!replica.semi_sync.replica_enabled) {
+    return sources;
+  } else if (const auto* move = std::get_if<mysql::SourceChange>(&change)) {
+    const bool receives =
+        move->threads == mysql::ThreadsAfterChange::both || move->threads == mysql::ThreadsAfterChange::receiver;
+    sources.assign(receives ? 1 : 0, move->source);
+  } else if (const auto* start = std::get_if<mysql::StartThreads>(&change)) {
+    const auto* const channel = replica.channel(start->channel);
+    if (channel != nullptr && start->threads != mysql::ReplicationThreads::applier) {
+      sources.push_back(channel->source);
+    }
+  }
+  return sources;
+}
+
+bool is_writer(const Operation& operation, const Server& server) {
+  const auto term = term_of(operation, server);
+  return term && term->writer == server.key();
+}
+
+}  // namespace
+
+std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member) {
+  const auto& terms = operation.options.write_terms;
+  return terms ? terms->find(member.key()) : std::nullopt;
+}
+
+Done change_term(Operation& operation, const Server& member, recovery::TermEvent event) {
+  if (member.connect_options().model || !term_of(operation, member)) {
+    co_return Result<void>();
+  }
+  auto done = co_await operation.check_lease();
+  if (done) {
+    done = co_await operation.options.write_terms->change(member.key(), std::move(event));
+  }
+  co_return done;
+}
+
+recovery::term::Open opening_of(const Server& server, const std::vector<Server*>& replicas) {
+  recovery::term::Open open{.writer = server.key(),
+                            .instance = server.instance,
+                            .role = server.state.semi_sync,
+                            .baseline = recovery::logged_by(server.state),
+                            .executed = transactions_of(server).united(server.state.committing)};
+  for (const auto* replica : replicas) {
+    if (replica->is_read()) {
+      open.replicas.push_back(replica->state);
+    }
+  }
+  return open;
+}
+
+std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server& master,
+                                        const std::vector<Server*>& replicas, std::uint32_t wait_count) {
+  const auto& terms = operation.options.write_terms;
+  const auto source = wait_count > 0 && term_of(operation, master) ? terms->last_probe(master.key()) : nullptr;
+  if (source == nullptr) {
+    return {};
+  }
+  std::vector<recovery::PossibleAcker> possible;
+  for (const auto* each : replicas) {
+    if (each->is_read() && !each->state.lacks_semi_sync_replica && terms->may_enlist(each->key())) {
+      possible.push_back({terms->last_probe(each->key()), each->state.semi_sync.replica_enabled});
+    }
+  }
+  const auto chosen = recovery::choose_ackers(std::move(possible), *source, wait_count + 1);
+  auto enlisted = replicas;
+  std::erase_if(enlisted, [&](const Server* each) {
+    return each->state.semi_sync.replica_enabled || std::ranges::count(chosen, each->key()) == 0;
+  });
+  return enlisted;
+}
+
+Done record_in_term(Operation& operation, Server& server, const mysql::Change& change) {
+  std::vector<std::pair<const Server*, recovery::TermEvent>> events;
+  if (const auto* access = std::get_if<mysql::SetWriteAccess>(&change)) {
+    // An operator may let a server take writes beside the master; see prepare_reopening().
+    const bool is_beside = operation.row != nullptr && operation.row->kind == Kind::read_only;
+    if (access->access == mysql::WriteAccess::writable && !is_beside) {
+      events.emplace_back(&server, recovery::term::Confirm{server.key()});
+    }
+  } else if (const auto* role = std::get_if<mysql::SemiSyncSource>(&change)) {
+    if ((!role->enabled || role->wait_for_replica_count > 0) && is_writer(operation, server)) {
+      events.emplace_back(&server, recovery::term::LowerCount{role->enabled ? role->wait_for_replica_count : 0});
+    }
+  }
+  for (const auto& name : sources_acknowledged_after(change, server.state)) {
+    const auto probed = operation.options.write_terms->last_probe(name);
+    if (const auto& source = operation.server(probed ? probed->key : name); is_writer(operation, source)) {
+      events.emplace_back(&source, recovery::term::Admit{{server.key(), server.state.started}});
+    }
+  }
+  auto done = Result<void>();
+  for (std::size_t at = 0; done && at < events.size(); ++at) {
+    auto changing = change_term(operation, *events[at].first, std::move(events[at].second));
+    done = co_await std::move(changing);
+  }
+  co_return done;
+}
+
+}  // namespace topology::operations

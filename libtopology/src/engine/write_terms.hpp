@@ -1,0 +1,45 @@
+// How operations and recoveries reach the write term of a cluster.
+#pragma once
+
+#include "engine/operation.hpp"
+#include "recovery/write_term.hpp"
+
+namespace topology {
+
+// Confined to the executor of the operations. Each call takes any member of the cluster.
+class WriteTerms {
+ public:
+  virtual ~WriteTerms() = default;
+
+  // Nothing unless the cluster has Durability::wait, and has been seen with a master.
+  [[nodiscard]] virtual std::optional<recovery::WriteTerm> find(const InstanceKey& member) const = 0;
+  // Returns when the resulting term is stored. Does nothing for a cluster without a term.
+  // Errors: those of recovery::next(); Errc::busy if the store fails, after which the term may still be stored.
+  [[nodiscard]] virtual operations::Done change(InstanceKey member, recovery::TermEvent event) = 0;
+  // False for a replica that is drained, or whose semi-sync role an operator has disabled.
+  [[nodiscard]] virtual bool may_enlist(const InstanceKey& replica) const = 0;
+  // The start of the server's process that was last seen as a master without flushing each commit.
+  [[nodiscard]] virtual std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const = 0;
+  // Under any name of the server; null if it has never answered.
+  [[nodiscard]] virtual std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const = 0;
+};
+
+namespace operations {
+
+[[nodiscard]] std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member);
+// A dry run stores nothing.
+[[nodiscard]] Done change_term(Operation& operation, const Server& member, recovery::TermEvent event);
+
+// For a server that was read with its final semi-sync role. Replicas that were not read are left out.
+[[nodiscard]] recovery::term::Open opening_of(const Server& server, const std::vector<Server*>& replicas);
+
+// Those of the replicas that need the semi-sync role, so that `master` has one more than `wait_count`.
+[[nodiscard]] std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server& master,
+                                                      const std::vector<Server*>& replicas, std::uint32_t wait_count);
+
+// Stores what the term must say before the change is made. With Options::write_terms, the engine asks it
+// before every change.
+[[nodiscard]] Done record_in_term(Operation& operation, Server& server, const mysql::Change& change);
+
+}  // namespace operations
+}  // namespace topology

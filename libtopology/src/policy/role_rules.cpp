@@ -1,0 +1,173 @@
+// One member function for each rule. The engine changes the write term before it changes a role.
+#include "policy/role_rules.hpp"
+
+#include "core/format.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "recovery/ackers.hpp"
+#include "recovery/assessment.hpp"
+#include "topology/remedy.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+class RoleRules {
+ public:
+  RoleRules(const Cluster& cluster, const FleetView& view, const SupervisorPolicy& policy)
+      : cluster_(cluster),
+        view_(view),
+        policy_(policy),
+        record_(view.record_of(cluster.id)),
+        master_(*serving_master(*view.topology, cluster)) {
+    for (const auto index : master_.replicas) {
+      const auto& node = view.topology->node(index);
+      connected_ += recovery::is_acknowledging(node) ? 1 : 0;
+      if (node.observation->check.last_check_valid && node.instance()->primary_channel()->is_replicating() &&
+          !node.matches(policy.analysis.ignore)) {
+        replicas_.push_back(&node);
+      }
+    }
+  }
+
+  std::vector<Repair> run(const std::optional<MasterLastSeen>& ping) && {
+    if (record_.wait_count.wanted == 0) {  // an operator has turned semi-sync off
+      return {};
+    }
+    const auto chosen = choose();
+    const auto is_chosen = [&](const Node* each) { return std::ranges::count(chosen, each->key()) > 0; };
+    const bool are_ready =
+        chosen.size() >= record_.wait_count.wanted &&
+        std::ranges::all_of(replicas_, [&](const Node* each) { return !is_chosen(each) || has_role(*each); });
+    for (const auto* replica : replicas_) {
+      if (is_chosen(replica) && !has_role(*replica)) {
+        enlist(*replica);
+      } else if (!is_chosen(replica) && has_role(*replica) && are_ready && !is_held(*replica)) {
+        dismiss(*replica);
+      } else {
+        end_source_role(*replica);
+      }
+    }
+    if (ping && chosen.size() < record_.wait_count.actual) {
+      write_alone(*ping);
+    }
+    return std::move(repairs_);
+  }
+
+ private:
+  using Kind = ReadinessPoint::Kind;
+
+  static bool has_role(const Node& replica) {
+    return replica.instance()->semi_sync.replica_enabled && replica.instance()->semi_sync.replica_status;
+  }
+
+  [[nodiscard]] bool is_held(const Node& node) const {
+    return downtime_of(*view_.annotations, node.key(), view_.now) != nullptr ||
+           maintenance_of(*view_.annotations, node.key(), view_.now) != nullptr || view_.note_on(node.key()).drain ||
+           (&node != &master_ && is_held(master_));
+  }
+
+  // A role that a restart has reset is restored despite a hold, as an option file would do.
+  [[nodiscard]] bool is_essential(const Node& replica) const {
+    const auto* const kept = record_.find_replica(replica.key());
+    return connected_ < record_.wait_count.actual || (kept != nullptr && kept->acknowledges.is_lowered());
+  }
+
+  [[nodiscard]] std::vector<InstanceKey> choose() const {
+    const bool has_priorities = !policy_.probe->of(master_.key()).queries.semi_sync_priority.empty();
+    std::vector<recovery::PossibleAcker> possible;
+    for (const auto* each : replicas_) {
+      const bool may_enlist = !record_.excludes(each->key()) && (!is_held(*each) || is_essential(*each));
+      if ((has_role(*each) || may_enlist) && !view_.note_on(each->key()).drain &&
+          (!has_priorities || each->instance()->semi_sync.priority > 0)) {
+        possible.push_back({each->observation->instance, has_role(*each), is_held(*each)});
+      }
+    }
+    const std::size_t spares = policy_.analysis.enforce_exact_semi_sync_replicas ? 0 : 1;
+    return recovery::choose_ackers(std::move(possible), *master_.instance(), record_.wait_count.wanted + spares);
+  }
+
+  Repair& add(Kind kind, const Node& node, std::string problem, std::string remedy) {
+    return repairs_.emplace_back(
+        Repair{.point = {ReadinessPoint::Severity::weakens, kind, node.key(), std::move(problem), std::move(remedy)},
+               .is_automatic = true});
+  }
+
+  void enlist(const Node& replica) {
+    auto& repair = add(Kind::semi_sync_lowered, replica,
+                       "it is needed as a semi-sync replica, and does not acknowledge transactions",
+                       client_command("repair", replica.key()));
+    repair.is_essential = is_essential(replica);
+    repair.changes = [seen = *replica.instance()->primary_channel()](const ServerState& state) {
+      return set_replica_role(state, seen, {.enabled = true});
+    };
+  }
+
+  void dismiss(const Node& replica) {
+    auto& repair = add(Kind::semi_sync_replicas, replica,
+                       "it is not needed as a semi-sync replica, and a failover might have to wait for it",
+                       client_command("disable-semi-sync-replica", replica.key()));
+    repair.lowers_role = true;
+    repair.changes = [seen = *replica.instance()->primary_channel()](const ServerState& state) {
+      return set_replica_role(state, seen, {.enabled = false});
+    };
+  }
+
+  void end_source_role(const Node& replica) {
+    const auto stalls = [](const auto& server) {
+      return server.read_only && server.semi_sync.master_enabled && server.semi_sync.master_clients == 0;
+    };
+    if (!stalls(*replica.instance()) || !replica.replicas.empty()) {
+      return;
+    }
+    const auto* const word = replica.instance()->semi_sync.master_plugin_new_words ? "source" : "master";
+    auto& repair =
+        add(Kind::semi_sync_lowered, replica,
+            format("it is a semi-sync source without replicas, so its applier waits; its option file must not "
+                   "set rpl_semi_sync_{}_enabled",
+                   word),
+            client_command("disable-semi-sync-master", replica.key()));
+    repair.is_automatic = !is_held(replica);
+    repair.changes = [stalls](const ServerState& state) {
+      return stalls(state) ? mysql::Changes{mysql::SemiSyncSource()} : mysql::Changes();
+    };
+  }
+
+  // A replica that only the leader has lost still acknowledges, so the master's own view counts too.
+  void write_alone(const MasterLastSeen& ping) {
+    const auto needed = record_.wait_count.actual;
+    if (connected_ >= needed || (ping.semi_sync.master_clients >= needed && ping.unacknowledged_for.count() == 0)) {
+      return;
+    }
+    const auto delay = policy_.analysis.settings_of(cluster_).write_alone_after;
+    if (delay.count() == 0) {
+      return;
+    }
+    auto& repair = add(Kind::semi_sync_replicas, master_,
+                       format("it has {} of {} semi-sync replicas, and commits without the others after {} s "
+                              "(WriteAloneAfterSeconds)",
+                              connected_, needed, delay.count()),
+                       "start or attach a replica");
+    repair.delay = delay;
+    repair.is_essential = repair.lowers_role = true;
+    repair.changes = [count = connected_](const ServerState& state) {
+      return state.read_only ? mysql::Changes() : mysql::Changes{mysql::SemiSyncSource{count > 0, count}};
+    };
+  }
+
+  const Cluster& cluster_;
+  const FleetView& view_;
+  const SupervisorPolicy& policy_;
+  const ClusterRecord& record_;
+  const Node& master_;
+  std::vector<const Node*> replicas_;  // that answer and replicate
+  std::uint32_t connected_ = 0;        // with the semi-sync role
+  std::vector<Repair> repairs_;
+};
+
+}  // namespace
+
+std::vector<Repair> role_repairs_of(const Cluster& cluster, const FleetView& view, const SupervisorPolicy& policy,
+                                    const std::optional<MasterLastSeen>& ping) {
+  return RoleRules(cluster, view, policy).run(ping);
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,96 @@
+// The write term of a cluster with Durability::wait, and the function that changes it.
+#pragma once
+
+#include <variant>
+
+#include "topology/error.hpp"
+#include "topology/recovery/choice.hpp"
+
+namespace topology::recovery {
+
+// Invariant: only `writer` can complete a commit, and `holders` says where its acknowledged commits are. The term is
+// stored before the servers are changed. See docs/develop/decisions/0025-the-write-term.md.
+struct WriteTerm {
+  std::uint64_t number = 0;  // rises each time a server is made writable
+  InstanceKey writer{};
+  CommitHolders holders{};
+
+  // Null if the replica is not listed. The process is the oldest whose acknowledgements the baseline may lack.
+  [[nodiscard]] const ReplicaProcess* find(const InstanceKey& replica) const;
+
+  friend bool operator==(const WriteTerm&, const WriteTerm&) = default;
+};
+
+namespace term {
+
+// A read-only server is about to be made writable. The caller has proved that `revoked` can complete no commit, and
+// that the server has all that the proof has read. If the server is the writer already, nothing is revoked.
+struct Open {
+  InstanceKey writer{};
+  std::shared_ptr<const Instance> instance{};  // may be null
+  InstanceKey revoked{};
+  SemiSync role{};                      // with which it will take writes
+  TransactionSet baseline{};            // what its own successor must have
+  TransactionSet executed{};            // what it has besides
+  std::vector<ServerState> replicas{};  // that follow it or will, each with the role that it will have
+  bool is_forced = false;               // the loss is accepted, or the old master itself was the proof
+};
+
+// The writer has provably completed no commit, so `predecessor` gets a new term. Its `replicas` are listed again.
+struct Return {
+  InstanceKey predecessor{};
+  std::uint32_t wait_count = 0;
+  std::vector<ReplicaProcess> replicas{};
+};
+
+// The server is about to be made writable within the present term. Refused unless it is the writer.
+struct Confirm {
+  InstanceKey writer{};
+};
+
+// The replica is about to become able to acknowledge.
+struct Admit {
+  ReplicaProcess replica{};
+};
+
+// The writer is about to wait for fewer replicas.
+struct LowerCount {
+  std::uint32_t wait_count = 0;
+};
+
+// Readings beside a writable writer, each begun after the previous one has ended. A replica that did not answer is
+// left out. Retires those that cannot acknowledge, and follows what operators and option files have changed.
+struct Review {
+  std::vector<ServerState> before{};
+  std::uint32_t clients = 0;  // SemiSync::master_clients
+  std::shared_ptr<const Instance> writer{};
+  std::vector<ServerState> after{};
+  std::vector<InstanceKey> in_flux{};  // an operation is changing them, so they stay as they are listed
+};
+
+// The writer's latest pings, the oldest first.
+struct Pinged {
+  std::span<const MasterLastSeen> pings{};
+  SystemTime now{};
+};
+
+// A reading of a replica whose relay log may be deleted later.
+struct RelayLogRead {
+  std::shared_ptr<const Instance> writer{};
+  ServerState replica{};
+  bool writer_answers = false;  // so the replica may connect again at any time
+};
+
+struct RaiseBaseline {
+  TransactionSet transactions{};
+};
+
+}  // namespace term
+
+using TermEvent = std::variant<term::Open, term::Return, term::Confirm, term::Admit, term::LowerCount, term::Review,
+                               term::Pinged, term::RelayLogRead, term::RaiseBaseline>;
+
+// Pure. Errors: Refusal::data_loss, for Open and Confirm only.
+[[nodiscard]] Result<WriteTerm> next(WriteTerm term, const TermEvent& event);
+
+}  // namespace topology::recovery

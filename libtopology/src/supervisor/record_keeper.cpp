@@ -1,0 +1,242 @@
+// Writes a record only when it differs from the stored one.
+#include "supervisor/record_keeper.hpp"
+
+#include "core/pause.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "recovery/assessment.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+
+// ---- The store -----------------------------------------------------------------------------------------------------
+
+asio::awaitable<bool> RecordKeeper::load() {
+  if (is_loaded_) {
+    co_return true;
+  }
+  const auto texts = co_await parts_.store.ask(std::mem_fn(&StoreView::cluster_records));
+  if (!texts || is_loaded_) {
+    co_return is_loaded_;
+  }
+  for (const auto& [cluster, text] : *texts) {
+    if (auto record = decode_cluster_record(text)) {
+      for (const auto& note : record->notes) {
+        notes_.emplace(note.key, note);
+      }
+      stored_.emplace(cluster, std::move(*record));
+    } else {
+      parts_.log.error({}, "the stored settings of cluster {} cannot be read: {}", cluster, record.error().message());
+    }
+  }
+  records_ = stored_;
+  is_loaded_ = true;
+  co_return true;
+}
+
+void RecordKeeper::file_notes() {
+  std::erase_if(notes_, [](const auto& each) { return each.second.is_empty(); });
+  for (auto& [cluster, record] : records_) {
+    record.notes.clear();
+  }
+  for (const auto& [key, note] : notes_) {
+    records_[note.cluster].notes.push_back(note);
+  }
+}
+
+// A record that is not worth storing is deleted. After a failure the stored one is unknown, so it is written again.
+RecordKeeper::Done RecordKeeper::write(ClusterRecords records) {
+  std::vector<Command> commands;
+  for (const auto& [cluster, record] : records) {
+    commands.emplace_back(SaveClusterRecord{cluster, record.is_worth_storing() ? encode(record) : ""});
+    writing_.insert(cluster);
+  }
+  if (commands.empty()) {
+    co_return Result<void>();
+  }
+  const auto end_write = net::on_release([&] {
+    std::erase_if(writing_, [&](const ClusterId& each) { return records.contains(each); });
+    written_.cancel();
+  });
+  const auto saved = co_await parts_.store.apply(std::move(commands));
+  for (auto& [cluster, record] : records) {
+    auto& stored = stored_[cluster];
+    if (saved && record.has_settings() && describe_wanted(stored) != describe_wanted(record)) {
+      parts_.log.info({.instance = record.master.to_string()}, "a successor of {} will get {}", record.master,
+                      describe_wanted(record));
+    }
+    stored = saved ? std::move(record) : ClusterRecord();
+    if (saved && !stored.is_worth_storing()) {
+      stored_.erase(cluster);
+    }
+  }
+  co_return saved ? Result<void>() : saved.error();
+}
+
+// The first records of a large fleet are spread over several calls.
+RecordKeeper::Done RecordKeeper::save() {
+  constexpr std::size_t most_first_records = 200;
+  file_notes();
+  ClusterRecords changed;
+  for (const auto& [cluster, record] : records_) {
+    const auto before = stored_.find(cluster);
+    const bool is_urgent = record.has_settings() || !record.notes.empty();
+    if (record.is_worth_storing() &&
+        (before == stored_.end() ? is_urgent || changed.size() < most_first_records : before->second != record)) {
+      changed.emplace(cluster, record);
+    }
+  }
+  for (const auto& [cluster, record] : stored_) {
+    if (const auto now = records_.find(cluster); now == records_.end() || !now->second.is_worth_storing()) {
+      changed.try_emplace(cluster);
+    }
+  }
+  std::erase_if(changed, [this](const auto& each) { return writing_.contains(each.first); });
+  const auto saved = co_await write(std::move(changed));
+  co_return saved;
+}
+
+RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
+  while (writing_.contains(cluster)) {
+    co_await wait_on(written_);
+  }
+  ClusterRecords changed;
+  if (const auto before = stored_.find(cluster); before == stored_.end() || before->second != records_[cluster]) {
+    changed.emplace(cluster, records_[cluster]);
+  }
+  const auto saved = co_await write(std::move(changed));
+  co_return saved;
+}
+
+asio::awaitable<void> RecordKeeper::save_later(std::shared_ptr<RecordKeeper> self, ClusterId cluster) {
+  [[maybe_unused]] const auto saved = co_await self->save(std::move(cluster));
+}
+
+RecordKeeper::Done RecordKeeper::amend(InstanceKey server, std::function<void(MemberNote&)> change) {
+  const bool is_loaded = co_await load();
+  const auto topology = parts_.discovery.topology();
+  const auto index = topology->find(server);
+  if (!is_loaded || !index) {
+    co_return make_error(Errc::busy, is_loaded ? format("{} has been forgotten", server) : "the state cannot be read");
+  }
+  const MemberNote empty{server, topology->cluster_of(topology->node(*index)).id};
+  auto& note = notes_.try_emplace(server, empty).first->second;
+  change(note);
+  auto cluster = note.cluster;
+  file_notes();
+  const auto saved = co_await save(std::move(cluster));
+  co_return saved;
+}
+
+// ---- The write terms -----------------------------------------------------------------------------------------------
+
+// During a promotion the topology splits the cluster, and the parts get other ids.
+ClusterRecords::value_type* RecordKeeper::record_with_term(const InstanceKey& member) const {
+  const auto topology = parts_.discovery.topology();
+  const auto index = topology->find(member);
+  const auto own = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
+  auto* best = own != records_.end() && own->second.last_writer().is_valid() ? &*own : nullptr;
+  for (auto& each : records_) {
+    const auto& [cluster, record] = each;
+    if (record.has_term() && (record.last_writer() == member || std::ranges::binary_search(record.members, member)) &&
+        (best == nullptr || (is_busy_(cluster) && !is_busy_(best->first)))) {
+      best = &each;
+    }
+  }
+  return best != nullptr && best->second.has_term() ? best : nullptr;
+}
+
+std::optional<recovery::WriteTerm> RecordKeeper::find(const InstanceKey& member) const {
+  const auto* const found = record_with_term(member);
+  return found == nullptr ? std::nullopt : std::optional(found->second.term());
+}
+
+// The replicas that a successor already has acknowledge without being moved.
+void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
+  const auto topology = parts_.discovery.topology();
+  const auto index = topology->find(open.writer);
+  for (const auto replica : index ? topology->node(*index).replicas : std::vector<NodeIndex>()) {
+    const auto& node = topology->node(replica);
+    const auto& check = node.observation->check;
+    const bool may_run = check.last_check_valid || check.last_checked == SystemTime();
+    if (may_run && node.key() != open.revoked &&
+        std::ranges::count(open.replicas, node.key(), &ServerState::key) == 0) {
+      open.replicas.push_back(recovery::observed_state(*node.instance()));
+    }
+  }
+}
+
+RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent event) {
+  auto* const found = record_with_term(member);
+  if (found == nullptr) {
+    co_return Result<void>();
+  }
+  const auto cluster = found->first;
+  auto& record = found->second;
+  auto* const open = std::get_if<recovery::term::Open>(&event);
+  const bool is_reopening = open != nullptr && open->writer == record.last_writer();
+  if (open != nullptr) {
+    open->instance = last_probe(open->writer);
+  }
+  if (open != nullptr && !is_reopening) {
+    add_own_replicas(*open);
+  }
+  if (auto changed = record.change_term(event); !changed) {
+    co_return changed;
+  }
+  const auto* const admit = std::get_if<recovery::term::Admit>(&event);
+  if (admit != nullptr) {
+    admitted_at_[admit->replica.key] = operations::Clock::now();
+  }
+  if (is_reopening && parts_.store_topology) {  // it identifies the master's new process
+    co_await parts_.store_topology();
+  }
+  auto saved = co_await save(cluster);
+  if (!saved && parts_.store.leads()) {  // only the answer may have been lost
+    saved = co_await save(cluster);
+  }
+  co_return saved ? saved : make_error(Errc::busy, "the write term cannot be stored: " + saved.error().message());
+}
+
+void RecordKeeper::note_servers(const Topology& topology, std::span<const ServerState* const> servers) {
+  std::set<ClusterId> changed;
+  for (const auto* server : servers) {
+    const auto index = topology.find(server->key);
+    const auto found = index ? records_.find(topology.cluster_of(topology.node(*index)).id) : records_.end();
+    if (found == records_.end() || !found->second.has_term()) {
+      continue;
+    }
+    auto& record = found->second;
+    if (record.observe(recovery::term::RelayLogRead{last_probe(record.last_writer()), *server})) {
+      auto& time = (*parts_.operated_at)[server->key];
+      time = std::max(time, std::chrono::system_clock::now());
+      changed.insert(found->first);
+    }
+  }
+  for (const auto& cluster : changed) {
+    parts_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), cluster));
+  }
+}
+
+bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const {
+  const auto found = admitted_at_.find(replica);
+  return found != admitted_at_.end() && found->second >= time;
+}
+
+bool RecordKeeper::may_enlist(const InstanceKey& replica) const {
+  const auto* const found = record_with_term(replica);
+  const auto server = last_probe(replica);
+  return found != nullptr && server != nullptr && !found->second.excludes(replica) && !note_on(notes_, replica).drain &&
+         (server->semi_sync.priority > 0 || policy_.probe->of(replica).queries.semi_sync_priority.empty());
+}
+
+std::optional<std::chrono::sys_seconds> RecordKeeper::unflushed_process(const InstanceKey& server) const {
+  return note_on(notes_, server).unflushed_process;
+}
+
+std::shared_ptr<const Instance> RecordKeeper::last_probe(const InstanceKey& server) const {
+  const auto seen = parts_.discovery.observation(parts_.discovery.resolved(server));
+  return seen ? seen->instance : nullptr;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,59 @@
+// Loads, changes and stores the records of the clusters.
+#pragma once
+
+#include "engine/write_terms.hpp"
+#include "supervisor/parts.hpp"
+
+namespace topology::supervisor {
+
+// A record is changed in memory first, and has one write in flight at a time. Belongs to one term of leadership, and is
+// confined to one executor. Call it only while the parts are valid.
+class RecordKeeper final : public WriteTerms, public std::enable_shared_from_this<RecordKeeper> {
+ public:
+  using Done = operations::Done;
+  using IsBusy = std::function<bool(const ClusterId&)>;  // with a recovery or an operation
+
+  RecordKeeper(RecoveryParts& parts, const SupervisorPolicy& policy, IsBusy is_busy)
+      : parts_(parts), policy_(policy), is_busy_(std::move(is_busy)) {}
+
+  // Reads the records once. No recovery or operation may begin before that has succeeded.
+  [[nodiscard]] boost::asio::awaitable<bool> load();
+  [[nodiscard]] bool is_loaded() const noexcept { return is_loaded_; }
+  // Stores the records that have changed, and are not being stored. After an error the next call tries again.
+  [[nodiscard]] Done save();
+  // Returns when the cluster's present record is stored.
+  [[nodiscard]] Done save(ClusterId cluster);
+
+  // Changes the note on a server, and returns when that is stored. After an error it may still be stored later.
+  [[nodiscard]] Done amend(InstanceKey server, std::function<void(MemberNote&)> change);
+  // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
+  void note_servers(const Topology& topology, std::span<const ServerState* const> servers);
+  [[nodiscard]] bool was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const;
+
+  [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;
+  [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
+  [[nodiscard]] bool may_enlist(const InstanceKey& replica) const override;
+  [[nodiscard]] std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const override;
+  [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;
+
+ private:
+  // Null unless the record has a write term.
+  [[nodiscard]] ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
+  void add_own_replicas(recovery::term::Open& open) const;
+  void file_notes();
+  [[nodiscard]] Done write(ClusterRecords records);
+  static boost::asio::awaitable<void> save_later(std::shared_ptr<RecordKeeper> self, ClusterId cluster);
+
+  RecoveryParts& parts_;
+  const SupervisorPolicy& policy_;
+  IsBusy is_busy_;
+  ClusterRecords& records_ = *parts_.records;
+  MemberNotes& notes_ = *parts_.notes;
+  ClusterRecords stored_;  // as the store has them
+  std::set<ClusterId> writing_;
+  boost::asio::steady_timer written_{parts_.tasks.executor(), operations::Clock::time_point::max()};
+  std::map<InstanceKey, operations::Clock::time_point> admitted_at_;
+  bool is_loaded_ = false;
+};
+
+}  // namespace topology::supervisor

@@ -1,0 +1,119 @@
+// The readings are probes, so they need no further sessions and also update the topology.
+#include "supervisor/term_reviews.hpp"
+
+#include "core/pause.hpp"
+#include "engine/run_all.hpp"
+#include "policy/overdue_probe.hpp"
+#include "recovery/assessment.hpp"
+#include "topology/replication_links.hpp"
+
+namespace topology::supervisor {
+
+using namespace std::chrono_literals;
+
+bool TermReviews::has_answered(const std::shared_ptr<const Observation>& seen) const {
+  return seen && seen->instance && seen->check.last_check_valid &&
+         !is_overdue(*seen, policy_.analysis.view.poll_interval, std::chrono::system_clock::now());
+}
+
+void TermReviews::consider(const ClusterId& cluster, const Topology& topology, const Node& writer) {
+  const auto& record = parts_.records->at(cluster);
+  const auto term = record.term();
+  std::set<InstanceKey> replicas;
+  for (const auto& holder : term.holders.replicas) {
+    replicas.insert(holder.key);
+  }
+  std::size_t connected = 0;
+  for (const auto index : replicas_on_any_channel(writer)) {
+    replicas.insert(topology.node(index).key());
+    connected += recovery::is_acknowledging(topology.node(index)) ? 1 : 0;
+  }
+  const auto ping = parts_.monitor.detector().last_seen(term.writer);
+  const auto clients = (ping ? ping->semi_sync : writer.instance()->semi_sync).master_clients;
+  recovery::term::Review guess{.clients = clients, .writer = writer.observation->instance};
+  for (const auto& key : replicas) {
+    if (const auto seen = parts_.discovery.observation(key); has_answered(seen)) {
+      guess.before.push_back(recovery::observed_state(*seen->instance));
+    }
+  }
+  for (const auto& key : record.members) {  // the probes of a dead server are up to half a minute apart
+    const auto seen = parts_.discovery.observation(key);
+    if (seen && !has_answered(seen) &&
+        (connected <= record.wait_count.wanted || clients > connected || term.find(key) != nullptr)) {
+      parts_.discovery.discover_later(key);
+    }
+  }
+  guess.after = guess.before;
+  const bool is_whole =
+      connected == term.holders.replicas.size() && (clients == connected || term.holders.wait_count == 0);
+  const auto now = operations::Clock::now();
+  if (now >= not_before_[cluster] && (!is_whole || recovery::next(term, guess).value() != term)) {
+    not_before_[cluster] = operations::Clock::time_point::max();
+    parts_.tasks.spawn("review of a write term", review(shared_from_this(), cluster, std::move(replicas)));
+  }
+}
+
+// A server whose probe has failed or is overdue is not waited for; consider() has it probed again.
+TermReviews::Task TermReviews::read_replica(InstanceKey replica, std::vector<ServerState>& readings) {
+  auto seen = parts_.discovery.observation(replica);
+  if (seen && (has_answered(seen) || seen->check.last_checked == SystemTime())) {
+    seen = co_await parts_.discovery.inspect(replica);
+  }
+  if (has_answered(seen)) {
+    readings.push_back(recovery::observed_state(*seen->instance));
+  }
+}
+
+TermReviews::Task TermReviews::read_replicas(const std::set<InstanceKey>& replicas,
+                                             std::vector<ServerState>& readings) {
+  std::vector<Task> tasks;
+  tasks.reserve(replicas.size());
+  for (const auto& replica : replicas) {
+    tasks.push_back(read_replica(replica, readings));
+  }
+  return recovery::run_all(std::move(tasks));
+}
+
+boost::asio::awaitable<std::optional<recovery::term::Review>> TermReviews::take_readings(
+    InstanceKey writer, std::set<InstanceKey> replicas) {
+  // MySQL shows a commit only some time after its acknowledgement, and a replica needs time to receive one.
+  constexpr auto settling_time = 30ms;
+  recovery::term::Review review;
+  co_await read_replicas(replicas, review.before);
+  auto seen = co_await parts_.discovery.inspect(writer);
+  if (has_answered(seen)) {
+    review.clients = seen->instance->semi_sync.master_clients;
+    co_await pause_for(settling_time);
+    seen = co_await parts_.discovery.inspect(writer);
+  }
+  if (!has_answered(seen) || seen->instance->read_only) {
+    co_return std::nullopt;
+  }
+  review.writer = seen->instance;
+  co_await pause_for(settling_time);
+  co_await read_replicas(replicas, review.after);
+  co_return review;
+}
+
+TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, ClusterId cluster,
+                                      std::set<InstanceKey> replicas) {
+  const auto begun = operations::Clock::now();
+  const auto end_review = net::on_release([&] { self->not_before_[cluster] = begun + 900ms; });
+  auto& records = *self->parts_.records;
+  const auto term = records[cluster].term();
+  auto readings = co_await self->take_readings(term.writer, replicas);
+  if (!readings || self->is_busy_(cluster) || records[cluster].term() != term) {
+    co_return;
+  }
+  for (const auto& replica : replicas) {
+    if (self->parts_.is_operated(replica) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
+      readings->in_flux.push_back(replica);
+    }
+  }
+  if (records[cluster].observe(*readings)) {
+    [[maybe_unused]] const auto saved = co_await self->keeper_->save(cluster);
+    self->on_reviewed_();
+  }
+}
+
+}  // namespace topology::supervisor
