@@ -213,7 +213,13 @@ Done prepare_reopening(Operation& operation, Server& server) {
   const bool is_replica = (replicas.empty() && !server.state.channels.empty()) ||
                           std::ranges::any_of(server.state.channels, is_started, &ReplicationChannel::io_thread);
   if (is_replica && std::ranges::count(replicas, &writer) == 0) {  // and no co-master
-    co_return done;
+    const bool lacks_master =
+        &writer != &server && (writer.has_failed() || (writer.is_read() && writer.state.read_only));
+    co_return lacks_master ? operation.refuse(Refusal::data_loss,
+                                              "{} is a replica, so its master {} would lack its commits (Durability is "
+                                              "\"wait\"); make that server writable or recover it",
+                                              server.key(), writer.key())
+                           : done;
   }
   auto others = replicas;
   others.insert(others.end(), writer.is_read() || writer.has_failed() ? 0 : 1, &writer);

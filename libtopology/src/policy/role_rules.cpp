@@ -46,8 +46,8 @@ class RoleRules {
         end_source_role(*replica);
       }
     }
-    if (ping && chosen.size() < record_.wait_count.actual) {
-      write_alone(*ping);
+    if (chosen.size() < record_.wait_count.actual) {  // a master without any replica is not pinged
+      write_alone(ping.value_or(MasterLastSeen{.semi_sync = master_.instance()->semi_sync}));
     }
     return std::move(repairs_);
   }
