@@ -6,15 +6,8 @@
 
 namespace topology::mysql {
 
-boost::asio::awaitable<std::optional<BinlogCoordinates>> find_stalled_position(ServerControl& control,
-                                                                               Deadline deadline) {
-  if (!control.version().is_mariadb()) {
-    co_return std::nullopt;
-  }
-  const auto waiting = co_await control.read_waiting_commits(deadline);
-  if (!waiting || std::ranges::none_of(*waiting, &WaitingCommit::lacks_space)) {
-    co_return std::nullopt;
-  }
+boost::asio::awaitable<std::optional<BinlogCoordinates>> read_commit_position(ServerControl& control,
+                                                                              Deadline deadline) {
   std::string query = "SHOW GLOBAL STATUS LIKE 'Binlog_snapshot_%'";
   const auto status = co_await control.select(query, query, deadline);
   BinlogCoordinates position;
@@ -28,6 +21,29 @@ boost::asio::awaitable<std::optional<BinlogCoordinates>> find_stalled_position(S
   co_return position.empty() ? std::nullopt : std::optional(position);
 }
 
+boost::asio::awaitable<std::optional<TransactionSet>> read_transactions_before(ServerControl& control,
+                                                                               BinlogCoordinates end,
+                                                                               Deadline deadline) {
+  const auto query = format("SELECT BINLOG_GTID_POS({}, {})", mysql::quoted(end.file), end.position);
+  const auto rows = co_await control.select(query, query, deadline);
+  const auto text = rows && !rows->empty() ? rows->row(0).text(std::size_t{0}) : std::string_view();
+  auto committed = TransactionSet::parse(Flavour::mariadb, text);
+  co_return committed && !text.empty() ? std::optional(std::move(*committed)) : std::nullopt;
+}
+
+boost::asio::awaitable<std::optional<BinlogCoordinates>> find_stalled_position(ServerControl& control,
+                                                                               Deadline deadline) {
+  if (!control.version().is_mariadb()) {
+    co_return std::nullopt;
+  }
+  const auto waiting = co_await control.read_waiting_commits(deadline);
+  if (!waiting || std::ranges::none_of(*waiting, &WaitingCommit::lacks_space)) {
+    co_return std::nullopt;
+  }
+  auto position = co_await read_commit_position(control, deadline);
+  co_return position;
+}
+
 // A write that succeeded after all, because space was freed meanwhile, leaves a log that can be read to its end.
 boost::asio::awaitable<std::optional<TransactionSet>> find_committed(ServerControl& control,
                                                                      BinlogCoordinates stalled_at, Deadline deadline) {
@@ -38,11 +54,8 @@ boost::asio::awaitable<std::optional<TransactionSet>> find_committed(ServerContr
   if (!end || end->file != stalled_at.file || (events ? !events->empty() : events.error().number != unreadable_log)) {
     co_return std::nullopt;
   }
-  const auto query = format("SELECT BINLOG_GTID_POS({}, {})", mysql::quoted(stalled_at.file), stalled_at.position);
-  const auto rows = co_await control.select(query, query, deadline);
-  const auto text = rows && !rows->empty() ? rows->row(0).text(std::size_t{0}) : std::string_view();
-  auto committed = TransactionSet::parse(Flavour::mariadb, text);
-  co_return committed && !text.empty() ? std::optional(std::move(*committed)) : std::nullopt;
+  auto committed = co_await read_transactions_before(control, std::move(stalled_at), deadline);
+  co_return committed;
 }
 
 }  // namespace topology::mysql

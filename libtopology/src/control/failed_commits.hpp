@@ -1,9 +1,17 @@
-// Tells which GTIDs of a MariaDB master with a full disk belong to commits that succeeded.
+// Tells which GTIDs of a MariaDB master belong to commits that succeeded.
 #pragma once
 
 #include "topology/mysql/server_control.hpp"
 
 namespace topology::mysql {
+
+// The end of the last completed commit in the binary log. Those that wait for a semi-sync replica come after it.
+[[nodiscard]] boost::asio::awaitable<std::optional<BinlogCoordinates>> read_commit_position(ServerControl& control,
+                                                                                            Deadline deadline);
+// Reads the binary log file. Nothing after an error, or if there are none.
+[[nodiscard]] boost::asio::awaitable<std::optional<TransactionSet>> read_transactions_before(ServerControl& control,
+                                                                                             BinlogCoordinates end,
+                                                                                             Deadline deadline);
 
 // MariaDB assigns GTIDs before it writes the binary log, and keeps those of commits that then fail for lack of space.
 // No client was told of those, and no replica will ever get them (tried on 10.11).

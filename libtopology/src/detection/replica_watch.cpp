@@ -80,6 +80,7 @@ void ReplicaWatch::begin_suspicion(Clock::time_point began) {
 
 void ReplicaWatch::end_suspicion(ReplicaReconnect reconnect) {
   suspected_.reset();
+  is_receiver_stuck_ = false;
   interval_ = usual_interval;
   reconnect_wanted_.reset();
   reconnect_if_waiting_ = reconnect == ReplicaReconnect::when_in_doubt;
@@ -98,7 +99,7 @@ ReplicaTestimony ReplicaWatch::testimony() const {
   return {.key = key_,
           .word = restarting_ || is_reconnecting() ? ReplicaTestimony::Word::not_asked : memory_.word(),
           .tried_again = memory_.tried_again(),
-          .cannot_reconnect = channel_ && !can_restart_receiver(version_, *channel_)};
+          .cannot_reconnect = channel_ && (is_receiver_stuck_ || !can_restart_receiver(version_, *channel_))};
 }
 
 bool ReplicaWatch::can_reconnect() const noexcept {
@@ -265,6 +266,7 @@ asio::awaitable<void> ReplicaWatch::restart_receiver() {
   auto statements = restart.statements();
   const auto answer = co_await session_->query(std::move(statements), deadline);
   restarting_ = false;
+  is_receiver_stuck_ = !answer && Clock::now() >= deadline;
   if (!answer || answer->failure) {
     const auto restore = restart.restore();
     const bool may_have_stopped = !answer || answer->results.size() > (restore.empty() ? 0U : 1U);

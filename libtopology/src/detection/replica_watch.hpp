@@ -98,6 +98,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   bool reconnect_if_waiting_ = false;
   bool has_missed_verdict_ = false;
   bool restarting_ = false;
+  bool is_receiver_stuck_ = false;  // it did not stop although the server answers, as when it waits for disk space
   // What a restart may have left undone; empty when nothing.
   std::string start_owed_;
   std::string restore_owed_;

@@ -26,8 +26,14 @@ bool has_lost_role(const ServerState& master, const recovery::ReadOnlyMaster& kn
   return known.semi_sync && is_in_effect(*known.semi_sync, master) != true;
 }
 
-Done enlist(Operation& operation, Server& replica) {
+Done enable_replica_role(Operation& operation, Server& replica) {
   const auto channel = replica.state.channels.front();
+  if (replica.state.version.is_mariadb()) {  // the restart would wait behind a lock, and take effect when that ends
+    co_await replica.read_lock();
+  }
+  if (replica.is_locked == true) {
+    co_return Result<void>();
+  }
   mysql::Change role = mysql::SemiSyncReplica{true, channel.name};
   auto done = co_await operation.attempt(replica, std::move(role));
   if (done && channel.is_replicating()) {
@@ -133,13 +139,14 @@ Done restore_roles(Operation& operation, Server& master, const std::vector<Serve
       known.semi_sync ? known.semi_sync->wait_for_replica_count : guaranteed_copies(master.state.semi_sync);
   // With both threads stopped, MariaDB would delete the relay log.
   auto receiving = replicas;
-  std::erase_if(receiving, [](const Server* each) {
-    const auto& channels = each->state.channels;
-    return channels.size() != 1 || !is_started(channels.front().io_thread) || !is_started(channels.front().sql_thread);
+  std::erase_if(receiving, [&](const Server* each) {
+    const auto* const channel = each->state.channels.size() == 1 ? &each->state.channels.front() : nullptr;
+    return channel == nullptr || !is_started(channel->io_thread) || !is_started(channel->sql_thread) ||
+           known_name(operation, channel->source) != master.key();
   });
   std::vector<Done> parts;
   for (auto* replica : replicas_to_enlist(operation, master, receiving, count)) {
-    parts.push_back(enlist(operation, *replica));
+    parts.push_back(enable_replica_role(operation, *replica));
   }
   [[maybe_unused]] const auto enlisted = co_await all_of(std::move(parts));  // a repair tries again
 

@@ -36,6 +36,12 @@ bool is_writer(const Operation& operation, const Server& server) {
 
 }  // namespace
 
+InstanceKey known_name(const Operation& operation, const InstanceKey& source) {
+  const auto& terms = operation.options.write_terms;
+  const auto probed = terms ? terms->last_probe(source) : nullptr;
+  return probed ? probed->key : source;
+}
+
 std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member) {
   const auto& terms = operation.options.write_terms;
   return terms ? terms->find(member.key()) : std::nullopt;
@@ -101,8 +107,7 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
     }
   }
   for (const auto& name : sources_acknowledged_after(change, server.state)) {
-    const auto probed = operation.options.write_terms->last_probe(name);
-    if (const auto& source = operation.server(probed ? probed->key : name); is_writer(operation, source)) {
+    if (const auto& source = operation.server(known_name(operation, name)); is_writer(operation, source)) {
       events.emplace_back(&source, recovery::term::Admit{{server.key(), server.state.started}});
     }
   }

@@ -26,6 +26,8 @@ class WriteTerms {
 
 namespace operations {
 
+// The name that write terms use for the source of a channel.
+[[nodiscard]] InstanceKey known_name(const Operation& operation, const InstanceKey& source);
 [[nodiscard]] std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member);
 // A dry run stores nothing.
 [[nodiscard]] Done change_term(Operation& operation, const Server& member, recovery::TermEvent event);

@@ -148,8 +148,10 @@ class RoleRules {
                        "start or attach a replica");
     repair.delay = delay;
     repair.is_essential = repair.lowers_role = true;
-    repair.changes = [count = connected_](const ServerState& state) {
-      return state.read_only ? mysql::Changes() : mysql::Changes{mysql::SemiSyncSource{count > 0, count}};
+    repair.changes = [count = connected_, clients = ping.semi_sync.master_clients](const ServerState& state) {
+      const bool has_replica_returned = state.semi_sync.master_clients > clients;
+      return state.read_only || has_replica_returned ? mysql::Changes()
+                                                     : mysql::Changes{mysql::SemiSyncSource{count > 0, count}};
     };
   }
 

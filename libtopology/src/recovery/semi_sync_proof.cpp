@@ -92,8 +92,7 @@ std::string gap_in_memory(const CertificateEvidence& evidence, const Contender& 
   if (!after.state.received.contains(before.state.received)) {
     return after.instance->key.to_string() + " no longer has all that it had received";
   }
-  if (!evidence.lost.holders.is_in_baseline(after.state.key) && acknowledged(before, evidence.lost) &&
-      has_new_relay_log(before.state, evidence.lost)) {
+  if (acknowledged(before, evidence.lost) && has_new_relay_log(before.state, evidence.lost)) {
     return after.instance->key.to_string() + " has lost its relay log, which may have held acknowledged transactions";
   }
   return "";
@@ -137,15 +136,20 @@ std::string gap_in_replicas(const CertificateEvidence& evidence) {
          " sufficed to acknowledge a transaction";
 }
 
-// Only a failover that accepts data loss promotes such a server.
-std::string gap_in_baseline(const CertificateEvidence& evidence) {
-  auto missing = evidence.lost.holders.baseline.subtracted(evidence.successor_set);
-  if (const auto* const successor = find_readable(evidence.after, evidence.successor)) {
-    missing = missing.subtracted(successor->state.executed);
+// The failover's own proof. It fails here only if a data loss was accepted.
+std::string gap_in_term(const CertificateEvidence& evidence) {
+  const auto* const successor = find_readable(evidence.after, evidence.successor);
+  if (successor == nullptr) {
+    return evidence.successor.to_string() + " could not be read";
   }
-  return missing.empty()
-             ? ""
-             : evidence.successor.to_string() + " lacks commits that may have been acknowledged: " + brief(missing);
+  std::uint32_t unfrozen = 0;
+  for (const auto& replica : evidence.after) {
+    if (replica.trouble.empty() && may_have_acknowledged(replica) && may_reach(replica.state, evidence.lost) &&
+        ++unfrozen >= evidence.lost.holders.wait_count) {
+      return replica.state.key.to_string() + " could not be frozen, and may acknowledge further transactions";
+    }
+  }
+  return doubt_about_durability(evidence.lost, evidence.after, *successor, evidence.successor_set);
 }
 
 }  // namespace
@@ -165,25 +169,15 @@ const Contender* find_readable(const std::vector<Contender>& replicas, const Ins
 
 bool is_proven_by_record(const CertificateEvidence& evidence) {
   const auto& lost = evidence.lost;
-  const auto* const successor = find_readable(evidence.after, evidence.successor);
-  if (lost.durability != Durability::wait || lost.instance == nullptr || successor == nullptr ||
-      evidence.successor_set.empty()) {
+  if (lost.durability != Durability::wait || lost.instance == nullptr || evidence.successor_set.empty()) {
     return false;
   }
   const auto waits_before_commit = [](const SemiSync& master) {
     return master.wait_point == "AFTER_SYNC" && master.master_timeout >= endless_semi_sync_timeout;
   };
-  const auto may_acknowledge = [&](const Contender& replica) {
-    const auto* const channel = source_channel(replica.state, lost);
-    const bool may_receive = !replica.trouble.empty() || (channel != nullptr && is_started(channel->io_thread));
-    return may_receive && (may_have_acknowledged(replica) || replica.instance->semi_sync.replica_enabled ||
-                           replica.state.semi_sync.replica_enabled);
-  };
   const auto& pings = lost.pings.answered;
   return waits_before_commit(lost.instance->semi_sync) &&
-         (pings.empty() || waits_before_commit(pings.back().semi_sync)) &&
-         std::ranges::none_of(evidence.after, may_acknowledge) &&
-         doubt_about_durability(lost, evidence.after, *successor, evidence.successor_set).empty();
+         (pings.empty() || waits_before_commit(pings.back().semi_sync)) && gap_in_term(evidence).empty();
 }
 
 SemiSyncProof prove_semi_sync(const CertificateEvidence& evidence) {
@@ -196,10 +190,7 @@ SemiSyncProof prove_semi_sync(const CertificateEvidence& evidence) {
     proof.gap = gap_in_time(evidence, holds_until);
   }
   if (proof.gap.empty()) {
-    proof.gap = gap_in_replicas(evidence);
-  }
-  if (proof.gap.empty()) {
-    proof.gap = gap_in_baseline(evidence);
+    proof.gap = evidence.lost.durability == Durability::wait ? gap_in_term(evidence) : gap_in_replicas(evidence);
   }
   return proof;
 }

@@ -37,6 +37,14 @@ bool is_same_process(const FencedMaster& master, SystemTime last_ping, std::opti
          (is_older_than_ping || (master.was_writable && !master.had_left_semi_sync));
 }
 
+void refute(recovery::Certificate& certificate, const std::string& finding) {
+  if (certificate.verdict == recovery::CertificateVerdict::lossless) {
+    certificate.verdict = recovery::CertificateVerdict::bounded;
+    certificate.reason = format("{} {}; it may have acknowledged transactions that only it has: {}", certificate.master,
+                                finding, recovery::brief(certificate.missing));
+  }
+}
+
 }  // namespace
 
 EndedMaster end_of(const FencedMaster& master, SystemTime last_ping, std::optional<SystemTime> started) {
@@ -97,7 +105,12 @@ void CertificateSettlement::fenced(FencedMaster master, mysql::ConnectOptions lo
     if (is_first_reading && ended.restart != Restart::none && !certificate.successor_set.contains(ended.transactions)) {
       restarted_with_extra_ = login;
     }
-    return settle(std::move(certificate), ended);
+    certificate = settle(std::move(certificate), ended);
+    // A replica that the failover could not reach may have returned on the old master's side of a partition.
+    if (is_first_reading && !certificate.successor_set.contains(master.completed)) {
+      refute(certificate, "has completed commits that its successor lacks");
+    }
+    return certificate;
   });
 }
 
@@ -146,12 +159,9 @@ asio::awaitable<std::optional<recovery::Certificate>> CertificateSettlement::che
     co_return std::nullopt;
   }
   if (!completed || *completed) {
-    certificate.verdict = recovery::CertificateVerdict::bounded;
-    certificate.reason =
-        format("{} {}; it may have acknowledged transactions that only it has: {}", certificate.master,
-               completed ? "logged commits that cannot all have been waiting for a replica"
-                         : format("restarted, and its binary logs cannot be read ({})", completed.error().message()),
-               recovery::brief(certificate.missing));
+    refute(certificate,
+           completed ? "logged commits that cannot all have been waiting for a replica"
+                     : format("restarted, and its binary logs cannot be read ({})", completed.error().message()));
   }
   co_return certificate;
 }

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "control/failed_commits.hpp"
 #include "core/pause.hpp"
 #include "engine/write_terms.hpp"
 #include "policy/fleet_evidence.hpp"
@@ -191,6 +192,11 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
     co_await settle(Settlement::released, std::move(reason));
     co_return false;
   }
+  std::optional<BinlogCoordinates> committed_to;
+  if (state->version.is_mariadb() && waits_indefinitely(state->semi_sync) && !certificate_->is_over()) {
+    const auto limit = steady_clock::now() + look_timeout;
+    committed_to = co_await mysql::read_commit_position(control, limit);
+  }
   auto connect_options = options().connect_options(master_.key);
   const auto fenced = co_await recovery::fence(control, std::move(connect_options));
   if (!fenced) {
@@ -209,6 +215,13 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
                       .was_writable = !state->read_only,
                       .had_left_semi_sync = !state->read_only && !state->semi_sync.master_status,
                       .bypass_count = state->semi_sync.bypass_count()};
+  if (committed_to) {
+    const auto limit = steady_clock::now() + context_->options.statement_timeout;
+    const auto committed = co_await mysql::read_transactions_before(control, *committed_to, limit);
+    closed.completed = committed.value_or(TransactionSet());
+  } else if (!state->version.is_mariadb() && !state->read_only) {
+    closed.completed = state->executed;
+  }
   co_await settle_certificate(control, std::move(closed));
   co_return true;
 }

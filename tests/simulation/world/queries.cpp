@@ -97,6 +97,12 @@ Reply log_status(const Call& call) {
   return one_row({{"File", file_name(end.file)}, {"Position", to_string(end.offset)}});
 }
 
+Reply commit_position(const Call& call) {
+  const auto end = coordinates_after(call.server, call.server.log.size() - call.process.waiting.size());
+  return {{{"Variable_name", "Value"},
+           {{"Binlog_snapshot_file", file_name(end.file)}, {"Binlog_snapshot_position", to_string(end.offset)}}}};
+}
+
 std::size_t transactions_in(const Server& server, std::size_t file) {
   const auto& starts = server.file_starts;
   return (file < starts.size() ? starts[file] : server.log.size()) - starts.at(file - 1);
@@ -225,6 +231,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SELECT ", "WHERE COMMAND LIKE 'Binlog Dump%'", dump_threads},
     {"SHOW GLOBAL STATUS", "%_wait_sessions",
      [](const Call& call) { return call.process.waiting.empty() ? Reply() : one_value("1"); }},
+    {"SHOW GLOBAL STATUS", "Binlog_snapshot_", commit_position},
     {"SHOW BINARY LOGS", "", binary_logs},
     {"SHOW BINLOG EVENTS", "' LIMIT 1, 1", logged_before},
     {"SHOW BINLOG EVENTS", " FROM 4 ", no_rows},

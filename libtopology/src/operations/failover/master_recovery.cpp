@@ -90,8 +90,7 @@ class MasterRecovery {
   Succession succession_;
   LivingMaster master_;
   CertificateEvidence certified_;
-  mysql::ChannelOptions channel_options_;  // that the successor had
-  asio::steady_timer repointed_;           // expires when all replicas are moved, or have had their time
+  asio::steady_timer repointed_;  // expires when all replicas are moved, or have had their time
 };
 
 MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFailure failure, RecoveryOptions options,
@@ -334,9 +333,9 @@ asio::awaitable<void> MasterRecovery::lose(ReplicaSession& replica, steady_clock
 
 // A rejoin copies them from another replica, if one follows. The recovery does not depend on them.
 asio::awaitable<void> MasterRecovery::save_channel_options() {
-  if (channel_options_.connect_retry && std::ranges::none_of(replicas_.all(), &ReplicaSession::is_following)) {
-    auto recording =
-        context_.engine.record(forgotten_channel_entry(succession_.successor().key(), channel_options_), {});
+  const auto& options = succession_.channel_options();
+  if (options.connect_retry && std::ranges::none_of(replicas_.all(), &ReplicaSession::is_following)) {
+    auto recording = context_.engine.record(forgotten_channel_entry(succession_.successor().key(), options), {});
     [[maybe_unused]] const auto recorded = co_await std::move(recording);
   }
 }
@@ -352,12 +351,7 @@ asio::awaitable<void> MasterRecovery::forget_source() {
       context_.show_running(Step::forget_source, successor.key(), "disconnecting it from the old master");
   auto forgotten = Result<void>();
   if (opened) {
-    if (successor.channel() != nullptr) {
-      const auto name = successor.channel()->name;
-      const auto options = co_await successor.server().ask(&mysql::ServerControl::read_channel_options, name);
-      channel_options_ = options ? *options : channel_options_;
-    }
-    forgotten = co_await successor.forget_source();
+    forgotten = co_await succession_.forget_source();
   } else {
     forgotten = co_await successor.detach();
   }

@@ -111,6 +111,13 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
     attempt = Attempt::succeeded;
     co_return done;
   }
+  // Shows that the account may change read_only. On MySQL, the semi-sync variables need the same privilege.
+  if (is_final() && promoted_.state.version.is_mariadb()) {
+    done = co_await successor_->make_read_only();
+  }
+  if (!done) {
+    co_return done;
+  }
   auto ackers = plan_ackers();
   const auto count = static_cast<std::uint32_t>(ackers.size());
   ackers_.reset();
@@ -126,13 +133,35 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
   if (!done) {
     co_return done;
   }
+  // After a crash the channel would start again, and apply the old master's unacknowledged transactions on top of newer
+  // ones. A failure is reported by the second attempt, after the promotion.
+  if (is_final() && !successor_->applier_lingers()) {
+    [[maybe_unused]] const auto forgotten = co_await forget_source();
+  }
   done = co_await make_writable();
   if (done) {
     attempt = Attempt::succeeded;
-  } else if (!context_.is_left()) {
-    co_await give_up_successor(done.error());
+  } else if (!context_.is_left() && !is_writer()) {
+    co_await confirm_read_only(*successor_);
   }
   co_return done;
+}
+
+asio::awaitable<Result<void>> Succession::forget_source() {
+  if (has_forgotten_source_) {
+    co_return Result<void>();
+  }
+  if (successor_->channel() != nullptr) {
+    const auto name = successor_->channel()->name;
+    const auto options = co_await successor_->server().ask(&mysql::ServerControl::read_channel_options, name);
+    if (!options && !successor_->server().is_connected()) {
+      co_return options.error();
+    }
+    channel_options_ = options ? *options : channel_options_;
+  }
+  const auto forgotten = co_await successor_->forget_source();
+  has_forgotten_source_ = forgotten.has_value();
+  co_return forgotten;
 }
 
 // ---- The write term ------------------------------------------------------------------------------------------------
@@ -140,6 +169,11 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
 bool Succession::is_writer() const {
   const auto term = term_of(context_.engine, successor_->server());
   return term && term->writer == successor_->key();
+}
+
+// Once its write term is stored, no other replica is tried.
+bool Succession::is_final() const {
+  return promoted_.state.read_only && term_of(context_.engine, successor_->server());
 }
 
 bool Succession::is_listed(const ReplicaSession& replica) const {
@@ -184,20 +218,6 @@ asio::awaitable<Result<void>> Succession::store_term(std::vector<ServerState> ac
     context_.leave_unfinished(done.error().message());
   }
   co_return done;
-}
-
-// Another replica may be tried only if this one has refused the statement, or if the cluster has no write term.
-asio::awaitable<void> Succession::give_up_successor(Error error) {
-  auto& server = successor_->server();
-  if (!is_writer()) {
-    co_await confirm_read_only(*successor_);
-  } else if (!is_resumed_ && !is_outcome_unknown(error) && successor_->is_usable() && server.state.read_only) {
-    TermEvent back = term::Return{lost_.key, lost_.holders.wait_count, lost_.holders.replicas};
-    const auto returned = co_await change_term(context_.engine, server, std::move(back));
-    if (!returned) {
-      context_.leave_unfinished(returned.error().message());
-    }
-  }
 }
 
 // It may have acknowledged commits, so the other replicas follow it. It is then recovered like any failed master.

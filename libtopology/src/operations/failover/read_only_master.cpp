@@ -7,6 +7,7 @@
 
 #include "engine/reopening.hpp"
 #include "engine/run_all.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
@@ -103,6 +104,10 @@ asio::awaitable<bool> MasterOpening::look() {
   tasks.push_back(read_master(read));
   for (const auto& replica : master_.replicas) {
     replicas_.push_back(&context_.engine.server(replica));
+    const auto& terms = context_.engine.options.write_terms;
+    if (const auto probed = terms && terms->find(master_.key) ? terms->last_probe(replica) : nullptr) {
+      replicas_.back()->expect(identity_of(*probed));  // it may be given the semi-sync role
+    }
   }
   tasks.push_back(context_.engine.read_all(replicas_));
   co_await run_all(std::move(tasks));

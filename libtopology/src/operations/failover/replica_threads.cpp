@@ -114,7 +114,7 @@ ReplicaSession::Done ReplicaSession::thaw() {
 // more, so nobody waits for it.
 ReplicaSession::Done ReplicaSession::stop_replication() {
   constexpr std::chrono::milliseconds drained_limit{1000};
-  if (applier_lingers_) {
+  if (applier_lingers_ || (is_resumed_ && channel() == nullptr)) {
     co_return Result<void>();
   }
   const auto* now = channel();

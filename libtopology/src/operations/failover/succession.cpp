@@ -495,8 +495,8 @@ asio::awaitable<bool> Succession::run() {
     auto attempt = Attempt::try_another;
     const auto is_unread = [this](const auto& replica) { return is_slow(*replica) || may_hold_more(*replica); };
     if (ready && std::ranges::none_of(replicas_.all(), is_unread)) {
-      const bool is_final = co_await freeze_remaining();
-      if (is_final) {
+      const bool is_frozen = co_await freeze_remaining();
+      if (is_frozen) {
         attempt = co_await open();
       }
     }

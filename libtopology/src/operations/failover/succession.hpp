@@ -57,6 +57,10 @@ class Succession {
   [[nodiscard]] boost::asio::awaitable<void> match_semi_sync_to_followers();
   // Whether its write term lists the replica, which must then follow with the semi-sync role.
   [[nodiscard]] bool is_listed(const ReplicaSession& replica) const;
+  // Removes its channel from the lost master, unless that has been done.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> forget_source();
+  // Those of the removed channel.
+  [[nodiscard]] const mysql::ChannelOptions& channel_options() const noexcept { return channel_options_; }
   // Reports an error if it has reached max_connections.
   [[nodiscard]] boost::asio::awaitable<void> report_connections();
 
@@ -93,9 +97,9 @@ class Succession {
   [[nodiscard]] Change stop_and_open(Attempt& attempt);
   [[nodiscard]] Change make_writable();
   [[nodiscard]] bool is_writer() const;
+  [[nodiscard]] bool is_final() const;
   [[nodiscard]] std::vector<ServerState> plan_ackers() const;
   [[nodiscard]] Change store_term(std::vector<ServerState> ackers);
-  Task give_up_successor(Error error);
   void keep_lost_successor(RecoveryContext::Clock::time_point begun, const std::string& cause);
   Task set_semi_sync(std::uint32_t ackers);
   [[nodiscard]] Result<void> check_semi_sync() const;
@@ -121,6 +125,8 @@ class Succession {
   ReplicaSession* successor_ = nullptr;
   Contender promoted_;       // the successor as a replica, just before it was opened
   BinlogCoordinates start_;  // its binary log before its first write; empty when that is not known
+  mysql::ChannelOptions channel_options_;
+  bool has_forgotten_source_ = false;
   bool is_resumed_ = false;
   bool has_tried_rescue_ = false;
   TransactionSet rescued_;
