@@ -117,6 +117,9 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
     judge_.note_relaxed_flush(server);
     execute_on(server, "SET GLOBAL innodb_flush_log_at_trx_commit = 0");
   } else if (verb == "stop-applier") {
+    // MariaDB deletes the relay log if this comes between the detector's STOP and START of the receiver.
+    if (is_running && world_.is_mariadb() && own.channel && !world_.reaches(server, own.channel->source))
+      judge_.note_relay_log_deletion(server);
     execute_on(server, "STOP REPLICA SQL_THREAD");
   } else {
     return false;

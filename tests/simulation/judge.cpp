@@ -52,21 +52,26 @@ std::vector<Host> Judge::possible_replicas() const {
 
 void Judge::advance() {
   const auto& master = world_.servers[writer_];
+  bool are_ackers_readable = true;
   for (Host host = 0; host < world_.servers.size(); ++host) {
     const auto& server = world_.servers[host];
     if (!is_readable(host)) unreadable_at_[host] = world_.now;
     const bool is_receiving = server.channel && server.channel->source == writer_ && server.channel->receiver;
+    // A receiver that the leader sees running acknowledges as soon as its link works again.
     if (master.is_writable() && is_receiving && server.channel->receiver->is_semi_sync &&
-        world_.reaches(writer_, host)) {
+        (world_.reaches(writer_, host) || is_readable(host))) {
       could_acknowledge_at_[{host, server.process->started}] = committing_time_;
+      are_ackers_readable = are_ackers_readable && is_readable(host);
     }
   }
+  for (auto& each : exceptions_) {  // a crash deletes the evidence
+    if (!world_.servers[each.writer].process) each.noticed_at = Time::max();
+  }
   if (!master.is_writable()) return;
-  if (master.process->settings.semi_sync_source == 0) unprotected_at_ = watched_time_;
+  if (master.process->settings.semi_sync_source == 0) unprotected_at_ = committing_time_;
   if (!is_readable(writer_)) return;
   watched_time_ += World::step;
-  if (has_committed_since(world_.now - 1s)) committing_time_ += World::step;
-  if (master.has_crashed_unflushed) return;
+  if (are_ackers_readable && has_committed_since(world_.now - 1s)) committing_time_ += World::step;
   std::erase_if(exceptions_,
                 [&](const Exception& each) { return each.writer == writer_ && each.noticed_at < watched_time_; });
 }
@@ -77,7 +82,7 @@ void Judge::note_bypass(Host server) {
   Rows rows;
   for (const auto& commit : world_.servers[server].process->waiting) rows.set(commit.transaction.row);
   exceptions_.push_back({"unseen-bypass", rows, server, watched_time_ + 1s});
-  unprotected_at_ = watched_time_;
+  unprotected_at_ = committing_time_;
 }
 
 void Judge::note_relaxed_flush(Host server) {
@@ -88,7 +93,7 @@ void Judge::note_relay_log_deletion(Host server) {
   const auto& replica = world_.servers[server];
   exceptions_.push_back(
       {"unseen-relay-log-deletion", received_rows(replica) & ~replica.rows, writer_, watched_time_ + 2s});
-  unprotected_at_ = watched_time_;
+  unprotected_at_ = committing_time_;
 }
 
 // A failover waits for a replica that is listed with a former process, unless it is sealed.
@@ -105,10 +110,21 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     }
     const auto* const save = std::get_if<topology::supervisor::SaveClusterRecord>(&command);
     if (save == nullptr || save->text.empty()) continue;
+    const auto earlier = record_ ? record_->term() : topology::recovery::WriteTerm();
     record_ = topology::supervisor::decode_cluster_record(save->text).value();
+    if (record_->has_term() && record_->last_writer() != earlier.writer) {
+      writer_ = server_at(record_->last_writer().hostname);
+      unprotected_at_ =
+          record_->holders.wait_count == 0 && earlier.writer.is_valid() ? committing_time_ : unprotected_at_;
+    }
     for (Host host = 0; host < world_.servers.size(); ++host) {
-      if (world_.servers[host].process && is_listed(host))
-        ever_listed_.emplace(host, world_.servers[host].process->started);
+      if (!is_listed(host)) continue;
+      const auto& process = world_.servers[host].process;
+      const ProcessId id{host, process ? process->started : Time::min()};
+      ever_listed_.insert(id);
+      // The statement that admits it may take effect even if its answer is lost.
+      if (earlier.writer != record_->last_writer() || earlier.find(key_of(host)) == nullptr)
+        could_acknowledge_at_[id] = committing_time_;
     }
     const auto& holders = record_->holders;
     text = fmt::format("writer {}, count {}, baseline '{}', replicas", record_->last_writer().to_string(),
@@ -167,11 +183,13 @@ void Judge::committed(Host server, const Transaction& transaction, const std::ve
 
 void Judge::made_writable(Host server) {
   writer_ = server;
+  const auto predecessor = std::exchange(last_opened_, server);
   openings_.emplace_back(server, world_.now);
   if (world_.servers[server].process->settings.semi_sync_source != 0) return;
   for (const auto host : possible_replicas()) {
     const auto& channel = world_.servers[host].channel;
-    if (channel && channel->is_applying && world_.reaches(server, host) &&
+    const bool is_replica = channel && (channel->source == server || channel->source == predecessor);
+    if (is_replica && channel->is_applying && world_.reaches(server, host) &&
         world_.now - unreadable_at_[host] > time_to_notice) {
       report_("no-semi-sync",
               fmt::format("{} is made writable without semi-sync, beside {}", name_of(server), name_of(host)));
@@ -191,7 +209,9 @@ void Judge::check_certificates() {
       return each.first == master && start_of_run + each.second > recovery.started_at;
     });
     const auto last = std::find_if(commits_.rbegin(), commits_.rend(), [&](const Commit& each) {
-      return each.transaction.origin == master && (returned == openings_.end() || each.at < returned->second);
+      const auto excuses = [&](const Exception& limit) { return limit.rows.test(each.transaction.row); };
+      return each.transaction.origin == master && std::ranges::none_of(exceptions_, excuses) &&
+             (returned == openings_.end() || each.at < returned->second);
     });
     if (last != commits_.rend() &&
         !covers(world_.options.vendor, certificate.successor_set.to_string(), last->transaction)) {
@@ -203,12 +223,19 @@ void Judge::check_certificates() {
 // ---- Liveness -------------------------------------------------------------------------------------------------------
 
 std::string Judge::why_not_replaced() const {
-  if (unprotected_at_ && watched_time_ - *unprotected_at_ <= time_to_notice) return "the master may have the only copy";
+  if (unprotected_at_ && committing_time_ - *unprotected_at_ <= time_to_notice)
+    return "the master may have the only copy";
   for (const auto& [id, at] : could_acknowledge_at_) {
     const auto& [host, started] = id;
     const bool is_intact = is_readable(host) && world_.servers[host].process->started == started;
     if (host != writer_ && !is_intact && committing_time_ - at <= time_to_notice)
       return name_of(host) + " may have had the only copy";
+  }
+  for (const auto host : possible_replicas()) {
+    const auto& replica = world_.servers[host];
+    if (!is_readable(writer_) && is_readable(host) && replica.is_connected() && replica.channel->source == writer_ &&
+        world_.reaches(host, writer_))
+      return name_of(host) + " still receives from the master, which therefore lives";
   }
   for (const auto host : possible_replicas()) {
     const auto& channel = world_.servers[host].channel;

@@ -32,7 +32,7 @@ class Judge {
   // What keeps the healed cluster from being whole; "" if nothing does.
   [[nodiscard]] std::string defect() const;
 
-  // The server that was last made writable.
+  // The server that was last made writable, or stored as the writer.
   [[nodiscard]] Host writer() const { return writer_; }
   [[nodiscard]] bool has_committed_since(Time time) const { return !commits_.empty() && commits_.back().at > time; }
   [[nodiscard]] bool has_lost_commits() const { return has_lost_commits_; }
@@ -66,6 +66,7 @@ class Judge {
   World& world_;
   Report report_;
   Host writer_ = 0;
+  Host last_opened_ = 0;
   std::vector<Commit> commits_;
   Rows acknowledged_;
   bool has_lost_commits_ = false;
@@ -76,7 +77,8 @@ class Judge {
   std::vector<Exception> exceptions_;
   std::array<Time, most_servers> unreadable_at_{};
 
-  // Advances only while a leader reaches a writer that commits: until then a lost replica may have the only copy.
+  // Advances only while a leader reaches a writer that commits, and the replicas that acknowledge. Until then it cannot
+  // tell whether a lost replica has the only copy.
   Time committing_time_{};
   std::map<ProcessId, Time> could_acknowledge_at_;
   // Advances only while a leader reaches a writable writer.

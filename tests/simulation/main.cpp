@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <boost/program_options.hpp>
+#include <deque>
 #include <fstream>
 #include <iostream>
+#include <thread>
 
 #include "run.hpp"
 #include "world/text.hpp"
@@ -23,6 +25,7 @@ struct Options {
   std::string only;
   std::int64_t first = 1;
   std::int64_t count = 1000;
+  std::int64_t jobs = 2 * std::int64_t{std::max(1U, std::thread::hardware_concurrency())};
   bool shrinks = false;
 
   [[nodiscard]] bool counts(const std::string& finding) const {
@@ -55,11 +58,19 @@ bool search(const Options& options) {
   const auto begun = std::chrono::steady_clock::now();
   std::map<std::string, std::size_t> counts;
   std::size_t failed = 0;
+  const auto schedule_at = [&](std::int64_t at) {
+    return random_schedule(static_cast<std::uint32_t>(options.first + at));
+  };
+  std::deque<ChildRun> running;
   for (std::int64_t done = 0; done < options.count; ++done) {
     if (done > 0 && done % 500 == 0) fmt::print("{} of {} schedules; {} have failed\n", done, options.count, failed);
-    const auto schedule = random_schedule(static_cast<std::uint32_t>(options.first + done));
+    while (std::ssize(running) < std::min(options.jobs, options.count - done))
+      running.emplace_back(schedule_at(done + std::ssize(running)), Timeline::hidden);
+    const auto schedule = schedule_at(done);
+    const auto outcome = running.front().outcome();
+    running.pop_front();
     bool has_failed = false;
-    for (const auto& [name, details] : run(schedule).findings) {
+    for (const auto& [name, details] : outcome.findings) {
       ++counts[name];
       if (!options.counts(name)) continue;
       has_failed = true;
@@ -112,6 +123,7 @@ int run_program(int count, char** arguments) {
   auto add = known.add_options();
   add("first", po::value(&options.first)->value_name("SEED"), "the first seed of the search (1)");
   add("count", po::value(&options.count)->value_name("N"), "how many schedules to run (1000)");
+  add("jobs", po::value(&options.jobs)->value_name("N"), "how many to run at a time (two for each processor)");
   add("only", po::value(&options.only)->value_name("NAME,..."), "only these findings are failures");
   add("shrink", po::bool_switch(&options.shrinks), "simplify each failing schedule");
   add("check", po::value(&options.file)->value_name("FILE"),
@@ -129,7 +141,8 @@ int run_program(int count, char** arguments) {
     std::cout << known;
     return 0;
   }
-  if (options.first < 0 || options.count < 1) throw std::invalid_argument("--first and --count need positive numbers");
+  if (options.first < 0 || options.count < 1 || options.jobs < 1)
+    throw std::invalid_argument("--first, --count and --jobs need positive numbers");
   for (const auto name : split(options.only, ',')) {
     if (std::ranges::count(finding_names, name) == 0 && !name.starts_with("exception:")) {
       throw std::invalid_argument(fmt::format("'{}' is not one of {}", name, fmt::join(finding_names, ", ")));

@@ -198,20 +198,24 @@ class Run {
 
 }  // namespace
 
-Outcome run(const Schedule& schedule, Timeline timeline) {
+ChildRun::ChildRun(const Schedule& schedule, Timeline timeline) {
   std::array<int, 2> ends{};
   std::fflush(stdout);
-  const auto child = pipe(ends.data()) == 0 ? fork() : -1;
-  if (child < 0) throw std::system_error(errno, std::generic_category(), "cannot start a process");
-  if (child == 0) run_as_child(schedule, timeline, ends[1]);
+  child_ = pipe(ends.data()) == 0 ? fork() : -1;
+  if (child_ < 0) throw std::system_error(errno, std::generic_category(), "cannot start a process");
+  if (child_ == 0) run_as_child(schedule, timeline, ends[1]);
   close(ends[1]);
+  output_ = ends[0];
+}
+
+Outcome ChildRun::outcome() const {
   std::string text;
   std::array<char, 4096> buffer{};
-  for (ssize_t size = 0; (size = read(ends[0], buffer.data(), buffer.size())) > 0;)
+  for (ssize_t size = 0; (size = read(output_, buffer.data(), buffer.size())) > 0;)
     text.append(buffer.data(), static_cast<std::size_t>(size));
-  close(ends[0]);
+  close(output_);
   int status = 0;
-  waitpid(child, &status, 0);
+  waitpid(child_, &status, 0);
   if (status != 0) return {{{"crash", fmt::format("the run ended with wait status {}", status)}}};
   Outcome outcome;
   for (std::string_view rest = text; !rest.empty(); rest = after(rest, "\n")) {

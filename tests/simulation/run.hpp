@@ -1,6 +1,8 @@
 // Runs one schedule to its end.
 #pragma once
 
+#include <sys/types.h>
+
 #include "schedule.hpp"
 
 namespace simulation {
@@ -13,7 +15,21 @@ struct Outcome {
 
 enum class Timeline { hidden, printed };
 
-// In a child process, so a crash or an endless loop is a finding too. The caller must have no threads.
-[[nodiscard]] Outcome run(const Schedule& schedule, Timeline timeline = Timeline::hidden);
+// Runs in a child process, so a crash or an endless loop is a finding too. The caller must have no threads.
+class ChildRun {
+ public:
+  ChildRun(const Schedule& schedule, Timeline timeline);
+
+  // Waits for its end. Call it exactly once.
+  [[nodiscard]] Outcome outcome() const;
+
+ private:
+  pid_t child_ = -1;
+  int output_ = -1;
+};
+
+[[nodiscard]] inline Outcome run(const Schedule& schedule, Timeline timeline = Timeline::hidden) {
+  return ChildRun(schedule, timeline).outcome();
+}
 
 }  // namespace simulation

@@ -54,8 +54,14 @@ bool none_reachable(const Facts& f) noexcept {
 bool none_replicates(const Facts& f) noexcept {
   return f.count_replicas > 0 && f.count_valid_replicating_replicas == 0;
 }
+bool may_be_made_writable(const Facts& f) noexcept {
+  return f.recover_non_writeable_master && master(f) && answers(f) && f.is_read_only &&
+         (f.count_valid_replicating_replicas > 0 || f.is_successor);
+}
+// A read-only master has no commits that wait. Making it writable also restores the roles of its replicas.
 bool waits_for_acknowledgements(const Facts& f) noexcept {
-  return f.semi_sync_master_enabled && f.semi_sync_master_status && f.semi_sync_master_wait_for_replica_count > 0 &&
+  return !may_be_made_writable(f) && f.semi_sync_master_enabled && f.semi_sync_master_status &&
+         f.semi_sync_master_wait_for_replica_count > 0 &&
          f.semi_sync_master_clients < f.semi_sync_master_wait_for_replica_count;
 }
 
@@ -119,11 +125,7 @@ constexpr AnalysisCodeInfo table[] = {
     // A structure warning that is a code of its own when orchestrator may do something about it.
     {Code::non_writeable_master, "NoWriteableMasterStructureWarning", "Master with replicas is read_only",
      "RecoverNonWriteableMaster; master; answers; read_only; a replica is replicating, or a recovery has promoted it",
-     [](const Facts& f) {
-       return f.recover_non_writeable_master && master(f) && answers(f) && f.is_read_only &&
-              (f.count_valid_replicating_replicas > 0 || f.is_successor);
-     },
-     RecoveryKind::non_writeable_master, Severity::critical},
+     may_be_made_writable, RecoveryKind::non_writeable_master, Severity::critical},
     // Excused like its neighbour below, which the legacy program forgot here.
     {Code::master_single_replica_not_replicating, "MasterSingleReplicaNotReplicating",
      "Master is reachable but its single replica is not replicating",

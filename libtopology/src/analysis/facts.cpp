@@ -16,6 +16,7 @@ struct Tally {
   std::uint32_t mysql_gtid = 0;  // of the valid replicas
   std::uint32_t mariadb_gtid = 0;
   std::uint32_t binlog_servers = 0;
+  std::uint32_t connecting = 0;         // without an error so far
   bool somebody_tries_in_vain = false;  // to connect to the instance, now
   bool somebody_is_refused = false;     // by the instance, now
   std::vector<VersionNumber> logging_versions{};
@@ -33,6 +34,7 @@ void count_word(AnalysisFacts& facts, Tally& tally, const Node& replica, const R
   facts.count_replicas_failing_to_connect_to_master +=
       word == ReplicaWord::cannot_connect || word == ReplicaWord::refused ? 1 : 0;
   facts.count_replicas_refused_by_master += word == ReplicaWord::refused ? 1 : 0;
+  tally.connecting += word == ReplicaWord::connecting ? 1 : 0;
   tally.somebody_is_refused |= is_trying && word == ReplicaWord::refused;
   tally.somebody_tries_in_vain |= is_trying && word != ReplicaWord::refused;
 }
@@ -220,6 +222,8 @@ AnalysisFacts collect_facts(const Topology& topology, NodeIndex index, const Ana
   take_tally(facts, tally);
   judge(facts, tally, node, evidence, policy);
   const bool is_dead = facts.reachability == Reachability::lost && evidence.judgements.contains(node.key());
+  // An attempt to connect to a silent server shows its error only after the replica's net timeout.
+  facts.count_replicas_failing_to_connect_to_master += is_dead ? tally.connecting : 0;
   if (const auto stall = evidence.commit_stalls.find(node.key());
       stall != evidence.commit_stalls.end() &&
       (stall->second.waits_for_replicas ? !is_dead : facts.reachability != Reachability::lost)) {

@@ -119,11 +119,12 @@ class IdAssignment {
     return had_master(id, index) && standing_of(nodes_, clusters_[index].root) != Standing::lost;
   }
 
-  // A successor that has restarted is read-only. It needs the cluster's record in order to be made writable.
+  // A successor that has failed needs the cluster's record, in order to be made writable or replaced.
   bool may_succeed(NodeIndex successor, const ClusterId& id) const {
+    const auto& node = nodes_[successor];
     return standing_of(nodes_, successor) == Standing::serving ||
-           (nodes_[successor].observation->check.last_check_valid && !id.empty() && known_id(successor) == id &&
-            std::ranges::none_of(holders_.at(id), [&](ClusterIndex holder) {
+           ((node.observation->check.last_check_valid || !node.replicas.empty()) && !id.empty() &&
+            known_id(successor) == id && std::ranges::none_of(holders_.at(id), [&](ClusterIndex holder) {
               return standing_of(nodes_, clusters_[holder].root) == Standing::serving;
             }));
   }

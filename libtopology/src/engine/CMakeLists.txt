@@ -3,4 +3,4 @@ target_sources(topology_recovery PRIVATE
   abandoned_commits.cpp account_trial.cpp acknowledgements.cpp configured_account.cpp
   guards.cpp journaling.cpp lock_waits.cpp log_scan.cpp operation.cpp operation_journal.cpp
   outside_changes.cpp prior_state.cpp recovery_journal.cpp reopening.cpp server.cpp source_checks.cpp waits.cpp
-  write_terms.cpp)
+  restart_checks.cpp write_terms.cpp)

@@ -40,12 +40,19 @@ Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationC
   if (done) {
     done = co_await verify_receiving(operation, replica, channel.name);
   }
+  if (done) {  // by itself, so that the write term learns what the relay log held
+    const mysql::Change stop = mysql::StopThreads{channel.name};
+    done = co_await operation.attempt(replica, stop);
+  }
   if (done) {
     same.threads = mysql::ThreadsAfterChange::both;
     done = co_await operation.attempt(replica, same);
   }
   if (!done) {
-    [[maybe_unused]] const auto undone = co_await operation.settle(replica);
+    const auto undone = co_await operation.settle(replica);
+    if (!undone) {  // so that the journal is kept
+      operation.failed(recovery::Step::thaw, Clock::now(), replica.key(), undone.error());
+    }
     co_return done;
   }
   replica.journaled.pending = earlier;
@@ -124,7 +131,8 @@ boost::asio::awaitable<void> release_sources(Operation& operation, Server& repli
   for (const auto& change : made) {
     const auto* const start = std::get_if<mysql::StartThreads>(&change);
     const auto* const channel = start == nullptr ? nullptr : replica.state.channel(start->channel);
-    if (channel == nullptr || channel->source.is_detached() || !replica.state.semi_sync.replica_enabled) {
+    if (channel == nullptr || !is_started(channel->io_thread) || channel->source.is_detached() ||
+        !replica.state.semi_sync.replica_enabled) {
       continue;
     }
     auto& source = operation.source_of(*channel);

@@ -277,6 +277,9 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   }
   report_state(server);
   if (is_in_effect(change, server.state) == true && (done || is_comparable)) {
+    if (options.write_terms) {
+      note_result(*this, server);
+    }
     co_return Result<void>();
   }
   std::string reasons;

@@ -6,6 +6,7 @@
 
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
+#include "engine/restart_checks.hpp"
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"
@@ -42,25 +43,6 @@ Done enable_replica_role(Operation& operation, Server& replica) {
   co_return done;
 }
 
-// A shutdown ends the binary log with a Stop event (tried on MariaDB 10.11 and MySQL 8.4).
-boost::asio::awaitable<bool> was_shut_down(Server& server) {
-  constexpr std::uint64_t stop_event_bytes = 23;  // with its checksum
-  const std::string listing = "SHOW BINARY LOGS";
-  const auto files = co_await server.ask(&mysql::ServerControl::select, listing, listing);
-  // Each start begins a new file. The process that logged the last transaction decides.
-  for (auto at = files ? files->size() : 0; at-- > 0;) {
-    const std::string name(files->row(at).text("Log_name"));
-    const auto size = files->row(at).number<std::uint64_t>("File_size").value_or(stop_event_bytes);
-    const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, name);
-    if (!before || !before->contains(recovery::logged_by(server.state)) || at == 0) {
-      const mysql::LogRange end{{name, size - stop_event_bytes}, "", 1};
-      const auto last = co_await server.ask(&mysql::ServerControl::read_log_events, end);
-      co_return last && !last->empty() && last->front().type == "Stop";
-    }
-  }
-  co_return false;
-}
-
 }  // namespace
 
 Done await_restarted_holders(Operation& operation, Server& master, std::vector<Server*> replicas,
@@ -81,18 +63,6 @@ Done await_restarted_holders(Operation& operation, Server& master, std::vector<S
     read = co_await master.read();
   }
   co_return read;
-}
-
-boost::asio::awaitable<std::string> describe_unflushed_crash(Operation& operation, Server& server) {
-  const auto& terms = operation.options.write_terms;
-  const auto process = term_of(operation, server) ? terms->unflushed_process(server.key()) : std::nullopt;
-  if (!process || is_same_start(*process, server.state.started)) {
-    co_return std::string();
-  }
-  const bool is_flushed = co_await was_shut_down(server);
-  co_return is_flushed ? ""
-                       : "has crashed while innodb_flush_log_at_trx_commit or sync_binlog was not 1, so it may lack "
-                         "acknowledged commits";
 }
 
 boost::asio::awaitable<Result<safety::WriteFacts>> assess_reopening(Operation& operation, Server& master,
@@ -116,7 +86,7 @@ boost::asio::awaitable<Result<safety::WriteFacts>> assess_reopening(Operation& o
   }
   facts.lost_history = recovery::describe_lost_history(master.state, read, {known.last_seen, known.was_seen_writable});
   if (facts.lost_history.empty()) {
-    facts.lost_history = co_await describe_unflushed_crash(operation, master);
+    facts.lost_history = co_await describe_doubtful_restart(operation, master);
   }
   // A master that has lost its role has restarted. With sync_binlog=1 it has kept all that it acknowledged.
   if (facts.lost_history.empty() && known.durability == Durability::wait && !unread.empty() &&

@@ -25,7 +25,4 @@ namespace topology::operations {
 [[nodiscard]] Done store_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
                                    const recovery::ReadOnlyMaster& known, const recovery::RecordHolders& record);
 
-// Why the tables and the binary log of a former master may disagree; "" if they do not.
-[[nodiscard]] boost::asio::awaitable<std::string> describe_unflushed_crash(Operation& operation, Server& server);
-
 }  // namespace topology::operations

@@ -29,6 +29,16 @@ std::vector<InstanceKey> sources_acknowledged_after(const mysql::Change& change,
   return sources;
 }
 
+bool runs_both_threads(const ServerState& replica) {
+  return replica.channels.size() == 1 && is_started(replica.channels.front().io_thread) &&
+         is_started(replica.channels.front().sql_thread) && !replica.channels.front().has_until_condition;
+}
+
+// Other operations may leave a replica stopped on purpose.
+bool restarts_what_it_stops(const Operation& operation) {
+  return operation.row == nullptr || operation.row->kind == Kind::repair || operation.row->kind == Kind::takeover;
+}
+
 bool is_writer(const Operation& operation, const Server& server) {
   const auto term = term_of(operation, server);
   return term && term->writer == server.key();
@@ -93,7 +103,19 @@ std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server
   return enlisted;
 }
 
+void note_result(const Operation& operation, const Server& server) {
+  if (!server.connect_options().model && runs_both_threads(server.state)) {
+    operation.options.write_terms->end_interruption(server.key());
+  }
+}
+
 Done record_in_term(Operation& operation, Server& server, const mysql::Change& change) {
+  const bool stops =
+      std::holds_alternative<mysql::StopThreads>(change) || std::holds_alternative<mysql::SourceChange>(change);
+  if (stops && !server.connect_options().model && restarts_what_it_stops(operation) &&
+      runs_both_threads(server.state)) {
+    operation.options.write_terms->begin_interruption({server.key(), server.state.started});
+  }
   std::vector<std::pair<const Server*, recovery::TermEvent>> events;
   if (const auto* access = std::get_if<mysql::SetWriteAccess>(&change)) {
     // An operator may let a server take writes beside the master; see prepare_reopening().

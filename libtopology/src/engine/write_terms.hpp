@@ -2,6 +2,7 @@
 #pragma once
 
 #include "engine/operation.hpp"
+#include "recovery/data_mark.hpp"
 #include "recovery/write_term.hpp"
 
 namespace topology {
@@ -16,10 +17,18 @@ class WriteTerms {
   // Returns when the resulting term is stored. Does nothing for a cluster without a term.
   // Errors: those of recovery::next(); Errc::busy if the store fails, after which the term may still be stored.
   [[nodiscard]] virtual operations::Done change(InstanceKey member, recovery::TermEvent event) = 0;
+  // A thread of the replica is about to be stopped, and is meant to run again. If the operation or its leader fails
+  // meanwhile, a repair starts it. Both are stored in the background.
+  virtual void begin_interruption(const ReplicaProcess& replica) = 0;
+  virtual void end_interruption(const InstanceKey& replica) = 0;
+  // How many of the server's present replicas could acknowledge its commits, once they have the role.
+  [[nodiscard]] virtual std::uint32_t count_possible_ackers(const InstanceKey& server) const = 0;
   // False for a replica that is drained, or whose semi-sync role an operator has disabled.
   [[nodiscard]] virtual bool may_enlist(const InstanceKey& replica) const = 0;
   // The start of the server's process that was last seen as a master without flushing each commit.
   [[nodiscard]] virtual std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const = 0;
+  // From the end of its time as a master, also in a cluster without a term.
+  [[nodiscard]] virtual std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const = 0;
   // Under any name of the server; null if it has never answered.
   [[nodiscard]] virtual std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const = 0;
 };
@@ -42,6 +51,8 @@ namespace operations {
 // Stores what the term must say before the change is made. With Options::write_terms, the engine asks it
 // before every change.
 [[nodiscard]] Done record_in_term(Operation& operation, Server& server, const mysql::Change& change);
+// And this after a change has been read back.
+void note_result(const Operation& operation, const Server& server);
 
 }  // namespace operations
 }  // namespace topology

@@ -367,7 +367,9 @@ Done repair(Operation& operation, Server& server) {
     }
     if (const auto* start = std::get_if<StartThreads>(&changes[at]); done && start != nullptr) {
       operation.keep(server);
-      done = co_await verify_receiving(operation, server, start->channel);
+      if (start->threads != mysql::ReplicationThreads::applier) {
+        done = co_await verify_receiving(operation, server, start->channel);
+      }
     }
   }
   if (done) {

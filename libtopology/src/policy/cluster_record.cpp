@@ -14,17 +14,22 @@ BOOST_DESCRIBE_STRUCT(CommitHolders, (),
 
 }  // namespace topology
 
+namespace topology::recovery {
+BOOST_DESCRIBE_STRUCT(DataMark, (), (process, flushed_lsn, slave_position))
+}  // namespace topology::recovery
+
 namespace topology::supervisor {
 
 BOOST_DESCRIBE_STRUCT(DrainedState, (), (was_writable, was_stopped, was_semi_sync_replica, master_wait_count))
 BOOST_DESCRIBE_STRUCT(MemberNote, (),
                       (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
-                       unflushed_process))
+                       unflushed_process, data_mark))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual, is_being_lowered))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded, address))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
-                       missing_events, durability, holders, members, notes, successor, term_number, has_former_source))
+                       missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
+                       interrupted))
 
 namespace {
 
@@ -78,6 +83,7 @@ Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
   }
   if (changed->writer != last_writer()) {
     successor = changed->writer == master ? std::nullopt : std::optional(changed->writer);
+    end_interruption(changed->writer);
   }
   term_number = changed->number;
   holders = std::move(changed->holders);
@@ -87,6 +93,10 @@ Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
 bool ClusterRecord::observe(const recovery::TermEvent& event) {
   const auto before = holders;
   return change_term(event) && holders != before;
+}
+
+bool ClusterRecord::end_interruption(const InstanceKey& replica) {
+  return std::erase_if(interrupted, [&](const ReplicaProcess& each) { return each.key == replica; }) > 0;
 }
 
 const KeptReplica* ClusterRecord::find_replica(const InstanceKey& key) const {

@@ -53,6 +53,8 @@ struct ClusterRecord {
   std::optional<InstanceKey> successor{};  // promoted since `master` was last seen to take writes
   std::uint64_t term_number = 0;
   bool has_former_source = false;  // the last writer's promotion could not remove its channel
+  // Replicas whose threads orchestrator has stopped for a moment, and has not seen running since.
+  std::vector<ReplicaProcess> interrupted{};
 
   // The server that `holders` is about.
   [[nodiscard]] const InstanceKey& last_writer() const noexcept { return successor ? *successor : master; }
@@ -65,6 +67,8 @@ struct ClusterRecord {
   // For an event that cannot be refused. Returns whether the term has changed.
   bool observe(const recovery::TermEvent& event);
 
+  // Returns whether the replica was in `interrupted`.
+  bool end_interruption(const InstanceKey& replica);
   // Null if the server has not been seen as a replica of a semi-sync master.
   [[nodiscard]] const KeptReplica* find_replica(const InstanceKey& key) const;
   [[nodiscard]] bool excludes(const InstanceKey& replica) const;

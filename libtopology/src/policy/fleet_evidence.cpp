@@ -15,10 +15,13 @@ std::vector<WatchedMaster> masters_to_watch(const Topology& topology, const Supe
 
   for (const auto& node : topology.nodes()) {
     const auto replicas = replicas_on_any_channel(node);
-    if (replicas.empty() || node.matches(settings.analysis.ignore)) {
+    const auto& cluster = topology.cluster_of(node);
+    // Only a ping shows that the commits of a master without replicas wait.
+    const bool is_watched = !replicas.empty() || (!node.master && node.instance() != nullptr &&
+                                                  settings.durability(cluster) == Durability::wait);
+    if (!is_watched || node.matches(settings.analysis.ignore)) {
       continue;
     }
-    const auto& cluster = topology.cluster_of(node);
     WatchedMaster master;
     master.key = node.key();
     master.server_id = node.instance() == nullptr ? 0 : node.instance()->server_id;

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "recovery/data_mark.hpp"
 #include "topology/server_state.hpp"
 #include "topology/topology.hpp"
 
@@ -31,10 +32,11 @@ struct MemberNote {
   std::string rescue_error{};                // of the latest rehearsal
   // The start of its process that took writes under Durability::wait without flushing both logs at each commit.
   std::optional<std::chrono::sys_seconds> unflushed_process{};
+  std::optional<recovery::DataMark> data_mark{};  // of a former master, until it replicates
 
   [[nodiscard]] bool is_empty() const {
     return !drain && harmless.empty() && applier_error == 0 && copies == 0 &&
-           rescue_worked == std::chrono::sys_seconds() && rescue_error.empty() && !unflushed_process;
+           rescue_worked == std::chrono::sys_seconds() && rescue_error.empty() && !unflushed_process && !data_mark;
   }
 
   void show_applier_error(ServerState& server) const {

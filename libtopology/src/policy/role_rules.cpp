@@ -32,6 +32,9 @@ class RoleRules {
     if (record_.wait_count.wanted == 0) {  // an operator has turned semi-sync off
       return {};
     }
+    if (ping && ping->unacknowledged_for >= std::chrono::seconds(2)) {
+      leave_out_stalled_replicas();
+    }
     const auto chosen = choose();
     const auto is_chosen = [&](const Node* each) { return std::ranges::count(chosen, each->key()) > 0; };
     const bool are_ready =
@@ -39,15 +42,15 @@ class RoleRules {
         std::ranges::all_of(replicas_, [&](const Node* each) { return !is_chosen(each) || has_role(*each); });
     for (const auto* replica : replicas_) {
       if (is_chosen(replica) && !has_role(*replica)) {
-        enlist(*replica);
+        enable_role(*replica);
       } else if (!is_chosen(replica) && has_role(*replica) && are_ready && !is_held(*replica)) {
-        dismiss(*replica);
+        disable_role(*replica);
       } else {
         end_source_role(*replica);
       }
     }
-    if (chosen.size() < record_.wait_count.actual) {  // a master without any replica is not pinged
-      write_alone(ping.value_or(MasterLastSeen{.semi_sync = master_.instance()->semi_sync}));
+    if (ping && chosen.size() < record_.wait_count.actual) {
+      write_alone(*ping);
     }
     return std::move(repairs_);
   }
@@ -71,6 +74,16 @@ class RoleRules {
     return connected_ < record_.wait_count.actual || (kept != nullptr && kept->acknowledges.is_lowered());
   }
 
+  // A receiver that is cut off shows no error until its net timeout expires. It lacks the commits that wait.
+  // One whose applier is stopped cannot be restarted, which would show that.
+  void leave_out_stalled_replicas() {
+    connected_ = static_cast<std::uint32_t>(
+        std::ranges::count_if(replicas_, [](const Node* each) { return recovery::is_acknowledging(*each); }));
+    const auto received = [](const Node* each) { return each->instance()->primary_channel()->read_coordinates; };
+    const auto farthest = replicas_.empty() ? BinlogCoordinates() : received(std::ranges::max(replicas_, {}, received));
+    std::erase_if(replicas_, [&](const Node* each) { return received(each) < farthest; });
+  }
+
   [[nodiscard]] std::vector<InstanceKey> choose() const {
     const bool has_priorities = !policy_.probe->of(master_.key()).queries.semi_sync_priority.empty();
     std::vector<recovery::PossibleAcker> possible;
@@ -91,7 +104,7 @@ class RoleRules {
                .is_automatic = true});
   }
 
-  void enlist(const Node& replica) {
+  void enable_role(const Node& replica) {
     auto& repair = add(Kind::semi_sync_lowered, replica,
                        "it is needed as a semi-sync replica, and does not acknowledge transactions",
                        client_command("repair", replica.key()));
@@ -101,7 +114,7 @@ class RoleRules {
     };
   }
 
-  void dismiss(const Node& replica) {
+  void disable_role(const Node& replica) {
     auto& repair = add(Kind::semi_sync_replicas, replica,
                        "it is not needed as a semi-sync replica, and a failover might have to wait for it",
                        client_command("disable-semi-sync-replica", replica.key()));

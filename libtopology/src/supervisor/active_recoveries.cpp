@@ -107,6 +107,7 @@ bool ActiveRecoveries::has_just_recovered() const noexcept {
 
 void ActiveRecoveries::note_takeover(const Finding& master, const InstanceKey& successor) {
   promoted_[successor] = std::chrono::system_clock::now();
+  parts_.discovery.note_successor(master.cluster.id, successor);
   deposed_masters_->add_demoted(master.cluster.id, master.key, successor);
   latest_success_ = steady_clock::now();
   on_ended_();
@@ -125,6 +126,9 @@ void ActiveRecoveries::note_successor(const ClusterId& cluster, const InstanceKe
 void ActiveRecoveries::detach_lost_successors() {
   auto& discovery = parts_.discovery;
   for (const auto& old : deposed_masters_->all()) {
+    if (old.is_replaced) {  // its probe may have failed only after the recovery
+      discovery.note_deposed(old.key, old.successor);
+    }
     if (!old.was_master || !old.is_replaced || is_busy(old.cluster_id) || !parts_.monitor.is_dead(old.successor)) {
       continue;
     }
@@ -347,6 +351,9 @@ void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& re
     auto unread = report.epoch == 0 ? std::vector<InstanceKey>() : finding.replicas;
     std::erase_if(unread,
                   [&](const InstanceKey& each) { return answers(each) && std::ranges::count(silent, each) == 0; });
+    if (report.end == RecoveryEnd::no_successor && finding.facts.reachability == Reachability::lost) {
+      unread.push_back(finding.key);  // its next failure is a new one
+    }
     backoffs_[cluster] = {finding.cluster.id, kind_of(finding), report.epoch == 0 ? std::string() : report.uid,
                           std::move(unread)};
   }

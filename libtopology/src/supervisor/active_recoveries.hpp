@@ -59,7 +59,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   [[nodiscard]] std::string reason_not_to_replace(const InstanceKey& master) const;
   // An automatic recovery of the same kind in the same cluster has failed a short time ago.
   [[nodiscard]] bool is_resting(const Finding& finding) const;
-  // Ends a backoff if the last attempt has been acknowledged, is no longer blocked, or lacked a replica that is back.
+  // Ends a backoff if the last attempt has been acknowledged, is no longer blocked, or lacked a server that is back.
   [[nodiscard]] boost::asio::awaitable<void> end_backoffs();
   // Why MaxAutomaticRecoveries keeps it from beginning now; "" when it does not.
   [[nodiscard]] std::string reason_to_wait(const Finding& finding) const;
@@ -113,7 +113,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
     ClusterId cluster;
     RecoveredKind kind;
     std::string uid;                  // of the attempt that failed; "" when another recovery blocked it
-    std::vector<InstanceKey> unread;  // the return of one of these replicas ends it
+    std::vector<InstanceKey> unread;  // the return of one of these servers ends it
     SystemTime ended_at = std::chrono::system_clock::now();
   };
   std::map<std::string, Backoff> backoffs_;     // by the name that pace_ has for them

@@ -26,17 +26,8 @@ asio::awaitable<void> propose(OperationStore& store, Log log, std::vector<Comman
 
 }  // namespace
 
-void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, const Finding& finding,
-                    const recovery::RecoveryReport& report) {
-  if (!report.successful()) {
-    return;
-  }
-  if (report.successor) {
-    parts.discovery.discover_later(*report.successor);
-  }
-  for (const auto& follower : report.followers) {
-    parts.discovery.discover_later(follower);
-  }
+std::vector<Command> lost_downtimes(const SupervisorPolicy& policy, const Finding& finding,
+                                    const recovery::RecoveryReport& report) {
   auto lost = report.lost;
   if (kind_of(finding) == RecoveredKind::master) {
     lost.push_back(finding.key);
@@ -49,6 +40,22 @@ void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, 
     downtime.ends_at = now + (wanted.count() > 0 ? wanted : std::chrono::minutes(a_year));
     commands.emplace_back(BeginDowntime{std::move(downtime)});
   }
+  return commands;
+}
+
+void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, const Finding& finding,
+                    const recovery::RecoveryReport& report) {
+  if (!report.successful()) {
+    return;
+  }
+  if (report.successor) {
+    parts.discovery.discover_later(*report.successor);
+  }
+  for (const auto& follower : report.followers) {
+    parts.discovery.discover_later(follower);
+  }
+  auto commands =
+      kind_of(finding) == RecoveredKind::master ? std::vector<Command>() : lost_downtimes(policy, finding, report);
   if (!commands.empty()) {
     parts.tasks.spawn("downtime update", propose(parts.store, parts.log, std::move(commands)));
   }

@@ -7,8 +7,12 @@
 
 namespace topology::supervisor {
 
-// In the background. The old master and the replicas that were lost are downtimed as "lost-in-recovery", so that
-// nothing is recovered because of them. DeposedMasters keeps the old master from taking writes.
+// The old master and the replicas that were lost are downtimed as "lost-in-recovery", so that nothing is recovered
+// because of them. A failover stores these with its end, since the next leader finds the lost replicas by them.
+[[nodiscard]] std::vector<Command> lost_downtimes(const SupervisorPolicy& policy, const Finding& finding,
+                                                  const recovery::RecoveryReport& report);
+
+// In the background: probes the servers, and stores the downtimes of any other recovery.
 void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, const Finding& finding,
                     const recovery::RecoveryReport& report);
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "control/failed_commits.hpp"
+#include "core/error_numbers.hpp"
 #include "core/pause.hpp"
 #include "engine/write_terms.hpp"
 #include "policy/fleet_evidence.hpp"
@@ -420,7 +421,15 @@ asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
       co_await settle(Settlement::released, std::move(reason));
       co_return;
     }
-    co_await try_to_rejoin();
+    // Another attempt would not make the master reachable, and would hold up the repairs of the cluster.
+    const auto is_on_its_way = [this](const ReplicationChannel& channel) {
+      return channel.io_thread == ThreadState::other && channel.sql_thread == ThreadState::running &&
+             !proves_alive(channel.last_io_errno) && context_->discovery.resolved(channel.source) == master_.successor;
+    };
+    if (next_rejoin_ == steady_clock::time_point() || std::ranges::none_of(state->channels, is_on_its_way) ||
+        steady_clock::now() > next_rejoin_ + 3 * rejoin_interval) {
+      co_await try_to_rejoin();
+    }
     co_await pause(look_interval);
     deadline = steady_clock::now() + look_timeout;
     state = co_await control.read_state(deadline);

@@ -6,6 +6,7 @@
 #include "core/error_numbers.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
+#include "engine/restart_checks.hpp"
 #include "engine/write_terms.hpp"
 #include "policy/overdue_probe.hpp"
 #include "policy/own_settings.hpp"
@@ -63,6 +64,7 @@ struct MasterInspection::Master {
     return wait_on(timer);
   }
   Task read_events(mysql::ServerControl& control, steady_clock::duration interval);
+  Task read_data_mark(mysql::ServerControl& control, steady_clock::duration interval);
 
   InstanceKey key;
   ServerIdentity identity;
@@ -72,6 +74,8 @@ struct MasterInspection::Master {
   steady_clock::time_point next_events{};
   std::vector<std::string> lost_hosts;  // see hosts_of_lost_replicas()
   steady_clock::time_point next_disconnect{};
+  std::optional<recovery::DataMark> data_mark;  // from the present session
+  steady_clock::time_point next_data_mark{};
   bool has_write_term = false;
   bool lacks_privilege = false;
   bool is_retired = false;
@@ -90,6 +94,29 @@ MasterInspection::Task MasterInspection::Master::read_events(mysql::ServerContro
   }
   lacks_privilege = !found && found.error().code == Errc::access_denied;
   next_events = steady_clock::now() + (found ? interval : lacks_privilege ? 300s : 30s);
+}
+
+// The gtid_slave_pos of a master with a source moves on.
+MasterInspection::Task MasterInspection::Master::read_data_mark(mysql::ServerControl& control,
+                                                                steady_clock::duration interval) {
+  const auto deadline = steady_clock::now() + 2s;
+  const auto state = co_await control.read_state(deadline);
+  auto mark = co_await operations::read_data_mark(control, deadline);
+  if (mark && state && !state->read_only && state->channels.empty()) {
+    mark->process = state->started;
+    data_mark = std::move(*mark);
+  }
+  next_data_mark = steady_clock::now() + interval;
+}
+
+// Only when the master has failed or has been replaced, so that a healthy one causes no writes to the store.
+MasterInspection::Task MasterInspection::store_data_mark(Master& master) {
+  const auto mark = std::exchange(master.data_mark, std::nullopt);
+  master.next_data_mark = {};
+  if (mark && !is_stopped_) {
+    const std::function<void(MemberNote&)> change = [&](MemberNote& note) { note.data_mark = mark; };
+    [[maybe_unused]] const auto stored = co_await tools_.parts.amend(master.key, change);
+  }
 }
 
 // New masters are taken up a few at a time, so that a new leader's connections delay no failover.
@@ -120,11 +147,13 @@ void MasterInspection::watch(const Topology& topology) {
                                     [self = shared_from_this(), master = added->second] { return run(self, master); });
     }
   }
-  stop();
-  masters_ = std::move(wanted);
+  for (const auto& [key, master] : std::exchange(masters_, std::move(wanted))) {
+    master->retire();
+  }
 }
 
 void MasterInspection::stop() {
+  is_stopped_ = true;
   for (const auto& [key, master] : std::exchange(masters_, {})) {
     master->retire();
   }
@@ -140,6 +169,9 @@ MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> s
     const auto control = co_await mysql::ServerControl::connect(self->executor_, std::move(connect), deadline);
     if (control) {
       co_await self->inspect(*master, **control);
+    }
+    if (control && (master->is_retired || !(*control)->is_alive())) {
+      co_await self->store_data_mark(*master);
     }
     const auto backoff = control && (*control)->is_alive() ? 0s : 3s;
     co_await master->pause(backoff);
@@ -219,6 +251,9 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
         std::max({1000ms, tools_.policy.detection.ping_interval, static_cast<int>(masters_.size()) * 4ms});
     if (!is_suspicious && !master.lacks_privilege && steady_clock::now() >= master.next_events) {
       co_await master.read_events(control, 2 * usual);
+    }
+    if (!is_suspicious && control.version().is_mariadb() && steady_clock::now() >= master.next_data_mark) {
+      co_await master.read_data_mark(control, 10 * usual);
     }
     if (master.has_write_term) {
       co_await check_flushing(master, control);

@@ -34,6 +34,7 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
   static Task run(std::shared_ptr<MasterInspection> self, std::shared_ptr<Master> master);
   Task inspect(Master& master, mysql::ServerControl& control);
   Task check_flushing(Master& master, mysql::ServerControl& control);
+  Task store_data_mark(Master& master);
   Task disconnect_lost_replicas(Master& master, mysql::ServerControl& control);
 
   boost::asio::any_io_executor executor_;
@@ -41,6 +42,7 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
   std::function<void()> on_stall_;
   Turnstile routine_{executor_, 2};
   std::map<InstanceKey, std::shared_ptr<Master>> masters_;
+  bool is_stopped_ = false;
 };
 
 }  // namespace topology::supervisor

@@ -27,7 +27,8 @@ Result<const PlannedOperations::Job*> PlannedOperations::find_blocker(const Job&
   for (const auto& other : jobs_) {
     const bool is_open_takeover = other->stage == Job::Stage::interrupted && other->is_takeover() &&
                                   !job.request.allows(Refusal::interrupted_takeover) &&
-                                  job.row.kind != operations::Kind::start;
+                                  job.row.kind != operations::Kind::start &&
+                                  !(other->awaits_servers && job.row.kind == operations::Kind::repair);
     const bool is_running = other->stage == Job::Stage::running;
     const bool is_in_way = passes_interrupted ? is_running && (!other->is_revoked() || other->is_rebuild())
                                               : is_running || is_open_takeover;
@@ -38,6 +39,11 @@ Result<const PlannedOperations::Job*> PlannedOperations::find_blocker(const Job&
     if (!is_in_way || passes_rebuild || !other->locks.conflicts_with(job.locks) ||
         (hook && hook->admits(job.request, job.asked_at))) {
       continue;
+    }
+    if (is_running && other->is_takeover() && makes_writable(job.row) && !hook && !other->has_returned) {
+      return refusal(Refusal::busy,
+                     "{} of {} is running, after which {} could be a second writer; check the cluster with status",
+                     other->request.operation, other->request.instance, job.request.instance);
     }
     if (hook && job.asked_at >= hook->since && hook->moment <= HookMoment::pre_failover) {
       return refusal(Refusal::busy, "{} is not allowed while {} of {} runs its {}; try again when it has ended",

@@ -48,8 +48,9 @@ struct PlannedOperations::Job {
   std::list<std::weak_ptr<Job>> admitted;  // the operations that have begun on its servers during that hook
   bool is_outdated = false;                // by such an operation, before its own first change
   OperationResult result;
-  bool supersedes = false;    // interrupted operations on its servers, from its first change on
-  bool has_returned = false;  // it changes no server any more
+  bool awaits_servers = false;  // it is interrupted, and all that is left to do is on servers that do not answer
+  bool supersedes = false;      // interrupted operations on its servers, from its first change on
+  bool has_returned = false;    // it changes no server any more
   bool has_ended = false;
   boost::asio::steady_timer ended;
 };

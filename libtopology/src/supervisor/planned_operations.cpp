@@ -8,6 +8,7 @@
 #include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
 #include "policy/contenders.hpp"
+#include "policy/overdue_probe.hpp"
 #include "supervisor/last_master.hpp"
 #include "supervisor/planned_job.hpp"
 #include "supervisor/takeover_record.hpp"
@@ -61,6 +62,24 @@ asio::awaitable<std::vector<std::string>> await_discovery(Discovery& discovery, 
     }
   }
   co_return warnings;
+}
+
+// See Job::awaits_servers. A further attempt would only hold up the rest of the cluster. Has the servers probed again.
+bool awaits_servers(const StoredOperation& operation, const RecoveryTools& tools) {
+  const auto summary = operations::summarize(operation.journal);
+  const auto is_unreachable = [&](const InstanceKey& server) {
+    const auto seen = tools.parts.discovery.observation(server);
+    return seen && (is_overdue(*seen, tools.policy.analysis.view.poll_interval, std::chrono::system_clock::now()) ||
+                    (!seen->check.last_check_valid && seen->check.last_checked != SystemTime() &&
+                     !seen->check.partial_success));
+  };
+  if (!summary || summary->successor || !std::ranges::all_of(summary->servers, is_unreachable)) {
+    return false;
+  }
+  for (const auto& server : summary->servers) {
+    tools.parts.discovery.discover_later(server);
+  }
+  return true;
 }
 
 }  // namespace
@@ -353,6 +372,8 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
   }
   const auto jobs = jobs_;
   for (const auto& job : jobs) {
+    job->awaits_servers =
+        job->stage == Job::Stage::interrupted && job->has_ended && awaits_servers(job->stored, tools_);
     if (job->stage != Job::Stage::interrupted || steady_clock::now() < job->retry_at) {
       continue;
     }
@@ -374,6 +395,8 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
       co_await abandon(job, "its cluster has been recovered since");
     } else if (stored_now() > job->stored.begun_at + 1h && job->has_ended) {
       co_await abandon(job, "it could not be ended within an hour");
+    } else if (job->awaits_servers) {
+      job->retry_at = steady_clock::now() + 1s;
     } else if (!is_in_use) {
       // A new job, since the lease of this one may have been revoked.
       const auto again = std::make_shared<Job>(executor_, store, job->request);
@@ -390,7 +413,8 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
 bool PlannedOperations::holds(const ClusterId& cluster) const {
   return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
     return job->locks.clusters.contains(cluster) && !job->is_rebuild() &&
-           (job->stage == Job::Stage::running || (job->stage == Job::Stage::interrupted && job->is_takeover()));
+           (job->stage == Job::Stage::running ||
+            (job->stage == Job::Stage::interrupted && job->is_takeover() && !job->awaits_servers));
   });
 }
 

@@ -3,6 +3,7 @@
 
 #include "core/pause.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
@@ -218,6 +219,41 @@ void RecordKeeper::note_servers(const Topology& topology, std::span<const Server
   }
 }
 
+void RecordKeeper::begin_interruption(const ReplicaProcess& replica) {
+  if (auto* const found = record_with_term(replica.key);
+      found != nullptr && found->second.last_writer() != replica.key) {
+    found->second.end_interruption(replica.key);
+    found->second.interrupted.push_back(replica);
+    auto& time = (*parts_.operated_at)[replica.key];
+    time = std::max(time, std::chrono::system_clock::now());
+    parts_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), found->first));
+  }
+}
+
+void RecordKeeper::end_interruption(const InstanceKey& replica) {
+  if (auto* const found = record_with_term(replica); found != nullptr && found->second.end_interruption(replica)) {
+    parts_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), found->first));
+  }
+}
+
+std::uint32_t RecordKeeper::count_possible_ackers(const InstanceKey& server) const {
+  const auto topology = parts_.discovery.topology();
+  const auto index = topology->find(server);
+  if (!index || topology->node(*index).instance() == nullptr) {
+    return 0;
+  }
+  std::vector<recovery::PossibleAcker> possible;
+  for (const auto replica : topology->node(*index).replicas) {
+    const auto& node = topology->node(replica);
+    if (node.observation->check.last_check_valid && !node.is_co_master && is_replicating(*node.instance()) &&
+        may_enlist(node.key())) {
+      possible.push_back({node.observation->instance});
+    }
+  }
+  return static_cast<std::uint32_t>(
+      recovery::choose_ackers(possible, *topology->node(*index).instance(), possible.size()).size());
+}
+
 bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const {
   const auto found = admitted_at_.find(replica);
   return found != admitted_at_.end() && found->second >= time;
@@ -232,6 +268,10 @@ bool RecordKeeper::may_enlist(const InstanceKey& replica) const {
 
 std::optional<std::chrono::sys_seconds> RecordKeeper::unflushed_process(const InstanceKey& server) const {
   return note_on(notes_, server).unflushed_process;
+}
+
+std::optional<recovery::DataMark> RecordKeeper::data_mark(const InstanceKey& server) const {
+  return note_on(notes_, server).data_mark;
 }
 
 std::shared_ptr<const Instance> RecordKeeper::last_probe(const InstanceKey& server) const {

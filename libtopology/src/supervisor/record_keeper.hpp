@@ -32,8 +32,12 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
 
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;
   [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
+  void begin_interruption(const ReplicaProcess& replica) override;
+  void end_interruption(const InstanceKey& replica) override;
+  [[nodiscard]] std::uint32_t count_possible_ackers(const InstanceKey& server) const override;
   [[nodiscard]] bool may_enlist(const InstanceKey& replica) const override;
   [[nodiscard]] std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const override;
+  [[nodiscard]] std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const override;
   [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;
 
  private:

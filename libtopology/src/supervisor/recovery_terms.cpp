@@ -5,6 +5,7 @@
 
 #include "policy/fleet_evidence.hpp"
 #include "policy/own_settings.hpp"
+#include "supervisor/aftermath.hpp"
 #include "topology/recovery/journal.hpp"
 
 namespace topology::supervisor {
@@ -53,12 +54,18 @@ HookPort hooks_of(const RecoveryOrder& order, const RecoveryTools& tools) {
   return order.without_hooks ? HookPort() : tools.parts.hooks;
 }
 
-std::vector<Command> record_successor(const RecoveryParts& parts, const ClusterId& cluster, bool keeps_ring,
+std::vector<Command> record_successor(const RecoveryTools& tools, const Finding& finding, const RecoveryOrder& order,
                                       const RecoveryReport& report) {
-  std::vector<Command> commands;
+  const auto& parts = tools.parts;
+  const auto& cluster = finding.cluster.id;
+  const bool keeps_ring = order.is_takeover() && finding.facts.is_co_master;
+  auto commands = order.is_takeover() ? std::vector<Command>() : lost_downtimes(tools.policy, finding, report);
   if (const auto found = parts.records->find(cluster); found != parts.records->end() && found->second.has_settings()) {
     auto& record = found->second;
     record = with_successor(std::move(record), *report.successor);
+    if (record.has_term() && !order.is_takeover()) {  // a takeover may follow before the successor is probed
+      record.wait_count.actual = record.holders.wait_count;
+    }
     record.has_former_source = !keeps_ring && std::ranges::any_of(report.steps, [](const recovery::StepReport& each) {
       return each.step == recovery::Step::forget_source && each.failed;
     });
@@ -108,10 +115,7 @@ JournalTerms journal_terms(const Finding& finding, const RecoveryRun& run, const
   terms.blocks_since = terms.detection.detected_at -
                        recovery_block_of(finding.cluster.id, *tools.parts.discovery.topology(), tools.policy);
   terms.has_post_hooks = has_post_hooks(hooks_of(order, tools), kind_of(finding));
-  terms.on_replaced = [&parts = tools.parts, cluster = finding.cluster.id,
-                       keeps_ring = order.is_takeover() && finding.facts.is_co_master](const RecoveryReport& report) {
-    return record_successor(parts, cluster, keeps_ring, report);
-  };
+  terms.on_replaced = std::bind_front(record_successor, tools, finding, order);
   terms.log = tools.parts.log;
   if (order.is_takeover()) {
     terms.has_post_hooks = terms.has_post_hooks || tools.parts.hooks.has_commands(HookMoment::post_graceful_takeover);

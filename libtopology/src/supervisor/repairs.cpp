@@ -3,7 +3,9 @@
 
 #include "core/server_start.hpp"
 #include "policy/holder_relay_logs.hpp"
+#include "policy/interrupted_replicas.hpp"
 #include "policy/members.hpp"
+#include "policy/overdue_probe.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovery_order.hpp"
 #include "policy/role_rules.hpp"
@@ -51,7 +53,8 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
   }
   auto record = records_[cluster.id];
   const auto is_promoting_it = [&](const auto& each) {
-    return each.second.successor == master->key() && is_busy(each.first);
+    return each.second.successor == master->key() &&
+           (is_busy(each.first) || (each.second.has_term() && !record.has_term()));
   };
   if (record.master != master->key() && std::ranges::any_of(records_, is_promoting_it)) {
     co_return;
@@ -102,21 +105,32 @@ Repairs::Task Repairs::follow(const Cluster& cluster, const Topology& topology) 
   }
 }
 
+// After a failure or an election just after a promotion, the topology may leave the cluster's id with the old master.
+void Repairs::keep_id_with_writer(const ClusterId& cluster, const FleetView& view) {
+  const auto& record = view.record_of(cluster);
+  const auto& topology = *view.topology;
+  const auto index = record.has_term() ? topology.find(record.last_writer()) : std::nullopt;
+  const auto* const writer = index ? &topology.node(*index) : nullptr;
+  if (writer == nullptr || writer->master || view.record_of(topology.cluster_of(*writer).id).has_term() ||
+      (!writer->observation->check.last_check_valid && writer->replicas.empty())) {
+    return;
+  }
+  const auto clusters = topology.clusters();
+  const auto holder = std::ranges::find(clusters, cluster, &Cluster::id);
+  if (record.successor || (holder != clusters.end() && active_->may_be_deposed(topology.node(holder->root).key()))) {
+    tools_.parts.discovery.note_successor(cluster, writer->key());
+  }
+}
+
 void Repairs::check_holders(const FleetView& view) {
   for (auto& [server, time] : *tools_.parts.operated_at) {  // the clock may have been set back
     time = time == SystemTime::max() ? time : std::min(time, view.now);
   }
   const auto earlier = std::exchange(checked_topology_, view.topology);
   for (auto& [cluster, record] : records_) {
-    // A writer that failed just after its promotion may return as a cluster of its own.
-    const auto writer = record.has_term() && record.successor && !is_busy(cluster)
-                            ? view.topology->find(*record.successor)
-                            : std::nullopt;
-    if (const auto* const node = writer ? &view.topology->node(*writer) : nullptr;
-        node != nullptr && node->observation->check.last_check_valid && !node->master &&
-        view.topology->cluster_of(*node).id != cluster &&
-        !view.record_of(view.topology->cluster_of(*node).id).has_term()) {
-      tools_.parts.discovery.note_successor(cluster, node->key());
+    if (!is_busy(cluster)) {
+      keep_id_with_writer(cluster, view);
+      follow_interrupted_replicas(record, view);
     }
     if (record.holders.wait_count == 0) {
       continue;
@@ -157,7 +171,8 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
     co_await self->follow(cluster, *view.topology);
     for (auto& repair : self->find(cluster, view)) {
       // An unfinished promotion, perhaps of an earlier leader.
-      if (repair.changes && serving_master(*view.topology, cluster) == nullptr) {
+      if (repair.changes && repair.point.kind == ReadinessPoint::Kind::lost_history &&
+          serving_master(*view.topology, cluster) == nullptr) {
         self->tools_.parts.discovery.note_successor(cluster.id, repair.point.instance);
       }
       if (repair.is_automatic && repair.changes && (repair.is_essential || !is_paused(cluster, self->tools_.policy))) {
@@ -187,6 +202,14 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
 // ---- Findings ------------------------------------------------------------------------------------------------------
 
 std::vector<Repair> Repairs::find(const Cluster& cluster, const FleetView& view) const {
+  auto repairs = find_around_master(cluster, view);
+  if (!active_->is_busy(cluster.id) && !operations_->holds(cluster.id)) {
+    std::ranges::move(start_interrupted_replicas(view.record_of(cluster.id), view), std::back_inserter(repairs));
+  }
+  return repairs;
+}
+
+std::vector<Repair> Repairs::find_around_master(const Cluster& cluster, const FleetView& view) const {
   if (auto repairs = remove_former_source(cluster, view); !repairs.empty()) {
     return repairs;
   }
@@ -259,6 +282,10 @@ void Repairs::consider(const Cluster& cluster, const FleetView& view, Repair rep
   if (now < attempts.found_at + repair.delay || now < attempts.next || is_busy(cluster.id) ||
       repairing_.size() >= most_parallel_repairs) {
     return;
+  }
+  if (const auto seen = tools_.parts.discovery.observation(repair.point.instance);
+      seen && !repair.lowers_role && is_overdue(*seen, tools_.policy.analysis.view.poll_interval, view.now)) {
+    return;  // the attempt would time out, and hold up the cluster meanwhile
   }
   attempts.backoff = std::clamp<Clock::duration>(2 * attempts.backoff, first_backoff,
                                                  repair.is_essential ? 2 * first_backoff : longest_backoff);
@@ -357,6 +384,9 @@ asio::awaitable<OperationResult> Repairs::run(operations::Request request) {
 
 void Repairs::note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events) {
   using operations::Kind;
+  if (operations::find_operation(request.operation)->kind == Kind::stop) {
+    keeper_->end_interruption(request.instance);
+  }
   const auto found = records_.find(cluster);
   if (found == records_.end()) {
     return;

@@ -49,6 +49,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
 
   static Task check(std::shared_ptr<Repairs> self);
   Task follow(const Cluster& cluster, const Topology& topology);
+  void keep_id_with_writer(const ClusterId& cluster, const FleetView& view);
   void check_holders(const FleetView& view);
   void record_members(const InstanceKey& server);
   void consider(const Cluster& cluster, const FleetView& view, Repair repair);
@@ -56,6 +57,7 @@ class Repairs : public std::enable_shared_from_this<Repairs> {
   void note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events);
   [[nodiscard]] bool is_busy(const ClusterId& cluster) const;
   [[nodiscard]] std::vector<Repair> find(const Cluster& cluster, const FleetView& view) const;
+  [[nodiscard]] std::vector<Repair> find_around_master(const Cluster& cluster, const FleetView& view) const;
 
   std::shared_ptr<ActiveRecoveries> active_;
   std::shared_ptr<PlannedOperations> operations_;

@@ -5,6 +5,7 @@
 
 #include "core/error_numbers.hpp"
 #include "policy/commit_watch.hpp"
+#include "policy/overdue_probe.hpp"
 #include "policy/own_settings.hpp"
 
 namespace topology::supervisor {
@@ -78,6 +79,10 @@ void StalledMasters::follow(Episode& episode, const Node& master, const FleetVie
       maintenance_of(*view.annotations, master.key(), view.now) == nullptr && !active_->may_be_deposed(master.key());
   const bool is_busy = active_->is_busy(cluster.id) || operations_->holds(cluster.id);
   auto ready = is_managed ? ready_replicas(master, view) : std::vector<const Node*>();
+  std::erase_if(ready, [&](const Node* each) {
+    const auto seen = tools_.parts.discovery.observation(each->key());
+    return seen && is_overdue(*seen, policy.analysis.view.poll_interval, view.now);
+  });
   // A master that may write alone is not replaced by replicas that cannot connect to it.
   if (episode.releases > 1 && policy.analysis.settings_of(cluster).write_alone_after.count() > 0) {
     std::erase_if(ready, [](const Node* each) { return !each->instance()->primary_channel()->is_replicating(); });
@@ -94,7 +99,8 @@ void StalledMasters::follow(Episode& episode, const Node& master, const FleetVie
   const auto idle_for = now - episode.idle_since - policy.analysis.view.poll_interval;
   episode.is_stuck = !is_short && episode.releases > 0 && idle_for >= policy.analysis.stuck_master_timeout;
   if (!is_short && !is_busy && idle_for.count() > 0 && now >= episode.next_release) {
-    episode.next_release = now + std::chrono::seconds(episode.is_stuck ? 30 : 3);
+    // Once each receiver has been restarted, a slow login gets its time.
+    episode.next_release = now + std::chrono::seconds(episode.is_stuck ? 30 : episode.releases < ready.size() ? 3 : 12);
     auto request = release_request(*ready[episode.releases % ready.size()], episode.releases);
     ++episode.releases;
     tools_.parts.tasks.spawn("release of a master",

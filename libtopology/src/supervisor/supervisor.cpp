@@ -107,8 +107,8 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
   evidence.successors = active_->deposed().successors(*now.topology);
   for (const auto& cluster : now.topology->clusters()) {  // one that may write alone needs no replica either
     const auto& record = now.record_of(cluster.id);
-    if (record.has_term() &&
-        (record.successor || policy_.analysis.settings_of(cluster).write_alone_after.count() > 0)) {
+    if (record.has_term() && (record.successor || (record.holders.wait_count == 0 && record.wait_count.wanted > 0) ||
+                              policy_.analysis.settings_of(cluster).write_alone_after.count() > 0)) {
       evidence.successors.insert(record.last_writer());
     }
   }

@@ -11,7 +11,8 @@ namespace asio = boost::asio;
 
 namespace {
 
-Finding takeover_finding(const InstanceKey& master, const Topology& topology, const RecoveryTools& tools) {
+Finding takeover_finding(const InstanceKey& master, const Topology& topology, const RecoveryTools& tools,
+                         const std::string& operation_journal) {
   const auto& policy = tools.policy.analysis;
   Finding finding;
   finding.key = master;
@@ -32,6 +33,10 @@ Finding takeover_finding(const InstanceKey& master, const Topology& topology, co
     for (const auto replica : topology.node(*index).replicas) {
       finding.replicas.push_back(topology.node(replica).key());
     }
+  }
+  // Halfway through a takeover, any two servers may replicate from each other.
+  if (const auto saved = operations::decode_journal(operation_journal); saved && saved->takeover) {
+    finding.facts.is_co_master = saved->takeover->keeps_ring;
   }
   return finding;
 }
@@ -70,7 +75,7 @@ TakeoverRecord::TakeoverRecord(ActiveRecoveries& active, const operations::Reque
       operation_journal_(operation_journal),
       tools_(active.tools()),
       before_(tools_.parts.discovery.topology()),
-      finding_(takeover_finding(request.instance, *before_, tools_)),
+      finding_(takeover_finding(request.instance, *before_, tools_, operation_journal)),
       run_{.order = {.command = request.operation,
                      .candidate = request.destination,
                      .force = request.force,

@@ -48,7 +48,7 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
       connected == term.holders.replicas.size() && (clients == connected || term.holders.wait_count == 0);
   const auto now = operations::Clock::now();
   if (now >= not_before_[cluster] && (!is_whole || recovery::next(term, guess).value() != term)) {
-    not_before_[cluster] = operations::Clock::time_point::max();
+    not_before_[cluster] = now + 2500ms;  // it may wait for a replica that has just gone silent
     parts_.tasks.spawn("review of a write term", review(shared_from_this(), cluster, std::move(replicas)));
   }
 }

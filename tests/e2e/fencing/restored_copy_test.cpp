@@ -33,20 +33,27 @@ struct Shop : e2e::SupervisedCluster {
     REQUIRE(catches_up(2, 1 - master));
   }
 
-  // From server 1. Returns the position of the backup.
-  std::string restore(std::size_t number) {
-    const auto* const script =
-        "cd $1 && mv data old && "
-        "mariadb-backup --defaults-file=$0/my.cnf --socket=$0/mysqld.sock --user=root --backup --target-dir=$1/data && "
-        "mariadb-backup --no-defaults --prepare --target-dir=$1/data && mv old/binlog.* data && "
-        "printf %s $(cut -f3 data/*_binlog_info)";
-    const auto backup = e2e::run({{"/bin/sh", "-c", script, (*this)[1].directory(), (*this)[number].directory()},
-                                  {{"MYSQL_PWD", sandbox::root_account().password}},
-                                  60s});
-    INFO(backup.errors);
-    REQUIRE(backup.exit_status == 0);
+  // Returns the output of a script that gets the directories of both servers.
+  std::string run_script(const char* script, std::size_t donor, std::size_t number) {
+    const auto ran = e2e::run({{"/bin/sh", "-c", script, (*this)[donor].directory(), (*this)[number].directory()},
+                               {{"MYSQL_PWD", sandbox::root_account().password}},
+                               60s});
+    INFO(ran.errors);
+    REQUIRE(ran.exit_status == 0);
+    return ran.output;
+  }
+
+  // For a later restore() of server `number`. Returns the position of the backup.
+  std::string back_up(std::size_t donor, std::size_t number) {
+    return run_script(
+        "mariadb-backup --defaults-file=$0/my.cnf --socket=$0/mysqld.sock --user=root --backup --target-dir=$1/new && "
+        "mariadb-backup --no-defaults --prepare --target-dir=$1/new && printf %s $(cut -f3 $1/new/*_binlog_info)",
+        donor, number);
+  }
+
+  void restore(std::size_t number) {
+    run_script("cd $1 && mv data old && mv new data && mv old/binlog.* data", number, number);
     cluster().start(number);
-    return backup.output;
   }
 };
 
@@ -57,7 +64,8 @@ TEST_CASE("a copy beside old binary logs is attached only when its position has 
   shop.crash(0);
   if (host == 2) shop[host].stop();
   shop[1].execute("UPDATE app.balance SET amount = amount + 10");
-  const auto position = shop.restore(host);
+  const auto position = shop.back_up(1, host);
+  shop.restore(host);
   shop[1].execute("UPDATE app.balance SET amount = amount + 1");
   const auto is_attached = [&] { return !sandbox::replication_status(shop[host]).empty(); };
   const auto attach = [&] { return shop.order("attach-replica", {host, 1}); };
@@ -72,6 +80,35 @@ TEST_CASE("a copy beside old binary logs is attached only when its position has 
   }
   REQUIRE(shop.catches_up(host, 1));
   CHECK(shop[host].query("SELECT amount FROM app.balance").scalar() == "111");
+}
+
+TEST_CASE("an old master that is restored from an earlier backup beside its own logs does not rejoin") {
+  const std::size_t donor = GENERATE(0U, 2U);
+  CAPTURE(donor);
+  Shop shop;
+  const auto position = shop.back_up(donor, 0);
+  shop[0].execute("SET GLOBAL log_output = 'TABLE'");
+  shop[0].execute("UPDATE app.balance SET amount = amount + 10");
+  shop[0].execute("CREATE TABLE app.filler SELECT seq FROM app.seq_1_to_5000");
+  shop[0].execute("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
+  shop[0].execute("SET GLOBAL general_log = 1");
+  const auto has_been_inspected = [&] {
+    return shop[0].query("SELECT COUNT(*) FROM mysql.general_log WHERE argument LIKE 'SHOW%lsn_flushed%'").scalar() !=
+           "0";
+  };
+  REQUIRE(support::wait_until(has_been_inspected, 30s));
+  for (const std::size_t each : {1U, 2U}) REQUIRE(shop.catches_up(each, 0));
+  shop.crash(0);
+  shop.restore(0);
+  const auto is_attached = [&] { return !sandbox::replication_status(shop[0]).empty(); };
+  REQUIRE(support::wait_until(
+      [&] { return e2e::contains(shop.server().log(), "seems to be restored") || is_attached(); }, 30s));
+  REQUIRE_FALSE(is_attached());
+  CHECK(e2e::contains(shop.order("attach-replica", {0, 1}), "seems to be restored"));
+  shop[0].execute("RESET MASTER");
+  shop[0].execute("SET GLOBAL gtid_slave_pos = '" + position + "'");
+  REQUIRE(shop.catches_up(0, 1));
+  CHECK(shop[0].query("SELECT amount FROM app.balance").scalar() == "110");
 }
 
 TEST_CASE("a crashed master that has written nothing since its promotion rejoins") {

@@ -128,6 +128,7 @@ const Variables system_variables{
 
 const Variables status_variables{
     {"Uptime", "=", uptime},
+    {"", "Innodb_lsn_flushed", [](const Call& call) { return std::to_string(call.server.flushed * 1000); }},
     {"Rpl_semi_sync_source_status", "Rpl_semi_sync_master_status",
      [](const Call& call) { return on_or_off(call.process.settings.semi_sync_source != 0); }},
     {"Rpl_semi_sync_source_clients", "Rpl_semi_sync_master_clients",

@@ -257,6 +257,9 @@ asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
   const auto own = successor_->contender().semi_sync_replicas;
   const bool is_serving = !promoted_.state.read_only && promoted_.state.semi_sync.master_status;
   ackers += is_serving ? own : std::min(own, promoted_.state.semi_sync.master_clients);
+  if (ackers == 0 && is_final()) {  // commits wait until a repair has enabled their role
+    ackers = options_.write_terms->count_possible_ackers(successor_->key());
+  }
   if (has_lost_only_its_standby(lost_, promoted_.state)) {
     co_await keep_semi_sync(ackers);
     co_return;
@@ -314,7 +317,8 @@ asio::awaitable<void> Succession::match_semi_sync_to_followers() {
                                    : replica->is_busy() && is_listed(*replica);
   });
   const auto count = static_cast<std::uint32_t>(ackers);
-  if (count < ackers_ && is_writer()) {  // a lower count on record would keep a lost successor from being replaced
+  // A lower count on record would keep a lost successor from being replaced.
+  if ((!ackers_ || count < *ackers_) && is_writer()) {
     co_await successor_->refresh();
     if (!successor_->is_usable() || successor_->server().has_restarted()) {
       co_return;

@@ -35,6 +35,14 @@ boost::asio::awaitable<void> Succession::read_slow_replica(ReplicaSession& repli
 
 // False when the recovery must end.
 boost::asio::awaitable<bool> Succession::read_slow_replicas() {
+  // A replica that has answered the detector earlier may have failed since.
+  if (RecoveryContext::Clock::now() - looked_at_ > std::chrono::seconds(1) &&
+      std::ranges::any_of(replicas_.all(), [this](const auto& each) { return is_slow(*each); })) {
+    co_await look_again();
+  }
+  if (!is_dead_) {
+    co_return false;
+  }
   std::vector<Task> tasks;
   for (const auto& replica : replicas_.all()) {
     if (is_slow(*replica)) {

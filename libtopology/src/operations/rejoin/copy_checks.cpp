@@ -6,6 +6,7 @@
 #include "control/control_statements.hpp"
 #include "control/copy_questions.hpp"
 #include "control/privileges.hpp"
+#include "engine/restart_checks.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::operations {
@@ -135,7 +136,8 @@ Done check_position(const Operation& operation, Server& server, const Server& so
   }
   const bool is_old_master = operation.row->kind == Kind::rejoin && operation.row->variant == Variant::plain;
   // A cluster may have failed over before its first transaction; find_obstacle() checks that.
-  bool is_known = judged == proved || (is_old_master && positions.server.empty());
+  bool is_known = judged == proved || (judged == at_promotion && has_run_since_it_was_master(operation, server)) ||
+                  (is_old_master && positions.server.empty());
   if (!is_known && is_old_master && judged == at_promotion) {
     is_known = co_await is_idle_master(operation, server, positions.server);
   }

@@ -2,7 +2,7 @@
 #include "topology/recovery/rejoin.hpp"
 
 #include "engine/acknowledgements.hpp"
-#include "engine/reopening.hpp"
+#include "engine/restart_checks.hpp"
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
 #include "operations/accounts.hpp"
@@ -222,8 +222,9 @@ Done rejoin(Operation& operation, Server& old_master) {
     report.message = format("{} replicates from {} already", old_master.key(), new_master.key());
     co_return done;
   }
-  if (operation.row->variant == Variant::plain && !operation.request.force) {
-    const auto crash = co_await describe_unflushed_crash(operation, old_master);
+  if (!operation.request.force &&
+      (operation.row->variant == Variant::plain || !old_master.state.binlog_state.empty())) {
+    const auto crash = co_await describe_doubtful_restart(operation, old_master);
     if (!crash.empty()) {
       co_return refusal("{} {}; rebuild it, or compare its data and use --force", old_master.key(), crash);
     }

@@ -1,0 +1,90 @@
+// Compares the server with what the cluster's record has noted of its former process.
+#include "engine/restart_checks.hpp"
+
+#include "core/format.hpp"
+#include "core/server_start.hpp"
+#include "engine/write_terms.hpp"
+#include "recovery/assessment.hpp"
+
+namespace topology::operations {
+namespace {
+
+// A shutdown ends the binary log with a Stop event (tried on MariaDB 10.11 and MySQL 8.4).
+boost::asio::awaitable<bool> was_shut_down(Server& server) {
+  constexpr std::uint64_t stop_event_bytes = 23;  // with its checksum
+  const std::string listing = "SHOW BINARY LOGS";
+  const auto files = co_await server.ask(&mysql::ServerControl::select, listing, listing);
+  // Each start begins a new file. The process that logged the last transaction decides.
+  for (auto at = files ? files->size() : 0; at-- > 0;) {
+    const std::string name(files->row(at).text("Log_name"));
+    const auto size = files->row(at).number<std::uint64_t>("File_size").value_or(stop_event_bytes);
+    const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, name);
+    if (!before || !before->contains(recovery::logged_by(server.state)) || at == 0) {
+      const mysql::LogRange end{{name, size - stop_event_bytes}, "", 1};
+      const auto last = co_await server.ask(&mysql::ServerControl::read_log_events, end);
+      co_return last && !last->empty() && last->front().type == "Stop";
+    }
+  }
+  co_return false;
+}
+
+std::optional<recovery::DataMark> last_data_mark(const Operation& operation, const Server& server) {
+  const auto& terms = operation.options.write_terms;
+  return terms && server.state.version.is_mariadb() ? terms->data_mark(server.key()) : std::nullopt;
+}
+
+boost::asio::awaitable<std::string> describe_restore(Operation& operation, Server& server) {
+  const auto last = last_data_mark(operation, server);
+  if (!last || has_run_since_it_was_master(operation, server)) {
+    co_return std::string();
+  }
+  const auto turn = co_await server.take_turn();
+  auto now = turn ? Result<recovery::DataMark>() : turn.error();
+  if (turn) {
+    const auto deadline = Clock::now() + operation.options.statement_timeout;
+    now = co_await read_data_mark(**turn, deadline);
+  }
+  if (!now) {
+    co_return format("has restarted, and its data cannot be checked ({})", text_of(now.error()));
+  }
+  now->process = server.state.started;
+  const auto change = recovery::describe_replaced_data(server.state, *last, *now);
+  co_return change.empty() ? change
+                           : format("seems to be restored from a backup beside its old binary logs: {}", change);
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerControl& server,
+                                                                  mysql::Deadline deadline) {
+  const auto text = co_await server.read_variable("gtid_slave_pos", deadline);
+  const std::string question = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Innodb_lsn_flushed')";
+  const auto status = co_await server.select(question, question, deadline);
+  const auto position = text ? TransactionSet::parse(Flavour::mariadb, *text) : text.error();
+  if (!status || !position) {
+    co_return status ? position.error() : status.error();
+  }
+  const auto lsn = status->empty() ? std::nullopt : status->row(0).number<std::uint64_t>("Value");
+  co_return recovery::DataMark{{}, lsn.value_or(0), *position};
+}
+
+bool has_run_since_it_was_master(const Operation& operation, const Server& server) {
+  const auto last = last_data_mark(operation, server);
+  return last && is_same_start(last->process, server.state.started);
+}
+
+boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server) {
+  const auto& terms = operation.options.write_terms;
+  const auto process = term_of(operation, server) ? terms->unflushed_process(server.key()) : std::nullopt;
+  if (process && !is_same_start(*process, server.state.started)) {
+    const bool is_flushed = co_await was_shut_down(server);
+    if (!is_flushed) {
+      co_return "has crashed while innodb_flush_log_at_trx_commit or sync_binlog was not 1, so it may lack "
+                "acknowledged commits";
+    }
+  }
+  auto restore = co_await describe_restore(operation, server);
+  co_return restore;
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,19 @@
+// Checks that a former master has kept its data through a restart.
+#pragma once
+
+#include "engine/operation.hpp"
+#include "recovery/data_mark.hpp"
+
+namespace topology::operations {
+
+// MariaDB only. The caller sets DataMark::process. Errors: those of the session.
+[[nodiscard]] boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerControl& server,
+                                                                                mysql::Deadline deadline);
+
+// The server's present process has been seen as a master.
+[[nodiscard]] bool has_run_since_it_was_master(const Operation& operation, const Server& server);
+
+// Why the tables and the binary log of a former master may disagree; "" if they do not.
+[[nodiscard]] boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server);
+
+}  // namespace topology::operations

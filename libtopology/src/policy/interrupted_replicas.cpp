@@ -1,0 +1,69 @@
+// A stopped thread looks the same whoever has stopped it, so only the record can tell.
+#include "policy/interrupted_replicas.hpp"
+
+#include "core/server_start.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "topology/remedy.hpp"
+
+namespace topology::supervisor {
+
+namespace {
+
+// Null unless the replica has answered a probe since it was last changed.
+const Node* probed_replica(const InstanceKey& key, const FleetView& view) {
+  const auto index = view.topology->find(key);
+  const auto* const check = index ? &view.topology->node(*index).observation->check : nullptr;
+  return check != nullptr && check->last_check_valid && !view.was_operated_since(key, check->last_attempted)
+             ? &view.topology->node(*index)
+             : nullptr;
+}
+
+// For an Instance or a ServerState.
+bool is_still_interrupted(const auto& server, const ReplicaProcess& process) {
+  const auto* const channel = server.channels.size() == 1 ? &server.channels.front() : nullptr;
+  return channel != nullptr && is_same_start(process.started, server.started) && server.read_only &&
+         channel->last_sql_errno == 0 && !channel->source.is_detached() &&
+         !(is_started(channel->io_thread) && is_started(channel->sql_thread));
+}
+
+}  // namespace
+
+void follow_interrupted_replicas(ClusterRecord& record, const FleetView& view) {
+  std::erase_if(record.interrupted, [&](const ReplicaProcess& each) {
+    const auto* const node = probed_replica(each.key, view);
+    return node == nullptr ? !view.topology->find(each.key) : !is_still_interrupted(*node->instance(), each);
+  });
+}
+
+std::vector<Repair> start_interrupted_replicas(const ClusterRecord& record, const FleetView& view) {
+  std::vector<Repair> repairs;
+  for (const auto& process : record.interrupted) {
+    const auto* const node = probed_replica(process.key, view);
+    if (node == nullptr || !is_still_interrupted(*node->instance(), process)) {
+      continue;
+    }
+    const auto& seen = node->instance()->channels.front();
+    const bool follows = view.topology->find(record.last_writer()) == view.topology->cluster_of(*node).root;
+    if (!follows && is_started(seen.sql_thread)) {
+      continue;
+    }
+    const auto changes = [process, seen, follows](const ServerState& state) {
+      const mysql::StartThreads start{seen.name,
+                                      follows ? mysql::ReplicationThreads::both : mysql::ReplicationThreads::applier};
+      return is_still_interrupted(state, process) && state.channels.front().source == seen.source
+                 ? mysql::Changes{start}
+                 : mysql::Changes();
+    };
+    const auto* const downtime = downtime_of(*view.annotations, process.key, view.now);
+    const bool is_held = (downtime != nullptr && downtime->reason != lost_in_recovery) ||
+                         maintenance_of(*view.annotations, process.key, view.now) != nullptr;
+    repairs.push_back({{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::receiver_gave_up, process.key,
+                        "an interrupted recovery or operation has left its replication stopped",
+                        client_command("repair", process.key)},
+                       changes,
+                       !is_held});
+  }
+  return repairs;
+}
+
+}  // namespace topology::supervisor
