@@ -98,7 +98,7 @@ Voter* Group::leading_voter() const {
 
 void Group::elect(Host node) {
   leader_ = node;
-  led_at_ = fit_at_ = world.now;
+  elected_at_ = led_at_ = fit_at_ = world.now;
   auto& elected = *voter(node);
   elected.process.post([this, &elected, term = ++term_] {
     events.on_log(elected.process.host, "becomes the leader");

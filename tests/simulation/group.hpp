@@ -45,6 +45,7 @@ class Group {
   // Null unless its writes can be committed.
   [[nodiscard]] Voter* leading_voter() const;
   [[nodiscard]] Host last_leader() const { return leader_; }
+  [[nodiscard]] Time elected_at() const { return elected_at_; }
   [[nodiscard]] bool can_commit(std::uint64_t term) const;
 
   World& world;
@@ -70,6 +71,7 @@ class Group {
   std::array<Voter*, host_count - first_node> voters_{};
   Host leader_ = first_node;
   std::uint64_t term_ = 0;
+  Time elected_at_{};
   Time led_at_{};
   Time fit_at_{};
 };

@@ -71,7 +71,9 @@ void Judge::advance() {
   if (master.process->settings.semi_sync_source == 0) unprotected_at_ = committing_time_;
   if (!is_readable(writer_)) return;
   watched_time_ += World::step;
-  if (are_ackers_readable && has_committed_since(world_.now - 1s)) committing_time_ += World::step;
+  // A new leader first has to find out which servers are silent.
+  if (are_ackers_readable && world_.now - group_.elected_at() >= 2s && has_committed_since(world_.now - 1s))
+    committing_time_ += World::step;
   std::erase_if(exceptions_,
                 [&](const Exception& each) { return each.writer == writer_ && each.noticed_at < watched_time_; });
 }
@@ -111,12 +113,15 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     const auto* const save = std::get_if<topology::supervisor::SaveClusterRecord>(&command);
     if (save == nullptr || save->text.empty()) continue;
     const auto earlier = record_ ? record_->term() : topology::recovery::WriteTerm();
-    record_ = topology::supervisor::decode_cluster_record(save->text).value();
+    auto record = topology::supervisor::decode_cluster_record(save->text).value();
+    if (record_ && save->cluster_id != cluster_ && !record.has_term()) continue;  // the notes on a server that has left
+    cluster_ = save->cluster_id;
+    record_ = std::move(record);
     if (record_->has_term() && record_->last_writer() != earlier.writer) {
       writer_ = server_at(record_->last_writer().hostname);
-      unprotected_at_ =
-          record_->holders.wait_count == 0 && earlier.writer.is_valid() ? committing_time_ : unprotected_at_;
+      chosen_at_ = world_.now;
     }
+    if (record_->holders.wait_count < earlier.holders.wait_count) unprotected_at_ = committing_time_;
     for (Host host = 0; host < world_.servers.size(); ++host) {
       if (!is_listed(host)) continue;
       const auto& process = world_.servers[host].process;
@@ -184,11 +189,12 @@ void Judge::committed(Host server, const Transaction& transaction, const std::ve
 void Judge::made_writable(Host server) {
   writer_ = server;
   const auto predecessor = std::exchange(last_opened_, server);
+  const bool is_promotion = world_.servers[server].process->started < chosen_at_;
   openings_.emplace_back(server, world_.now);
   if (world_.servers[server].process->settings.semi_sync_source != 0) return;
   for (const auto host : possible_replicas()) {
     const auto& channel = world_.servers[host].channel;
-    const bool is_replica = channel && (channel->source == server || channel->source == predecessor);
+    const bool is_replica = channel && (channel->source == server || (is_promotion && channel->source == predecessor));
     if (is_replica && channel->is_applying && world_.reaches(server, host) &&
         world_.now - unreadable_at_[host] > time_to_notice) {
       report_("no-semi-sync",

@@ -66,11 +66,13 @@ class Judge {
   World& world_;
   Report report_;
   Host writer_ = 0;
+  Time chosen_at_{};  // when the writer was stored
   Host last_opened_ = 0;
   std::vector<Commit> commits_;
   Rows acknowledged_;
   bool has_lost_commits_ = false;
   std::vector<std::pair<Host, Time>> openings_;
+  topology::ClusterId cluster_;
   std::optional<topology::supervisor::ClusterRecord> record_;
   std::map<std::string, topology::supervisor::Recovery> recoveries_;  // by uid
   std::set<ProcessId> ever_listed_;

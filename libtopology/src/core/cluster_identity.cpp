@@ -125,7 +125,11 @@ class IdAssignment {
     return standing_of(nodes_, successor) == Standing::serving ||
            ((node.observation->check.last_check_valid || !node.replicas.empty()) && !id.empty() &&
             known_id(successor) == id && std::ranges::none_of(holders_.at(id), [&](ClusterIndex holder) {
-              return standing_of(nodes_, clusters_[holder].root) == Standing::serving;
+              // The probe of a silent predecessor may not have timed out yet.
+              const auto& own = node.observation->check;
+              const auto root = clusters_[holder].root;
+              return standing_of(nodes_, root) == Standing::serving &&
+                     (own.last_check_valid || nodes_[root].observation->check.last_seen > own.last_seen);
             }));
   }
 

@@ -48,9 +48,16 @@ AcknowledgementRule MasterWatch::acknowledgement_rule() const noexcept {
 }
 
 // Of a master that only this node has lost. A distant replica's attempt to connect is not begun again before it ends.
+// Also of one with a replica that has not been tested, because it was moved there later or this node did not lead.
 bool MasterWatch::is_evidence_stale() const {
+  const auto is_untested = [](const auto& replica) {
+    return replica->testimony().word == ReplicaTestimony::Word::lost_before && replica->can_reconnect();
+  };
+  const bool lacks_test = suspicion_->reported == FailureVerdict::cannot_judge && !suspicion_->attempts.empty() &&
+                          !is_sign_of_life(suspicion_->attempts.back().contact) &&
+                          std::ranges::any_of(replicas_, is_untested);
   return std::ranges::none_of(replicas_, &ReplicaWatch::is_reconnecting) &&
-         suspicion_->reported == FailureVerdict::only_for_us && !suspicion_->was_dead &&
+         (suspicion_->reported == FailureVerdict::only_for_us || lacks_test) && !suspicion_->was_dead &&
          context_->policy.replica_reconnect == ReplicaReconnect::when_in_doubt &&
          suspicion_->age() >= suspicion_->evidence_lifetime;
 }

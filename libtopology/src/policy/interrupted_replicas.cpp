@@ -50,9 +50,12 @@ std::vector<Repair> start_interrupted_replicas(const ClusterRecord& record, cons
     const auto changes = [process, seen, follows](const ServerState& state) {
       const mysql::StartThreads start{seen.name,
                                       follows ? mysql::ReplicationThreads::both : mysql::ReplicationThreads::applier};
-      return is_still_interrupted(state, process) && state.channels.front().source == seen.source
-                 ? mysql::Changes{start}
-                 : mysql::Changes();
+      if (!is_still_interrupted(state, process) || state.channels.front().source != seen.source) {
+        return mysql::Changes();
+      }
+      // A failed promotion may have left the source role, with which the applier would wait.
+      const bool would_wait = state.semi_sync.master_enabled && state.semi_sync.master_clients == 0;
+      return would_wait ? mysql::Changes{mysql::SemiSyncSource(), start} : mysql::Changes{start};
     };
     const auto* const downtime = downtime_of(*view.annotations, process.key, view.now);
     const bool is_held = (downtime != nullptr && downtime->reason != lost_in_recovery) ||

@@ -1,6 +1,8 @@
 // One member function for each rule. The engine changes the write term before it changes a role.
 #include "policy/role_rules.hpp"
 
+#include <utility>
+
 #include "core/format.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/ackers.hpp"
@@ -43,7 +45,8 @@ class RoleRules {
     for (const auto* replica : replicas_) {
       if (is_chosen(replica) && !has_role(*replica)) {
         enable_role(*replica);
-      } else if (!is_chosen(replica) && has_role(*replica) && are_ready && !is_held(*replica)) {
+      } else if (!is_chosen(replica) && has_role(*replica) && are_ready && !is_held(*replica) &&
+                 is_dispensable(*replica, chosen)) {
         disable_role(*replica);
       } else {
         end_source_role(*replica);
@@ -57,6 +60,10 @@ class RoleRules {
 
  private:
   using Kind = ReadinessPoint::Kind;
+
+  static BinlogCoordinates received(const Node* replica) {
+    return replica->instance()->primary_channel()->read_coordinates;
+  }
 
   static bool has_role(const Node& replica) {
     return replica.instance()->semi_sync.replica_enabled && replica.instance()->semi_sync.replica_status;
@@ -79,7 +86,6 @@ class RoleRules {
   void leave_out_stalled_replicas() {
     connected_ = static_cast<std::uint32_t>(
         std::ranges::count_if(replicas_, [](const Node* each) { return recovery::is_acknowledging(*each); }));
-    const auto received = [](const Node* each) { return each->instance()->primary_channel()->read_coordinates; };
     const auto farthest = replicas_.empty() ? BinlogCoordinates() : received(std::ranges::max(replicas_, {}, received));
     std::erase_if(replicas_, [&](const Node* each) { return received(each) < farthest; });
   }
@@ -96,6 +102,15 @@ class RoleRules {
     }
     const std::size_t spares = policy_.analysis.enforce_exact_semi_sync_replicas ? 0 : 1;
     return recovery::choose_ackers(std::move(possible), *master_.instance(), record_.wait_count.wanted + spares);
+  }
+
+  // Enough of the chosen replicas are known to receive. The probes differ in age, so this may take a few rounds.
+  [[nodiscard]] bool is_dispensable(const Node& replica, const std::vector<InstanceKey>& chosen) const {
+    const auto recent = std::min(received(&replica), master_.instance()->self_coordinates);
+    const auto is_current = [&](const Node* each) {
+      return std::ranges::count(chosen, each->key()) > 0 && received(each) >= recent;
+    };
+    return std::cmp_greater_equal(std::ranges::count_if(replicas_, is_current), record_.wait_count.wanted);
   }
 
   Repair& add(Kind kind, const Node& node, std::string problem, std::string remedy) {

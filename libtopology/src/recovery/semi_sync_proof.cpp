@@ -92,7 +92,8 @@ std::string gap_in_memory(const CertificateEvidence& evidence, const Contender& 
   if (!after.state.received.contains(before.state.received)) {
     return after.instance->key.to_string() + " no longer has all that it had received";
   }
-  if (acknowledged(before, evidence.lost) && has_new_relay_log(before.state, evidence.lost)) {
+  if (!evidence.lost.holders.is_in_baseline(after.state.key) && acknowledged(before, evidence.lost) &&
+      has_new_relay_log(before.state, evidence.lost)) {
     return after.instance->key.to_string() + " has lost its relay log, which may have held acknowledged transactions";
   }
   return "";
@@ -134,6 +135,17 @@ std::string gap_in_replicas(const CertificateEvidence& evidence) {
   }
   return count_of(unfrozen, "semi-sync replica") + names + " could not be frozen, and " + std::to_string(needed) +
          " sufficed to acknowledge a transaction";
+}
+
+// Only a failover that accepts data loss promotes such a server.
+std::string gap_in_baseline(const CertificateEvidence& evidence) {
+  auto missing = evidence.lost.holders.baseline.subtracted(evidence.successor_set);
+  if (const auto* const successor = find_readable(evidence.after, evidence.successor)) {
+    missing = missing.subtracted(successor->state.executed);
+  }
+  return missing.empty()
+             ? ""
+             : evidence.successor.to_string() + " lacks commits that may have been acknowledged: " + brief(missing);
 }
 
 // The failover's own proof. It fails here only if a data loss was accepted.
@@ -191,6 +203,9 @@ SemiSyncProof prove_semi_sync(const CertificateEvidence& evidence) {
   }
   if (proof.gap.empty()) {
     proof.gap = evidence.lost.durability == Durability::wait ? gap_in_term(evidence) : gap_in_replicas(evidence);
+  }
+  if (proof.gap.empty()) {
+    proof.gap = gap_in_baseline(evidence);
   }
   return proof;
 }

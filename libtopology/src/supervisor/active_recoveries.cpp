@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/cluster_identity.hpp"
 #include "core/pause.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
@@ -271,6 +272,11 @@ void ActiveRecoveries::begin(Finding finding) {
 }
 
 asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding finding, RecoveryOrder order) {
+  // A successor that has failed at once may still head a cluster that has split off, and lacks the write term.
+  if (const auto origin = parts_.records->find(origin_of(finding.cluster.id));
+      origin != parts_.records->end() && origin->second.has_term() && origin->second.last_writer() == finding.key) {
+    finding.cluster.id = origin->first;
+  }
   if (reserved_.contains(finding.cluster.id)) {
     co_return make_error(Errc::canceled, "a takeover of cluster " + finding.cluster.alias + " is under way");
   }

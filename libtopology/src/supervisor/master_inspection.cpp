@@ -73,7 +73,8 @@ struct MasterInspection::Master {
   std::optional<std::vector<mysql::ScheduledEvent>> events;
   steady_clock::time_point next_events{};
   std::vector<std::string> lost_hosts;  // see hosts_of_lost_replicas()
-  steady_clock::time_point next_disconnect{};
+  std::vector<std::string> disconnected_hosts;
+  steady_clock::time_point next_disconnect{};   // of the same hosts
   std::optional<recovery::DataMark> data_mark;  // from the present session
   steady_clock::time_point next_data_mark{};
   bool has_write_term = false;
@@ -182,6 +183,7 @@ MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> s
 // meanwhile. Ending its session settles the question: a replica that lives connects again at once.
 MasterInspection::Task MasterInspection::disconnect_lost_replicas(Master& master, mysql::ServerControl& control) {
   master.next_disconnect = steady_clock::now() + 1min;
+  master.disconnected_hosts = master.lost_hosts;
   Lease lease(tools_.parts.store);
   const auto disabled = co_await tools_.parts.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
   const auto deadline = steady_clock::now() + 2s;
@@ -260,7 +262,8 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
     }
     if (master.lost_hosts.empty()) {
       master.next_disconnect = std::min(master.next_disconnect, steady_clock::now() + 10s);
-    } else if (!is_suspicious && steady_clock::now() >= master.next_disconnect) {
+    } else if (!is_suspicious &&
+               (steady_clock::now() >= master.next_disconnect || master.lost_hosts != master.disconnected_hosts)) {
       co_await disconnect_lost_replicas(master, control);
     }
     const auto interval = is_suspicious ? 500ms : usual;

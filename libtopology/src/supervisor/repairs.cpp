@@ -111,6 +111,9 @@ void Repairs::keep_id_with_writer(const ClusterId& cluster, const FleetView& vie
   const auto& topology = *view.topology;
   const auto index = record.has_term() ? topology.find(record.last_writer()) : std::nullopt;
   const auto* const writer = index ? &topology.node(*index) : nullptr;
+  if (writer != nullptr && writer->replicas.empty() && !writer->observation->check.last_check_valid) {
+    tools_.parts.discovery.discover_later(writer->key());  // the detector does not tell of its return
+  }
   if (writer == nullptr || writer->master || view.record_of(topology.cluster_of(*writer).id).has_term() ||
       (!writer->observation->check.last_check_valid && writer->replicas.empty())) {
     return;

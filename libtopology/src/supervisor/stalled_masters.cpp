@@ -11,7 +11,12 @@
 namespace topology::supervisor {
 namespace {
 
-// None if a replica that could acknowledge could not be frozen, since the master is replaced before it is fenced.
+bool can_be_frozen(const Node* replica) {
+  const auto& channel = *replica->instance()->primary_channel();
+  return channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0 && !channel.has_until_condition;
+}
+
+// Those that could acknowledge.
 std::vector<const Node*> ready_replicas(const Node& master, const FleetView& view) {
   std::vector<const Node*> ready;
   for (const auto index : master.replicas) {
@@ -23,9 +28,6 @@ std::vector<const Node*> ready_replicas(const Node& master, const FleetView& vie
     // An error of the master's own, such as a denied login, would be the same on a successor.
     if (!is_started(channel.io_thread) || proves_alive(channel.last_io_errno)) {
       continue;
-    }
-    if (channel.sql_thread != ThreadState::running || channel.sql_delay.count() > 0 || channel.has_until_condition) {
-      return {};
     }
     ready.push_back(&node);
   }
@@ -79,6 +81,7 @@ void StalledMasters::follow(Episode& episode, const Node& master, const FleetVie
       maintenance_of(*view.annotations, master.key(), view.now) == nullptr && !active_->may_be_deposed(master.key());
   const bool is_busy = active_->is_busy(cluster.id) || operations_->holds(cluster.id);
   auto ready = is_managed ? ready_replicas(master, view) : std::vector<const Node*>();
+  const bool can_be_replaced = std::erase_if(ready, std::not_fn(can_be_frozen)) == 0;  // that precedes its fence
   std::erase_if(ready, [&](const Node* each) {
     const auto seen = tools_.parts.discovery.observation(each->key());
     return seen && is_overdue(*seen, policy.analysis.view.poll_interval, view.now);
@@ -97,7 +100,8 @@ void StalledMasters::follow(Episode& episode, const Node& master, const FleetVie
   const bool is_short = ready.size() < std::max(1U, master.instance()->semi_sync.master_wait_for_replica_count);
   episode.idle_since = is_short && !is_busy ? now : episode.idle_since;
   const auto idle_for = now - episode.idle_since - policy.analysis.view.poll_interval;
-  episode.is_stuck = !is_short && episode.releases > 0 && idle_for >= policy.analysis.stuck_master_timeout;
+  episode.is_stuck =
+      can_be_replaced && !is_short && episode.releases > 0 && idle_for >= policy.analysis.stuck_master_timeout;
   if (!is_short && !is_busy && idle_for.count() > 0 && now >= episode.next_release) {
     // Once each receiver has been restarted, a slow login gets its time.
     episode.next_release = now + std::chrono::seconds(episode.is_stuck ? 30 : episode.releases < ready.size() ? 3 : 12);

@@ -56,7 +56,11 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
 // A server whose probe has failed or is overdue is not waited for; consider() has it probed again.
 TermReviews::Task TermReviews::read_replica(InstanceKey replica, std::vector<ServerState>& readings) {
   auto seen = parts_.discovery.observation(replica);
-  if (seen && (has_answered(seen) || seen->check.last_checked == SystemTime())) {
+  const auto is_listed = [&] {
+    const auto term = keeper_->find(replica);
+    return term && term->find(replica) != nullptr;
+  };
+  if (seen && (has_answered(seen) || (seen->check.last_checked == SystemTime() && is_listed()))) {
     seen = co_await parts_.discovery.inspect(replica);
   }
   if (has_answered(seen)) {

@@ -64,8 +64,10 @@ bool within(std::chrono::milliseconds limit, const std::function<bool()>& condit
   return support::wait_until(holds, limit, 250ms);
 }
 
-Deployment::Deployment(sandbox::Flavour flavour)
-    : network_(sandbox::hosts_or_skip(store_host + 2)), outside_(network_, store_host + 1) {
+Deployment::Deployment(sandbox::Flavour flavour, const std::string& server_program)
+    : node_programs_(all_sites.size(), server_program),
+      network_(sandbox::hosts_or_skip(store_host + 2)),
+      outside_(network_, store_host + 1) {
   const auto programs = sandbox::found_or_skip(sandbox::find_database(flavour));
   {
     const sandbox::Hosts::Visit visit(network_, store_host);
@@ -126,7 +128,7 @@ void Deployment::set_up() {
   std::ofstream(login) << "[client]\nuser = root\npassword = \"" << sandbox::root_account().password << "\"\n";
   std::string nodes;
   for (const auto site : all_sites) nodes += sandbox::Hosts::address(node_host(site)) + ",";
-  const auto setup = run({{program("orchestrator"),
+  const auto setup = run({{node_programs_.front(),
                            "setup",
                            server(0).endpoint(),
                            "--alias",
@@ -202,9 +204,11 @@ void Deployment::acknowledge_blocking() const {
   }
   const auto automatic = std::ranges::count_if(
       recoveries, [](const auto& each) { return each.at("AcknowledgedComment").as_string().ends_with("whole again"); });
+  const bool is_upgraded = std::ranges::count(node_programs_, program("orchestrator")) == std::ssize(node_programs_);
   for (const auto& each : recoveries) {
     const auto* const certificate = each.as_object().if_contains("Certificate");
-    const bool ends_by_itself = automatic < 3 && certificate != nullptr && certificate->at("Verdict") == "LOSSLESS";
+    const bool ends_by_itself =
+        is_upgraded && automatic < 3 && certificate != nullptr && certificate->at("Verdict") == "LOSSLESS";
     if (each.at("IsSuccessful") == true && each.at("Acknowledged") == false && !ends_by_itself)
       order("api 'ack-recovery/" + boost::json::serialize(each.at("Id")) + "?comment=seen'");
   }
@@ -242,7 +246,7 @@ bool Deployment::takes_writes(std::chrono::milliseconds limit) const {
 void Deployment::start_node(Site site) {
   const auto here = node_directory(site);
   nodes_.at(site).emplace(
-      sandbox::ProcessOptions{{program("orchestrator"), "-config", "orchestrator.conf.json", "http"},
+      sandbox::ProcessOptions{{node_programs_.at(site), "-config", "orchestrator.conf.json", "http"},
                               here / "log",
                               here,
                               {{"LD_PRELOAD", SITES_PRELOAD},
@@ -292,6 +296,12 @@ void Deployment::stop_node(Site site) {
   say("stop" + names_of({node_host(site)}));
   if (nodes_.at(site) && nodes_.at(site)->stop(90s) != 0) throw std::runtime_error("a node does not stop cleanly");
   nodes_.at(site).reset();
+}
+
+void Deployment::upgrade_node(Site site) {
+  stop_node(site);
+  node_programs_.at(site) = program("orchestrator");
+  start({node_host(site)});
 }
 
 void Deployment::cut(const Hosts& these, const Hosts& those) {

@@ -45,7 +45,8 @@ void say(const std::string& text);
 // each test program. Failures are exceptions.
 class Deployment {
  public:
-  explicit Deployment(sandbox::Flavour flavour);
+  // `server_program` runs setup and the nodes.
+  Deployment(sandbox::Flavour flavour, const std::string& server_program);
   Deployment(const Deployment&) = delete;
   Deployment& operator=(const Deployment&) = delete;
   ~Deployment();
@@ -75,6 +76,8 @@ class Deployment {
   void freeze(const Hosts& hosts);
   void signal_node(Site site, int number);
   void stop_node(Site site);
+  // Restarts it with the program of this build.
+  void upgrade_node(Site site);
   void cut(const Hosts& these, const Hosts& those);
   void lose(const Hosts& from, const Hosts& to);
   void reconnect();
@@ -95,6 +98,7 @@ class Deployment {
   void set_up();
   void start_node(Site site);
 
+  std::vector<std::string> node_programs_;
   sandbox::Hosts network_;
   sandbox::Hosts::Visit outside_;
   sandbox::TemporaryDirectory directory_;

@@ -28,14 +28,15 @@ std::vector<const Fault*> named_faults(const std::string& round) {
   return found;
 }
 
-void on_three_sites(const std::function<void(Rounds&)>& play) {
+void on_three_sites(const std::function<void(Rounds&, Deployment&)>& play,
+                    const std::string& server_program = e2e::program("orchestrator")) {
   const auto vendor = variable("CHAOS_DATABASE", "mariadb");
   const auto seed = std::stoull(variable("CHAOS_SEED", "1"));
-  Deployment sites(vendor == "mysql" ? sandbox::Flavour::mysql : sandbox::Flavour::mariadb);
+  Deployment sites(vendor == "mysql" ? sandbox::Flavour::mysql : sandbox::Flavour::mariadb, server_program);
   std::string violation;
   try {
     Rounds rounds(sites, seed);
-    play(rounds);
+    play(rounds, sites);
     std::printf("ran three sites on %s with seed %llu: %s\n", vendor.c_str(), seed, rounds.summary().c_str());
   } catch (const std::exception& error) {
     violation = error.what();
@@ -52,7 +53,7 @@ void on_three_sites(const std::function<void(Rounds&)>& play) {
 }  // namespace
 
 TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
-  on_three_sites([](Rounds& rounds) {
+  on_three_sites([](Rounds& rounds, Deployment& /*sites*/) {
     std::istringstream chosen(
         variable("CHAOS_FAULTS",
                  "master-starts-last crash-with-full-disk hidden-acknowledger site-power "
@@ -66,10 +67,27 @@ TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
 }
 
 TEST_CASE("Three sites lose no acknowledged commit in random faults", "[.][chaos]") {
-  on_three_sites([](Rounds& rounds) {
+  on_three_sites([](Rounds& rounds, Deployment& /*sites*/) {
     const auto end =
         std::chrono::steady_clock::now() + std::chrono::seconds(std::stol(variable("CHAOS_SECONDS", "1800")));
     while (std::chrono::steady_clock::now() < end) rounds.play(rounds.draw());
     CHECK(rounds.share_without_operator() >= 0.95);
   });
+}
+
+TEST_CASE("A group of an earlier release fails over without loss at each step of its upgrade", "[.][upgrade]") {
+  const auto earlier = variable("EARLIER_PROGRAM", "");
+  INFO("EARLIER_PROGRAM must name the orchestrator program of release 0.5 or later");
+  REQUIRE(std::filesystem::is_regular_file(earlier));
+  const auto upgrade = [](Rounds& rounds, Deployment& sites) {
+    rounds.play(named_faults("crash"));
+    for (const auto site : all_sites) {
+      sites.upgrade_node(site);
+      for (const auto leader : {site, all_sites.back()}) {  // a new node, then an old one while there is any
+        sites.make_leader(leader);
+        rounds.play(named_faults("crash"));
+      }
+    }
+  };
+  on_three_sites(upgrade, earlier);
 }

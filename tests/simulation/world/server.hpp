@@ -146,6 +146,7 @@ struct Process {
   std::int64_t acknowledged_commits = 0;
   std::int64_t bypassed_commits = 0;
   std::int64_t times_switched_off = 0;
+  std::optional<Time> last_unflushed{};  // when it last did not flush each commit
 };
 
 struct Server {

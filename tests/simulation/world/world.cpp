@@ -42,9 +42,12 @@ void World::crash(Host host) {
   for (const auto& [id, session] : server.process->sessions) session->is_open = false;
   if (server.process->settings.flush_log_at_commit != 1) {
     for (auto at = server.flushed; at < server.log.size(); ++at) server.rows.reset(server.log[at].row);
-    server.has_crashed_unflushed = true;
     server.slave_position = server.flushed_slave_position;
   }
+  // Nobody may have seen yet that it flushes again.
+  const auto& unflushed = server.process->last_unflushed;
+  server.has_crashed_unflushed |=
+      server.process->settings.flush_log_at_commit != 1 || (unflushed && now - *unflushed < 2s);
   server.process.reset();
   server.file_starts.push_back(server.log.size());
   if (auto& channel = server.channel) {  // relay_log_recovery
@@ -80,6 +83,7 @@ void World::advance() {
       server.flushed = server.log.size();
       server.flushed_slave_position = server.slave_position;
     }
+    if (server.process->settings.flush_log_at_commit != 1) server.process->last_unflushed = now;
     serve_all(host);
   }
 }

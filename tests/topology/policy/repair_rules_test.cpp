@@ -5,6 +5,7 @@
 #include "fleet.hpp"
 #include "policy/commit_watch.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/interrupted_replicas.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -72,6 +73,41 @@ TEST_CASE_METHOD(Protected, "What an operator lowers on a running server stays s
   wait_for(0);
   CHECK(repairs().empty());
   CHECK_FALSE(record.is_worth_storing());
+}
+
+TEST_CASE_METHOD(Protected, "Only a replica that orchestrator itself has left stopped is started") {
+  auto& replica = fleet["db2"];
+  auto& channel = replica.channels[0];
+  const auto started = [&] {
+    const FleetView view{std::make_shared<const Topology>(fleet.build()),
+                         std::make_shared<const Annotations>(annotations), topology_test::now};
+    follow_interrupted_replicas(record, view);
+    return std::ranges::count_if(start_interrupted_replicas(record, view), &Repair::is_automatic);
+  };
+  replica.read_only = true;
+  channel.io_thread = channel.sql_thread = ThreadState::stopped;
+  CHECK(started() == 0);
+  record.interrupted.push_back({replica.key, replica.started});
+  CHECK(decode_cluster_record(encode(record)).value() == record);
+  REQUIRE(started() == 1);
+  SECTION("not when an operator has stopped it again") {
+    channel.io_thread = channel.sql_thread = ThreadState::running;
+    CHECK(started() == 0);
+    channel.sql_thread = ThreadState::stopped;
+  }
+  SECTION("not after a restart") {
+    replica.started += 1h;
+  }
+  SECTION("not after an error of its applier") {
+    channel.last_sql_errno = 1062;
+  }
+  SECTION("not when it has been made writable") {
+    replica.read_only = false;
+  }
+  SECTION("not during a downtime") {
+    annotations.downtimes[replica.key].ends_at = std::chrono::time_point_cast<Time::duration>(topology_test::now + 1h);
+  }
+  CHECK(started() == 0);
 }
 
 TEST_CASE_METHOD(Protected, "What a restart lowers comes back as far as replicas are ready") {

@@ -291,8 +291,8 @@ asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
   moved = co_await replica.follow(successor, std::move(position));
   if (moved) {
     replicas_.report_follower(replica, successor, begun);
-  } else if (moved.error().code == Errc::timeout) {
-    // The server may still carry out the move. Statements to detach it would queue behind that, and undo it.
+  } else if (moved.error().code == Errc::timeout || moved.error().code == Errc::connection_lost) {
+    // The server may still carry out the move. Statements to detach it would undo that, and prevent a later one.
     report_.lost.push_back(replica.key());
     context_.failed(Step::repoint, begun, replica.key(), moved.error().message());
   } else {

@@ -1,6 +1,7 @@
 // Compares twice: until its receiver is stopped, the replica may get what only the old master has.
 #include "topology/recovery/lost_replica.hpp"
 
+#include "engine/write_terms.hpp"
 #include "operations/moves.hpp"
 #include "operations/rejoin/attachment.hpp"
 #include "operations/rejoin/comparison.hpp"
@@ -42,9 +43,6 @@ Result<ReplicationChannel> movable_channel(const ServerState& replica, const Ser
   if (channel.has_until_condition) {
     return refusal("applies with an UNTIL condition");
   }
-  if (master.read_only) {
-    return refusal("has no master to follow: " + master.key.to_string() + " is read-only");
-  }
   const auto complete = with_relay_logs_applied(replica);
   if (auto obstacle = find_obstacle(complete, master)) {
     return std::move(*obstacle);
@@ -57,16 +55,23 @@ Result<ReplicationChannel> movable_channel(const ServerState& replica, const Ser
 }
 
 // The master last: the replica may be getting its writes through another server.
-boost::asio::awaitable<Result<ReplicationChannel>> read_movable_channel(Server& replica, Server& master) {
+boost::asio::awaitable<Result<ReplicationChannel>> read_movable_channel(const operations::Operation& operation,
+                                                                        Server& replica, Server& master) {
   auto read = co_await replica.read();
   if (read) {
     read = co_await master.read();
+  }
+  // A writer that has restarted may need this very replica in order to be made writable.
+  const auto term = term_of(operation, master);
+  const bool is_writer = term && term->writer == master.key() && master.state.channels.empty();
+  if (read && master.state.read_only && !is_writer) {
+    co_return operations::refusal("{} has no master to follow: {} is read-only", replica.key(), master.key());
   }
   co_return read ? movable_channel(replica.state, master.state) : read.error();
 }
 
 operations::Done follow_new_master(operations::Operation& operation, Server& replica, Server& master) {
-  auto channel = co_await read_movable_channel(replica, master);
+  auto channel = co_await read_movable_channel(operation, replica, master);
   if (!channel) {
     co_return channel.error();
   }
@@ -76,7 +81,7 @@ operations::Done follow_new_master(operations::Operation& operation, Server& rep
     done = co_await operation.apply(replica, std::move(stop));
   }
   if (done) {
-    channel = co_await read_movable_channel(replica, master);
+    channel = co_await read_movable_channel(operation, replica, master);
   }
   if (!done || !channel) {
     co_return done ? channel.error() : done.error();
