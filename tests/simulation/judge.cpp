@@ -67,6 +67,9 @@ void Judge::advance() {
   for (auto& each : exceptions_) {  // a crash deletes the evidence
     if (!world_.servers[each.writer].process) each.noticed_at = Time::max();
   }
+  // A fence releases the waiting commits, and a ping cannot tell whether their clients were still there.
+  const auto bypassed = master.process ? master.process->bypassed_commits : 0;
+  if (std::exchange(bypassed_commits_, bypassed) < bypassed) unprotected_at_ = committing_time_;
   if (!master.is_writable()) return;
   if (master.process->settings.semi_sync_source == 0) unprotected_at_ = committing_time_;
   if (!is_readable(writer_)) return;
@@ -195,7 +198,7 @@ void Judge::made_writable(Host server) {
   for (const auto host : possible_replicas()) {
     const auto& channel = world_.servers[host].channel;
     const bool is_replica = channel && (channel->source == server || (is_promotion && channel->source == predecessor));
-    if (is_replica && channel->is_applying && world_.reaches(server, host) &&
+    if (is_replica && (is_promotion || channel->receiver) && channel->is_applying && world_.reaches(server, host) &&
         world_.now - unreadable_at_[host] > time_to_notice) {
       report_("no-semi-sync",
               fmt::format("{} is made writable without semi-sync, beside {}", name_of(server), name_of(host)));

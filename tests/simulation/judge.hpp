@@ -85,6 +85,7 @@ class Judge {
   std::map<ProcessId, Time> could_acknowledge_at_;
   // Advances only while a leader reaches a writable writer.
   Time watched_time_{};
+  std::int64_t bypassed_commits_ = 0;   // of the writer
   std::optional<Time> unprotected_at_;  // semi-sync was off or bypassed, or a relay log was deleted
 };
 

@@ -30,7 +30,10 @@ void enter_virtual_system(World& world, std::uint32_t seed) {
 }
 
 void Link::close() {
-  if (session) std::exchange(session, nullptr)->has_client = false;
+  if (!session) return;
+  // As discard_undelivered() does for real sessions. The host of a frozen server has received them.
+  if (!session->have_arrived && virtual_world->is_cut(session->client, session->server)) session->statements.clear();
+  std::exchange(session, nullptr)->has_client = false;
 }
 
 NodeProcess& NodeProcess::current() {

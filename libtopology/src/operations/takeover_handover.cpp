@@ -2,6 +2,7 @@
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
@@ -220,7 +221,12 @@ Handover::Task Handover::move_events() {
   }
 }
 
+// Meanwhile a failover may have replaced the successor, which must then be neither published nor recorded.
 Done Handover::run() {
+  if (const auto term = term_of(operation_, new_); term && term->writer != new_.key() && term->writer != old_.key()) {
+    operation_.keep_all();
+    co_return refusal("{} has been replaced by {} meanwhile", new_.key(), term->writer);
+  }
   auto& report = operation_.report;
   report.is_promoted = true;
   operation_.ports.handle->steps.push_back({.step = Step::publish, .instance = new_.key(), .message = "is the master"});
@@ -256,7 +262,8 @@ Done Handover::run() {
     replica.is_connected = recovery::receives_from(operation_.server(replica.key).state, new_.state);
   }
   done = Result<void>();
-  if (operation_.ports.record && !operation_.is_left) {
+  const auto leads = co_await operation_.check_lease();
+  if (operation_.ports.record && leads) {
     done = co_await operation_.ports.record(report);
   }
   // Until it is recorded, the journal is all that keeps the old master from being made writable.

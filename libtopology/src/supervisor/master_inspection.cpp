@@ -137,8 +137,11 @@ void MasterInspection::watch(const Topology& topology) {
     if (known != masters_.end() && is_same_server(known->second->identity, identity_of(*node->instance()))) {
       const bool waits = tools_.policy.durability(cluster) == Durability::wait &&
                          tools_.policy.analysis.recovers_master(cluster) && !is_paused(cluster, tools_.policy);
-      known->second->lost_hosts = waits ? hosts_of_lost_replicas(topology, *node, view.record_of(cluster.id), tools_)
-                                        : std::vector<std::string>();
+      auto lost = waits ? hosts_of_lost_replicas(topology, *node, view.record_of(cluster.id), tools_)
+                        : std::vector<std::string>();
+      if (std::exchange(known->second->lost_hosts, lost) != lost && !lost.empty()) {
+        known->second->timer.cancel();
+      }
       known->second->has_write_term = view.record_of(cluster.id).has_term();
       wanted.insert(masters_.extract(known));
     } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {

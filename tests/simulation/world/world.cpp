@@ -141,7 +141,7 @@ void World::send(Session& session, std::string_view statements) const {
 
 void World::serve(Session& session) {
   if (!session.have_arrived) {
-    // The client's host repeats a lost packet for a while, also after the client has given up.
+    // The host of a killed client repeats a lost packet for a while.
     if (!session.has_client && cuts_[session.client][session.server] && now - session.since > 15s) {
       session.statements.clear();
     }

@@ -50,6 +50,7 @@ class World {
   // Crashes, starts, freezes or thaws the host's process.
   void set_state(Host host, HostState state);
   void cut(Host one, Host other) { cuts_.at(one).at(other) = cuts_.at(other).at(one) = true; }
+  [[nodiscard]] bool is_cut(Host from, Host to) const { return cuts_[from][to]; }
   void heal_links() { cuts_ = {}; }
 
   // Begins the commit of a client's row, unless the server refuses it or holds it back.
