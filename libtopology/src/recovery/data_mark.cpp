@@ -8,7 +8,9 @@ namespace topology::recovery {
 
 std::string describe_replaced_data(const ServerState& server, const DataMark& last, const DataMark& now) {
   constexpr std::uint64_t most_idle_bytes = 65'536;  // of redo log, for purge, statistics and the restart
-  if (is_same_start(last.process, now.process) || server.binlog_state.empty() || !server.channels.empty()) {
+  // The number is 0 if the server has not shown it.
+  if (last.flushed_lsn == 0 || now.flushed_lsn == 0 || is_same_start(last.process, now.process) ||
+      server.binlog_state.empty() || !server.channels.empty()) {
     return "";
   }
   // An interrupted takeover or rejoin sets gtid_slave_pos to the end of the binary log.

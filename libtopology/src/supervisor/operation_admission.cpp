@@ -40,7 +40,9 @@ Result<const PlannedOperations::Job*> PlannedOperations::find_blocker(const Job&
         (hook && hook->admits(job.request, job.asked_at))) {
       continue;
     }
-    if (is_running && other->is_takeover() && makes_writable(job.row) && !hook && !other->has_returned) {
+    // Afterwards even the old master is a replica, which the fence list does not keep from being made writable.
+    if (is_running && other->is_takeover() && other->request.operation.ends_with("-auto") && makes_writable(job.row) &&
+        job.request.instance != other->request.destination && !hook && !other->has_returned) {
       return refusal(Refusal::busy,
                      "{} of {} is running, after which {} could be a second writer; check the cluster with status",
                      other->request.operation, other->request.instance, job.request.instance);

@@ -107,6 +107,10 @@ TEST_CASE("an old master that is restored from an earlier backup beside its own 
   CHECK(e2e::contains(shop.order("attach-replica", {0, 1}), "seems to be restored"));
   shop[0].execute("RESET MASTER");
   shop[0].execute("SET GLOBAL gtid_slave_pos = '" + position + "'");
+  CHECK(e2e::contains(shop.order("attach-replica", {0, 1}), "they have its own server_id"));
+  REQUIRE_FALSE(is_attached());
+  shop[0].execute("SET GLOBAL server_id = 4711");
+  CHECK(support::wait_until([&] { return shop.order("attach-replica", {0, 1}).starts_with(R"({"Code":"OK")"); }, 30s));
   REQUIRE(shop.catches_up(0, 1));
   CHECK(shop[0].query("SELECT amount FROM app.balance").scalar() == "110");
 }

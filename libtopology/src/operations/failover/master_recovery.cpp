@@ -282,6 +282,9 @@ asio::awaitable<void> MasterRecovery::repoint(ReplicaSession& replica) {
         moved ? "" : successor.to_string() + " does not have what it has yet to apply: " + moved.error().message();
   }
   if (!obstacle.empty()) {
+    if (options_.write_terms && !replica.server().connect_options().model) {
+      options_.write_terms->end_interruption(replica.key());  // it stays stopped on purpose
+    }
     co_await lose(replica, begun, std::move(obstacle));
     co_return;
   }

@@ -98,6 +98,20 @@ Done check_stated_position(Server& server, MariadbGtidPosition position) {
       server.key(), position, position_remedy, may_be_empty ? ". The position of an empty server is ''" : "");
 }
 
+// A replica skips the transactions that have its own server_id, without any error (seen on 10.11).
+Result<void> check_own_transactions(const Server& copy, const Server& source, const MariadbGtidPosition& position) {
+  for (const auto& gtid : gtids_of(source.state.binlog_state)) {
+    if (copy.state.binlog_state.empty() && gtid.server_id == copy.state.server_id &&
+        gtid.sequence > position.domain(gtid.domain).value_or(MariadbGtid()).sequence) {
+      return refusal(
+          "{} would skip the transactions up to {}, because they have its own server_id; restore a newer "
+          "backup, or give it another server_id",
+          copy.key(), gtid.to_string());
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Done check_storage_engines(Server& server) {
@@ -141,11 +155,11 @@ Done check_position(const Operation& operation, Server& server, const Server& so
   if (!is_known && is_old_master && judged == at_promotion) {
     is_known = co_await is_idle_master(operation, server, positions.server);
   }
-  if (is_known) {
-    co_return Result<void>();
+  auto done = Result<void>();
+  if (!is_known) {
+    done = co_await check_stated_position(server, positions.server);
   }
-  auto stated = co_await check_stated_position(server, positions.server);
-  co_return stated;
+  co_return done ? check_own_transactions(server, source, positions.server) : done;
 }
 
 }  // namespace topology::operations
