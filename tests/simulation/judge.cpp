@@ -198,7 +198,9 @@ void Judge::made_writable(Host server) {
   for (const auto host : possible_replicas()) {
     const auto& channel = world_.servers[host].channel;
     const bool is_replica = channel && (channel->source == server || (is_promotion && channel->source == predecessor));
-    if (is_replica && (is_promotion || channel->receiver) && channel->is_applying && world_.reaches(server, host) &&
+    const bool is_being_moved =
+        !is_promotion && channel && !world_.servers[host].is_connected() && channel->receiver_error == 0;
+    if (is_replica && !is_being_moved && channel->is_applying && world_.reaches(server, host) &&
         world_.now - unreadable_at_[host] > time_to_notice) {
       report_("no-semi-sync",
               fmt::format("{} is made writable without semi-sync, beside {}", name_of(server), name_of(host)));

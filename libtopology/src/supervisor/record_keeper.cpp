@@ -202,6 +202,13 @@ RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent 
 void RecordKeeper::note_servers(const Topology& topology, std::span<const ServerState* const> servers) {
   std::set<ClusterId> changed;
   for (const auto* server : servers) {
+    // It may be promoted again before any probe has seen it as a replica.
+    if (const auto note = notes_.find(server->key);
+        note != notes_.end() && note->second.data_mark && !server->channels.empty()) {
+      note->second.data_mark.reset();
+      changed.insert(note->second.cluster);
+      file_notes();
+    }
     const auto index = topology.find(server->key);
     const auto found = index ? records_.find(topology.cluster_of(topology.node(*index)).id) : records_.end();
     if (found == records_.end() || !found->second.has_term()) {
