@@ -184,9 +184,14 @@ bool Succession::is_listed(const ReplicaSession& replica) const {
 
 // The replicas that will follow with the semi-sync role. Those that lack it get it when they are moved.
 std::vector<ServerState> Succession::plan_ackers() const {
+  // A receiver that waits for disk space neither notices the end of its master nor stops (seen on MySQL 8.4).
+  const auto is_stuck = [this](const ReplicaSession& replica) {
+    return context_.is_refused() && !replica.contender().failure.empty() && replica.channel() != nullptr &&
+           replica.channel()->io_thread == ThreadState::running;
+  };
   std::vector<operations::Server*> followers;
   for (const auto& replica : replicas_.all()) {
-    if (replica.get() != successor_ && replica->is_usable() && replica->will_receive() &&
+    if (replica.get() != successor_ && replica->is_usable() && replica->will_receive() && !is_stuck(*replica) &&
         obstacle_to(*replica).empty()) {
       followers.push_back(&replica->server());
     }
