@@ -42,6 +42,16 @@ bool may_serve(const Node& master, SystemTime since) {
   return check.last_checked <= since || (check.last_check_valid && serves(*master.instance()));
 }
 
+// By the last probes, also those of an earlier leader. It may have failed together with that leader.
+bool was_master_again(const Topology& topology, const DeposedMaster& old) {
+  const auto is_newer = [&](const Node& node) {
+    return node.instance() != nullptr && node.observation->check.last_seen > old.rival_since;
+  };
+  const auto* const master = master_of_successor(topology, old.successor);
+  return master != nullptr && master->key() == old.key && is_newer(*master) && serves(*master->instance()) &&
+         is_newer(topology.node(*topology.find(old.successor)));
+}
+
 }  // namespace
 
 bool DeposedMaster::is_still_rival(const Topology& topology) {
@@ -49,7 +59,7 @@ bool DeposedMaster::is_still_rival(const Topology& topology) {
   const auto since = rival_since.value();
   const auto* node = seen_since(topology, key, since);
   if (node == nullptr) {
-    return true;
+    return !is_settled || !was_master_again(topology, *this);
   }
   const auto now = node->observation->check.last_seen;
   const bool is_other_server = identity && !is_same_server(*identity, identity_of(*node->instance()));

@@ -44,6 +44,18 @@ TEST_CASE("Somebody has made the old master the master again when its successor 
   CHECK_FALSE(is_replaced(fleet));
 }
 
+TEST_CASE("A new leader replaces an old master that was made the master again and has failed") {
+  auto fleet = after_recovery();
+  auto master = replaced_ago(std::chrono::hours(1));
+  master.is_settled = true;
+  fleet.check("db1").last_check_valid = false;
+  CHECK(is_replaced(fleet, master));
+  Fleet::replicate(fleet["db2"], "db1");
+  CHECK_FALSE(is_replaced(fleet, master));
+  fleet.check("db2").last_seen -= std::chrono::hours(2);  // from before its promotion
+  CHECK(is_replaced(fleet, master));
+}
+
 TEST_CASE("An old master counts again only when it has served alone for ten seconds without a break") {
   auto fleet = after_recovery();
   auto master = replaced_ago(std::chrono::hours(1));
