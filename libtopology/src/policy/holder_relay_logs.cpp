@@ -61,7 +61,7 @@ void note_refetching(ClusterRecord& record, const Topology& topology, const Topo
   }
 }
 
-void follow_relay_logs(ClusterRecord& record, const FleetView& view) {
+void follow_relay_logs(ClusterRecord& record, const FleetView& view, const Judgement* judgement) {
   const auto& topology = *view.topology;
   const auto* const master = measured_node(topology, record.last_writer());
   if (master == nullptr) {
@@ -73,8 +73,10 @@ void follow_relay_logs(ClusterRecord& record, const FleetView& view) {
   for (const auto& key : servers_to_check(record.holders, topology, *master)) {
     const auto* const seen = current_probe(view, topology, key);
     if (seen != nullptr && (is_unreachable || record.holders.is_in_baseline(key))) {
+      const bool has_ended = judgement != nullptr && judgement->is_refused && !check.partial_success &&
+                             seen->check.last_attempted > check.last_checked;
       record.observe(recovery::term::RelayLogRead{master->observation->instance, observed_state(*seen->instance),
-                                                  !is_unreachable});
+                                                  !is_unreachable, has_ended});
     }
   }
 }

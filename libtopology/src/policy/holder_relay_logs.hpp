@@ -2,6 +2,7 @@
 #pragma once
 
 #include "policy/failure_scope.hpp"
+#include "topology/failure_judgement.hpp"
 
 namespace topology::supervisor {
 
@@ -11,6 +12,7 @@ void note_refetching(ClusterRecord& record, const Topology& topology, const Topo
                      const std::optional<MasterLastSeen>& ping);
 
 // Only while no operation or recovery runs in the cluster.
-void follow_relay_logs(ClusterRecord& record, const FleetView& view);
+// `judgement` is the detector's of the writer, if it has one.
+void follow_relay_logs(ClusterRecord& record, const FleetView& view, const Judgement* judgement = nullptr);
 
 }  // namespace topology::supervisor

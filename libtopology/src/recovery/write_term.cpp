@@ -139,6 +139,12 @@ class Transition {
     LostMaster writer{.key = term_.writer, .instance = read.writer, .last_seen = {}, .holders = holders_};
     if (!read.writer_answers) {
       note_relay_log(writer, read.replica);
+      // A receiver that has reached the dying process shows error 2013 until its next attempt, a minute later.
+      auto& sealed = writer.holders.sealed;
+      if (read.has_writer_ended && is_covered_by_baseline(read.replica, writer) &&
+          std::ranges::count(sealed, read.replica.key) == 0) {
+        sealed.push_back(read.replica.key);
+      }
     } else if (term_.find(read.replica.key) == nullptr || has_relay_log(read.replica, writer)) {
       std::erase(writer.holders.in_baseline, read.replica.key);
     }
@@ -170,6 +176,13 @@ class Transition {
       }
     }
     return clients;
+  }
+
+  // The listed process was read with its relay log, all of which is in the baseline.
+  [[nodiscard]] bool is_covered_by_baseline(const ServerState& replica, const LostMaster& writer) const {
+    const auto* const listed = term_.find(replica.key);
+    return listed != nullptr && is_same_start(listed->started, replica.started) && writer.instance != nullptr &&
+           has_relay_log(replica, writer) && writer.holders.is_in_baseline(replica.key);
   }
 
   // Earlier commits have fewer copies than a higher count says.

@@ -78,7 +78,8 @@ struct Pinged {
 struct RelayLogRead {
   std::shared_ptr<const Instance> writer{};
   ServerState replica{};
-  bool writer_answers = false;  // so the replica may connect again at any time
+  bool writer_answers = false;    // so the replica may connect again at any time
+  bool has_writer_ended = false;  // before the reading: it is judged dead, and its port refuses connections
 };
 
 struct RaiseBaseline {

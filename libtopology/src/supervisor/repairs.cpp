@@ -146,7 +146,9 @@ void Repairs::check_holders(const FleetView& view) {
     }
     note_refetching(record, *view.topology, *earlier, ping);
     if (!is_busy(cluster)) {
-      follow_relay_logs(record, view);
+      const auto& judgements = tools_.parts.monitor.judgements();
+      const auto judged = judgements.find(record.last_writer());
+      follow_relay_logs(record, view, judged == judgements.end() ? nullptr : &judged->second);
     }
   }
 }

@@ -57,6 +57,26 @@ TEST_CASE_METHOD(ThreeInTerm, "A new writer needs the revocation of the stored o
   CHECK(next(stored, open).value().holders.baseline == until(9));
 }
 
+TEST_CASE_METHOD(ThreeInTerm,
+                 "A replica that was read after its writer's end may restart, whatever its last error is") {
+  term::RelayLogRead read{.writer = measured(1), .replica = reading(2), .has_writer_ended = true};
+  auto& channel = read.replica.channels.front();
+  channel.io_thread = ThreadState::other;
+  channel.exec_coordinates = channel.read_coordinates;
+  channel.last_io_errno = 2013;
+  CHECK(next(stored, read).value().holders.sealed == std::vector{db(2)});
+  SECTION("not while the writer is only silent") {
+    read.has_writer_ended = false;
+  }
+  SECTION("not while it still receives") {
+    channel.io_thread = ThreadState::running;
+  }
+  SECTION("not if it has restarted before") {
+    read.replica.started += std::chrono::hours(1);
+  }
+  CHECK(next(stored, read).value().holders.sealed.empty());
+}
+
 TEST_CASE_METHOD(ThreeInTerm, "An unread replica is retired only when the others explain all clients") {
   term::Review review{.before = {reading(2)}, .clients = 1, .writer = measured(1), .after = {reading(2)}};
   const auto retired = next(stored, review).value();
