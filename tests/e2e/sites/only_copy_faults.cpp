@@ -26,6 +26,16 @@ void ignore_table(Scene& scene, const std::string& table) {
           table + sites.pick("'", ")"));
 }
 
+// Without a downtime, the leader would disable the semi-sync role of a delayed or filtered replica.
+void keep_role(Scene& scene) {
+  const auto begun = scene.sites.order("begin-downtime " + replica_name(scene) + " -r settings");
+  demand(begun.exit_status == 0, "the downtime is refused");
+}
+
+void release_role(Scene& scene) {
+  scene.sites.order("end-downtime " + replica_name(scene));
+}
+
 void crash_both(Scene& scene) {
   auto& sites = scene.sites;
   sites.cut({database_host(scene.master)}, {database_host(scene.other)});
@@ -37,9 +47,11 @@ void crash_both(Scene& scene) {
 }  // namespace
 
 void delayed_only_copy(Scene& scene) {
+  keep_role(scene);
   set_delay(scene, "8");
   scene.sites.hold(3s);  // MySQL counts the former connection for a second, and the leader until its next probe
   crash_with_one_copy(scene);
+  release_role(scene);
   scene.follow_ups.emplace_back([&scene] { set_delay(scene, "0"); });
 }
 
@@ -50,8 +62,10 @@ void stopped_only_copy(Scene& scene) {
 
 // It has acknowledged rows that it does not apply, so it can be neither the successor nor its source.
 void filtered_only_copy(Scene& scene) {
+  keep_role(scene);
   ignore_table(scene, "app.written");
   crash_with_one_copy(scene);
+  release_role(scene);
   demand(!scene.sites.takes_writes(10s), "a server without the last rows was promoted");
 
   scene.follow_ups.emplace_back([&scene] {
