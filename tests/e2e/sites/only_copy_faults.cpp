@@ -114,6 +114,12 @@ void disabled_only_copy(Scene& scene) {
   by_hand(scene, scene.replica, "SET GLOBAL rpl_semi_sync_" + scene.sites.pick("slave", "replica") + "_enabled = 0");
   crash_both(scene);
   demand_wait(scene);
+  scene.follow_ups.emplace_back([&scene] {  // the leader does not undo an operator's choice
+    const auto enable = [&] {
+      return scene.sites.ask("enable-semi-sync-replica " + replica_name(scene)).exit_status == 0;
+    };
+    demand(within(60s, enable), "the role cannot be enabled again");
+  });
 }
 
 }  // namespace e2e::sites
