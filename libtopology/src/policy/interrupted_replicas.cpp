@@ -1,4 +1,4 @@
-// A stopped thread looks the same whoever has stopped it, so only the record can tell.
+// The replica status does not show who stopped a thread, so these rules use the cluster record.
 #include "policy/interrupted_replicas.hpp"
 
 #include "core/server_start.hpp"

@@ -49,18 +49,13 @@ bool may_acknowledge_more(const Contender& replica, const LostMaster& lost) {
          is_started(source_channel(replica.state, lost)->sql_thread);
 }
 
-// The count of the reading with more transactions. If they have the same, no commit needed the higher count.
+// The count of the newer reading; a probe is newer than a ping if it has more transactions.
 std::size_t last_client_count(const LostMaster& lost) {
   const auto readings = last_readings(lost);
-  if (readings.size() < 2) {
-    return readings.empty() ? 0 : readings.front()->master_clients;
-  }
-  const auto pinged = pinged_set(*last_writable_ping(lost.pings.answered));
-  const auto probed = logged_by(observed_state(*lost.instance));
-  return !pinged.contains(probed) ? readings[1]->master_clients
-         : pinged.empty() || !probed.contains(pinged)
-             ? readings[0]->master_clients
-             : std::min(readings[0]->master_clients, readings[1]->master_clients);
+  const auto* const ping = last_writable_ping(lost.pings.answered);
+  const bool is_probe_newer =
+      readings.size() == 2 && !pinged_set(*ping).contains(logged_by(observed_state(*lost.instance)));
+  return readings.empty() ? 0 : readings[is_probe_newer ? 1 : 0]->master_clients;
 }
 
 // `holder` is null for a replica that is not on record.

@@ -148,7 +148,7 @@ std::string gap_in_baseline(const CertificateEvidence& evidence) {
              : evidence.successor.to_string() + " lacks commits that may have been acknowledged: " + brief(missing);
 }
 
-// The failover's own proof. It fails here only if a data loss was accepted.
+// The failover's own proof, applied to the replicas as they were read after the freeze.
 std::string gap_in_term(const CertificateEvidence& evidence) {
   const auto* const successor = find_readable(evidence.after, evidence.successor);
   if (successor == nullptr) {

@@ -108,7 +108,7 @@ void CertificateSettlement::fenced(FencedMaster master, mysql::ConnectOptions lo
     certificate = settle(std::move(certificate), ended);
     // A replica that the failover could not reach may have returned on the old master's side of a partition.
     if (is_first_reading && !certificate.successor_set.contains(master.completed)) {
-      refute(certificate, "has completed commits that its successor lacks");
+      refute(certificate, "has commits that its successor lacks, and that were not seen to wait");
     }
     return certificate;
   });

@@ -219,7 +219,7 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
   if (committed_to) {
     const auto limit = steady_clock::now() + context_->options.statement_timeout;
     const auto committed = co_await mysql::read_transactions_before(control, *committed_to, limit);
-    closed.completed = committed.value_or(TransactionSet());
+    closed.completed = committed.value_or(TransactionSet(state->binlog_state));  // if unknown, all may be complete
   } else if (!state->version.is_mariadb() && !state->read_only) {
     closed.completed = state->executed;
   }

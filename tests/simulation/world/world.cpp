@@ -44,7 +44,7 @@ void World::crash(Host host) {
     for (auto at = server.flushed; at < server.log.size(); ++at) server.rows.reset(server.log[at].row);
     server.slave_position = server.flushed_slave_position;
   }
-  // Nobody may have seen yet that it flushes again.
+  // The leader needs up to two seconds to detect that flushing is enabled again.
   const auto& unflushed = server.process->last_unflushed;
   server.has_crashed_unflushed |=
       server.process->settings.flush_log_at_commit != 1 || (unflushed && now - *unflushed < 2s);
