@@ -1,6 +1,7 @@
 // The commands that remedies name.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -8,6 +9,15 @@
 #include "topology/text.hpp"
 
 namespace topology {
+
+// A command of the client as a value.
+struct Action {
+  std::string operation{};  // "rejoin", "end-downtime" …
+  InstanceKey instance{};   // default-made if the command is about a cluster, or about all
+  std::optional<InstanceKey> destination{};
+
+  friend bool operator==(const Action&, const Action&) = default;
+};
 
 // A blank and the name, for a POSIX shell. A name that looks like an option becomes the value of the given one.
 [[nodiscard]] inline std::string client_argument(std::string_view name, const std::string& option) {

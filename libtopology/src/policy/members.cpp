@@ -5,6 +5,7 @@
 
 #include "core/format.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/lost_downtime.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
@@ -83,7 +84,7 @@ class MemberAssessment {
       return {State::incomplete, "may have incomplete data, because its rebuild has not ended",
               node.observation->check.last_check_valid ? "" : "start it with read_only"};
     }
-    if (downtime != nullptr && downtime->reason != lost_in_recovery) {
+    if (operators_downtime(view_, key) != nullptr) {
       return {drain_of(key, view_) ? State::drained : State::downtimed};
     }
     if (view_.note_on(key).drain && downtime == nullptr) {

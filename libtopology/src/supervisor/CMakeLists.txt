@@ -6,6 +6,7 @@ target_sources(topology_supervisor PRIVATE
   certificate_settlement.cpp
   completed_commits.cpp
   crash_evidence.cpp
+  dead_replica_sessions.cpp
   deposed_master_watch.cpp
   deposed_masters.cpp
   drain.cpp
@@ -44,6 +45,8 @@ target_sources(topology_supervisor PRIVATE
   undrain.cpp
   what_if.cpp
   record_keeper.cpp
-  term_reviews.cpp)
+  term_reviews.cpp
+  writer_checks.cpp)
+add_subdirectory(observe)
 orchestrator_add_headers(topology supervisor inspector.hpp supervisor.hpp supervisor/log.hpp supervisor/master_monitor.hpp
   supervisor/order.hpp supervisor/policy.hpp supervisor/ports.hpp supervisor/store.hpp)

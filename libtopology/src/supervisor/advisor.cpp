@@ -6,6 +6,7 @@
 #include "core/format.hpp"
 #include "core/pause.hpp"
 #include "policy/members.hpp"
+#include "supervisor/last_master.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
@@ -59,6 +60,16 @@ std::string advice_for(const operations::Request& request, const operations::Rep
                 request.destination ? client_argument(request.destination->to_string(), "destination") : "",
                 request.allow.empty() ? "" : " --allow " + join(request.allow, ","),
                 request.accept_data_loss ? " --accept-data-loss" : "");
+}
+
+void explain_failed_rebuilds(ClusterReadiness& cluster) {
+  for (const auto& each : cluster.plan) {
+    const auto member = std::ranges::find(cluster.members, each.action.instance, &MemberStatus::key);
+    if (each.action.operation == "rebuild" && !each.error.empty() && member != cluster.members.end() &&
+        !member->problem.empty() && member->state != MemberStatus::State::rebuilding) {
+      member->problem += "; it is not rebuilt automatically: " + each.error;
+    }
+  }
 }
 
 }  // namespace
@@ -166,6 +177,19 @@ void Advisor::fill_in(ClusterReadiness& cluster, const Answers& answers) {
   }
 }
 
+void Advisor::mark_rebuilds(std::vector<MemberStatus>& members) const {
+  for (auto& member : members) {
+    for (const auto& each :
+         operations_->changes(member.key) ? operations_->running() : std::vector<RunningOperation>()) {
+      if (each.request.operation == "rebuild" && each.request.instance == member.key) {
+        member.state = MemberStatus::State::rebuilding;
+        member.problem = "is being rebuilt" + (each.steps.empty() ? "" : ": " + each.steps.back().message);
+        member.remedy.clear();
+      }
+    }
+  }
+}
+
 asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters, Asker asker) {
   const auto view = tools_.parts.view();
   const auto& topology = *view.topology;
@@ -187,7 +211,7 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
     auto limits = tools_.policy.analysis.view;
     limits.reasonable_lag = tools_.policy.analysis.settings_of(cluster).reasonable_lag.value_or(limits.reasonable_lag);
     each.members = members_of(cluster, old_masters[master.cluster], view, limits);
-    rebuilds_->mark_running(each.members);
+    mark_rebuilds(each.members);
     if (each.members.size() > 1 && serving_master(topology, cluster) == &master &&
         !active_->is_recovering(cluster.id) && !operations_->holds(cluster.id)) {
       asked.emplace_back(&each, entry_for(each, asker));
@@ -202,8 +226,30 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
     if (entry->answers) {
       fill_in(*cluster, *entry->answers);
     }
-    rebuilds_->explain(cluster->members);
+    explain_failed_rebuilds(*cluster);
   }
+}
+
+asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervisor::Readiness> question,
+                                                        std::shared_ptr<ActiveRecoveries> active,
+                                                        [[maybe_unused]] net::Tasks::Guest guest) {
+  auto clusters = co_await std::move(question);
+  if (!clusters) {
+    co_return clusters;
+  }
+  for (auto& each : *clusters) {
+    if (auto reason = active->reason_not_to_replace(each.master); !reason.empty()) {
+      each.points.insert(each.points.begin(), {ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::old_master,
+                                               each.master, std::move(reason), client_command("rejoin", each.master)});
+    } else if (auto left = describe_departure(each.master, *active); !left.problem.empty()) {
+      for (auto& point : each.points) {
+        point.remedy = point.kind == ReadinessPoint::Kind::durability ? left.remedy : point.remedy;
+      }
+      each.points.insert(each.points.begin(), {ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history,
+                                               each.master, std::move(left.problem), std::move(left.remedy)});
+    }
+  }
+  co_return clusters;
 }
 
 }  // namespace topology::supervisor

@@ -8,7 +8,7 @@
 
 #include "supervisor/active_recoveries.hpp"
 #include "supervisor/planned_operations.hpp"
-#include "supervisor/rebuilds.hpp"
+#include "topology/supervisor.hpp"
 
 namespace topology::supervisor {
 
@@ -23,12 +23,8 @@ class Advisor : public std::enable_shared_from_this<Advisor> {
     fresh,
   };
 
-  Advisor(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations,
-          std::shared_ptr<const Rebuilds> rebuilds)
-      : active_(std::move(active)),
-        operations_(std::move(operations)),
-        rebuilds_(std::move(rebuilds)),
-        tools_(active_->tools()) {}
+  Advisor(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations)
+      : active_(std::move(active)), operations_(std::move(operations)), tools_(active_->tools()) {}
 
   // Fills in ClusterReadiness::members and takeover_blockers.
   [[nodiscard]] boost::asio::awaitable<void> complete(std::vector<ClusterReadiness>& clusters, Asker asker);
@@ -64,16 +60,21 @@ class Advisor : public std::enable_shared_from_this<Advisor> {
   [[nodiscard]] EntryPtr entry_for(const ClusterReadiness& cluster, Asker asker);
   static boost::asio::awaitable<void> work(std::shared_ptr<Advisor> self);
   [[nodiscard]] boost::asio::awaitable<Advice> advise(MemberStatus member, InstanceKey master);
+  void mark_rebuilds(std::vector<MemberStatus>& members) const;
   static void fill_in(ClusterReadiness& cluster, const Answers& answers);
 
   std::shared_ptr<ActiveRecoveries> active_;
   std::shared_ptr<PlannedOperations> operations_;
-  std::shared_ptr<const Rebuilds> rebuilds_;
   RecoveryTools tools_;
   std::map<ClusterId, EntryPtr> entries_;
   std::vector<std::weak_ptr<Entry>> queue_;  // the latest request is served first
   std::size_t workers_ = 0;
   bool is_stopped_ = false;
 };
+
+// Adds a point to each cluster that is headed by an old master, or by a replica that has lost its source.
+[[nodiscard]] boost::asio::awaitable<Supervisor::Readiness> with_old_masters(
+    boost::asio::awaitable<Supervisor::Readiness> question, std::shared_ptr<ActiveRecoveries> active,
+    net::Tasks::Guest guest);
 
 }  // namespace topology::supervisor

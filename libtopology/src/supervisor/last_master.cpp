@@ -27,8 +27,6 @@ const ClusterRecords::value_type* record_with(const InstanceKey& member, const F
   return found == view.records->end() ? nullptr : &*found;
 }
 
-}  // namespace
-
 // The cluster's id may have gone with replicas that have left the master.
 recovery::ReadOnlyMaster recall_master(const InstanceKey& server, const RecoveryTools& tools) {
   const auto view = tools.parts.view();
@@ -75,6 +73,13 @@ std::optional<operations::LastMaster> last_master_of(const InstanceKey& member, 
     }
   }
   return last;
+}
+
+}  // namespace
+
+void add_records(operations::Options& options, ActiveRecoveries& active) {
+  options.recall = [&active](const InstanceKey& key) { return recall_master(key, active.tools()); };
+  options.last_master = [&active](const InstanceKey& member) { return last_master_of(member, active); };
 }
 
 // The fence list decides about old masters and their successors.

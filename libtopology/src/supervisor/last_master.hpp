@@ -9,11 +9,8 @@
 
 namespace topology::supervisor {
 
-// See operations::Options::recall.
-[[nodiscard]] recovery::ReadOnlyMaster recall_master(const InstanceKey& server, const RecoveryTools& tools);
-
-// See operations::Options::last_master.
-[[nodiscard]] std::optional<operations::LastMaster> last_master_of(const InstanceKey& member, ActiveRecoveries& active);
+// Sets Options::recall and Options::last_master.
+void add_records(operations::Options& options, ActiveRecoveries& active);
 
 struct Departure {
   std::string problem{};  // "" if there is none

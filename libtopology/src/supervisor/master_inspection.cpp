@@ -3,16 +3,10 @@
 
 #include <algorithm>
 
-#include "core/error_numbers.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
-#include "engine/restart_checks.hpp"
-#include "engine/write_terms.hpp"
-#include "policy/overdue_probe.hpp"
-#include "policy/own_settings.hpp"
-#include "recovery/assessment.hpp"
-#include "recovery/durability_proof.hpp"
-#include "supervisor/lease.hpp"
+#include "supervisor/dead_replica_sessions.hpp"
+#include "supervisor/observe/master_notes.hpp"
 
 namespace topology::supervisor {
 
@@ -20,43 +14,17 @@ namespace asio = boost::asio;
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
-namespace {
-
-// The names and addresses of unreachable replicas that the master still counts, although it can commit without them.
-std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const Node& master,
-                                                const ClusterRecord& record, const RecoveryTools& tools) {
-  std::vector<std::string> lost;
-  std::vector<std::string> living;
-  std::uint32_t ackers = 0;
-  for (const auto index : master.replicas) {
-    const auto& replica = topology.node(index);
-    const auto& check = replica.observation->check;
-    const auto latest = tools.parts.discovery.observation(replica.key());
-    const bool is_lost =
-        (!check.last_check_valid && !proves_alive(check.error_number) && check.last_checked != SystemTime()) ||
-        (latest && is_overdue(*latest, tools.policy.analysis.view.poll_interval, std::chrono::system_clock::now()));
-    auto& hosts = is_lost && record.term().find(replica.key()) != nullptr ? lost : living;
-    const auto* const kept = record.find_replica(replica.key());  // this leader may never have reached it
-    hosts.insert(hosts.end(),
-                 {replica.key().hostname, replica.observation->address, kept == nullptr ? "" : kept->address});
-    ackers += !is_lost && recovery::is_acknowledging(replica) ? 1 : 0;
-  }
-  const auto& role = master.instance()->semi_sync;
-  const bool are_spare = role.master_clients > ackers && ackers >= std::max(1U, role.master_wait_for_replica_count);
-  std::erase_if(lost, [&](const std::string& host) {
-    return !are_spare || host.empty() || std::ranges::count(living, host) > 0;
-  });
-  return lost;
-}
-
-}  // namespace
-
 struct MasterInspection::Master {
-  Master(const asio::any_io_executor& executor, const Instance& instance)
-      : key(instance.key), identity(identity_of(instance)), timer(executor) {}
+  Master(const asio::any_io_executor& executor, const Instance& instance, RecoveryTools tools)
+      : key(instance.key),
+        identity(identity_of(instance)),
+        timer(executor),
+        notes(tools, key),
+        dead_replicas(tools, key) {}
 
   void retire() {
     is_retired = true;
+    dead_replicas.stop();
     timer.cancel();
   }
   Task pause(steady_clock::duration time) {
@@ -64,7 +32,6 @@ struct MasterInspection::Master {
     return wait_on(timer);
   }
   Task read_events(mysql::ServerControl& control, steady_clock::duration interval);
-  Task read_data_mark(mysql::ServerControl& control, steady_clock::duration interval);
 
   InstanceKey key;
   ServerIdentity identity;
@@ -72,11 +39,8 @@ struct MasterInspection::Master {
   CommitWatch commits;
   std::optional<std::vector<mysql::ScheduledEvent>> events;
   steady_clock::time_point next_events{};
-  std::vector<std::string> lost_hosts;  // see hosts_of_lost_replicas()
-  std::vector<std::string> disconnected_hosts;
-  steady_clock::time_point next_disconnect{};   // of the same hosts
-  std::optional<recovery::DataMark> data_mark;  // from the present session
-  steady_clock::time_point next_data_mark{};
+  MasterNotes notes;
+  DeadReplicaSessions dead_replicas;
   bool has_write_term = false;
   bool lacks_privilege = false;
   bool is_retired = false;
@@ -97,29 +61,6 @@ MasterInspection::Task MasterInspection::Master::read_events(mysql::ServerContro
   next_events = steady_clock::now() + (found ? interval : lacks_privilege ? 300s : 30s);
 }
 
-// The gtid_slave_pos of a master with a source moves on.
-MasterInspection::Task MasterInspection::Master::read_data_mark(mysql::ServerControl& control,
-                                                                steady_clock::duration interval) {
-  const auto deadline = steady_clock::now() + 2s;
-  const auto state = co_await control.read_state(deadline);
-  auto mark = co_await operations::read_data_mark(control, deadline);
-  if (mark && state && !state->read_only && state->channels.empty()) {
-    mark->process = state->started;
-    data_mark = std::move(*mark);
-  }
-  next_data_mark = steady_clock::now() + interval;
-}
-
-// Only when the master has failed or has been replaced, so that a healthy one causes no writes to the store.
-MasterInspection::Task MasterInspection::store_data_mark(Master& master) {
-  const auto mark = std::exchange(master.data_mark, std::nullopt);
-  master.next_data_mark = {};
-  if (mark && !is_stopped_) {
-    const std::function<void(MemberNote&)> change = [&](MemberNote& note) { note.data_mark = mark; };
-    [[maybe_unused]] const auto stored = co_await tools_.parts.amend(master.key, change);
-  }
-}
-
 // New masters are taken up a few at a time, so that a new leader's connections delay no failover.
 void MasterInspection::watch(const Topology& topology) {
   constexpr int most_new_sessions = 50;
@@ -135,17 +76,14 @@ void MasterInspection::watch(const Topology& topology) {
     }
     const auto known = masters_.find(node->key());
     if (known != masters_.end() && is_same_server(known->second->identity, identity_of(*node->instance()))) {
-      const bool waits = tools_.policy.durability(cluster) == Durability::wait &&
-                         tools_.policy.analysis.recovers_master(cluster) && !is_paused(cluster, tools_.policy);
-      auto lost = waits ? hosts_of_lost_replicas(topology, *node, view.record_of(cluster.id), tools_)
-                        : std::vector<std::string>();
-      if (std::exchange(known->second->lost_hosts, lost) != lost && !lost.empty()) {
+      if (known->second->dead_replicas.update(topology, *node, view)) {
         known->second->timer.cancel();
       }
       known->second->has_write_term = view.record_of(cluster.id).has_term();
       wanted.insert(masters_.extract(known));
     } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {
-      const auto added = wanted.emplace(node->key(), std::make_shared<Master>(executor_, *node->instance())).first;
+      const auto added =
+          wanted.emplace(node->key(), std::make_shared<Master>(executor_, *node->instance(), tools_)).first;
       added->second->has_write_term = view.record_of(cluster.id).has_term();
       tools_.parts.tasks.spawn_loop("master inspection",
                                     [self = shared_from_this(), master = added->second] { return run(self, master); });
@@ -174,59 +112,11 @@ MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> s
     if (control) {
       co_await self->inspect(*master, **control);
     }
-    if (control && (master->is_retired || !(*control)->is_alive())) {
-      co_await self->store_data_mark(*master);
+    if (control && !self->is_stopped_ && (master->is_retired || !(*control)->is_alive())) {
+      co_await master->notes.store_data_mark();
     }
     const auto backoff = control && (*control)->is_alive() ? 0s : 3s;
     co_await master->pause(backoff);
-  }
-}
-
-// A master counts a replica whose host has lost power until TCP gives up, and a failover would wait for that replica
-// meanwhile. Ending its session settles the question: a replica that lives connects again at once.
-MasterInspection::Task MasterInspection::disconnect_lost_replicas(Master& master, mysql::ServerControl& control) {
-  master.next_disconnect = steady_clock::now() + 1min;
-  master.disconnected_hosts = master.lost_hosts;
-  Lease lease(tools_.parts.store);
-  const auto disabled = co_await tools_.parts.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
-  const auto deadline = steady_clock::now() + 2s;
-  const std::string question = "SELECT ID, HOST FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%'";
-  const auto sessions = co_await control.select(question, question, deadline);
-  for (std::size_t at = 0; disabled && !*disabled && sessions && at < sessions->size(); ++at) {
-    const std::string peer(sessions->row(at).text("HOST"));
-    const auto session = sessions->row(at).number<std::uint64_t>("ID").value_or(0);
-    const bool leads = co_await lease.may_act();
-    if (leads && !master.is_retired && std::ranges::count(master.lost_hosts, peer.substr(0, peer.rfind(':'))) > 0) {
-      const auto ended = co_await control.end_session(session, deadline);
-      tools_.parts.log.info({.instance = master.key.to_string()},
-                            "{}: ending the session of the unreachable replica at {}: {}", master.key, peer,
-                            ended ? "done" : ended.error().message());
-    }
-  }
-}
-
-// A restart may reset the settings, so they must be on record before a crash.
-MasterInspection::Task MasterInspection::check_flushing(Master& master, mysql::ServerControl& control) {
-  const auto& terms = *tools_.policy.operations.write_terms;
-  const auto deadline = steady_clock::now() + 2s;
-  const std::string question =
-      "SELECT @@GLOBAL.innodb_flush_log_at_trx_commit AS flush_log, @@GLOBAL.sync_binlog AS sync_log";
-  const auto values = co_await control.select(question, question, deadline);
-  if (!values || values->empty()) {
-    co_return;
-  }
-  const auto value = [&](std::string_view name) { return values->row(0).number<std::uint64_t>(name).value_or(0); };
-  const bool flushes = recovery::flushes_each_commit(value("flush_log"), value("sync_log"));
-  const auto recorded = terms.unflushed_process(master.key);
-  if (flushes && !recorded) {
-    co_return;
-  }
-  const auto state = co_await control.read_state(deadline);
-  if (state && !state->read_only && (flushes || !recorded || !is_same_start(*recorded, state->started))) {
-    const std::function<void(MemberNote&)> change = [&](MemberNote& note) {
-      note.unflushed_process = flushes ? std::nullopt : std::optional(state->started);
-    };
-    [[maybe_unused]] const auto stored = co_await tools_.parts.amend(master.key, change);
   }
 }
 
@@ -257,17 +147,12 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
     if (!is_suspicious && !master.lacks_privilege && steady_clock::now() >= master.next_events) {
       co_await master.read_events(control, 2 * usual);
     }
-    if (!is_suspicious && control.version().is_mariadb() && steady_clock::now() >= master.next_data_mark) {
-      co_await master.read_data_mark(control, 10 * usual);
-    }
     if (master.has_write_term) {
-      co_await check_flushing(master, control);
+      co_await master.notes.check_flushing(control);
     }
-    if (master.lost_hosts.empty()) {
-      master.next_disconnect = std::min(master.next_disconnect, steady_clock::now() + 10s);
-    } else if (!is_suspicious &&
-               (steady_clock::now() >= master.next_disconnect || master.lost_hosts != master.disconnected_hosts)) {
-      co_await disconnect_lost_replicas(master, control);
+    if (!is_suspicious) {
+      co_await master.notes.read_data_mark(control, 10 * usual);
+      co_await master.dead_replicas.end(control);
     }
     const auto interval = is_suspicious ? 500ms : usual;
     co_await master.pause(interval);
@@ -275,6 +160,24 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
       co_await routine_.pass(master.timer);
     }
   }
+}
+
+std::vector<ReadinessPoint> MasterInspection::points(const Cluster& cluster, const FleetView& view) const {
+  std::vector<ReadinessPoint> points;
+  if (const auto* master = serving_master(*view.topology, cluster); master != nullptr && is_locked(master->key())) {
+    points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::locked, master->key(),
+                      "a global read lock blocks its writes",
+                      "end the backup, or KILL the session that ran FLUSH TABLES WITH READ LOCK"});
+  }
+  const auto& root = view.topology->node(cluster.root);
+  if (const auto& process = view.note_on(root.key()).unflushed_process;
+      process && view.record_of(cluster.id).has_term() && root.observation->check.last_check_valid &&
+      root.instance()->read_only && !is_same_start(*process, root.instance()->started)) {
+    points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, root.key(),
+                      "it did not flush each commit before its restart, and may lack acknowledged commits",
+                      client_command("force-master-failover", root.key())});
+  }
+  return points;
 }
 
 bool MasterInspection::is_locked(const InstanceKey& master) const {

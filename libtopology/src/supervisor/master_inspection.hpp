@@ -20,6 +20,8 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
   void stop();
 
   [[nodiscard]] std::unordered_map<InstanceKey, CommitStall> commit_stalls() const;
+  // What it has found out about the cluster's master.
+  [[nodiscard]] std::vector<ReadinessPoint> points(const Cluster& cluster, const FleetView& view) const;
   // See CommitWatch::is_locked().
   [[nodiscard]] bool is_locked(const InstanceKey& master) const;
   // The events that run on the master. Null until they have been read, and without the privilege.
@@ -33,9 +35,6 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
 
   static Task run(std::shared_ptr<MasterInspection> self, std::shared_ptr<Master> master);
   Task inspect(Master& master, mysql::ServerControl& control);
-  Task check_flushing(Master& master, mysql::ServerControl& control);
-  Task store_data_mark(Master& master);
-  Task disconnect_lost_replicas(Master& master, mysql::ServerControl& control);
 
   boost::asio::any_io_executor executor_;
   RecoveryTools tools_;

@@ -91,8 +91,7 @@ operations::Options PlannedOperations::options() const {
   add_hook_options(options);
   options.describe = [this](recovery::Contender& contender) { renew(contender, tools_); };
   options.choice = tools_.policy.choice;
-  options.recall = [this](const InstanceKey& key) { return recall_master(key, active_->tools()); };
-  options.last_master = [this](const InstanceKey& member) { return last_master_of(member, *active_); };
+  add_records(options, *active_);
   options.maintenance = [this](const InstanceKey& key) {
     const auto view = tools_.parts.view();
     const auto* const found = maintenance_of(*view.annotations, key, view.now);

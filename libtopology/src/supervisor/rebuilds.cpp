@@ -141,27 +141,15 @@ asio::awaitable<void> Rebuilds::attempt(std::shared_ptr<Rebuilds> self, DeposedM
   }
 }
 
-void Rebuilds::mark_running(std::vector<MemberStatus>& members) const {
-  for (auto& member : members) {
-    for (const auto& each :
-         operations_->changes(member.key) ? operations_->running() : std::vector<RunningOperation>()) {
-      if (is_running_rebuild(each) && each.request.instance == member.key) {
-        member.state = MemberStatus::State::rebuilding;
-        member.problem = "is being rebuilt" + (each.steps.empty() ? "" : ": " + each.steps.back().message);
-        member.remedy.clear();
-      }
+std::vector<PlannedAction> Rebuilds::plan() const {
+  std::vector<PlannedAction> plan;
+  for (const auto& [server, attempts] : attempts_) {
+    if (!attempts.obstacle.empty()) {
+      plan.push_back(
+          {.action = {"rebuild", server}, .stage = PlannedAction::Stage::failed, .error = attempts.obstacle});
     }
   }
-}
-
-void Rebuilds::explain(std::vector<MemberStatus>& members) const {
-  for (auto& member : members) {
-    const auto found = attempts_.find(member.key);
-    if (found != attempts_.end() && !found->second.obstacle.empty() && !member.problem.empty() &&
-        member.state != MemberStatus::State::rebuilding) {
-      member.problem += "; it is not rebuilt automatically: " + found->second.obstacle;
-    }
-  }
+  return plan;
 }
 
 }  // namespace topology::supervisor

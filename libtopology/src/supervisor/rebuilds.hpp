@@ -20,10 +20,7 @@ class Rebuilds : public std::enable_shared_from_this<Rebuilds> {
 
   // Call it about once a second.
   void look_at(const FleetView& view);
-  // Gives the members that are being rebuilt, also on request, their state and progress.
-  void mark_running(std::vector<MemberStatus>& members) const;
-  // Adds to their problems why they have not been rebuilt.
-  void explain(std::vector<MemberStatus>& members) const;
+  [[nodiscard]] std::vector<PlannedAction> plan() const;
 
  private:
   using Clock = std::chrono::steady_clock;

@@ -249,20 +249,7 @@ std::vector<ReadinessPoint> Repairs::points(const Cluster& cluster, const FleetV
     }
     points.push_back(std::move(repair.point));
   }
-  if (const auto* master = serving_master(*view.topology, cluster);
-      master != nullptr && inspection_->is_locked(master->key())) {
-    points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::locked, master->key(),
-                      "a global read lock blocks its writes",
-                      "end the backup, or KILL the session that ran FLUSH TABLES WITH READ LOCK"});
-  }
-  const auto& root = view.topology->node(cluster.root);
-  if (const auto& process = view.note_on(root.key()).unflushed_process;
-      process && view.record_of(cluster.id).has_term() && root.observation->check.last_check_valid &&
-      root.instance()->read_only && !is_same_start(*process, root.instance()->started)) {
-    points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, root.key(),
-                      "it did not flush each commit before its restart, and may lack acknowledged commits",
-                      client_command("force-master-failover", root.key())});
-  }
+  std::ranges::move(inspection_->points(cluster, view), std::back_inserter(points));
   return points;
 }
 

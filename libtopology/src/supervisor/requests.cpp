@@ -2,7 +2,6 @@
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
-#include "supervisor/last_master.hpp"
 #include "supervisor/recovery_model.hpp"
 #include "supervisor/server_settings.hpp"
 #include "supervisor/supervisor_impl.hpp"
@@ -24,28 +23,6 @@ void presume_dead(Finding& finding) {
   finding.recovery = info(finding.code).recovery;
   finding.is_actionable = true;
   finding.facts.reachability = Reachability::lost;
-}
-
-asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervisor::Readiness> question,
-                                                        std::shared_ptr<ActiveRecoveries> active,
-                                                        [[maybe_unused]] net::Tasks::Guest guest) {
-  auto clusters = co_await std::move(question);
-  if (!clusters) {
-    co_return clusters;
-  }
-  for (auto& each : *clusters) {
-    if (auto reason = active->reason_not_to_replace(each.master); !reason.empty()) {
-      each.points.insert(each.points.begin(), {ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::old_master,
-                                               each.master, std::move(reason), client_command("rejoin", each.master)});
-    } else if (auto left = describe_departure(each.master, *active); !left.problem.empty()) {
-      for (auto& point : each.points) {
-        point.remedy = point.kind == ReadinessPoint::Kind::durability ? left.remedy : point.remedy;
-      }
-      each.points.insert(each.points.begin(), {ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history,
-                                               each.master, std::move(left.problem), std::move(left.remedy)});
-    }
-  }
-  co_return clusters;
 }
 
 // The code of a recovery that was not attempted.
@@ -149,6 +126,9 @@ asio::awaitable<Supervisor::Readiness> Supervisor::Impl::with_advice(std::shared
     co_return make_error(Errc::busy, "the records of the clusters cannot be read");
   }
   if (clusters) {
+    for (auto& each : *clusters) {
+      each.plan = self->rebuilds_->plan();
+    }
     co_await self->advisor_->complete(*clusters, asker);
   }
   co_return clusters;

@@ -13,6 +13,7 @@
 #include "supervisor/marker_injection.hpp"
 #include "supervisor/planned_operations.hpp"
 #include "supervisor/readiness_service.hpp"
+#include "supervisor/rebuilds.hpp"
 #include "supervisor/recovery_blocks.hpp"
 #include "supervisor/repairs.hpp"
 #include "supervisor/stalled_masters.hpp"

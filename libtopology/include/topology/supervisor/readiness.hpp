@@ -10,6 +10,7 @@
 #include "topology/cluster_info.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/observation.hpp"
+#include "topology/remedy.hpp"
 #include "topology/supervisor/members.hpp"
 
 namespace topology::supervisor {
@@ -118,6 +119,7 @@ struct ReadinessPoint {
   std::string problem{};                   // for people: "log_bin is off"
   std::string remedy{};                    // what to do; "" when there is nothing
   std::optional<ServerSetting> setting{};  // that the remedy asks for
+  std::optional<Action> action{};          // likewise
 
   friend bool operator==(const ReadinessPoint&, const ReadinessPoint&) = default;
 };
@@ -131,6 +133,28 @@ struct ReadinessPoint {
 // People have decided so, or the cluster is meant to be what it is: no fault of a setting.
 [[nodiscard]] bool is_intended(ReadinessPoint::Kind kind) noexcept;
 
+// An operator's decision that postpones automatic work.
+struct Hold {
+  enum class Kind { global_switch, pause, downtime, maintenance, drain };
+  Kind kind = Kind::pause;
+  std::string reason{};  // "db2:3306 is downtimed by dba: restore"
+  Action release{};      // the command that ends it
+
+  friend bool operator==(const Hold&, const Hold&) = default;
+};
+
+// Something that orchestrator does in a cluster without being asked.
+struct PlannedAction {
+  enum class Stage { running, due, held, failed };  // a failed one is retried
+  Action action{};
+  std::optional<ReadinessPoint::Kind> cause{};  // the point of the same server that it ends; else the member's problem
+  Stage stage = Stage::due;
+  std::optional<Hold> hold{};
+  std::string error{};  // of the last attempt
+
+  friend bool operator==(const PlannedAction&, const PlannedAction&) = default;
+};
+
 struct ClusterReadiness {
   ClusterInfo cluster{};
   InstanceKey master{};                    // whose failure this is about
@@ -141,6 +165,7 @@ struct ClusterReadiness {
   bool is_takeover_checked = false;     // else an empty list means nothing
   std::vector<MemberStatus> members{};  // the master first
   std::vector<std::string> origins{};   // see SupervisorPolicy
+  std::vector<PlannedAction> plan{};    // the most urgent first
 
   // If the master failed now, it would be replaced without anybody's help.
   [[nodiscard]] bool is_ready() const noexcept;

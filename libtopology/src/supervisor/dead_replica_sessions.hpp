@@ -1,0 +1,27 @@
+// Ends the sessions that unreachable semi-sync replicas have left on a master.
+#pragma once
+
+#include "supervisor/recovery_run.hpp"
+
+namespace topology::supervisor {
+
+// For one master. Confined to one executor.
+class DeadReplicaSessions {
+ public:
+  DeadReplicaSessions(RecoveryTools tools, InstanceKey master) : tools_(tools), master_(std::move(master)) {}
+
+  // Returns whether end() has new work.
+  [[nodiscard]] bool update(const Topology& topology, const Node& master, const FleetView& view);
+  // Does nothing unless that is due.
+  boost::asio::awaitable<void> end(mysql::ServerControl& control);
+  void stop() noexcept { hosts_.clear(); }
+
+ private:
+  RecoveryTools tools_;
+  InstanceKey master_;
+  std::vector<std::string> hosts_;
+  std::vector<std::string> disconnected_hosts_;
+  std::chrono::steady_clock::time_point next_{};  // for the same hosts
+};
+
+}  // namespace topology::supervisor

@@ -1,0 +1,28 @@
+// Records what must be known of a master in order to judge it after a restart.
+#pragma once
+
+#include "supervisor/recovery_run.hpp"
+
+namespace topology::supervisor {
+
+// For one master. Confined to one executor.
+class MasterNotes {
+ public:
+  using Task = boost::asio::awaitable<void>;
+
+  MasterNotes(RecoveryTools tools, InstanceKey master) : tools_(tools), master_(std::move(master)) {}
+
+  // See MemberNote::data_mark. Does nothing until the interval has passed.
+  Task read_data_mark(mysql::ServerControl& control, std::chrono::steady_clock::duration interval);
+  Task store_data_mark();
+  // See MemberNote::unflushed_process.
+  Task check_flushing(mysql::ServerControl& control);
+
+ private:
+  RecoveryTools tools_;
+  InstanceKey master_;
+  std::optional<recovery::DataMark> data_mark_;  // from the present session
+  std::chrono::steady_clock::time_point next_data_mark_{};
+};
+
+}  // namespace topology::supervisor
