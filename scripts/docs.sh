@@ -5,6 +5,7 @@
 DOCS_WRITERS=(
   'client_reference_page_test:the reference page*'
   'configuration_test:The reference page*'
+  'recovery_decisions_test:The reference page*'
   'state_test:The reference page*'
   'topology_analysis_reference_page_test:The reference page*'
 )

@@ -28,6 +28,10 @@ namespace topology {
 // by themselves (replica_net_timeout, 60 s by default).
 enum class ReplicaReconnect { when_in_doubt, never };
 
+// The two occasions above.
+enum class RestartPurpose { test, reconnection };
+using MayRestartReceiver = std::function<bool(const InstanceKey& master, const InstanceKey& replica, RestartPurpose)>;
+
 struct DetectionPolicy {
   std::chrono::milliseconds ping_interval{250};  // MasterPingIntervalMilliseconds
   std::chrono::milliseconds ping_timeout{1000};  // MasterPingTimeoutMilliseconds
@@ -115,6 +119,10 @@ class FailureDetector {
   // that wait for it connect now, where that loses nothing. For a master that is back without a recovery; does nothing
   // while it does not answer.
   void reconnect_replicas(const InstanceKey& master);
+
+  // Asked before a receiver is restarted, and again until it agrees. Meanwhile the replica's connection proves nothing,
+  // once another replica has confirmed the failure. Must not block or throw. Null allows all restarts.
+  void restrict_restarts(MayRestartReceiver may_restart);
 
   // While the result lives, replicas that have confirmed the master's death go on doing so after they are moved. For a
   // recovery, which itself judges the moves that its hooks make.

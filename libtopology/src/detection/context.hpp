@@ -22,6 +22,7 @@ struct DetectionContext {
   // Nothing that a suspicion needs waits at these.
   Turnstile pings{executor, 8};
   Turnstile replica_checks{executor, 2};
+  MayRestartReceiver may_restart{};  // may be empty
   net::Tasks tasks{executor, {.on_failure = events.on_error}};
 };
 

@@ -61,6 +61,8 @@ class FailureDetector::Impl {
     context_->settings = std::move(settings);
   }
 
+  void restrict_restarts(MayRestartReceiver may_restart) { context_->may_restart = std::move(may_restart); }
+
   void stop() {
     stopped_ = true;
     watch({});
@@ -145,6 +147,10 @@ void FailureDetector::reconnect_replicas(const InstanceKey& master) {
 
 void FailureDetector::reconfigure(DetectionPolicy policy, std::shared_ptr<const mysql::ProbeSettings> settings) {
   impl_->reconfigure(policy, std::move(settings));
+}
+
+void FailureDetector::restrict_restarts(MayRestartReceiver may_restart) {
+  impl_->restrict_restarts(std::move(may_restart));
 }
 
 void FailureDetector::stop() {

@@ -96,14 +96,21 @@ void ReplicaWatch::ask_anew() {
 // Nothing is decided while its IO thread is being restarted: a recovery would stop the thread at the same time. Nor
 // until the attempt that follows has ended, which would otherwise count as a connection to the master.
 ReplicaTestimony ReplicaWatch::testimony() const {
-  return {.key = key_,
-          .word = restarting_ || is_reconnecting() ? ReplicaTestimony::Word::not_asked : memory_.word(),
-          .tried_again = memory_.tried_again(),
-          .cannot_reconnect = channel_ && (is_receiver_stuck_ || !can_restart_receiver(version_, *channel_))};
+  return {
+      .key = key_,
+      .word = restarting_ || is_reconnecting() ? ReplicaTestimony::Word::not_asked : memory_.word(),
+      .tried_again = memory_.tried_again(),
+      .cannot_reconnect = channel_ && (is_receiver_stuck_ || !can_restart_receiver(version_, *channel_) || is_held())};
 }
 
-bool ReplicaWatch::can_reconnect() const noexcept {
-  return !reconnected_ && !reconnect_wanted_ && channel_ && session_ && can_restart_receiver(version_, *channel_);
+bool ReplicaWatch::is_held() const {
+  return context_->may_restart &&
+         !context_->may_restart(master_, key_, suspected_ ? RestartPurpose::test : RestartPurpose::reconnection);
+}
+
+bool ReplicaWatch::can_reconnect() const {
+  return !reconnected_ && !reconnect_wanted_ && channel_ && session_ && can_restart_receiver(version_, *channel_) &&
+         !is_held();
 }
 
 void ReplicaWatch::reconnect(Reconnect how) {
@@ -237,7 +244,7 @@ void ReplicaWatch::take(const std::vector<ReplicationChannel>& channels, Clock::
     reconnected_.reset();
     if (can_reconnect()) {
       reconnect({});
-    } else {  // MariaDB: until its applier is started, unless this node has ceased to lead
+    } else {  // until the hold ends or MariaDB's applier is started, unless this node has ceased to lead
       reconnect_if_waiting_ =
           is_started(channel_->io_thread) && context_->policy.replica_reconnect == ReplicaReconnect::when_in_doubt;
     }

@@ -39,7 +39,9 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   void look_every(std::chrono::milliseconds interval) noexcept { interval_ = interval; }
 
   // Its IO thread can be restarted, once per suspicion, without harm.
-  [[nodiscard]] bool can_reconnect() const noexcept;
+  [[nodiscard]] bool can_reconnect() const;
+  // See FailureDetector::restrict_restarts().
+  [[nodiscard]] bool is_held() const;
   void reconnect(Reconnect how);
   // Restarts a receiver that is waiting to retry at the next check, as soon as that is safe.
   void reconnect_if_waiting();

@@ -37,6 +37,7 @@ struct Suspicion {
   std::shared_ptr<boost::asio::ip::tcp::socket> greeting_socket;  // while a greeting is awaited
   Judgement judgement;
   std::optional<FailureVerdict> reported;  // to the events
+  std::ptrdiff_t held_replicas = 0;        // at the last judgement
   bool was_dead = false;                   // reported so at least once
   bool was_proven = false;                 // likewise, since it was last reported dead
   bool tried_after_return = false;         // it was dead, and a replica reached it again

@@ -67,7 +67,10 @@ void MasterWatch::judge() {
     return;
   }
   const auto suspicion = suspicion_;
-  if (is_evidence_stale()) {
+  const auto held = std::ranges::count_if(replicas_, &ReplicaWatch::is_held);
+  const bool has_hold_ended =
+      std::exchange(suspicion->held_replicas, held) > held && suspicion->reported && !suspicion->was_dead;
+  if (has_hold_ended || is_evidence_stale()) {
     renew_suspicion();
     return;
   }

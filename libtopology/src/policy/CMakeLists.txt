@@ -9,6 +9,8 @@ target_sources(topology_supervisor PRIVATE
   failure_scope.cpp
   fleet_evidence.cpp
   holder_relay_logs.cpp
+  holds.cpp
+  intent.cpp
   interrupted_replicas.cpp
   members.cpp
   own_settings.cpp

@@ -27,6 +27,13 @@ struct FleetView {
   std::shared_ptr<const ClusterRecords> records{};      // the present ones; may be null
   std::shared_ptr<const OperationTimes> operated_at{};  // likewise
   std::shared_ptr<const MemberNotes> notes = std::make_shared<const MemberNotes>();
+  bool are_recoveries_disabled = false;  // as the global switch was last read
+
+  // Null for an unknown server.
+  [[nodiscard]] const Node* find(const InstanceKey& server) const {
+    const auto index = topology->find(server);
+    return index ? &topology->node(*index) : nullptr;
+  }
 
   [[nodiscard]] const MemberNote& note_on(const InstanceKey& server) const {
     return supervisor::note_on(*notes, server);

@@ -57,14 +57,13 @@ std::vector<Repair> start_interrupted_replicas(const ClusterRecord& record, cons
       const bool would_wait = state.semi_sync.master_enabled && state.semi_sync.master_clients == 0;
       return would_wait ? mysql::Changes{mysql::SemiSyncSource(), start} : mysql::Changes{start};
     };
-    const auto* const downtime = downtime_of(*view.annotations, process.key, view.now);
-    const bool is_held = (downtime != nullptr && downtime->reason != lost_in_recovery) ||
-                         maintenance_of(*view.annotations, process.key, view.now) != nullptr;
     repairs.push_back({{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::receiver_gave_up, process.key,
                         "an interrupted recovery or operation has left its replication stopped",
                         client_command("repair", process.key)},
                        changes,
-                       !is_held});
+                       true,
+                       {},
+                       Activity::completion});
   }
   return repairs;
 }

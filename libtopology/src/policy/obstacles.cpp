@@ -2,6 +2,7 @@
 #include "policy/obstacles.hpp"
 
 #include "core/format.hpp"
+#include "policy/holds.hpp"
 #include "policy/recovered_kind.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
@@ -31,7 +32,8 @@ std::string filter_remedy(const ClusterInfo& cluster, std::string_view setting) 
 
 std::vector<Blocker> obstacles_to(const Finding& finding, GlobalRecoveries recoveries) {
   std::vector<Blocker> blockers;
-  if (recoveries == GlobalRecoveries::disabled) {
+  const auto& holds = hold_rule(Activity::recovery);  // the analysis leaves out a server that is in maintenance
+  if (holds.global_switch && recoveries == GlobalRecoveries::disabled) {
     blockers.push_back({Blocker::Kind::global_switch, "recoveries are disabled for all clusters",
                         "orchestrator-client enable-global-recoveries"});
   }
@@ -51,10 +53,10 @@ std::vector<Blocker> obstacles_to(const Finding& finding, GlobalRecoveries recov
     blockers.push_back({Blocker::Kind::filter, format("{} does not name cluster {}", key, finding.cluster.alias),
                         filter_remedy(finding.cluster, key)});
   }
-  if (!finding.cluster.pause.empty()) {
+  if (holds.pause && !finding.cluster.pause.empty()) {
     blockers.push_back(
         {Blocker::Kind::downtime, finding.cluster.pause, client_command("resume", finding.cluster.alias)});
-  } else if (finding.downtime) {
+  } else if (holds.downtime != HoldRule::Scope::none && finding.downtime) {
     blockers.push_back({Blocker::Kind::downtime,
                         format("{} is downtimed by {}: {}", finding.key.to_string(), finding.downtime->owner,
                                finding.downtime->reason),

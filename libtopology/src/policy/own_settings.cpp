@@ -28,7 +28,9 @@ std::string describe(const Annotations::Protection& protection) {
                                                                              : "";
   return format(
       "protect by {} (overrides the configuration): automatic recovery{}{}{}", protection.owner, durability,
-      protection.auto_rebuild ? ", AutoRebuild" : "",
+      protection.auto_rebuild     ? ", AutoRebuild"
+      : protection.manual_rebuild ? ", no AutoRebuild"
+                                  : "",
       protection.write_alone_after ? format(", WriteAloneAfterSeconds {}", protection.write_alone_after->count()) : "");
 }
 
@@ -53,7 +55,7 @@ void follow_operators(SupervisorPolicy& policy, const std::function<AnnotationsP
   policy.rebuilds = [=, configured = policy.rebuilds,
                      saves = !policy.operations.save_directory.empty()](const Cluster& cluster) {
     const auto said = protection_of(cluster);
-    return (said && said->auto_rebuild && saves) || configured(cluster);
+    return said && (said->auto_rebuild || said->manual_rebuild) ? said->auto_rebuild && saves : configured(cluster);
   };
   policy.origins = [=, configured = policy.origins](const Cluster& cluster) {
     auto lines = configured(cluster);
@@ -98,11 +100,6 @@ std::chrono::seconds longest_recovery_block(const Topology& topology, const Supe
     longest = std::max(longest, policy.analysis.settings_of(cluster).recovery_block.value_or(longest));
   }
   return longest;
-}
-
-bool rejoins_below(const InstanceKey& master, const Topology& topology, const SupervisorPolicy& policy) {
-  const auto own = settings_at(master, topology, policy);
-  return own.pause.empty() && own.auto_rejoin_deposed_master.value_or(policy.auto_rejoin_deposed_master);
 }
 
 }  // namespace topology::supervisor

@@ -19,11 +19,5 @@ void follow_operators(SupervisorPolicy& policy, const std::function<AnnotationsP
 [[nodiscard]] std::chrono::seconds recovery_block_of(const ClusterId& cluster, const Topology& topology,
                                                      const SupervisorPolicy& policy);
 [[nodiscard]] std::chrono::seconds longest_recovery_block(const Topology& topology, const SupervisorPolicy& policy);
-// Whether old masters and lost replicas are put below this server automatically.
-[[nodiscard]] bool rejoins_below(const InstanceKey& master, const Topology& topology, const SupervisorPolicy& policy);
-
-[[nodiscard]] inline bool is_paused(const Cluster& cluster, const SupervisorPolicy& policy) {
-  return !policy.analysis.settings_of(cluster).pause.empty();
-}
 
 }  // namespace topology::supervisor

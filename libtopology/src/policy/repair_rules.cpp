@@ -54,10 +54,10 @@ Repair unfinished_promotion(const Node& successor, const ClusterRecord& record, 
                        format("the promotion of {} is unfinished: it still has {} as its source", key,
                               view.topology->node(*successor.master).key()),
                        client_command("repair", key)};
-  const bool is_automatic = record.durability != Durability::undeclared &&
-                            downtime_of(*view.annotations, key, view.now) == nullptr &&
-                            maintenance_of(*view.annotations, key, view.now) == nullptr;
-  return {std::move(point), forget_source, is_automatic};
+  return {.point = std::move(point),
+          .changes = forget_source,
+          .is_automatic = record.durability != Durability::undeclared,
+          .activity = Activity::completion};
 }
 
 class RepairRules {

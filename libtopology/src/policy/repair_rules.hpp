@@ -6,6 +6,7 @@
 #include "policy/cluster_record.hpp"
 #include "policy/deposed_master.hpp"
 #include "policy/failure_scope.hpp"
+#include "policy/holds.hpp"
 #include "topology/supervisor/readiness.hpp"
 
 namespace topology::supervisor {
@@ -17,8 +18,8 @@ struct Repair {
   std::function<mysql::Changes(const ServerState&)> changes{};
   bool is_automatic = false;      // the policy allows it without an operator
   std::chrono::seconds delay{0};  // for which the finding must last before an automatic repair
-  bool is_essential = false;      // commits depend on it, so a pause and the global switch do not hold it
-  bool lowers_role = false;       // see KeptValue::is_being_lowered
+  Activity activity = Activity::repair;
+  bool lowers_role = false;  // see KeptValue::is_being_lowered
 };
 
 // Enables or disables the semi-sync role of a replica that still replicates as it was seen to.

@@ -123,7 +123,7 @@ class RoleRules {
     auto& repair = add(Kind::semi_sync_lowered, replica,
                        "it is needed as a semi-sync replica, and does not acknowledge transactions",
                        client_command("repair", replica.key()));
-    repair.is_essential = is_essential(replica);
+    repair.activity = is_essential(replica) ? Activity::essential_repair : Activity::repair;
     repair.changes = [seen = *replica.instance()->primary_channel()](const ServerState& state) {
       return set_replica_role(state, seen, {.enabled = true});
     };
@@ -175,7 +175,8 @@ class RoleRules {
                               connected_, needed, delay.count()),
                        "start or attach a replica");
     repair.delay = delay;
-    repair.is_essential = repair.lowers_role = true;
+    repair.activity = Activity::essential_repair;
+    repair.lowers_role = true;
     repair.changes = [count = connected_, clients = ping.semi_sync.master_clients](const ServerState& state) {
       const bool has_replica_returned = state.semi_sync.master_clients > clients;
       return state.read_only || has_replica_returned ? mysql::Changes()

@@ -23,6 +23,7 @@ target_sources(topology_supervisor PRIVATE
   memory_store.cpp
   operation_admission.cpp
   operation_ports.cpp
+  parts.cpp
   planned_operations.cpp
   readiness_service.cpp
   rebuilds.cpp

@@ -49,15 +49,12 @@ ActiveRecoveries::ActiveRecoveries(asio::any_io_executor executor, const Supervi
       on_ended_(std::move(on_ended)),
 
       deposed_masters_(std::make_shared<DeposedMasters>(
-          FencingContext{executor_, parts_.tasks, parts_.store, parts_.discovery,
-                         [this](const ClusterId& cluster) { return is_busy(cluster); }, parts_.log, parts_.is_operated,
-                         parts_.operate, parts_.notes})) {
+          FencingContext{parts_, policy_, [this](const ClusterId& cluster) { return is_busy(cluster); }})) {
   reconfigure();
 }
 
 void ActiveRecoveries::reconfigure() {
   pace_.limit(policy_.max_automatic_recoveries, policy_.max_automatic_recoveries_period);
-  deposed_masters_->reconfigure(policy_);
 }
 
 // ---- The past ------------------------------------------------------------------------------------------------------

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "core/error_numbers.hpp"
+#include "policy/holds.hpp"
 #include "policy/overdue_probe.hpp"
-#include "policy/own_settings.hpp"
 #include "recovery/assessment.hpp"
 #include "supervisor/lease.hpp"
 
@@ -47,10 +47,14 @@ std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const 
 
 bool DeadReplicaSessions::update(const Topology& topology, const Node& master, const FleetView& view) {
   const auto& cluster = topology.cluster_of(master);
-  const bool waits = tools_.policy.durability(cluster) == Durability::wait &&
-                     tools_.policy.analysis.recovers_master(cluster) && !is_paused(cluster, tools_.policy);
-  const auto lost =
-      waits ? hosts_of_lost_replicas(topology, master, view.record_of(cluster.id), tools_) : std::vector<std::string>();
+  const auto& record = view.record_of(cluster.id);
+  auto lost = record.has_term() ? hosts_of_lost_replicas(topology, master, record, tools_) : std::vector<std::string>();
+  if (!lost.empty()) {
+    if (const auto intent = intent_of(cluster, view, tools_.policy);
+        !intent.recovers_master || hold_on(Activity::release, master_, intent)) {
+      lost.clear();
+    }
+  }
   return std::exchange(hosts_, lost) != lost && !lost.empty();
 }
 
@@ -66,11 +70,10 @@ boost::asio::awaitable<void> DeadReplicaSessions::end(mysql::ServerControl& cont
   next_ = steady_clock::now() + 1min;
   disconnected_hosts_ = hosts_;
   Lease lease(tools_.parts.store);
-  const auto disabled = co_await tools_.parts.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
   const auto deadline = steady_clock::now() + 2s;
   const std::string question = "SELECT ID, HOST FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%'";
   const auto sessions = co_await control.select(question, question, deadline);
-  for (std::size_t at = 0; disabled && !*disabled && sessions && at < sessions->size(); ++at) {
+  for (std::size_t at = 0; sessions && at < sessions->size(); ++at) {
     const std::string peer(sessions->row(at).text("HOST"));
     const auto session = sessions->row(at).number<std::uint64_t>("ID").value_or(0);
     const bool leads = co_await lease.may_act();

@@ -45,7 +45,7 @@ DeposedMasterWatch::DeposedMasterWatch(std::shared_ptr<FencingContext> context, 
                                        CertificateSettlement::Watched watched)
     : context_(std::move(context)),
       master_(std::move(master)),
-      timer_(context_->executor),
+      timer_(context_->tasks.executor()),
       certificate_(std::make_shared<CertificateSettlement>(context_->tasks, context_->store, context_->log,
                                                            master_.recovery_uid, watched)) {
   if (!master_.was_master || over_) {
@@ -80,13 +80,19 @@ bool DeposedMasterWatch::may_watch() const {
          context_->discovery.observation(master_.key) != nullptr;
 }
 
+std::optional<Hold> DeposedMasterWatch::find_hold(Activity activity) const {
+  const auto view = context_->view();
+  return hold_on(activity, master_.key, intent_at(master_.successor, view, context_->policy));
+}
+
 // While its cluster has no new master, a recovery may be promoting this very candidate again.
 bool DeposedMasterWatch::may_change() const {
-  return may_watch() && !context_->paused && (master_.is_replaced || !context_->is_recovering(master_.cluster_id));
+  return may_watch() && !find_hold(Activity::fence) &&
+         (master_.is_replaced || !context_->is_recovering(master_.cluster_id));
 }
 
 recovery::RejoinOptions DeposedMasterWatch::options() const {
-  return expecting(context_->options, master_.identities());
+  return expecting(recovery::RejoinOptions(context_->policy.operations), master_.identities());
 }
 
 asio::awaitable<void> DeposedMasterWatch::pause(milliseconds time) {
@@ -115,8 +121,8 @@ asio::awaitable<void> DeposedMasterWatch::run(std::shared_ptr<DeposedMasterWatch
 asio::awaitable<DeposedMasterWatch::Control> DeposedMasterWatch::connect() {
   auto connect_options = options().connect_options(master_.key);
   const auto begun = steady_clock::now();
-  const auto deadline = begun + context_->options.connect_timeout;
-  auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);
+  const auto deadline = begun + context_->policy.operations.connect_timeout;
+  auto connected = co_await ServerControl::connect(context_->tasks.executor(), std::move(connect_options), deadline);
   if (connected) {
     has_lost_address_ = false;
     login_time_ = std::chrono::ceil<milliseconds>(steady_clock::now() - begun);
@@ -217,7 +223,7 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
                       .had_left_semi_sync = !state->read_only && !state->semi_sync.master_status,
                       .bypass_count = state->semi_sync.bypass_count()};
   if (committed_to) {
-    const auto limit = steady_clock::now() + context_->options.statement_timeout;
+    const auto limit = steady_clock::now() + context_->policy.operations.statement_timeout;
     const auto committed = co_await mysql::read_transactions_before(control, *committed_to, limit);
     closed.completed = committed.value_or(TransactionSet(state->binlog_state));  // if unknown, all may be complete
   } else if (!state->version.is_mariadb() && !state->read_only) {
@@ -241,7 +247,7 @@ asio::awaitable<void> DeposedMasterWatch::settle_certificate(ServerControl& cont
 
 asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& state) {
   // A writer that was lost during its promotion returns with its former source.
-  if (const auto& terms = context_->options.write_terms;
+  if (const auto& terms = context_->policy.operations.write_terms;
       state.read_only && may_watch() && terms && terms->find(master_.successor)) {
     co_return false;
   }
@@ -251,7 +257,8 @@ asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& sta
   const auto deadline = steady_clock::now() + std::max(witness_timeout, 2 * login_time_);
   for (const auto& witness : witnesses) {
     auto connect_options = options().connect_options(witness);
-    const auto connected = co_await ServerControl::connect(context_->executor, std::move(connect_options), deadline);
+    const auto connected =
+        co_await ServerControl::connect(context_->tasks.executor(), std::move(connect_options), deadline);
     if (!connected) {
       continue;
     }
@@ -310,9 +317,9 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   auto message = !has_diverged               ? name + " would wait for semi-sync replicas that have left it"
                  : compared.warnings.empty() ? compared.error.context
                                              : compared.warnings.front();
-  if (!may_change() || maintenance_of(*context_->store.annotations(), master_.key, stored_now()) != nullptr) {
+  if (const auto hold = find_hold(Activity::quarantine)) {
     message += has_diverged ? ". It will be detached" : ". Semi-sync will be disabled there";
-    message += context_->paused ? " when recoveries are enabled" : " when its maintenance ends";
+    message += hold->kind == Hold::Kind::global_switch ? " when recoveries are enabled" : " when its maintenance ends";
     co_await report_divergence(std::move(message));
     co_return false;
   }
@@ -464,8 +471,9 @@ asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
   const auto kept = topology->find(master_.successor);
   const bool has_master =
       master_.is_replaced || (kept && topology->writable_master(topology->cluster_of(topology->node(*kept))) == kept);
-  const bool is_wanted = context_->rejoins_below(rejoin_request(*topology, master_).new_master) && has_master &&
-                         !master_.stays_stopped && !is_copy() && may_change();
+  const bool is_wanted = intent_at(master_.successor, context_->view(), context_->policy).rejoins &&
+                         !find_hold(Activity::rejoin) && has_master && !master_.stays_stopped && !is_copy() &&
+                         may_change();
   if (!is_wanted || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key) ||
       steady_clock::now() < next_rejoin_) {
     co_return;

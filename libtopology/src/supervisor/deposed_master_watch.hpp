@@ -12,8 +12,10 @@
 
 #include "net/tasks.hpp"
 #include "policy/deposed_master.hpp"
+#include "policy/holds.hpp"
 #include "policy/member_note.hpp"
 #include "supervisor/certificate_settlement.hpp"
+#include "supervisor/parts.hpp"
 #include "topology/discovery.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/supervisor/order.hpp"
@@ -21,20 +23,10 @@
 
 namespace topology::supervisor {
 
-// What all watches share. The state outlives them; discovery and the functions are not used once they are stopped.
-struct FencingContext {
-  boost::asio::any_io_executor executor;
-  net::Tasks tasks;
-  OperationStore& store;
-  Discovery& discovery;
+// What all watches share. Once they are stopped, they use only the store and the log.
+struct FencingContext : RecoveryParts {
+  const SupervisorPolicy& policy;
   std::function<bool(const ClusterId&)> is_recovering;
-  Log log;
-  std::function<bool(const InstanceKey&)> is_operated;  // by a planned operation, such as a rebuild
-  std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate{};  // see RecoveryParts
-  std::shared_ptr<const MemberNotes> notes = std::make_shared<const MemberNotes>();
-  recovery::RejoinOptions options{};
-  std::function<bool(const InstanceKey&)> rejoins_below = [](const InstanceKey&) { return false; };
-  bool paused = false;  // recoveries are disabled for all clusters
   bool stopped = false;
 };
 
@@ -69,6 +61,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
 
   static boost::asio::awaitable<void> run(std::shared_ptr<DeposedMasterWatch> self);
   [[nodiscard]] bool may_watch() const;
+  [[nodiscard]] std::optional<Hold> find_hold(Activity activity) const;
   [[nodiscard]] bool may_change() const;
   [[nodiscard]] recovery::RejoinOptions options() const;
   boost::asio::awaitable<void> pause(std::chrono::milliseconds time);

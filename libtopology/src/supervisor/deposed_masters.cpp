@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "core/pause.hpp"
-#include "policy/own_settings.hpp"
 
 namespace topology::supervisor {
 
@@ -31,7 +30,7 @@ void DeposedMasters::start() {
 
 asio::awaitable<void> DeposedMasters::run(std::shared_ptr<DeposedMasters> self) {
   while (!self->context_->stopped) {
-    co_await self->look_at_switch();
+    [[maybe_unused]] const auto recoveries = co_await self->context_->read_global_switch();
     self->start_watches();
     self->timer_.expires_after(supervision_interval);
     co_await wait_on(self->timer_);
@@ -42,7 +41,7 @@ asio::awaitable<bool> DeposedMasters::load() {
   if (loaded_) {
     co_return true;
   }
-  co_await look_at_switch();
+  [[maybe_unused]] const auto recoveries = co_await context_->read_global_switch();
   const auto masters = co_await context_->store.ask(read_deposed_masters);
   if (!masters) {
     context_->log.warning({}, "cannot read which old masters must be fenced: {}; retrying", masters.error().message());
@@ -57,18 +56,6 @@ asio::awaitable<bool> DeposedMasters::load() {
   }
   start_watches();
   co_return true;
-}
-
-// When it cannot be read it stays as it was.
-asio::awaitable<void> DeposedMasters::look_at_switch() {
-  const auto question = [](StoreView& view) { return view.recoveries_disabled(); };
-  const auto disabled = co_await context_->store.ask(question);
-  if (!disabled || *disabled == context_->paused) {
-    co_return;
-  }
-  context_->paused = *disabled;
-  context_->log.info({}, "recoveries are {}: old masters that come back are {} read-only",
-                     *disabled ? "disabled" : "enabled again", *disabled ? "not made" : "made");
 }
 
 void DeposedMasters::start_watches() {
@@ -146,13 +133,6 @@ DeposedMasterWatch* DeposedMasters::watch_of(const InstanceKey& key) const {
   const auto found = std::ranges::find_if(
       watches_, [&](const Watch& watch) { return !watch->is_over() && watch->master().key == key; });
   return found == watches_.end() ? nullptr : found->get();
-}
-
-void DeposedMasters::reconfigure(const SupervisorPolicy& policy) {
-  context_->options = recovery::RejoinOptions(policy.operations);
-  context_->rejoins_below = [policy, &discovery = context_->discovery](const InstanceKey& master) {
-    return rejoins_below(master, *discovery.topology(), policy);
-  };
 }
 
 void DeposedMasters::stop() {

@@ -26,15 +26,14 @@ namespace topology::supervisor {
 // Confined to one executor, which must run one handler at a time.
 class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
  public:
-  // reconfigure() sets the context's options. After start() it keeps itself alive until stop().
+  // After start() it keeps itself alive until stop().
   explicit DeposedMasters(FencingContext context)
-      : context_(std::make_shared<FencingContext>(std::move(context))), timer_(context_->executor) {}
+      : context_(std::make_shared<FencingContext>(std::move(context))), timer_(context_->tasks.executor()) {}
 
   // Learns from the state whom to look after, once. False when that cannot be read.
   [[nodiscard]] boost::asio::awaitable<bool> load();
   void start();
   void stop();
-  void reconfigure(const SupervisorPolicy& policy);
   // What deposed_by() says of a recovery, at its promotion and again at its end. They are looked after at once.
   void add(const std::vector<DeposedMaster>& servers);
   // A master whose takeover is not recorded yet. It is a rival, but the takeover keeps it read-only until then.
@@ -58,7 +57,6 @@ class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
   using Watch = std::shared_ptr<DeposedMasterWatch>;
 
   static boost::asio::awaitable<void> run(std::shared_ptr<DeposedMasters> self);
-  boost::asio::awaitable<void> look_at_switch();
   void start_watches();
   void add_one(const DeposedMaster& server);
   void end_rivalry(const InstanceKey& instance);

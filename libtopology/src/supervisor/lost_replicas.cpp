@@ -5,6 +5,7 @@
 
 #include "policy/deposed_master.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/holds.hpp"
 #include "policy/own_settings.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "topology/recovery/lost_replica.hpp"
@@ -22,7 +23,7 @@ std::map<InstanceKey, InstanceKey> returned_replicas(const FleetView& view) {
   std::map<InstanceKey, InstanceKey> sources;
   for (const auto& [key, downtime] : view.annotations->downtimes) {
     const auto index = downtime.reason == lost_in_recovery ? view.topology->find(key) : std::nullopt;
-    if (!index || maintenance_of(*view.annotations, key, view.now) != nullptr) {
+    if (!index) {
       continue;
     }
     const auto& node = view.topology->node(*index);
@@ -80,15 +81,16 @@ asio::awaitable<LostReplicas::Outcome> LostReplicas::repoint(InstanceKey replica
   const auto& [old_master, identities] = **found;
   // The old master is a cluster of its own until it rejoins, and the settings have gone with its successor.
   const auto master = rejoin_request(*parts_.discovery.topology(), old_master).new_master;
-  if (!rejoins_below(master, *parts_.discovery.topology(), policy_)) {
+  const auto view = parts_.view();
+  const auto intent = intent_at(master, view, policy_);
+  if (!intent.rejoins) {
     co_return Outcome::refused;
   }
   // A final refusal lets the downtime end, and leaves the replica below the old master for good.
   const auto seen = parts_.discovery.observation(master);
   const bool awaits_master = seen && (!seen->check.last_check_valid || seen->instance->read_only);
-  const auto disabled = co_await parts_.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
   const bool leads = co_await parts_.store.still_leads();
-  if (!disabled || *disabled || !leads || is_busy_(old_master.cluster_id)) {
+  if (hold_on(Activity::replica_move, replica, intent) || !leads || is_busy_(old_master.cluster_id)) {
     co_return Outcome::postponed;
   }
   const recovery::LostReplica lost{replica, rejoin_request(*parts_.discovery.topology(), old_master).new_master};

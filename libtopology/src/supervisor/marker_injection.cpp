@@ -3,13 +3,15 @@
 
 #include <random>
 
+#include "policy/holds.hpp"
 #include "topology/mysql/server_control.hpp"
 
 namespace topology::supervisor {
 
 namespace asio = boost::asio;
 
-void MarkerInjection::look_at(const Topology& topology) {
+void MarkerInjection::look_at(const FleetView& view) {
+  const auto& topology = *view.topology;
   const auto tools = active_->tools();
   const auto now = std::chrono::steady_clock::now();
   if (!tools.policy.injects_pseudo_gtid || now < next_) {
@@ -18,7 +20,8 @@ void MarkerInjection::look_at(const Topology& topology) {
   next_ = now + std::chrono::seconds(5);
   for (const auto& cluster : topology.clusters()) {
     const auto index = topology.writable_master(cluster);
-    if (index && cluster.members.size() > 1 && topology.node(*index).observation->check.last_check_valid) {
+    if (index && cluster.members.size() > 1 && topology.node(*index).observation->check.last_check_valid &&
+        !hold_on(Activity::marker, topology.node(*index).key(), intent_of(cluster, view, tools.policy))) {
       tools.parts.tasks.spawn("Pseudo-GTID injection",
                               inject(shared_from_this(), topology.node(*index).observation->instance, cluster.id));
     }

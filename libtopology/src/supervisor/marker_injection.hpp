@@ -16,7 +16,7 @@ class MarkerInjection : public std::enable_shared_from_this<MarkerInjection> {
       : executor_(std::move(executor)), active_(std::move(active)), is_busy_(std::move(is_busy)) {}
 
   // Every five seconds, in the background, for each writable master that has replicas and no operation in its cluster.
-  void look_at(const Topology& topology);
+  void look_at(const FleetView& view);
 
  private:
   static boost::asio::awaitable<void> inject(std::shared_ptr<MarkerInjection> self,

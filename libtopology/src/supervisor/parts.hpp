@@ -2,6 +2,7 @@
 #pragma once
 
 #include "net/tasks.hpp"
+#include "policy/obstacles.hpp"
 #include "policy/readiness.hpp"
 #include "supervisor/log.hpp"
 #include "topology/discovery.hpp"
@@ -19,8 +20,11 @@ struct RecoveryParts : SupervisorPorts {
 
   [[nodiscard]] FleetView view() const { return view(discovery.topology()); }
   [[nodiscard]] FleetView view(std::shared_ptr<const Topology> topology) const {
-    return {std::move(topology), store.annotations(), std::chrono::system_clock::now(), records, operated_at, notes};
+    return {std::move(topology),     store.annotations(), std::chrono::system_clock::now(), records, operated_at, notes,
+            *are_recoveries_disabled};
   }
+  // Reads the global switch again. If it cannot be read, view() keeps its last value.
+  [[nodiscard]] boost::asio::awaitable<GlobalRecoveries> read_global_switch() const;
 
   Discovery& discovery;
   MasterMonitor& monitor;
@@ -44,6 +48,7 @@ struct RecoveryParts : SupervisorPorts {
   std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // see RecordKeeper
   std::shared_ptr<MemberNotes> notes = std::make_shared<MemberNotes>();              // of all records
   std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // by operations and recoveries
+  std::shared_ptr<bool> are_recoveries_disabled = std::make_shared<bool>();
 };
 
 }  // namespace topology::supervisor

@@ -5,6 +5,7 @@
 
 #include "engine/operation.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/holds.hpp"
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
 #include "recovery/assessment.hpp"
@@ -73,10 +74,10 @@ void Rebuilds::look_at(const FleetView& view) {
     const auto& node = topology.node(*own);
     const auto& cluster = topology.cluster_of(topology.node(*successor));
     const bool is_fenced = node.observation->check.last_check_valid && node.instance()->read_only;
-    if (is_fenced && tools_.policy.rebuilds(cluster) && !is_paused(cluster, tools_.policy) &&
+    if (is_fenced && tools_.policy.rebuilds(cluster) &&
+        !hold_on(Activity::rebuild, master.key, intent_of(cluster, view, tools_.policy)) &&
         serving_master(topology, cluster) != nullptr && !active_->is_busy(cluster.id) &&
-        !operations_->holds(cluster.id) && !is_reserved_by_operator(master.key, view) &&
-        Clock::now() >= attempts_[master.key].next) {
+        !operations_->holds(cluster.id) && Clock::now() >= attempts_[master.key].next) {
       is_busy_ = true;
       tools_.parts.tasks.spawn("rebuild", attempt(shared_from_this(), master, cluster_info(topology, cluster)));
       return;

@@ -180,7 +180,8 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
           serving_master(*view.topology, cluster) == nullptr) {
         self->tools_.parts.discovery.note_successor(cluster.id, repair.point.instance);
       }
-      if (repair.is_automatic && repair.changes && (repair.is_essential || !is_paused(cluster, self->tools_.policy))) {
+      if (repair.is_automatic && repair.changes &&
+          !hold_on(repair.activity, repair.point.instance, intent_of(cluster, view, self->tools_.policy))) {
         due.emplace_back(&cluster, std::move(repair));
       }
     }
@@ -192,14 +193,8 @@ Repairs::Task Repairs::check(std::shared_ptr<Repairs> self) {
   }
   std::erase_if(self->notes_, [&](const auto& each) { return !clusters.empty() && !view.topology->find(each.first); });
   [[maybe_unused]] const auto saved = co_await self->keeper_->save();
-  auto disabled = Result<bool>(true);
-  if (!due.empty()) {
-    disabled = co_await self->tools_.parts.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
-  }
   for (auto& [cluster, repair] : due) {
-    if (disabled && (!*disabled || repair.is_essential)) {
-      self->consider(*cluster, view, std::move(repair));
-    }
+    self->consider(*cluster, view, std::move(repair));
   }
   std::erase_if(self->attempts_, [&](const auto& each) { return each.second.seen_at + longest_backoff < begun; });
 }
@@ -279,8 +274,9 @@ void Repairs::consider(const Cluster& cluster, const FleetView& view, Repair rep
       seen && !repair.lowers_role && is_overdue(*seen, tools_.policy.analysis.view.poll_interval, view.now)) {
     return;  // the attempt would time out, and hold up the cluster meanwhile
   }
-  attempts.backoff = std::clamp<Clock::duration>(2 * attempts.backoff, first_backoff,
-                                                 repair.is_essential ? 2 * first_backoff : longest_backoff);
+  attempts.backoff =
+      std::clamp<Clock::duration>(2 * attempts.backoff, first_backoff,
+                                  repair.activity == Activity::essential_repair ? 2 * first_backoff : longest_backoff);
   attempts.next = now + attempts.backoff;
   repairing_.insert(cluster.id);
   tools_.parts.tasks.spawn("repair",

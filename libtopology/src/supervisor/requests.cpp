@@ -1,4 +1,5 @@
 // Answers operators' requests.
+#include "policy/holds.hpp"
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
@@ -41,6 +42,12 @@ asio::awaitable<Result<RecoveryPlan>> as_hypothetical(asio::awaitable<Result<Rec
 
 }  // namespace
 
+bool Supervisor::Impl::is_untested(const InstanceKey& master) const {
+  const auto view = parts_.view();
+  return monitor_.detector().sees(master) == VoterView::Word::master_lost && !monitor_.is_dead(master) &&
+         hold_on(Activity::receiver_test, master, intent_at(master, view, policy_));
+}
+
 Result<Finding> Supervisor::Impl::failure_at(const InstanceKey& key, bool may_live) const {
   auto all = findings(Healthy::included);
   const auto found = std::ranges::find(all, key, &Finding::key);
@@ -67,6 +74,12 @@ Result<Finding> Supervisor::Impl::failure_at(const InstanceKey& key, bool may_li
 asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::Impl::recover(std::shared_ptr<Impl> self,
                                                                             InstanceKey failed, RecoveryOrder order) {
   const net::Tasks::Guest guest(self->parts_.tasks);
+  const auto request = self->tested_on_request_.insert(failed);
+  const auto end_request = net::on_release([&] { self->tested_on_request_.erase(request); });
+  if (!order.may_live && self->is_untested(failed)) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+    [[maybe_unused]] const auto judgement = co_await self->monitor_.detector().investigate(failed, deadline);
+  }
   auto finding = self->failure_at(failed, order.may_live);
   if (!finding) {
     co_return finding.error();
@@ -91,7 +104,7 @@ asio::awaitable<Result<RecoveryPlan>> Supervisor::Impl::plan(std::shared_ptr<Imp
     co_return failure.error();
   }
   const net::Tasks::Guest guest(self->parts_.tasks);
-  const auto recoveries = co_await self->global_recoveries();
+  const auto recoveries = co_await self->parts_.read_global_switch();
   order.may_live = order.may_live || failure->facts.must_be_fenced_first();
   auto plan = co_await recover_on_model(self->active_->tools(), *failure, std::move(order));
   plan.obstacles = self->obstacles(plan.finding, recoveries);
@@ -236,11 +249,13 @@ asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::recover(InstanceKe
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): as the other requests
 asio::awaitable<Result<RecoveryPlan>> Supervisor::plan(InstanceKey failed, RecoveryOrder order) {
-  auto failure = impl_->failure_at(failed, order.may_live);
+  const bool is_presumed = !order.may_live && impl_->is_untested(failed);  // a dry run restarts no receiver
+  auto failure = impl_->failure_at(failed, order.may_live || is_presumed);
   if (const auto allowed = failure ? impl_->check_no_other_writer(*failure, order) : Result<void>(); !allowed) {
     failure = as_canceled(allowed.error());
   }
-  return Impl::plan(impl_, std::move(failure), std::move(order));
+  auto plan = Impl::plan(impl_, std::move(failure), std::move(order));
+  return is_presumed ? as_hypothetical(std::move(plan)) : std::move(plan);
 }
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): as the other requests

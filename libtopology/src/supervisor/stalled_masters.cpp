@@ -5,6 +5,7 @@
 
 #include "core/error_numbers.hpp"
 #include "policy/commit_watch.hpp"
+#include "policy/holds.hpp"
 #include "policy/overdue_probe.hpp"
 #include "policy/own_settings.hpp"
 
@@ -75,10 +76,10 @@ void StalledMasters::follow(Episode& episode, const Node& master, const FleetVie
   const auto& cluster = view.topology->cluster_of(master);
   const auto& policy = tools_.policy;
   const auto now = Clock::now();
-  const bool is_managed =
-      policy.durability(cluster) != Durability::undeclared && policy.analysis.recovers_master(cluster) &&
-      !is_paused(cluster, policy) && downtime_of(*view.annotations, master.key(), view.now) == nullptr &&
-      maintenance_of(*view.annotations, master.key(), view.now) == nullptr && !active_->may_be_deposed(master.key());
+  const bool is_managed = policy.durability(cluster) != Durability::undeclared &&
+                          policy.analysis.recovers_master(cluster) &&
+                          !hold_on(Activity::release, master.key(), intent_of(cluster, view, policy)) &&
+                          !active_->may_be_deposed(master.key());
   const bool is_busy = active_->is_busy(cluster.id) || operations_->holds(cluster.id);
   auto ready = is_managed ? ready_replicas(master, view) : std::vector<const Node*>();
   const bool can_be_replaced = std::erase_if(ready, std::not_fn(can_be_frozen)) == 0;  // that precedes its fence

@@ -10,6 +10,7 @@
 #include "core/format.hpp"
 #include "core/pause.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/holds.hpp"
 #include "policy/obstacles.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/read_only_masters.hpp"
@@ -189,6 +190,7 @@ void Supervisor::Impl::prepare() {
 
 void Supervisor::Impl::start() {
   started_ = true;
+  parts_.monitor.detector().restrict_restarts(std::bind_front(&Impl::may_restart_receiver, this));
   parts_.monitor.lead({wake_, [this](const InstanceKey& master) { master_returned(master); }});
   active_->start();
   readiness_->start();
@@ -236,13 +238,25 @@ void Supervisor::Impl::reconnect_replicas(const InstanceKey& master) {
   }
 }
 
+// An operator's request overrides the holds on the cluster, but not one on the replica.
+bool Supervisor::Impl::may_restart_receiver(const InstanceKey& master, const InstanceKey& replica,
+                                            RestartPurpose purpose) const {
+  if (!watched_) {  // the holds are not known yet
+    return false;
+  }
+  const auto view = parts_.view(watched_);
+  const auto activity = purpose == RestartPurpose::test ? Activity::receiver_test : Activity::reconnection;
+  const auto hold = hold_on(activity, replica, intent_at(master, view, policy_));
+  return !hold || (tested_on_request_.contains(master) && !is_on_server(hold));
+}
+
 void Supervisor::Impl::look() {
   if (stopped_) {
     return;
   }
   active_->detach_lost_successors();
   const auto now = parts_.view();
-  if (now.topology != watched_) {
+  if (std::exchange(is_watch_outdated_, false) || now.topology != watched_) {
     watched_ = now.topology;
     parts_.monitor.watch(masters_to_watch(*watched_, policy_));
   }
@@ -261,7 +275,7 @@ void Supervisor::Impl::look() {
   }
   if (active_->knows_history()) {
     reconnect_all_replicas();
-    markers_->look_at(*now.topology);
+    markers_->look_at(now);
     repairs_->check_soon();
     stalled_->look_at(now);
     rebuilds_->look_at(now);
@@ -399,15 +413,6 @@ void Supervisor::Impl::consider(const Finding& finding) {
   parts_.tasks.spawn("response to a failure", respond(shared_from_this(), finding));
 }
 
-asio::awaitable<GlobalRecoveries> Supervisor::Impl::global_recoveries() {
-  const auto question = [](StoreView& view) { return view.recoveries_disabled(); };
-  const auto disabled = co_await parts_.store.ask(question);
-  if (!disabled) {
-    co_return GlobalRecoveries::unknown;
-  }
-  co_return *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
-}
-
 // A replica that only this node cannot reach may have the last commits. The voter that reaches it gets time to take
 // over.
 asio::awaitable<bool> Supervisor::Impl::awaits_better_leader(const Finding& finding) {
@@ -431,7 +436,7 @@ asio::awaitable<bool> Supervisor::Impl::awaits_better_leader(const Finding& find
 asio::awaitable<void> Supervisor::Impl::respond(std::shared_ptr<Impl> self, Finding finding) {
   auto considering = net::on_release([&] { self->considered_.erase(finding.key); });
   const bool is_deferred = co_await self->awaits_better_leader(finding);
-  const auto recoveries = co_await self->global_recoveries();
+  const auto recoveries = co_await self->parts_.read_global_switch();
   const auto obstacles = self->obstacles(finding, recoveries);
   considering.reset();
   if (self->stopped_ || is_deferred || self->active_->is_busy(finding.cluster.id)) {
@@ -472,6 +477,7 @@ void Supervisor::Impl::stop_loops() {
   inspection_->stop();
   if (started_) {
     parts_.monitor.follow();
+    parts_.monitor.detector().restrict_restarts(nullptr);
   }
   active_->stop();
 }
@@ -495,7 +501,7 @@ asio::awaitable<void> Supervisor::Impl::shutdown(std::shared_ptr<Impl> self) {
 void Supervisor::Impl::reconfigure(SupervisorPolicy policy) {
   policy_ = std::move(policy);
   complete_policy();
-  watched_ = nullptr;
+  is_watch_outdated_ = true;
   active_->reconfigure();
   readiness_->reconfigure(policy_);
   advisor_->forget();

@@ -73,7 +73,10 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   [[nodiscard]] bool is_being_judged(const Finding& finding);
   [[nodiscard]] bool may_begin(const Finding& finding);
 
-  [[nodiscard]] boost::asio::awaitable<GlobalRecoveries> global_recoveries();
+  [[nodiscard]] bool may_restart_receiver(const InstanceKey& master, const InstanceKey& replica,
+                                          RestartPurpose purpose) const;
+  // The master does not answer, and a hold keeps the detector from testing its replicas.
+  [[nodiscard]] bool is_untested(const InstanceKey& master) const;
 
   boost::asio::any_io_executor executor_;
   SupervisorPolicy policy_;
@@ -97,6 +100,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<const Topology> watched_;        // the picture that the monitor got last
   std::set<InstanceKey> considered_;               // failures that are being responded to
   std::map<InstanceKey, AnalysisCode> announced_;  // failures that hooks and log know of
+  std::multiset<InstanceKey> tested_on_request_;   // masters that an operator asks to recover
   std::set<InstanceKey> waiting_;                  // failures of which the log says what they wait for
   // Since when something is so that counts only when it lasts.
   std::map<std::pair<InstanceKey, AnalysisCode>, std::chrono::steady_clock::time_point> lasting_;
@@ -104,6 +108,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::chrono::steady_clock::time_point next_hand_over_{};
   std::function<void()> wake_;
   bool has_reconnected_replicas_ = false;
+  bool is_watch_outdated_ = false;
   bool started_ = false;
   bool stopped_ = false;
 };

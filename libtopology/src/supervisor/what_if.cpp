@@ -208,7 +208,7 @@ asio::awaitable<std::vector<WhatIf>> Supervisor::Impl::what_if(std::shared_ptr<I
   constexpr std::size_t workers = 32;
   const net::Tasks::Guest guest(self->parts_.tasks);
   Assumptions given{self->parts_.view(), std::move(dead), self->policy_, self->monitor_.detector(), *self->readiness_};
-  given.recoveries = co_await self->global_recoveries();
+  given.recoveries = co_await self->parts_.read_global_switch();
   const auto since = stored_now() - longest_recovery_block(*given.view.topology, given.policy);
   const auto question = [since](StoreView& view) { return view.recoveries({.ended_since = since}); };
   const auto recent = co_await self->parts_.store.ask(question);

@@ -4,6 +4,7 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   deposed_rival_test.cpp
   durability_test.cpp
   failure_scope_test.cpp
+  holds_test.cpp
   members_test.cpp
   obstacles_test.cpp
   read_only_masters_test.cpp
@@ -16,3 +17,4 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   DEPENDS orchestrator_recovery)
 target_include_directories(recovery_decisions_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology"
   "${PROJECT_SOURCE_DIR}/libtopology/src")
+target_compile_definitions(recovery_decisions_test PRIVATE HOLDS_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/holds.md")

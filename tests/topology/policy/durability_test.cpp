@@ -421,7 +421,7 @@ TEST_CASE_METHOD(Declared, "The leader restores a replica's role after a restart
                        std::make_shared<const ClusterRecords>(ClusterRecords{{cluster.id, record}})};
   const auto repairs = role_repairs_of(cluster, view, policy, std::nullopt);
   CHECK(repairs.size() == (has_restarted ? 1U : 0U));
-  CHECK(std::ranges::all_of(repairs, &Repair::is_essential));
+  CHECK(std::ranges::all_of(repairs, [](const Repair& each) { return each.activity == Activity::essential_repair; }));
 }
 
 TEST_CASE("The recovery of an intermediate master blocks only its own kind") {

@@ -82,7 +82,9 @@ TEST_CASE_METHOD(Protected, "Only a replica that orchestrator itself has left st
     const FleetView view{std::make_shared<const Topology>(fleet.build()),
                          std::make_shared<const Annotations>(annotations), topology_test::now};
     follow_interrupted_replicas(record, view);
-    return std::ranges::count_if(start_interrupted_replicas(record, view), &Repair::is_automatic);
+    return std::ranges::count_if(start_interrupted_replicas(record, view), [&](const Repair& each) {
+      return !hold_on(each.activity, each.point.instance, Intent{view});
+    });
   };
   replica.read_only = true;
   channel.io_thread = channel.sql_thread = ThreadState::stopped;

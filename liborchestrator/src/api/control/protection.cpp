@@ -67,7 +67,10 @@ PlannedChange plan_protect(const Call& call, const RequestContext& context, cons
   }
   if (auto refused = refuse_in_mixed_group(call)) return *std::move(refused);
   protection.durability = durability.empty() ? protection.durability : durability == "wait" ? wait : lose;
-  protection.auto_rebuild = rebuild.empty() ? protection.auto_rebuild : rebuild == "auto";
+  if (!rebuild.empty()) {
+    protection.auto_rebuild = rebuild == "auto";
+    protection.manual_rebuild = !protection.auto_rebuild;
+  }
   protection.owner = requester_of(context);
   const auto alone =
       protection.durability == wait && protection.write_alone_after ? protection.write_alone_after->count() : 0;

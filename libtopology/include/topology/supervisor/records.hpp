@@ -149,6 +149,7 @@ struct Annotations {
     bool auto_rebuild = false;                       // likewise
     std::string owner{};
     std::optional<std::chrono::seconds> write_alone_after{};  // else that of the policy
+    bool manual_rebuild = false;                              // no automatic rebuild, whatever the policy says
   };
   struct Pause {
     std::string owner{};
