@@ -1,5 +1,6 @@
 # What a supervisor decides, without I/O: a part of topology::supervisor.
 target_sources(topology_supervisor PRIVATE
+  absent_members.cpp
   cluster_record.cpp
   commit_watch.cpp
   contenders.cpp
@@ -12,6 +13,7 @@ target_sources(topology_supervisor PRIVATE
   holds.cpp
   intent.cpp
   interrupted_replicas.cpp
+  lost_downtime.cpp
   members.cpp
   own_settings.cpp
   obstacles.cpp

@@ -21,9 +21,13 @@ BOOST_DESCRIBE_STRUCT(DataMark, (), (process, flushed_lsn, slave_position))
 namespace topology::supervisor {
 
 BOOST_DESCRIBE_STRUCT(DrainedState, (), (was_writable, was_stopped, was_semi_sync_replica, master_wait_count))
+BOOST_DESCRIBE_STRUCT(Loss, (), (cluster, old_masters, successor, identity, successor_identity, lacks_downtime))
+BOOST_DESCRIBE_STRUCT(DeposedMaster, (),
+                      (key, recovery_uid, cluster_id, successor, followers, identity, successor_identity, successor_tls,
+                       successor_options, was_master, is_replaced, had_source, is_demoted, stays_stopped))
 BOOST_DESCRIBE_STRUCT(MemberNote, (),
                       (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
-                       unflushed_process, data_mark))
+                       unflushed_process, data_mark, lost, deposed))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual, is_being_lowered))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded, address))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),

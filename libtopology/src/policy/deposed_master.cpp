@@ -34,33 +34,6 @@ std::vector<InstanceKey> writable_candidates(const std::vector<RecoveryStep>& st
   return candidates;
 }
 
-auto losing_recovery(const std::vector<Recovery>& recoveries, const InstanceKey& replica) {
-  return std::ranges::find_if(
-      recoveries, [&](const Recovery& recovery) { return std::ranges::count(recovery.lost_replicas, replica) > 0; });
-}
-
-// Calls read(recoveries, steps_of), and fails if anything could not be read.
-template <class T, class Read>
-Result<T> from_latest_recoveries(StoreView& view, const Read& read) {
-  const auto recoveries = view.recoveries({.page = {0, most_recoveries}});
-  if (!recoveries) {
-    return recoveries.error();
-  }
-  std::optional<Error> error;
-  const StepsOf steps_of = [&](const std::string& uid) {
-    auto steps = view.steps(uid);
-    if (!steps) {
-      error = steps.error();
-    }
-    return steps ? std::move(*steps) : std::vector<RecoveryStep>();
-  };
-  T result = read(*recoveries, steps_of);
-  if (error) {
-    return *error;
-  }
-  return result;
-}
-
 }  // namespace
 
 KnownIdentities DeposedMaster::identities() const {
@@ -91,7 +64,7 @@ void DeposedMaster::follow(const DeposedMaster& latest) {
 }
 
 std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vector<InstanceKey>& may_be_writable,
-                                      std::span<const recovery::JournalEntry> entries) {
+                                      std::span<const recovery::JournalEntry> entries, const RecoveryOrder& order) {
   const auto journal = read_journal(entries);
   DeposedMaster master{recovery.key, recovery.uid, recovery.cluster_id, recovery.key, recovery.participants};
   master.identity = master.successor_identity = journal.master_identity;
@@ -109,6 +82,8 @@ std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vecto
 
     master.rival_since = recovery.ended_at;
     servers.push_back(master);
+    servers.back().is_demoted = order.is_takeover();
+    servers.back().stays_stopped = order.is_takeover() && !order.command.ends_with("-auto");
   }
   master.was_master = false;
   master.rival_since.reset();
@@ -122,38 +97,44 @@ std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vecto
   return servers;
 }
 
-std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveries, const StepsOf& steps_of) {
+std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveries, const StepsOf& steps_of,
+                                           std::vector<DeposedMaster> noted) {
   std::vector<DeposedMaster> masters;
   std::set<InstanceKey> decided;
   std::map<std::string, DeposedMaster> latest;  // by cluster
+  const auto read_steps = [&](const std::string& uid) {
+    return steps_of ? steps_of(uid) : std::vector<RecoveryStep>();
+  };
+  const auto add = [&](DeposedMaster server, const std::vector<RecoveryStep>& steps) {
+    if (server.is_replaced) {
+      latest.emplace(server.cluster_id, server);
+    }
+    if (const auto found = latest.find(server.cluster_id); found != latest.end()) {
+      server.follow(found->second);
+    }
+    server.is_settled = is_settled(steps, server);
+    if (decided.insert(server.key).second) {
+      masters.push_back(std::move(server));
+    }
+  };
   for (const auto& recovery : recoveries) {
-    const bool is_of_master = recovery.type == "MasterRecovery";
-    const auto steps = is_of_master && steps_of ? steps_of(recovery.uid) : std::vector<RecoveryStep>();
-    auto servers = is_of_master ? deposed_by(recovery, writable_candidates(steps), journal_of(steps))
-                                : std::vector<DeposedMaster>();
-    for (auto& server : servers) {
-      if (server.is_replaced) {
-        latest.emplace(recovery.cluster_id, server);
-      }
-      if (const auto found = latest.find(recovery.cluster_id); found != latest.end()) {
-        server.follow(found->second);
-      }
-      server.is_settled = is_settled(steps, server);
-      server.is_demoted = server.was_master && read_order(steps).is_takeover();
-      server.stays_stopped = server.is_demoted && !read_order(steps).command.ends_with("-auto");
-      if (decided.insert(server.key).second) {
-        masters.push_back(std::move(server));
+    if (recovery.type == "MasterRecovery") {
+      const auto steps = read_steps(recovery.uid);
+      for (auto& server : deposed_by(recovery, writable_candidates(steps), journal_of(steps), read_order(steps))) {
+        add(std::move(server), steps);
       }
     }
     if (recovery.successful) {
       decided.insert(recovery.successor);
     }
+    // A leader of release 0.5 changes only the history, which therefore decides while it lasts.
+    std::erase_if(noted, [&](const DeposedMaster& each) { return each.recovery_uid == recovery.uid; });
+  }
+  for (auto& server : noted) {
+    server.rival_since = server.was_master ? std::optional(SystemTime()) : std::nullopt;
+    add(server, read_steps(server.recovery_uid));
   }
   return masters;
-}
-
-Result<std::vector<DeposedMaster>> read_deposed_masters(StoreView& view) {
-  return from_latest_recoveries<std::vector<DeposedMaster>>(view, deposed_masters);
 }
 
 RecoveryStep may_be_writable_remark(const Recovery& recovery, const InstanceKey& candidate) {
@@ -224,36 +205,6 @@ recovery::RejoinRequest rejoin_request(const Topology& topology, const DeposedMa
     request.siblings = std::move(replicas);
   }
   return request;
-}
-
-std::optional<DeposedMaster> deposed_source(std::vector<Recovery> recoveries, const InstanceKey& replica,
-                                            const InstanceKey& source, const StepsOf& steps_of) {
-  const auto lost_in = losing_recovery(recoveries, replica);
-  if (lost_in == recoveries.end()) {
-    return std::nullopt;
-  }
-  recoveries.erase(std::next(lost_in), recoveries.cend());
-  const auto masters = deposed_masters(recoveries, steps_of);
-  const auto found = std::ranges::find(masters, source, &DeposedMaster::key);
-  return found == masters.end() ? std::nullopt : std::optional(*found);
-}
-
-Result<std::optional<DeposedSource>> read_deposed_source(StoreView& view, const InstanceKey& replica,
-                                                         const InstanceKey& source) {
-  using Found = std::optional<DeposedSource>;
-  const auto read = [&](const std::vector<Recovery>& recoveries, const StepsOf& steps_of) -> Found {
-    const auto master = deposed_source(recoveries, replica, source, steps_of);
-    if (!master) {
-      return std::nullopt;
-    }
-    auto identities = master->identities();
-    const auto journal = read_journal(journal_of(steps_of(losing_recovery(recoveries, replica)->uid)));
-    if (auto identity = journaled(journal, replica).identity) {
-      identities.emplace(replica, std::move(*identity));
-    }
-    return DeposedSource{*master, std::move(identities)};
-  };
-  return from_latest_recoveries<Found>(view, read);
 }
 
 }  // namespace topology::supervisor

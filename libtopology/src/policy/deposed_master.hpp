@@ -1,4 +1,4 @@
-// The fence list: the masters that have been replaced, according to the stored recoveries.
+// The fence list: the masters that have been replaced.
 #pragma once
 
 #include <chrono>
@@ -12,6 +12,7 @@
 #include "topology/recovery/journal.hpp"
 #include "topology/recovery/rejoin.hpp"
 #include "topology/server_identity.hpp"
+#include "topology/supervisor/order.hpp"
 #include "topology/supervisor/records.hpp"
 #include "topology/supervisor/store.hpp"
 #include "topology/topology.hpp"
@@ -69,6 +70,8 @@ struct DeposedMaster {
   // it, and its successor does so too, or has not served for ten seconds.
   void update_rivalry(const Topology& topology);
 
+  friend bool operator==(const DeposedMaster&, const DeposedMaster&) = default;
+
  private:
   [[nodiscard]] bool is_still_rival(const Topology& topology);
 };
@@ -77,17 +80,17 @@ struct DeposedMaster {
 // be writable. Pure.
 [[nodiscard]] std::vector<DeposedMaster> deposed_by(const Recovery& recovery,
                                                     const std::vector<InstanceKey>& may_be_writable,
-                                                    std::span<const recovery::JournalEntry> entries);
+                                                    std::span<const recovery::JournalEntry> entries,
+                                                    const RecoveryOrder& order = {});
 
 using StepsOf = std::function<std::vector<RecoveryStep>(const std::string& uid)>;
 
 // deposed_by() of all recoveries of masters, without servers that a later recovery made a master. The recoveries are as
 // the state gives them, the newest first, and so is the result. Without steps it has only replaced masters, and none of
-// them is settled. Pure.
+// them is settled. `noted` are those of the cluster records, which outlast the recoveries. Pure.
 [[nodiscard]] std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveries,
-                                                         const StepsOf& steps_of = {});
-// The same of the latest recoveries in the state. For OperationStore::ask().
-[[nodiscard]] Result<std::vector<DeposedMaster>> read_deposed_masters(StoreView& view);
+                                                         const StepsOf& steps_of = {},
+                                                         std::vector<DeposedMaster> noted = {});
 
 // A remark in the history of a recovery, by which every later leader knows that a candidate must be fenced.
 [[nodiscard]] RecoveryStep may_be_writable_remark(const Recovery& recovery, const InstanceKey& candidate);
@@ -105,18 +108,5 @@ using StepsOf = std::function<std::vector<RecoveryStep>(const std::string& uid)>
 // Whom the old master should follow, and whose settings it gets: the successor or, when people have put another master
 // in its place since, that one. Pure.
 [[nodiscard]] recovery::RejoinRequest rejoin_request(const Topology& topology, const DeposedMaster& master);
-
-// The old master that `source` is, if a recovery has lost the replica and that recovery or a later one has replaced
-// `source`. Any other source of a lost replica is an operator's choice. Recoveries as for deposed_masters(). Pure.
-[[nodiscard]] std::optional<DeposedMaster> deposed_source(std::vector<Recovery> recoveries, const InstanceKey& replica,
-                                                          const InstanceKey& source, const StepsOf& steps_of = {});
-
-// The same from the state, with the identities that the replica and the successor had. For OperationStore::ask().
-struct DeposedSource {
-  DeposedMaster master{};
-  KnownIdentities identities{};
-};
-[[nodiscard]] Result<std::optional<DeposedSource>> read_deposed_source(StoreView& view, const InstanceKey& replica,
-                                                                       const InstanceKey& source);
 
 }  // namespace topology::supervisor

@@ -82,38 +82,4 @@ std::unordered_set<ClusterId> clusters_awaiting_probes(const Topology& topology,
   return clusters;
 }
 
-std::vector<InstanceKey> found_again(const FleetView& view,
-                                     const std::function<bool(const InstanceKey&)>& is_replaced) {
-  const auto& topology = *view.topology;
-  const auto& downtimes = view.annotations->downtimes;
-  const auto replicates_since = [&](NodeIndex index, SystemTime since) {
-    const auto& node = topology.node(index);
-    return node.instance() != nullptr && node.observation->check.is_seen_since(since) &&
-           is_replicating(*node.instance());
-  };
-  const auto is_master_again = [&](NodeIndex index, SystemTime since) {
-    const auto& node = topology.node(index);
-    const bool takes_writes = node.instance() != nullptr && node.observation->check.is_seen_since(since) &&
-                              !node.instance()->read_only && !is_replaced(node.key());
-    return takes_writes &&
-           std::ranges::any_of(node.replicas, [&](auto replica) { return replicates_since(replica, since); });
-  };
-  std::vector<InstanceKey> keys;
-  for (const auto& [key, downtime] : downtimes) {
-    const auto index = downtime.reason == lost_in_recovery ? topology.find(key) : std::nullopt;
-    if (!index) {
-      continue;
-    }
-    const auto root = topology.cluster_of(topology.node(*index)).root;
-    const auto lost_root = downtimes.find(topology.node(root).key());
-    const bool has_master = root == *index || lost_root == downtimes.end() ||
-                            lost_root->second.reason != lost_in_recovery ||
-                            is_master_again(root, lost_root->second.begins_at);
-    if ((has_master && replicates_since(*index, downtime.begins_at)) || is_master_again(*index, downtime.begins_at)) {
-      keys.push_back(key);
-    }
-  }
-  return keys;
-}
-
 }  // namespace topology::supervisor

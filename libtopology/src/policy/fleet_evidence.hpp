@@ -24,11 +24,4 @@ namespace topology::supervisor {
 [[nodiscard]] std::unordered_set<ClusterId> clusters_awaiting_probes(
     const Topology& topology, const std::unordered_map<InstanceKey, Judgement>& judgements);
 using recovery::observed_state;
-// Instances that a recovery gave up and that replicate from a living master again, or are one: their downtime may end.
-// A replica that has come back with the old master still has no place. Pure.
-[[nodiscard]] std::vector<InstanceKey> found_again(const FleetView& view,
-                                                   const std::function<bool(const InstanceKey&)>& is_replaced);
-
-inline constexpr const char* lost_in_recovery = "lost-in-recovery";
-
 }  // namespace topology::supervisor

@@ -1,9 +1,11 @@
 // What the record of a cluster remembers of one server.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 
+#include "policy/deposed_master.hpp"
 #include "recovery/data_mark.hpp"
 #include "topology/server_state.hpp"
 #include "topology/topology.hpp"
@@ -20,6 +22,28 @@ struct DrainedState {
   friend bool operator==(const DrainedState&, const DrainedState&) = default;
 };
 
+// A recovery has gone on without the server.
+struct Loss {
+  ClusterId cluster{};
+  // Replaced by that recovery or since. Any other source of a lost replica is an operator's choice.
+  std::vector<InstanceKey> old_masters{};
+  InstanceKey successor{};  // of the last of them
+  std::optional<ServerIdentity> identity{};
+  std::optional<ServerIdentity> successor_identity{};
+  bool lacks_downtime = false;  // an operator's is in the place of the recovery's
+  SystemTime since{};           // not stored: all probes of the next leader are later
+
+  void follow(const DeposedMaster& replaced) {
+    if (std::ranges::count(old_masters, replaced.key) == 0) {
+      old_masters.push_back(replaced.key);
+    }
+    successor = replaced.successor;
+    successor_identity = replaced.successor_identity;
+    std::erase(old_masters, successor);
+  }
+  friend bool operator==(const Loss&, const Loss&) = default;
+};
+
 // Most servers have none.
 struct MemberNote {
   InstanceKey key{};
@@ -33,10 +57,13 @@ struct MemberNote {
   // The start of its process that took writes under Durability::wait without flushing both logs at each commit.
   std::optional<std::chrono::sys_seconds> unflushed_process{};
   std::optional<recovery::DataMark> data_mark{};  // of a former master, until it replicates
+  std::optional<Loss> lost{};                     // until it has a place in its cluster again
+  std::optional<DeposedMaster> deposed{};         // until it has rejoined, or is released
 
   [[nodiscard]] bool is_empty() const {
     return !drain && harmless.empty() && applier_error == 0 && copies == 0 &&
-           rescue_worked == std::chrono::sys_seconds() && rescue_error.empty() && !unflushed_process && !data_mark;
+           rescue_worked == std::chrono::sys_seconds() && rescue_error.empty() && !unflushed_process && !data_mark &&
+           !lost && !deposed;
   }
 
   void show_applier_error(ServerState& server) const {

@@ -10,7 +10,6 @@
 #include "core/pause.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
-#include "supervisor/aftermath.hpp"
 #include "supervisor/resumption.hpp"
 #include "topology/supervisor/ports.hpp"
 
@@ -30,6 +29,15 @@ std::string paced(const Finding& finding) {
   }
   const bool is_read_only = kind_of(finding) == RecoveredKind::read_only_master;
   return finding.cluster.id + (is_read_only ? " alive" : finding.facts.is_replaced_as_stuck ? " stuck" : "");
+}
+
+void probe_participants(Discovery& discovery, const RecoveryReport& report) {
+  if (report.successor) {
+    discovery.discover_later(*report.successor);
+  }
+  for (const auto& follower : report.followers) {
+    discovery.discover_later(follower);
+  }
 }
 
 }  // namespace
@@ -372,6 +380,7 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
   }
   recovering_.erase(finding.key);
   if (report.successful()) {
+    probe_participants(parts_.discovery, report);
     latest_success_ = steady_clock::now();
     pace_.reset(paced(finding));
     pace_.reset(finding.cluster.id);  // a failover may have waited for the master that has now returned
@@ -386,7 +395,6 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
   if (report.successful() && kind_of(finding) == RecoveredKind::intermediate_master) {
     deposed_masters_->remove(*report.successor);
   }
-  clean_up_after(parts_, policy_, finding, report);
   busy_.erase(finding.cluster.id);
   on_ended_();
 }

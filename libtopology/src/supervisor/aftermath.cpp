@@ -1,86 +1,62 @@
-// Each of these may fail without harm to the recovery, and says so in the log.
+// A lost server is also downtimed, so that nothing is recovered because of it. An operator's downtime stays.
 #include "supervisor/aftermath.hpp"
 
-#include <chrono>
-#include <memory>
-#include <utility>
-
-#include "policy/fleet_evidence.hpp"
+#include "policy/absent_members.hpp"
+#include "policy/lost_downtime.hpp"
 #include "policy/recovered_kind.hpp"
-#include "topology/supervisor/ports.hpp"
 
 namespace topology::supervisor {
 
-namespace asio = boost::asio;
-
 namespace {
 
-constexpr std::chrono::hours a_year{24 * 365};
-
-asio::awaitable<void> propose(OperationStore& store, Log log, std::vector<Command> commands) {
-  const auto applied = co_await store.apply(std::move(commands));
-  if (!applied) {
-    log.warning({}, "downtimes of instances that a recovery lost cannot be recorded: {}", applied.error().message());
+void record_successor(ClusterRecord& record, const Finding& finding, const RecoveryOrder& order,
+                      const recovery::RecoveryReport& report) {
+  if (!record.has_settings()) {
+    return;
   }
+  record = with_successor(std::move(record), *report.successor);
+  if (record.has_term() && !order.is_takeover()) {  // a takeover may follow before the successor is probed
+    record.wait_count.actual = record.holders.wait_count;
+  }
+  const bool keeps_ring = order.is_takeover() && finding.facts.is_co_master;
+  record.has_former_source = !keeps_ring && std::ranges::any_of(report.steps, [](const recovery::StepReport& each) {
+    return each.step == recovery::Step::forget_source && each.failed;
+  });
 }
 
 }  // namespace
 
-std::vector<Command> lost_downtimes(const SupervisorPolicy& policy, const Finding& finding,
-                                    const recovery::RecoveryReport& report) {
+std::vector<Command> record_outcome(const RecoveryTools& tools, const Finding& finding, const RecoveryOrder& order,
+                                    const recovery::RecoveryReport& report, const std::vector<DeposedMaster>& deposed) {
+  auto& keeper = *tools.parts.keeper;
+  const auto& cluster = finding.cluster.id;
+  const auto view = tools.parts.view();
+  std::vector<Command> commands;
   auto lost = report.lost;
-  if (kind_of(finding) == RecoveredKind::master) {
+  if (report.successful() && report.successor && kind_of(finding) == RecoveredKind::master) {
     lost.push_back(finding.key);
-  }
-  const auto now = stored_now();
-  const std::chrono::minutes wanted = policy.lost_instances_downtime;
-  std::vector<Command> commands;
-  for (const auto& key : lost) {
-    Downtime downtime{.key = key, .owner = "orchestrator", .reason = lost_in_recovery, .begins_at = now};
-    downtime.ends_at = now + (wanted.count() > 0 ? wanted : std::chrono::minutes(a_year));
-    commands.emplace_back(BeginDowntime{std::move(downtime)});
-  }
-  return commands;
-}
-
-void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, const Finding& finding,
-                    const recovery::RecoveryReport& report) {
-  if (!report.successful()) {
-    return;
-  }
-  if (report.successor) {
-    parts.discovery.discover_later(*report.successor);
-  }
-  for (const auto& follower : report.followers) {
-    parts.discovery.discover_later(follower);
-  }
-  auto commands =
-      kind_of(finding) == RecoveredKind::master ? std::vector<Command>() : lost_downtimes(policy, finding, report);
-  if (!commands.empty()) {
-    parts.tasks.spawn("downtime update", propose(parts.store, parts.log, std::move(commands)));
-  }
-}
-
-void end_lost_downtimes(const RecoveryParts& parts, const std::vector<InstanceKey>& found_again) {
-  std::vector<Command> commands;
-  // Only a probe after its beginning ends such a downtime, and an earlier leader's clock may have been hours ahead.
-  const auto now = stored_now();
-  const auto annotations = parts.store.annotations();
-  for (const auto& [key, downtime] : annotations->downtimes) {
-    if (downtime.reason == lost_in_recovery && downtime.begins_at > now) {
-      auto corrected = downtime;
-      corrected.begins_at = now;
-      commands.emplace_back(BeginDowntime{std::move(corrected)});
+    record_successor(keeper.records()[cluster], finding, order, report);
+    // A downtime that is left from an earlier recovery would block the successor's own failover.
+    if (auto end = end_loss(keeper.notes(), *report.successor, view)) {
+      commands.push_back(std::move(*end));
     }
   }
-  for (const auto& key : found_again) {
-    parts.log.info({.instance = key.to_string()},
-                   "{} has a place in its cluster again: its downtime as lost in a recovery ends", key.to_string());
-    commands.emplace_back(EndDowntime{key});
+  if (!report.successful() || order.is_takeover()) {
+    lost.clear();
   }
-  if (!commands.empty()) {
-    parts.tasks.spawn("downtime update", propose(parts.store, parts.log, std::move(commands)));
+  for (const auto& server : lost) {
+    note_lost(keeper.notes(), server, cluster, view);
+    if (operators_downtime(view, server) == nullptr) {
+      commands.push_back(lost_downtime(server, view.now, tools.policy.lost_instances_downtime));
+    }
   }
+  for (const auto& server : deposed) {
+    note_deposed(keeper.notes(), server);
+  }
+  if (!lost.empty() || !deposed.empty()) {
+    commands.push_back(keeper.save_command(cluster));
+  }
+  return commands;
 }
 
 }  // namespace topology::supervisor

@@ -1,22 +1,13 @@
-// What is left to do when a recovery has ended: downtimes of lost instances, and a fresh look.
+// What the end of a recovery or takeover changes in the record of its cluster.
 #pragma once
-
-#include <vector>
 
 #include "supervisor/recovery_run.hpp"
 
 namespace topology::supervisor {
 
-// The old master and the replicas that were lost are downtimed as "lost-in-recovery", so that nothing is recovered
-// because of them. A failover stores these with its end, since the next leader finds the lost replicas by them.
-[[nodiscard]] std::vector<Command> lost_downtimes(const SupervisorPolicy& policy, const Finding& finding,
-                                                  const recovery::RecoveryReport& report);
-
-// In the background: probes the servers, and stores the downtimes of any other recovery.
-void clean_up_after(const RecoveryParts& parts, const SupervisorPolicy& policy, const Finding& finding,
-                    const recovery::RecoveryReport& report);
-
-// In the background, too: see found_again().
-void end_lost_downtimes(const RecoveryParts& parts, const std::vector<InstanceKey>& found_again);
+// Records the successor, and the lost and deposed members. The caller stores the commands with the end of the recovery.
+[[nodiscard]] std::vector<Command> record_outcome(const RecoveryTools& tools, const Finding& finding,
+                                                  const RecoveryOrder& order, const recovery::RecoveryReport& report,
+                                                  const std::vector<DeposedMaster>& deposed);
 
 }  // namespace topology::supervisor

@@ -10,6 +10,7 @@
 #include "core/pause.hpp"
 #include "engine/write_terms.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/lost_downtime.hpp"
 #include "supervisor/crash_evidence.hpp"
 #include "supervisor/refusal_check.hpp"
 #include "supervisor/rejoin_options.hpp"
@@ -67,6 +68,14 @@ void DeposedMasterWatch::retire() {
   over_ = true;
   timer_.cancel();
   certificate_->stop();
+}
+
+void DeposedMasterWatch::end_note() {
+  auto& notes = context_->keeper->notes();
+  if (const auto note = notes.find(master_.key);
+      note != notes.end() && note->second.deposed && note->second.deposed->recovery_uid == master_.recovery_uid) {
+    note->second.deposed.reset();
+  }
 }
 
 bool DeposedMasterWatch::is_finished() const {
@@ -370,7 +379,6 @@ asio::awaitable<bool> DeposedMasterWatch::has_rejoined(const ServerState& state)
 }
 
 asio::awaitable<bool> DeposedMasterWatch::hold_downtime() {
-  constexpr std::chrono::hours a_year{24 * 365};
   if (!may_watch()) {
     co_return false;
   }
@@ -383,13 +391,8 @@ asio::awaitable<bool> DeposedMasterWatch::hold_downtime() {
   if (now < downtime_ends_at_) {
     co_return true;
   }
-  Downtime downtime{.key = master_.key,
-                    .owner = "orchestrator",
-                    .reason = lost_in_recovery,
-                    .begins_at = now,
-                    .ends_at = now + a_year};
   std::vector<Command> commands;
-  commands.emplace_back(BeginDowntime{std::move(downtime)});
+  commands.push_back(lost_downtime(master_.key, now, {}));
   [[maybe_unused]] const auto applied = co_await context_->store.apply(std::move(commands));  // else at the next check
   co_return false;
 }
@@ -493,6 +496,7 @@ asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
 
 asio::awaitable<void> DeposedMasterWatch::settle(Settlement settlement, std::string message) {
   over_ = true;
+  end_note();
   auto remark = settlement_remark(master_, settlement, message);
   co_await record(std::move(remark));  // until then a restart or a new leader would fence it again
   if (settlement == Settlement::rejoined) {

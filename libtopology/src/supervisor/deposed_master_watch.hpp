@@ -16,6 +16,7 @@
 #include "policy/member_note.hpp"
 #include "supervisor/certificate_settlement.hpp"
 #include "supervisor/parts.hpp"
+#include "supervisor/record_keeper.hpp"
 #include "topology/discovery.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/supervisor/order.hpp"
@@ -55,6 +56,8 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   void set_attempt_interval(std::chrono::milliseconds interval) noexcept { attempt_interval_ = interval; }
   // Ends for good, without a remark.
   void retire();
+  // The server's note no longer says that it is deposed.
+  void end_note();
 
  private:
   using Control = std::unique_ptr<mysql::ServerControl>;

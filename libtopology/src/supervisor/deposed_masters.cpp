@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "core/pause.hpp"
+#include "policy/absent_members.hpp"
+#include "policy/lost_downtime.hpp"
 
 namespace topology::supervisor {
 
@@ -22,7 +24,36 @@ std::chrono::milliseconds attempt_interval(std::size_t rank) {
   return std::max(shortest, std::chrono::milliseconds(4 * rank));
 }
 
+Result<FenceHistory> read_history(std::vector<DeposedMaster> noted, StoreView& view) {
+  auto recoveries = view.recoveries({.page = {0, most_recoveries}});
+  if (!recoveries) {
+    return recoveries.error();
+  }
+  std::optional<Error> error;
+  const StepsOf steps_of = [&](const std::string& uid) {
+    auto steps = view.steps(uid);
+    if (!steps) {
+      error = steps.error();
+    }
+    return steps ? std::move(*steps) : std::vector<RecoveryStep>();
+  };
+  auto masters = deposed_masters(*recoveries, steps_of, std::move(noted));
+  return error ? Result<FenceHistory>(*error) : FenceHistory{std::move(*recoveries), std::move(masters)};
+}
+
 }  // namespace
+
+asio::awaitable<Result<FenceHistory>> DeposedMasters::read_stored() const {
+  const bool has_records = co_await context_->keeper->load();
+  if (!has_records) {
+    co_return make_error(Errc::busy, "the state cannot be read");
+  }
+  const auto question = [noted = noted_as_deposed(*context_->notes)](StoreView& view) {
+    return read_history(noted, view);
+  };
+  auto history = co_await context_->store.ask(question);
+  co_return history;
+}
 
 void DeposedMasters::start() {
   context_->tasks.spawn_loop("check of the fence list", [self = shared_from_this()] { return run(self); });
@@ -42,18 +73,31 @@ asio::awaitable<bool> DeposedMasters::load() {
     co_return true;
   }
   [[maybe_unused]] const auto recoveries = co_await context_->read_global_switch();
-  const auto masters = co_await context_->store.ask(read_deposed_masters);
-  if (!masters) {
-    context_->log.warning({}, "cannot read which old masters must be fenced: {}; retrying", masters.error().message());
+  const auto history = co_await read_stored();
+  if (!history) {
+    context_->log.warning({}, "cannot read which old masters must be fenced: {}; retrying", history.error().message());
     co_return false;
   }
   loaded_ = true;
-  const auto recently = std::chrono::system_clock::now() - address_reserved_for;
-  for (const auto& master : *masters) {
-    if ((!master.is_settled || master.rival_since > recently) && watch_of(master.key) == nullptr) {
-      watches_.push_back(std::make_shared<DeposedMasterWatch>(context_, master, CertificateSettlement::Watched::later));
+  const auto view = context_->view();
+  for (auto master : history->masters) {
+    if (master.rival_since == SystemTime() && !master.is_settled) {  // the time has been purged with its recovery
+      master.rival_since = view.now;
+    }
+    if ((!master.is_settled || master.rival_since > view.now - address_reserved_for) &&
+        watch_of(master.key) == nullptr) {
+      watches_.push_back(
+          std::make_shared<DeposedMasterWatch>(context_, std::move(master), CertificateSettlement::Watched::later));
     }
   }
+  auto& notes = context_->keeper->notes();
+  for (auto& [key, note] : notes) {
+    note.deposed.reset();
+  }
+  for (const auto& master : all()) {
+    file_note(notes, master.key, master.cluster_id).deposed = master;
+  }
+  derive_losses(notes, view, history->recoveries, history->masters);
   start_watches();
   co_return true;
 }
@@ -93,6 +137,7 @@ void DeposedMasters::add_one(const DeposedMaster& server) {
     remove(server.key);
     const auto watched = CertificateSettlement::Watched::since_promotion;
     watches_.insert(watches_.begin(), std::make_shared<DeposedMasterWatch>(context_, server, watched));
+    note_deposed(context_->keeper->notes(), server);
     start_watches();
   }
 }
@@ -118,13 +163,18 @@ bool DeposedMasters::is_rival(const InstanceKey& instance) const {
 }
 
 void DeposedMasters::update_rivals(const Topology& topology) {
+  const auto now = std::chrono::system_clock::now();
   for (const auto& watch : watches_) {
-    watch->master().update_rivalry(topology);
+    auto& master = watch->master();
+    // Only a later probe ends the rivalry, and the clock that timed the recovery may have been ahead.
+    master.rival_since = master.rival_since > now ? std::optional(now) : master.rival_since;
+    master.update_rivalry(topology);
   }
 }
 
 void DeposedMasters::remove(const InstanceKey& instance) {
   if (auto* const watch = watch_of(instance)) {
+    watch->end_note();
     watch->retire();
   }
 }

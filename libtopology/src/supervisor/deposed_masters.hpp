@@ -13,15 +13,17 @@
 
 namespace topology::supervisor {
 
+struct FenceHistory {
+  std::vector<Recovery> recoveries;    // the latest ones
+  std::vector<DeposedMaster> masters;  // see deposed_masters()
+};
+
 // An old master loses its clients' sessions and gets read-only, within a second of when it answers again, whenever that
-// is. Which servers these are follows from the recorded recoveries, so that a new leader goes on where the last one
-// ended. One that was closed and that a person opens by hand is left alone from then on, and so is one that replicates
-// from its cluster again; the history of the recovery says so. With AutoRejoinDeposedMaster it is made a replica as
-// soon as it is closed, if it has no transactions of its own.
+// is. The record of its cluster names it, so that a new leader goes on where the last one ended. One that was fenced
+// and that a person makes writable is left alone from then on, and so is one that replicates from its cluster again.
 //
-// Nothing is changed while recoveries are disabled for all clusters, on servers that discovery has forgotten, or on
-// another server at an old master's address. All servers are watched; beyond the sixty that were replaced last,
-// attempts to connect are spaced further apart.
+// Nothing is changed on servers that discovery has forgotten, or on another server at an old master's address. All
+// servers are watched; beyond the sixty that were replaced last, attempts to connect are spaced further apart.
 //
 // Confined to one executor, which must run one handler at a time.
 class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
@@ -32,6 +34,8 @@ class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
 
   // Learns from the state whom to look after, once. False when that cannot be read.
   [[nodiscard]] boost::asio::awaitable<bool> load();
+  // Also the old masters that have rejoined or were released, while the history has them.
+  [[nodiscard]] boost::asio::awaitable<Result<FenceHistory>> read_stored() const;
   void start();
   void stop();
   // What deposed_by() says of a recovery, at its promotion and again at its end. They are looked after at once.

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "policy/absent_members.hpp"
 #include "policy/deposed_master.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/holds.hpp"
@@ -21,15 +22,9 @@ namespace {
 // Replicas that are downtimed as lost and have answered since, each with its source.
 std::map<InstanceKey, InstanceKey> returned_replicas(const FleetView& view) {
   std::map<InstanceKey, InstanceKey> sources;
-  for (const auto& [key, downtime] : view.annotations->downtimes) {
-    const auto index = downtime.reason == lost_in_recovery ? view.topology->find(key) : std::nullopt;
-    if (!index) {
-      continue;
-    }
-    const auto& node = view.topology->node(*index);
-    if (node.observation->check.is_seen_since(downtime.begins_at) && node.instance()->is_replica()) {
-      sources.emplace(
-          key, node.master ? view.topology->node(*node.master).key() : node.instance()->primary_channel()->source);
+  for (const auto& [key, note] : *view.notes) {
+    if (is_stranded(key, view)) {
+      sources.emplace(key, view.find(key)->instance()->primary_channel()->source);
     }
   }
   return sources;
@@ -71,14 +66,13 @@ asio::awaitable<void> LostReplicas::run(std::shared_ptr<LostReplicas> self, Inst
 }
 
 asio::awaitable<LostReplicas::Outcome> LostReplicas::repoint(InstanceKey replica, Attempt& attempt) {
-  const auto question = [replica, source = attempt.source](StoreView& view) {
-    return read_deposed_source(view, replica, source);
-  };
-  const auto found = co_await parts_.store.ask(question);
-  if (!found || !*found) {
-    co_return found ? Outcome::settled : Outcome::postponed;
-  }
-  const auto& [old_master, identities] = **found;
+  const auto loss = note_on(*parts_.notes, replica).lost.value_or(Loss());
+  const DeposedMaster old_master{.key = replica,
+                                 .cluster_id = loss.cluster,
+                                 .successor = loss.successor,
+                                 .identity = loss.identity,
+                                 .successor_identity = loss.successor_identity};
+  const auto identities = old_master.identities();
   // The old master is a cluster of its own until it rejoins, and the settings have gone with its successor.
   const auto master = rejoin_request(*parts_.discovery.topology(), old_master).new_master;
   const auto view = parts_.view();

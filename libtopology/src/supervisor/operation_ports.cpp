@@ -110,7 +110,10 @@ PlannedOperations::Task PlannedOperations::record_outcome(const Job& job) {
   const bool is_done = report.end == operations::End::done;
   std::function<void(MemberNote&)> change;
   if (job.is_rebuild() && is_done) {
-    change = [](MemberNote& note) { note = {note.key, note.cluster, note.drain}; };
+    change = [](MemberNote& note) {
+      note = {
+          .key = note.key, .cluster = note.cluster, .drain = note.drain, .lost = note.lost, .deposed = note.deposed};
+    };
   } else if (job.row.kind == operations::Kind::rehearse_rescue && tools_.parts.hooks.has_commands(HookMoment::rescue)) {
     change = [&](MemberNote& note) {
       note.rescue_worked = is_done ? std::chrono::floor<std::chrono::seconds>(stored_now()) : note.rescue_worked;
@@ -119,7 +122,7 @@ PlannedOperations::Task PlannedOperations::record_outcome(const Job& job) {
   } else {
     co_return;
   }
-  [[maybe_unused]] const auto stored = co_await tools_.parts.amend(job.request.instance, change);
+  [[maybe_unused]] const auto stored = co_await tools_.parts.keeper->amend(job.request.instance, change);
 }
 
 asio::awaitable<Result<void>> PlannedOperations::record_copy(InstanceKey server, std::string saved_to) {
@@ -134,7 +137,7 @@ asio::awaitable<Result<void>> PlannedOperations::record_copy(InstanceKey server,
     }
   }
   const std::function<void(MemberNote&)> count = [](MemberNote& note) { ++note.copies; };
-  const auto stored = co_await tools_.parts.amend(server, count);
+  const auto stored = co_await tools_.parts.keeper->amend(server, count);
   co_return stored;
 }
 

@@ -12,6 +12,8 @@
 
 namespace topology::supervisor {
 
+class RecordKeeper;
+
 // Valid while one of `tasks` runs, or a guest of them lives.
 struct RecoveryParts : SupervisorPorts {
   RecoveryParts(const boost::asio::any_io_executor& executor, SupervisorPorts ports, Discovery& fleet,
@@ -39,12 +41,9 @@ struct RecoveryParts : SupervisorPorts {
   RepairPoints repair_points;
   // Runs a planned operation with its locks, journal and lease.
   std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate;
-  // See RecordKeeper::load().
-  std::function<boost::asio::awaitable<bool>()> load_records;
   // See RecordKeeper::amend().
   std::function<boost::asio::awaitable<Result<void>>(InstanceKey, std::function<void(MemberNote&)>)> amend;
-  // See RecordKeeper::note_servers().
-  std::function<void(const std::shared_ptr<const Topology>&, std::span<const ServerState* const>)> note_servers;
+  std::shared_ptr<RecordKeeper> keeper;
   std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // see RecordKeeper
   std::shared_ptr<MemberNotes> notes = std::make_shared<MemberNotes>();              // of all records
   std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // by operations and recoveries

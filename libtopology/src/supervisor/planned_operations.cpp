@@ -220,7 +220,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   ports.handle = job.handle;
   ports.save = [this, &job](std::string journal) { return save(job, std::move(journal)); };
   ports.may_act = [this, &job] { return may_act(job); };
-  ports.on_servers_read = std::bind_front(tools_.parts.note_servers, topology);
+  ports.on_servers_read = std::bind_front(&RecordKeeper::note_servers, tools_.parts.keeper, topology);
   std::optional<TakeoverRecord> takeover;
   if (job.is_takeover()) {
     takeover.emplace(*active_, job.request, job.uid, job.stored.journal).connect(ports);
@@ -346,7 +346,7 @@ PlannedOperations::Task PlannedOperations::abandon(JobPtr job, std::string reaso
 asio::awaitable<void> PlannedOperations::resume_interrupted() {
   auto& store = tools_.parts.store;
   if (!is_loaded_) {
-    const bool has_records = co_await tools_.parts.load_records();
+    const bool has_records = co_await tools_.parts.keeper->load();
     const auto journals = co_await store.ask(std::mem_fn(&StoreView::journals));
     if (!has_records || !journals) {
       co_return;

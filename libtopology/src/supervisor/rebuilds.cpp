@@ -6,6 +6,7 @@
 #include "engine/operation.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/holds.hpp"
+#include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
 #include "recovery/assessment.hpp"

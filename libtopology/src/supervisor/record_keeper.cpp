@@ -109,6 +109,13 @@ RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
   co_return saved;
 }
 
+Command RecordKeeper::save_command(const ClusterId& cluster) {
+  file_notes();
+  stored_[cluster] = {};  // the proposal may fail
+  const auto& record = records_[cluster];
+  return SaveClusterRecord{cluster, record.is_worth_storing() ? encode(record) : ""};
+}
+
 asio::awaitable<void> RecordKeeper::save_later(std::shared_ptr<RecordKeeper> self, ClusterId cluster) {
   [[maybe_unused]] const auto saved = co_await self->save(std::move(cluster));
 }
@@ -199,7 +206,8 @@ RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent 
   co_return saved ? saved : make_error(Errc::busy, "the write term cannot be stored: " + saved.error().message());
 }
 
-void RecordKeeper::note_servers(const Topology& topology, std::span<const ServerState* const> servers) {
+void RecordKeeper::note_servers(const std::shared_ptr<const Topology>& topology,
+                                std::span<const ServerState* const> servers) {
   std::set<ClusterId> changed;
   for (const auto* server : servers) {
     // It may be promoted again before any probe has seen it as a replica.
@@ -209,8 +217,8 @@ void RecordKeeper::note_servers(const Topology& topology, std::span<const Server
       changed.insert(note->second.cluster);
       file_notes();
     }
-    const auto index = topology.find(server->key);
-    const auto found = index ? records_.find(topology.cluster_of(topology.node(*index)).id) : records_.end();
+    const auto index = topology->find(server->key);
+    const auto found = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
     if (found == records_.end() || !found->second.has_term()) {
       continue;
     }

@@ -26,8 +26,13 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
 
   // Changes the note on a server, and returns when that is stored. After an error it may still be stored later.
   [[nodiscard]] Done amend(InstanceKey server, std::function<void(MemberNote&)> change);
+  // For changes that the next save() stores.
+  [[nodiscard]] ClusterRecords& records() noexcept { return records_; }
+  [[nodiscard]] MemberNotes& notes() noexcept { return notes_; }
+  // The command that stores the cluster's present record, for a proposal that must be atomic with others.
+  [[nodiscard]] Command save_command(const ClusterId& cluster);
   // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
-  void note_servers(const Topology& topology, std::span<const ServerState* const> servers);
+  void note_servers(const std::shared_ptr<const Topology>& topology, std::span<const ServerState* const> servers);
   [[nodiscard]] bool was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const;
 
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;

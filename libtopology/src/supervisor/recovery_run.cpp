@@ -317,7 +317,7 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   if (run.unfinished) {
     note_earlier_donors(tools, *run.unfinished);
   }
-  options.on_servers_read = std::bind_front(tools.parts.note_servers, view.topology);
+  options.on_servers_read = std::bind_front(&RecordKeeper::note_servers, tools.parts.keeper, view.topology);
   options.renew = [&tools](recovery::Contender& contender) { renew(contender, tools); };
   auto confirmations = tools.parts.monitor.detector().keep_confirmations(finding.key);
   options.on_promoted = [&](const RecoveryReport& report) {

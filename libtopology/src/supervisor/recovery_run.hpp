@@ -10,9 +10,11 @@
 
 #include "policy/deposed_master.hpp"
 #include "policy/failure_scope.hpp"
+#include "policy/lost_downtime.hpp"
 #include "policy/recovery_history.hpp"
 #include "supervisor/live_steps.hpp"
 #include "supervisor/parts.hpp"
+#include "supervisor/record_keeper.hpp"
 #include "topology/discovery.hpp"
 #include "topology/supervisor/master_monitor.hpp"
 #include "topology/supervisor/policy.hpp"

@@ -54,32 +54,6 @@ HookPort hooks_of(const RecoveryOrder& order, const RecoveryTools& tools) {
   return order.without_hooks ? HookPort() : tools.parts.hooks;
 }
 
-std::vector<Command> record_successor(const RecoveryTools& tools, const Finding& finding, const RecoveryOrder& order,
-                                      const RecoveryReport& report) {
-  const auto& parts = tools.parts;
-  const auto& cluster = finding.cluster.id;
-  const bool keeps_ring = order.is_takeover() && finding.facts.is_co_master;
-  auto commands = order.is_takeover() ? std::vector<Command>() : lost_downtimes(tools.policy, finding, report);
-  if (const auto found = parts.records->find(cluster); found != parts.records->end() && found->second.has_settings()) {
-    auto& record = found->second;
-    record = with_successor(std::move(record), *report.successor);
-    if (record.has_term() && !order.is_takeover()) {  // a takeover may follow before the successor is probed
-      record.wait_count.actual = record.holders.wait_count;
-    }
-    record.has_former_source = !keeps_ring && std::ranges::any_of(report.steps, [](const recovery::StepReport& each) {
-      return each.step == recovery::Step::forget_source && each.failed;
-    });
-    commands.emplace_back(SaveClusterRecord{cluster, encode(record)});
-  }
-  // A downtime that is left from an earlier recovery would block the successor's own failover.
-  const auto annotations = parts.store.annotations();
-  if (const auto downtime = annotations->downtimes.find(*report.successor);
-      downtime != annotations->downtimes.end() && downtime->second.reason == lost_in_recovery) {
-    commands.emplace_back(EndDowntime{*report.successor});
-  }
-  return commands;
-}
-
 }  // namespace
 
 std::string new_uid() {
@@ -115,7 +89,7 @@ JournalTerms journal_terms(const Finding& finding, const RecoveryRun& run, const
   terms.blocks_since = terms.detection.detected_at -
                        recovery_block_of(finding.cluster.id, *tools.parts.discovery.topology(), tools.policy);
   terms.has_post_hooks = has_post_hooks(hooks_of(order, tools), kind_of(finding));
-  terms.on_replaced = std::bind_front(record_successor, tools, finding, order);
+  terms.on_end = std::bind_front(record_outcome, tools, finding, order);
   terms.log = tools.parts.log;
   if (order.is_takeover()) {
     terms.has_post_hooks = terms.has_post_hooks || tools.parts.hooks.has_commands(HookMoment::post_graceful_takeover);
@@ -182,7 +156,7 @@ void tell_deposed(const RecoveryRun& run, const StoredJournal& journal, const Re
   recovery.successful = report.successful();
   recovery.successor = report.successor.value_or(InstanceKey{});
   recovery.participants = report.followers;
-  run.on_deposed(deposed_by(recovery, report.may_be_writable, journal.entries()));
+  run.on_deposed(deposed_by(recovery, report.may_be_writable, journal.entries(), run.order));
 }
 
 HookTerms hook_terms(const Finding& finding, const RecoveryRun& run, const RecoveryTools& tools,

@@ -125,21 +125,22 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   if (!needs_fence_list) {
     co_return Result<void>();
   }
-  const auto masters = co_await tools_.parts.store.ask(read_deposed_masters);
-  if (!masters) {
-    co_return masters.error();
+  const auto history = co_await active_->deposed().read_stored();
+  if (!history) {
+    co_return history.error();
   }
-  add_absent_servers(*masters, *view.topology, options);
-  const auto found = std::ranges::find(*masters, request.instance, &DeposedMaster::key);
+  const auto& masters = history->masters;
+  add_absent_servers(masters, *view.topology, options);
+  const auto found = std::ranges::find(masters, request.instance, &DeposedMaster::key);
   if (row->name == "rejoin" && view.note_on(request.instance).copies > 0 && !request.force) {
     co_return refusal("the rebuild of {} has not ended; repeat it, or use attach-replica if the copy is complete",
                       request.instance);
   }
-  if (request.unacknowledged && (found == masters->end() || found->is_settled)) {
+  if (request.unacknowledged && (found == masters.end() || found->is_settled)) {
     co_return refusal("{} is no longer a fenced old master", request.instance);
   }
   if (row->kind == operations::Kind::rebuild) {
-    const auto chosen = choose_donor(request, *view.topology, found == masters->end() ? nullptr : &*found);
+    const auto chosen = choose_donor(request, *view.topology, found == masters.end() ? nullptr : &*found);
     co_return chosen ? check_rebuild_source(request, options) : chosen;
   }
   if (row->kind == Kind::rejoin && request.destination) {
@@ -148,7 +149,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   if (row->name != "rejoin") {
     co_return Result<void>();
   }
-  if (found == masters->end() || (!found->is_replaced && found->is_settled)) {
+  if (found == masters.end() || (!found->is_replaced && found->is_settled)) {
     co_return refusal("no recovery that is on record has replaced {}, or it is a master again", request.instance);
   }
   if (request.accept_data_loss) {

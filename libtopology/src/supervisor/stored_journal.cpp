@@ -134,6 +134,17 @@ asio::awaitable<Result<void>> StoredJournal::record(JournalEntry entry) {
   co_return Result<void>();
 }
 
+std::vector<DeposedMaster> StoredJournal::deposed(const RecoveryReport& report) const {
+  if (terms_.kind != RecoveredKind::master) {
+    return {};
+  }
+  auto servers = deposed_by(terms_.recovery, report.may_be_writable, terms_.entries, terms_.order);
+  for (auto& server : servers) {
+    server.is_settled = is_settled(terms_.last_remarks, server);
+  }
+  return servers;
+}
+
 asio::awaitable<Result<void>> StoredJournal::finish(const RecoveryReport& report) {
   auto& recovery = terms_.recovery;
   recovery.ended_at = stored_now();
@@ -147,8 +158,7 @@ asio::awaitable<Result<void>> StoredJournal::finish(const RecoveryReport& report
   recovery.participants = report.followers;
   recovery.errors.clear();
   std::ranges::transform(report.errors, std::back_inserter(recovery.errors), log_text);
-  const bool is_replaced = report.successful() && report.successor && terms_.kind == RecoveredKind::master;
-  auto commands = is_replaced && terms_.on_replaced ? terms_.on_replaced(report) : std::vector<Command>();
+  auto commands = terms_.on_end ? terms_.on_end(report, deposed(report)) : std::vector<Command>();
   for (const auto& step : report.steps) {
     commands.emplace_back(RecordRecoveryStep{outcome_remark(recovery.uid, step, origin())});
   }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "policy/deposed_master.hpp"
 #include "policy/recovery_history.hpp"
 #include "policy/recovery_order.hpp"
 #include "supervisor/lease.hpp"
@@ -33,8 +34,8 @@ struct JournalTerms {
   std::vector<RecoveryStep> last_remarks{};  // recorded together with the end
   Log log{};
   std::function<std::string(const InstanceKey&)> alias_of = [](const auto&) { return std::string(); };
-  // What is stored together with the end if a master has been replaced. May be empty.
-  std::function<std::vector<Command>(const recovery::RecoveryReport&)> on_replaced{};
+  // What is stored together with the end, given the servers that must be fenced. May be empty.
+  std::function<std::vector<Command>(const recovery::RecoveryReport&, const std::vector<DeposedMaster>&)> on_end{};
 };
 
 // Belongs to one recovery; the state outlives it. Every entry is committed by a majority before record() returns, and
@@ -64,6 +65,9 @@ class StoredJournal final : public recovery::Journal {
   [[nodiscard]] const Recovery& recovery() const noexcept { return terms_.recovery; }
   // Those of earlier leaders included.
   [[nodiscard]] const std::vector<recovery::JournalEntry>& entries() const noexcept { return terms_.entries; }
+
+  // The servers that the recovery leaves to be fenced, from finish() on.
+  [[nodiscard]] std::vector<DeposedMaster> deposed(const recovery::RecoveryReport& report) const;
 
  private:
   [[nodiscard]] Command remark_of(std::string name, std::string phase, std::string message) const;

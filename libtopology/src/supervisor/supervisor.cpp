@@ -9,14 +9,15 @@
 
 #include "core/format.hpp"
 #include "core/pause.hpp"
+#include "policy/absent_members.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/holds.hpp"
+#include "policy/lost_downtime.hpp"
 #include "policy/obstacles.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/read_only_masters.hpp"
 #include "policy/recovered_kind.hpp"
 #include "supervisor/active_recoveries.hpp"
-#include "supervisor/aftermath.hpp"
 #include "supervisor/lease.hpp"
 #include "supervisor/lost_replicas.hpp"
 #include "supervisor/supervisor_impl.hpp"
@@ -82,6 +83,10 @@ void catch_exceptions(std::function<void(Arguments...)>& event, const char* name
   };
 }
 
+asio::awaitable<void> propose(OperationStore& store, std::vector<Command> commands) {
+  [[maybe_unused]] const auto applied = co_await store.apply(std::move(commands));
+}
+
 }  // namespace
 
 Supervisor::Impl::Impl(asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy,
@@ -140,7 +145,7 @@ void Supervisor::Impl::complete_policy() {
 }
 
 void Supervisor::Impl::prepare() {
-  keeper_ = std::make_shared<RecordKeeper>(parts_, policy_, [this](const ClusterId& cluster) {
+  parts_.keeper = keeper_ = std::make_shared<RecordKeeper>(parts_, policy_, [this](const ClusterId& cluster) {
     return active_->is_busy(cluster) || operations_->holds(cluster);
   });
   complete_policy();
@@ -168,8 +173,6 @@ void Supervisor::Impl::prepare() {
   parts_.amend = [this](InstanceKey server, auto change) {
     return keeper_->amend(std::move(server), std::move(change));
   };
-  parts_.load_records = [this] { return keeper_->load(); };
-  parts_.note_servers = [this](const auto& topology, auto servers) { keeper_->note_servers(*topology, servers); };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
   readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);
@@ -263,17 +266,21 @@ void Supervisor::Impl::look() {
   inspection_->watch(*now.topology);
   active_->look_at_roles(*now.topology);
   lost_replicas_->look_at(now);
-  auto found = found_again(now, [this](const InstanceKey& key) { return active_->is_replaced(key); });
-  std::erase_if(found, [this](const InstanceKey& key) {
-    return lost_replicas_->is_pending(key) || active_->deposed().successor_of(key);
-  });
-  end_lost_downtimes(parts_, found);
   const auto lost_here = parts_.monitor.lost_only_here(isolation_limit);
   if (lost_here && policy_.yields_leadership && steady_clock::now() >= next_hand_over_) {
     next_hand_over_ = steady_clock::now() + hand_over_interval;
     parts_.tasks.spawn("leadership transfer", hand_over(shared_from_this(), *lost_here));
   }
   if (active_->knows_history()) {
+    auto commands = follow_lost_downtimes(keeper_->notes(), now, policy_.lost_instances_downtime);
+    for (const auto& key : found_again(now, [this](const InstanceKey& each) { return active_->is_replaced(each); })) {
+      if (auto end = lost_replicas_->is_pending(key) ? std::nullopt : end_loss(keeper_->notes(), key, now)) {
+        commands.push_back(std::move(*end));
+      }
+    }
+    if (!commands.empty()) {
+      parts_.tasks.spawn("downtime update", propose(parts_.store, std::move(commands)));
+    }
     reconnect_all_replicas();
     markers_->look_at(now);
     repairs_->check_soon();

@@ -228,15 +228,7 @@ asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& r
   if (!done) {
     co_return done;
   }
-  auto fenced = deposed_by(journal_.recovery(), result.may_be_writable, journal_.entries());
-  for (auto& server : fenced) {
-    server.is_demoted = server.was_master;
-    server.stays_stopped = server.is_demoted && !run_.order.command.ends_with("-auto");
-  }
-  active_.deposed().add(fenced);
-  if (has_rejoined) {
-    active_.deposed().remove(finding_.key);
-  }
+  active_.deposed().add(journal_.deposed(result));
   recorded_ = std::move(result);
   co_return done;
 }

@@ -1,5 +1,6 @@
 # Decisions about failures, without a server. Some tests build their policy from configuration keys.
 orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
+  absent_members_test.cpp
   deposed_master_test.cpp
   deposed_rival_test.cpp
   durability_test.cpp

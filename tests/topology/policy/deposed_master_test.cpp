@@ -133,17 +133,6 @@ TEST_CASE("Another server at the successor's address is not the successor") {
   CHECK_FALSE(master.has_same_successor(topology));
 }
 
-TEST_CASE("A lost replica is taken only from a master that was replaced when it was lost, or since") {
-  auto losing = replaced("db2", "db3");
-  losing.lost_replicas = {key("db9")};
-  const std::vector history{replaced("db3", "db4"), losing, replaced("db1", "db2")};
-  CHECK(deposed_source(history, key("db9"), key("db2")).value().successor == key("db4"));
-  CHECK(deposed_source(history, key("db9"), key("db3")).value().successor == key("db4"));
-  CHECK_FALSE(deposed_source(history, key("db9"), key("db1")));
-  CHECK_FALSE(deposed_source(history, key("db9"), key("db4")));
-  CHECK_FALSE(deposed_source(history, key("db8"), key("db2")));
-}
-
 TEST_CASE("A candidate that may be writable is fenced after any recovery, until one promotes it") {
   const auto first = failed(replaced("db1", "db2"));
   const StepsOf steps_of = [&](const std::string& uid) {

@@ -104,23 +104,4 @@ TEST_CASE("Every server with replicas is watched, but for those that are not to 
   CHECK(masters.front().replicas == std::vector{key("db2")});
 }
 
-TEST_CASE("The downtime of a lost server ends when it has a place in its cluster again") {
-  Fleet fleet;
-  fleet.add("db1").add("db2", "db1").add("db3");
-  const auto earlier = std::chrono::time_point_cast<Time::duration>(topology_test::now - std::chrono::hours(1));
-  Annotations annotations;
-  for (const auto* name : {"db1", "db2", "db3"}) {
-    annotations.downtimes[key(name)] = {.key = key(name), .reason = lost_in_recovery, .begins_at = earlier};
-  }
-  const auto none = [](const InstanceKey&) { return false; };
-  fleet["db1"].read_only = false;
-  CHECK(found_again(view_of(fleet, annotations), none) == std::vector{key("db1"), key("db2")});
-  const auto replaced = [](const InstanceKey& each) { return each == key("db1"); };
-  CHECK(found_again(view_of(fleet, annotations), replaced).empty());
-  fleet["db1"].read_only = true;  // kept from taking writes
-  CHECK(found_again(view_of(fleet, annotations), none).empty());
-  fleet.add("db4").replicate(fleet["db1"], "db4");  // it has rejoined, with its replica
-  CHECK(found_again(view_of(fleet, annotations), none) == std::vector{key("db1"), key("db2")});
-}
-
 }  // namespace topology::supervisor

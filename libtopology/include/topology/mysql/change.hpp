@@ -37,6 +37,8 @@ struct ChannelOptions {
   std::optional<std::uint32_t> zstd_compression_level{};
   std::string privilege_checks_user{};  // "user@host"
   bool requires_row_format = false;
+
+  friend bool operator==(const ChannelOptions&, const ChannelOptions&) = default;
 };
 
 // What a replica is told of its new source. What is not said stays as the server has it, the password included.

@@ -47,6 +47,8 @@ struct Request {
   std::optional<InstanceKey> donor;
   // Of a rebuild: transactions that it may destroy without accept_data_loss, once it has saved them.
   std::optional<TransactionSet> unacknowledged;
+  // Of a relocate, which Supervisor fills in: the rules of recovery::repoint_lost_replica() apply instead.
+  bool is_lost_replica = false;
 
   [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }
   [[nodiscard]] bool allows(Refusal refusal) const noexcept { return overrides().allows(refusal); }

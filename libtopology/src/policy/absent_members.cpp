@@ -1,0 +1,94 @@
+// Only a probe that is newer than the loss counts.
+#include "policy/absent_members.hpp"
+
+#include "topology/problems.hpp"
+
+namespace topology::supervisor {
+
+MemberNote& file_note(MemberNotes& notes, const InstanceKey& server, const ClusterId& cluster) {
+  auto& note = notes[server];
+  note.key = server;
+  note.cluster = cluster;
+  return note;
+}
+
+void note_lost(MemberNotes& notes, const InstanceKey& server, const ClusterId& cluster, const FleetView& view) {
+  auto& loss = file_note(notes, server, cluster).lost;
+  if (!loss) {
+    const auto* const node = view.find(server);
+    loss.emplace().identity =
+        node != nullptr && node->instance() != nullptr ? std::optional(identity_of(*node->instance())) : std::nullopt;
+  }
+  loss->cluster = cluster;
+  loss->since = view.now;
+}
+
+void note_deposed(MemberNotes& notes, const DeposedMaster& server) {
+  file_note(notes, server.key, server.cluster_id).deposed = server.is_settled ? std::nullopt : std::optional(server);
+  if (!server.is_replaced) {
+    return;
+  }
+  file_note(notes, server.successor, server.cluster_id).deposed.reset();
+  for (auto& [key, note] : notes) {
+    if (note.deposed && note.deposed->cluster_id == server.cluster_id) {
+      note.deposed->follow(server);
+    }
+    if (note.lost && note.lost->cluster == server.cluster_id) {
+      note.lost->follow(server);
+    }
+  }
+}
+
+std::vector<DeposedMaster> noted_as_deposed(const MemberNotes& notes) {
+  std::vector<DeposedMaster> servers;
+  for (const auto& [key, note] : notes) {
+    if (note.deposed) {
+      servers.push_back(*note.deposed);
+    }
+  }
+  return servers;
+}
+
+bool is_stranded(const InstanceKey& server, const FleetView& view) {
+  const auto& note = view.note_on(server);
+  const auto* const node = note.lost && !note.deposed ? view.find(server) : nullptr;
+  if (node == nullptr || !node->observation->check.is_seen_since(note.lost->since) || !node->instance()->is_replica()) {
+    return false;
+  }
+  const auto& source =
+      node->master ? view.topology->node(*node->master).key() : node->instance()->primary_channel()->source;
+  return std::ranges::count(note.lost->old_masters, source) > 0;
+}
+
+std::vector<InstanceKey> found_again(const FleetView& view,
+                                     const std::function<bool(const InstanceKey&)>& is_replaced) {
+  const auto& topology = *view.topology;
+  const auto replicates_since = [&](NodeIndex index, SystemTime since) {
+    const auto& node = topology.node(index);
+    return node.instance() != nullptr && node.observation->check.is_seen_since(since) &&
+           is_replicating(*node.instance());
+  };
+  const auto is_master_again = [&](NodeIndex index, SystemTime since) {
+    const auto& node = topology.node(index);
+    const bool takes_writes = node.instance() != nullptr && node.observation->check.is_seen_since(since) &&
+                              !node.instance()->read_only && !is_replaced(node.key());
+    return takes_writes &&
+           std::ranges::any_of(node.replicas, [&](auto replica) { return replicates_since(replica, since); });
+  };
+  std::vector<InstanceKey> keys;
+  for (const auto& [key, note] : *view.notes) {
+    const auto index = note.lost && !note.deposed ? topology.find(key) : std::nullopt;
+    if (!index) {
+      continue;
+    }
+    const auto root = topology.cluster_of(topology.node(*index)).root;
+    const auto& lost_root = view.note_on(topology.node(root).key()).lost;
+    const bool has_master = root == *index || !lost_root || is_master_again(root, lost_root->since);
+    if ((has_master && replicates_since(*index, note.lost->since)) || is_master_again(*index, note.lost->since)) {
+      keys.push_back(key);
+    }
+  }
+  return keys;
+}
+
+}  // namespace topology::supervisor

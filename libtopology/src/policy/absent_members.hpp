@@ -1,0 +1,25 @@
+// Keeps the notes on the members that a recovery has lost or deposed. All functions are pure.
+#pragma once
+
+#include "policy/failure_scope.hpp"
+
+namespace topology::supervisor {
+
+// Makes the note if there is none, and files it with the cluster.
+MemberNote& file_note(MemberNotes& notes, const InstanceKey& server, const ClusterId& cluster);
+
+// A server that is lost already keeps what is known of it.
+void note_lost(MemberNotes& notes, const InstanceKey& server, const ClusterId& cluster, const FleetView& view);
+// The cluster's other absent members get the new successor.
+void note_deposed(MemberNotes& notes, const DeposedMaster& server);
+[[nodiscard]] std::vector<DeposedMaster> noted_as_deposed(const MemberNotes& notes);
+
+// The lost server has answered since, and still has an old master as its source.
+[[nodiscard]] bool is_stranded(const InstanceKey& server, const FleetView& view);
+
+// The lost servers that replicate from a living master again, or are one. A replica that has come back with the old
+// master still has no place.
+[[nodiscard]] std::vector<InstanceKey> found_again(const FleetView& view,
+                                                   const std::function<bool(const InstanceKey&)>& is_replaced);
+
+}  // namespace topology::supervisor
