@@ -78,6 +78,10 @@ bool Faults::disturb(const std::string& verb, const Hosts& hosts) {
     world_.heal_links();
   } else if (verb == "election") {
     group_.transfer_leadership();
+  } else if (verb == "pause") {
+    group_.pauses[judge_.cluster()] = {"dba", "work", topology::supervisor::stored_now() + 4h};
+  } else if (verb == "resume") {
+    group_.pauses.clear();
   } else if (verb == "lag") {
     world_.servers[hosts.front()].applier_lag = 5s;
   } else if (verb == "slow-store") {
@@ -148,9 +152,16 @@ void Faults::cause(const Action& action) {
   }
   trace_(text);
   if (change_hosts(verb, hosts) || disturb(verb, hosts)) return;
-  has_operator_acted_ = true;
+  has_operator_acted_ = has_operator_acted_ || !verb.ends_with("downtime");
   if (verb.starts_with("stop-")) stopped_replicas_.insert(hosts.front());
   if (hosts.empty() || !run_operators_sql(verb, hosts.front())) run_command(verb, hosts);
+}
+
+void Faults::end_holds() {
+  if (!group_.pauses.empty()) cause({"resume"});
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    if (judge_.is_held(host)) cause({judge_.is_drained(host) ? "undrain" : "end-downtime", {std::to_string(host + 1)}});
+  }
 }
 
 void Faults::heal() {

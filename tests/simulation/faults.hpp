@@ -15,6 +15,8 @@ class Faults {
   void cause(const Action& action);
   // Ends all faults, and undoes the operator's own statements.
   void heal();
+  // Resumes the cluster, and ends the downtimes and drains if a node leads.
+  void end_holds();
   // Completes the starts of processes. Call it with World::advance().
   void advance();
   [[nodiscard]] bool has_operator_acted() const { return has_operator_acted_; }

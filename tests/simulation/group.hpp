@@ -52,6 +52,7 @@ class Group {
   GroupEvents events;
   orchestrator::Configuration configuration;
   std::unique_ptr<topology::supervisor::OperationStore> store = topology::supervisor::make_memory_store();
+  std::map<std::string, topology::supervisor::Annotations::Pause> pauses;  // the memory store has none
   topology::DiscoveryMemory stored_topology;
   std::size_t topology_version = 0;
   Time store_delay{2};

@@ -52,6 +52,7 @@ std::vector<Host> Judge::possible_replicas() const {
 
 void Judge::advance() {
   const auto& master = world_.servers[writer_];
+  if (!group_.pauses.contains(cluster_)) unpaused_at_ = world_.now;
   bool are_ackers_readable = true;
   for (Host host = 0; host < world_.servers.size(); ++host) {
     const auto& server = world_.servers[host];
@@ -74,8 +75,9 @@ void Judge::advance() {
   if (master.process->settings.semi_sync_source == 0) unprotected_at_ = committing_time_;
   if (!is_readable(writer_)) return;
   watched_time_ += World::step;
-  // A new leader first has to find out which servers are silent.
-  if (are_ackers_readable && world_.now - group_.elected_at() >= 2s && has_committed_since(world_.now - 1s))
+  // A new leader first has to find out which servers are silent. A hold keeps it from ending their sessions.
+  if (are_ackers_readable && group_.pauses.empty() && !downtimed_at_.contains(writer_) &&
+      world_.now - group_.elected_at() >= 2s && has_committed_since(world_.now - 1s))
     committing_time_ += World::step;
   std::erase_if(exceptions_,
                 [&](const Exception& each) { return each.writer == writer_ && each.noticed_at < watched_time_; });
@@ -110,6 +112,7 @@ bool Judge::is_listed(Host replica) const {
 std::string Judge::stored(const std::vector<topology::supervisor::Command>& commands) {
   std::string text;
   for (const auto& command : commands) {
+    check_holds(command);
     if (const auto* update = std::get_if<topology::supervisor::UpdateRecovery>(&command)) {
       recoveries_[update->recovery.uid] = update->recovery;
     }
@@ -200,7 +203,7 @@ void Judge::made_writable(Host server) {
     const bool is_replica = channel && (channel->source == server || (is_promotion && channel->source == predecessor));
     const bool is_being_moved =
         !is_promotion && channel && !world_.servers[host].is_connected() && channel->receiver_error == 0;
-    if (is_replica && !is_being_moved && channel->is_applying && world_.reaches(server, host) &&
+    if (is_replica && !is_drained(host) && !is_being_moved && channel->is_applying && world_.reaches(server, host) &&
         world_.now - unreadable_at_[host] > time_to_notice) {
       report_("no-semi-sync",
               fmt::format("{} is made writable without semi-sync, beside {}", name_of(server), name_of(host)));
@@ -250,8 +253,8 @@ std::string Judge::why_not_replaced() const {
   }
   for (const auto host : possible_replicas()) {
     const auto& channel = world_.servers[host].channel;
-    if (is_readable(host) && has_all_commits(host) && channel && channel->source == writer_ && channel->receiver &&
-        channel->is_applying)
+    if (is_readable(host) && !is_drained(host) && has_all_commits(host) && channel && channel->source == writer_ &&
+        channel->receiver && channel->is_applying)
       return "";
   }
   return "no running replica has every acknowledged commit";
@@ -259,11 +262,13 @@ std::string Judge::why_not_replaced() const {
 
 std::string Judge::why_waiting() const {
   if (group_.leading_voter() == nullptr) return "the nodes have no majority";
+  if (downtimed_at_.contains(writer_) && !is_readable(writer_)) return "the master is downtimed";
   if (world_.servers[writer_].has_crashed_unflushed && is_readable(writer_)) return "the master has crashed unflushed";
   if (!is_readable(writer_) || !has_all_commits(writer_)) return why_not_replaced();
   const auto can_acknowledge = [&](Host host) {
     const auto& channel = world_.servers[host].channel;
-    return is_readable(host) && world_.reaches(writer_, host) && (!channel || channel->is_applying);
+    return is_readable(host) && !is_drained(host) && world_.reaches(writer_, host) &&
+           (!channel || channel->is_applying);
   };
   const bool may_write_alone = group_.configuration.recovery.clusters.front().write_alone_after > 0s;
   return may_write_alone || std::ranges::any_of(possible_replicas(), can_acknowledge)

@@ -36,6 +36,11 @@ class Judge {
   [[nodiscard]] Host writer() const { return writer_; }
   [[nodiscard]] bool has_committed_since(Time time) const { return !commits_.empty() && commits_.back().at > time; }
   [[nodiscard]] bool has_lost_commits() const { return has_lost_commits_; }
+  [[nodiscard]] const topology::ClusterId& cluster() const { return cluster_; }
+  [[nodiscard]] bool is_drained(Host server) const;
+  // By a drain or an operator's downtime.
+  [[nodiscard]] bool is_held(Host server) const;
+  [[nodiscard]] bool has_holds() const;
   // The others that have nothing that the writer lacks.
   [[nodiscard]] std::vector<Host> possible_replicas() const;
 
@@ -54,6 +59,7 @@ class Judge {
     Time noticed_at;  // on watched_time_
   };
 
+  void check_holds(const topology::supervisor::Command& command);
   void check_record(Host server, const std::vector<Host>& replicas);
   void report_loss(Host server, Rows missing, std::size_t new_row);
   [[nodiscard]] bool is_listed(Host replica) const;
@@ -75,6 +81,9 @@ class Judge {
   topology::ClusterId cluster_;
   std::optional<topology::supervisor::ClusterRecord> record_;
   std::map<std::string, topology::supervisor::Recovery> recoveries_;  // by uid
+  std::map<topology::ClusterId, std::vector<topology::supervisor::MemberNote>> notes_;
+  std::map<Host, Time> downtimed_at_;  // by an operator
+  Time unpaused_at_{};
   std::set<ProcessId> ever_listed_;
   std::vector<Exception> exceptions_;
   std::array<Time, most_servers> unreadable_at_{};

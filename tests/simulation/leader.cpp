@@ -61,6 +61,13 @@ Leader::Answer<std::vector<topology::supervisor::Answer>> Leader::apply(
   co_return answers;
 }
 
+topology::supervisor::AnnotationsPtr Leader::annotations() const {
+  if (group_.pauses.empty()) return group_.store->annotations();
+  auto all = std::make_shared<topology::supervisor::Annotations>(*group_.store->annotations());
+  all->pauses = group_.pauses;
+  return all;
+}
+
 Leader::Answer<void> Leader::publish() {
   co_await pause_for(group_.publication_delay);
   co_return topology::Result<void>();
@@ -119,9 +126,32 @@ asio::awaitable<void> Leader::check_readiness(std::shared_ptr<Leader> self) {
   }
 }
 
+asio::awaitable<void> Leader::change_hold(std::string command, topology::InstanceKey server) {
+  namespace supervisor = topology::supervisor;
+  if (command.ends_with("drain")) {
+    supervisor::DrainRequest request;
+    request.kind = command == "drain" ? supervisor::DrainRequest::Kind::drain : supervisor::DrainRequest::Kind::undrain;
+    request.servers = {server};
+    request.options.timeout = 20s;
+    const auto result = co_await supervisor_->drain(std::move(request));
+    log(command + ": " + (result.error.code ? result.error.message() : "done"));
+    co_return;
+  }
+  std::vector<supervisor::Command> commands{supervisor::EndDowntime{server}};
+  if (command == "begin-downtime") {
+    commands.front() =
+        supervisor::BeginDowntime{{server, "dba", "work", supervisor::stored_now(), supervisor::stored_now() + 4h}};
+  }
+  [[maybe_unused]] const auto stored = co_await apply(std::move(commands));
+}
+
 asio::awaitable<void> Leader::command(std::shared_ptr<Leader> self, std::string name, std::vector<Host> servers) {
   if (!self->leads_) co_return;
   const auto key = key_of(servers.at(0));
+  if (name.ends_with("drain") || name.ends_with("downtime")) {
+    co_await self->change_hold(name, key);
+    co_return;
+  }
   if (name == "recover" || name == "force-master-failover") {
     const topology::supervisor::RecoveryOrder order{.command = name, .may_live = name != "recover"};
     const auto report = co_await self->supervisor_->recover(key, order);

@@ -28,9 +28,7 @@ class Leader final : public topology::supervisor::OperationStore, public std::en
   Answer<void> read(std::function<void(topology::supervisor::StoreView&)> reader) override {
     return group_.store->read(std::move(reader));
   }
-  [[nodiscard]] topology::supervisor::AnnotationsPtr annotations() const override {
-    return group_.store->annotations();
-  }
+  [[nodiscard]] topology::supervisor::AnnotationsPtr annotations() const override;
   [[nodiscard]] bool leads() const override { return leads_; }
   [[nodiscard]] std::uint64_t term() const override { return term_; }
   boost::asio::awaitable<bool> still_leads() override { return await_quorum(Time(2)); }
@@ -43,6 +41,7 @@ class Leader final : public topology::supervisor::OperationStore, public std::en
   static boost::asio::awaitable<void> record(std::shared_ptr<Leader> self);
   static boost::asio::awaitable<void> check_readiness(std::shared_ptr<Leader> self);
   Answer<void> publish();
+  boost::asio::awaitable<void> change_hold(std::string command, topology::InstanceKey server);
   void log(const std::string& text) const { group_.events.on_log(voter_.process.host, text); }
 
   Group& group_;

@@ -146,8 +146,13 @@ class Run {
     return settles([this] { return judge_.has_committed_since(world_.now - schedule_.pace - 100ms); }, 4s, limit);
   }
 
+  // A hold may delay anything, so the time counts from its end.
   void check_availability() {
     if (commits_within(30s)) return;
+    if (judge_.has_holds()) {
+      faults_.end_holds();
+      if (commits_within(30s)) return;
+    }
     const auto reason = judge_.why_waiting();
     reason.empty() ? report("needless-wait", "nothing has committed for 30 s")
                    : trace("judge", "the wait is justified: " + reason);
@@ -157,6 +162,11 @@ class Run {
   void check_healing() {
     if (judge_.has_lost_commits()) return;
     faults_.heal();
+    for (int round = 0; round < 3 && judge_.has_holds(); ++round) {
+      advance_by(8s);  // the servers return first
+      faults_.end_holds();
+      advance_by(2s);
+    }
     const auto is_whole = [this] { return judge_.defect().empty(); };
     for (int round = 1; !settles(is_whole, 6s, 30s); ++round) {
       if (world_.servers[judge_.writer()].has_crashed_unflushed) {
@@ -164,6 +174,7 @@ class Run {
         faults_.cause({"force-master-failover", {"M"}});
       }
       if (round == 4) return report("not-healed", judge_.defect());
+      faults_.end_holds();
       if (faults_.has_operator_acted()) faults_.cause({"remedies"});
     }
     if (judge_.has_lost_commits() || judge_.possible_replicas().empty()) return;

@@ -39,6 +39,12 @@ const std::map<std::string_view, std::string_view> verbs{{"kill", "h"},
                                                          {"stop-replica", "s"},
                                                          {"start-replica", "s"},
                                                          {"restart-replica", "s"},
+                                                         {"pause", ""},
+                                                         {"resume", ""},
+                                                         {"begin-downtime", "s"},
+                                                         {"end-downtime", "s"},
+                                                         {"drain", "s"},
+                                                         {"undrain", "s"},
                                                          {"remedies", ""}};
 
 // "X" becomes any server and "R" a replica; "/" begins a further event. Some faults matter only together.
@@ -80,6 +86,12 @@ constexpr auto kinds_of_fault = std::to_array<std::string_view>({"kill X",
                                                                  "relocate A B",
                                                                  "stop-replica R / start-replica R",
                                                                  "restart-replica R",
+                                                                 "pause",
+                                                                 "pause / start-all / resume",
+                                                                 "begin-downtime X",
+                                                                 "begin-downtime R & kill R",
+                                                                 "drain X",
+                                                                 "drain R / kill R & start R / undrain R",
                                                                  "remedies"});
 
 std::int64_t number_within(std::string_view text, std::int64_t least, std::int64_t most) {

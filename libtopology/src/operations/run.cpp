@@ -177,7 +177,8 @@ RefusalKind kind_of_refusal(const Error& error) {
 Done perform(Operation& operation) {
   const auto& request = operation.request;
   auto& server = operation.server(request.instance);
-  const auto function = function_of(operation.row->kind);
+  const auto function = request.is_lost_replica && operation.row->kind == Kind::move ? Function{move_lost_replica}
+                                                                                     : function_of(operation.row->kind);
   operation.check_undo = function.check_undo;
   auto done = Result<void>();
   if (operation.row->kind != Kind::takeover) {  // that one logs in to the whole cluster at once

@@ -1,6 +1,7 @@
 # What a supervisor decides, without I/O: a part of topology::supervisor.
 target_sources(topology_supervisor PRIVATE
   absent_members.cpp
+  attempts.cpp
   cluster_record.cpp
   commit_watch.cpp
   contenders.cpp
@@ -18,6 +19,7 @@ target_sources(topology_supervisor PRIVATE
   own_settings.cpp
   obstacles.cpp
   operation_locks.cpp
+  plan.cpp
   planning.cpp
   policy.cpp
   read_only_masters.cpp
@@ -31,6 +33,8 @@ target_sources(topology_supervisor PRIVATE
   recovery_order.cpp
   recovery_pace.cpp
   repair_rules.cpp
+  return_rules.cpp
   role_rules.cpp
+  stalled_master.cpp
   step_remarks.cpp)
 orchestrator_add_headers(topology supervisor supervisor/recommendations.hpp)

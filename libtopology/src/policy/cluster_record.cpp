@@ -62,13 +62,15 @@ KeptReplica& entry_of(std::vector<KeptReplica>& replicas, const InstanceKey& key
   return found != replicas.end() ? *found : replicas.emplace_back(KeptReplica{.key = key});
 }
 
-void follow_replicas(ClusterRecord& record, const Topology& topology, const Node& master) {
+void follow_replicas(ClusterRecord& record, const Topology& topology, const Node& master,
+                     const IsChanging& is_changing) {
   std::erase_if(record.replicas, [&](const KeptReplica& each) {
     return record.wait_count.wanted == 0 || each.key == master.key() || !topology.find(each.key);
   });
   for (const auto index : master.replicas) {
     const auto& node = topology.node(index);
-    if (record.wait_count.wanted > 0 && node.observation->check.last_check_valid) {
+    if (record.wait_count.wanted > 0 && node.observation->check.last_check_valid &&
+        !(is_changing && is_changing(node.key()))) {
       auto& entry = entry_of(record.replicas, node.key());
       const bool has_role = node.instance()->semi_sync.replica_enabled;
       const bool is_disabled = follow_value(entry.acknowledges, has_role ? 1 : 0, follow_start(entry.started, node));
@@ -156,7 +158,7 @@ ClusterRecord without_carried_settings(ClusterRecord record) {
 }
 
 ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node& master,
-                      const std::vector<mysql::ScheduledEvent>* events) {
+                      const std::vector<mysql::ScheduledEvent>* events, const IsChanging& is_changing) {
   const auto& role = master.instance()->semi_sync;
   const auto process = follow_start(record.started, master);
   if (std::exchange(record.successor, std::nullopt)) {  // an operator has chosen another master
@@ -173,7 +175,7 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
     follow_value(record.timeout_ms, static_cast<std::uint64_t>(role.master_timeout.count()), process);
     follow_value(record.waits_after_sync, role.wait_point == "AFTER_SYNC" ? 1 : 0, process);
   }
-  follow_replicas(record, topology, master);
+  follow_replicas(record, topology, master, is_changing);
   record.has_former_source = record.has_former_source && master.instance()->is_replica();
   if (events != nullptr) {
     record.events = *events;

@@ -99,10 +99,13 @@ using ClusterRecords = std::map<ClusterId, ClusterRecord>;
 // A takeover gives the successor the settings that the master has at that moment, after its hooks. They may be newer
 // than the record, which therefore keeps only what was missing before.
 [[nodiscard]] ClusterRecord without_carried_settings(ClusterRecord record);
+// An operation is changing the replica, and may undo what a probe shows.
+using IsChanging = std::function<bool(const InstanceKey&)>;
 // A value that falls while its server keeps running was lowered by an operator, and stays so. One that has fallen with
 // a restart or a new master is still wanted. `events` is null while the master's are not known.
 [[nodiscard]] ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node& master,
-                                    const std::vector<mysql::ScheduledEvent>* events);
+                                    const std::vector<mysql::ScheduledEvent>* events,
+                                    const IsChanging& is_changing = {});
 
 // A new declaration asks for semi-sync once. An operator may lower it again.
 [[nodiscard]] ClusterRecord declared(ClusterRecord record, Durability durability);

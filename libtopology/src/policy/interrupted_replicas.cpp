@@ -35,11 +35,13 @@ void follow_interrupted_replicas(ClusterRecord& record, const FleetView& view) {
   });
 }
 
-std::vector<Repair> start_interrupted_replicas(const ClusterRecord& record, const FleetView& view) {
+std::vector<Repair> start_interrupted_replicas(const ClusterState& cluster) {
+  const auto& record = cluster.record;
+  const auto& view = cluster.view;
   std::vector<Repair> repairs;
   for (const auto& process : record.interrupted) {
     const auto* const node = probed_replica(process.key, view);
-    if (node == nullptr || !is_still_interrupted(*node->instance(), process)) {
+    if (cluster.readings.is_in_flux || node == nullptr || !is_still_interrupted(*node->instance(), process)) {
       continue;
     }
     const auto& seen = node->instance()->channels.front();
@@ -57,13 +59,9 @@ std::vector<Repair> start_interrupted_replicas(const ClusterRecord& record, cons
       const bool would_wait = state.semi_sync.master_enabled && state.semi_sync.master_clients == 0;
       return would_wait ? mysql::Changes{mysql::SemiSyncSource(), start} : mysql::Changes{start};
     };
-    repairs.push_back({{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::receiver_gave_up, process.key,
-                        "an interrupted recovery or operation has left its replication stopped",
-                        client_command("repair", process.key)},
-                       changes,
-                       true,
-                       {},
-                       Activity::completion});
+    repairs.push_back({point_with_command(ReadinessPoint::Kind::receiver_gave_up, process.key,
+                                          "an interrupted recovery or operation has left its replication stopped"),
+                       Activity::completion, changes});
   }
   return repairs;
 }

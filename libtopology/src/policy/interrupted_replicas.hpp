@@ -13,6 +13,6 @@ namespace topology::supervisor {
 void follow_interrupted_replicas(ClusterRecord& record, const FleetView& view);
 
 // Starts the others. One that does not follow the record's writer gets only its applier back, so that it can be moved.
-[[nodiscard]] std::vector<Repair> start_interrupted_replicas(const ClusterRecord& record, const FleetView& view);
+[[nodiscard]] std::vector<Repair> start_interrupted_replicas(const ClusterState& cluster);
 
 }  // namespace topology::supervisor

@@ -50,35 +50,32 @@ Repair unfinished_promotion(const Node& successor, const ClusterRecord& record, 
                ? Changes{mysql::StopThreads{seen.name}, mysql::ForgetSource{seen.name}}
                : Changes();
   };
-  ReadinessPoint point{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, key,
-                       format("the promotion of {} is unfinished: it still has {} as its source", key,
-                              view.topology->node(*successor.master).key()),
-                       client_command("repair", key)};
-  return {.point = std::move(point),
+  auto problem = format("the promotion of {} is unfinished: it still has {} as its source", key,
+                        view.topology->node(*successor.master).key());
+  return {.point = point_with_command(ReadinessPoint::Kind::lost_history, key, std::move(problem)),
+          .activity = Activity::completion,
           .changes = forget_source,
-          .is_automatic = record.durability != Durability::undeclared,
-          .activity = Activity::completion};
+          .is_automatic = record.durability != Durability::undeclared};
 }
 
 class RepairRules {
  public:
-  RepairRules(const Cluster& cluster, const Node& master, const FleetView& view, const SupervisorPolicy& policy)
-      : cluster_(cluster), master_(master), view_(view), topology_(*view.topology), policy_(policy) {}
+  explicit RepairRules(const ClusterState& state) : state_(state) {}
 
   std::vector<Repair> run(const ClusterRecord& record) {
-    if (!is_managed(master_)) {
+    if (!state_.is_in_service(master_)) {
       return {};
     }
     restore_source(record);
-    if (!record.has_term()) {  // see role_repairs_of()
+    if (!record.has_term()) {  // see repair_roles()
       restore_replicas(record);
       enforce_replicas();
     }
     reconnect_replicas(record);
     move_events(record);
-    for (const auto index : cluster_.members) {
+    for (const auto index : state_.cluster.members) {
       const auto& node = topology_.node(index);
-      if (&node != &master_ && node.master && is_managed(node)) {
+      if (&node != &master_ && node.master && state_.is_in_service(node)) {
         writable_replica(node);
         receiver_gave_up(node);
       }
@@ -89,24 +86,13 @@ class RepairRules {
  private:
   using Kind = ReadinessPoint::Kind;
 
-  [[nodiscard]] bool is_managed(const Node& node) const {
-    return node.instance() != nullptr && node.observation->check.last_check_valid &&
-           downtime_of(*view_.annotations, node.key(), view_.now) == nullptr &&
-           maintenance_of(*view_.annotations, node.key(), view_.now) == nullptr &&
-           !node.matches(policy_.analysis.ignore) && (&node == &master_ || !view_.note_on(node.key()).drain);
-  }
-
-  [[nodiscard]] bool restores_settings() const {
-    return policy_.analysis.settings_of(cluster_).restores_settings.value_or(policy_.restores_settings);
-  }
   [[nodiscard]] bool restores(const ClusterRecord& record) const {
-    return restores_settings() || record.durability != Durability::undeclared;
+    return state_.intent.restores_settings || record.durability != Durability::undeclared;
   }
 
   Repair& add(Kind kind, const Node& node, std::string problem, bool is_automatic) {
-    ReadinessPoint point{ReadinessPoint::Severity::weakens, kind, node.key(), std::move(problem),
-                         client_command("repair", node.key())};
-    return repairs_.emplace_back(Repair{.point = std::move(point), .is_automatic = is_automatic});
+    return repairs_.emplace_back(
+        Repair{.point = point_with_command(kind, node.key(), std::move(problem)), .is_automatic = is_automatic});
   }
 
   // The direct replicas that may acknowledge, the most suitable first.
@@ -115,15 +101,16 @@ class RepairRules {
     Replicas found;
     for (const auto index : master_.replicas) {
       const auto& node = topology_.node(index);
-      if (is_managed(node) && node.instance()->primary_channel()->is_replicating() &&
-          node.instance()->semi_sync.available && (!has_priorities || node.instance()->semi_sync.priority > 0)) {
+      if (state_.is_in_service(node) && (!state_.is_reserved(node) || state_.is_reserved(master_)) &&
+          node.instance()->primary_channel()->is_replicating() && node.instance()->semi_sync.available &&
+          (!has_priorities || node.instance()->semi_sync.priority > 0)) {
         found.push_back(&node);
       }
     }
     std::ranges::stable_sort(found, std::less(), [this](const Node* node) {
       return std::tuple(-std::int64_t{node->instance()->semi_sync.priority},
                         !recovery::why_cannot_pass_on(*node->instance(), *master_.instance()).empty(),
-                        promotion_rule_of(*view_.annotations, node->key(), node->instance(), view_.now));
+                        promotion_rule_of(*state_.view.annotations, node->key(), node->instance(), state_.view.now));
     });
     return found;
   }
@@ -151,6 +138,7 @@ class RepairRules {
         (count > record.wait_count.actual || record.timeout_ms.is_lowered() || record.waits_after_sync.is_lowered());
     auto& repair = add(Kind::semi_sync_lowered, master_, std::move(problem), restores(record));
     if (!is_possible) {
+      repair.point.action.reset();
       repair.point.remedy = master_.instance()->semi_sync.available
                                 ? format(
                                       "attach or start semi-sync replicas ({} of {} are ready), or keep the present "
@@ -222,7 +210,7 @@ class RepairRules {
     const bool may_disable = !is_short && chosen.size() == count && std::ranges::all_of(chosen, acknowledges);
     for (const auto index : master_.replicas) {
       const auto& node = topology_.node(index);
-      if (may_disable && is_managed(node) && acknowledges(&node) && std::ranges::count(chosen, &node) == 0) {
+      if (may_disable && state_.is_in_service(node) && acknowledges(&node) && std::ranges::count(chosen, &node) == 0) {
         add_replica_role(Kind::semi_sync_replicas, node, problem, false);
       }
     }
@@ -250,7 +238,7 @@ class RepairRules {
       }
       auto& repair =
           add(Kind::semi_sync_replicas, *replica, "its receiver is running, but the master has no connection from it",
-              record.durability != Durability::undeclared || policy_.repairs_drift(cluster_));
+              record.durability != Durability::undeclared || state_.intent.repairs_drift);
       repair.delay = std::chrono::seconds(2);
       repair.changes = [seen](const ServerState& state) { return restart_idle_receiver(state, seen); };
     }
@@ -267,9 +255,14 @@ class RepairRules {
       names.push_back(event.schema + "." + event.name);
     }
     changes.emplace_back(mysql::SetEventScheduler{true});
-    add(Kind::events, master_, "scheduled events of the old master do not run here: " + join(names, ", "),
-        restores_settings())
-        .changes = [changes](const ServerState& state) { return state.read_only ? Changes() : changes; };
+    auto& repair =
+        add(Kind::events, master_, "scheduled events of the old master do not run here: " + join(names, ", "),
+            state_.intent.restores_settings);
+    // A hook may have enabled the events, which the first inspection of the new master shows.
+    if (!master_.replicas.empty() && !state_.readings.are_events_read) {
+      repair.delay = drift_delay;
+    }
+    repair.changes = [changes](const ServerState& state) { return state.read_only ? Changes() : changes; };
   }
 
   void writable_replica(const Node& node) {
@@ -281,7 +274,7 @@ class RepairRules {
         policy_.operations.use_super_read_only ? mysql::WriteAccess::super_read_only : mysql::WriteAccess::read_only;
     auto& repair = add(Kind::writable_replica, node,
                        "it is a replica and read_only is off, so a client could write errant transactions",
-                       policy_.repairs_drift(cluster_));
+                       state_.intent.repairs_drift);
     repair.delay = drift_delay;
     // One whose replication is stopped may be being promoted by hand.
     repair.changes = [seen = *instance.primary_channel(), access](const ServerState& state) {
@@ -291,7 +284,7 @@ class RepairRules {
     };
     if (!instance.primary_channel()->is_replicating()) {
       repair.changes = nullptr;
-      repair.point.remedy = client_command("set-read-only", node.key());
+      repair.point = point_with_command(repair.point.kind, node.key(), repair.point.problem, "set-read-only");
     }
   }
 
@@ -303,7 +296,7 @@ class RepairRules {
     }
     const bool is_automatic = can_restart_receiver(node.instance()->version, seen) &&
                               topology_.node(*node.master).observation->check.last_check_valid &&
-                              policy_.repairs_drift(cluster_);
+                              state_.intent.repairs_drift;
     add(Kind::receiver_gave_up, node,
         format("its receiver has stopped trying to connect to {} after error {}", seen.source, seen.last_io_errno),
         is_automatic)
@@ -315,11 +308,10 @@ class RepairRules {
     };
   }
 
-  const Cluster& cluster_;
-  const Node& master_;
-  const FleetView& view_;
-  const Topology& topology_;
-  const SupervisorPolicy& policy_;
+  const ClusterState& state_;
+  const Node& master_ = *state_.master;
+  const Topology& topology_ = *state_.view.topology;
+  const SupervisorPolicy& policy_ = state_.policy;
   std::vector<Repair> repairs_;
 };
 
@@ -341,23 +333,30 @@ Changes set_replica_role(const ServerState& state, const ReplicationChannel& see
   return changes;
 }
 
-std::vector<Repair> repairs_of(const Cluster& cluster, const ClusterRecord& record, const FleetView& view,
-                               const SupervisorPolicy& policy) {
-  const auto* const master = serving_master(*view.topology, cluster);
-  return master == nullptr ? std::vector<Repair>() : RepairRules(cluster, *master, view, policy).run(record);
+std::vector<Repair> repair_settings(const ClusterState& state) {
+  return RepairRules(state).run(state.record);
 }
 
-std::vector<Repair> finish_promotion(const Cluster& cluster, const DeposedMaster& old_master, const FleetView& view,
-                                     const SupervisorPolicy& policy) {
-  const auto& topology = *view.topology;
-  const auto& record = view.record_of(cluster.id);
-  const auto index = topology.find(old_master.successor);
-  if (!index || record.successor != old_master.successor || old_master.is_settled || !old_master.is_replaced ||
-      policy.recovery.promotion != recovery::Promotion::writable) {
+std::vector<Repair> finish_promotion(const ClusterState& state) {
+  const auto& view = state.view;
+  const auto& record = state.record;
+  const auto* const writer = record.has_former_source || record.successor ? view.find(record.last_writer()) : nullptr;
+  if (writer == nullptr) {
     return {};
   }
-  const auto& node = topology.node(*index);
-  const auto& root = topology.node(cluster.root);
+  const auto& node = *writer;
+  // A write term names its writer, wherever the channel has put that in the topology.
+  if (record.has_term() && record.has_former_source && node.observation->check.last_check_valid && node.master &&
+      std::ranges::binary_search(record.members, view.topology->node(*node.master).key())) {
+    return {unfinished_promotion(node, record, view)};
+  }
+  const auto& root = view.topology->node(state.cluster.root);
+  const auto& old_master = view.note_on(root.key()).deposed;
+  if (!old_master || !old_master->is_replaced || record.successor != old_master->successor ||
+      serving_master(*view.topology, state.cluster) != nullptr ||
+      state.policy.recovery.promotion != recovery::Promotion::writable) {
+    return {};
+  }
   if (!node.observation->check.last_check_valid && root.observation->check.last_check_valid && !root.master) {
     return {{{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, node.key(),
               format("its successor {} is unreachable and may have newer commits", node.key()),
@@ -365,23 +364,11 @@ std::vector<Repair> finish_promotion(const Cluster& cluster, const DeposedMaster
                      "--accept-data-loss",
                      root.key())}}};
   }
-  if (node.master != cluster.root || root.master || !node.observation->check.last_check_valid ||
+  if (node.master != state.cluster.root || root.master || !node.observation->check.last_check_valid ||
       !node.instance()->read_only) {
     return {};
   }
   return {unfinished_promotion(node, record, view)};
-}
-
-std::vector<Repair> remove_former_source(const Cluster& cluster, const FleetView& view) {
-  const auto& record = view.record_of(cluster.id);
-  const auto index =
-      record.has_term() && record.has_former_source ? view.topology->find(record.last_writer()) : std::nullopt;
-  const auto* const node = index ? &view.topology->node(*index) : nullptr;
-  if (node == nullptr || !node->observation->check.last_check_valid || !node->master ||
-      !std::ranges::binary_search(record.members, view.topology->node(*node->master).key())) {
-    return {};
-  }
-  return {unfinished_promotion(*node, record, view)};
 }
 
 }  // namespace topology::supervisor

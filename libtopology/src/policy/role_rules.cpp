@@ -14,17 +14,12 @@ namespace {
 
 class RoleRules {
  public:
-  RoleRules(const Cluster& cluster, const FleetView& view, const SupervisorPolicy& policy)
-      : cluster_(cluster),
-        view_(view),
-        policy_(policy),
-        record_(view.record_of(cluster.id)),
-        master_(*serving_master(*view.topology, cluster)) {
+  explicit RoleRules(const ClusterState& state) : state_(state) {
     for (const auto index : master_.replicas) {
-      const auto& node = view.topology->node(index);
+      const auto& node = view_.topology->node(index);
       connected_ += recovery::is_acknowledging(node) ? 1 : 0;
       if (node.observation->check.last_check_valid && node.instance()->primary_channel()->is_replicating() &&
-          !node.matches(policy.analysis.ignore)) {
+          !node.matches(policy_.analysis.ignore)) {
         replicas_.push_back(&node);
       }
     }
@@ -45,7 +40,7 @@ class RoleRules {
     for (const auto* replica : replicas_) {
       if (is_chosen(replica) && !has_role(*replica)) {
         enable_role(*replica);
-      } else if (!is_chosen(replica) && has_role(*replica) && are_ready && !is_held(*replica) &&
+      } else if (!is_chosen(replica) && has_role(*replica) && are_ready && !is_set_aside(*replica) &&
                  is_dispensable(*replica, chosen)) {
         disable_role(*replica);
       } else {
@@ -69,10 +64,8 @@ class RoleRules {
     return replica.instance()->semi_sync.replica_enabled && replica.instance()->semi_sync.replica_status;
   }
 
-  [[nodiscard]] bool is_held(const Node& node) const {
-    return downtime_of(*view_.annotations, node.key(), view_.now) != nullptr ||
-           maintenance_of(*view_.annotations, node.key(), view_.now) != nullptr || view_.note_on(node.key()).drain ||
-           (&node != &master_ && is_held(master_));
+  [[nodiscard]] bool is_set_aside(const Node& node) const {
+    return state_.is_reserved(node) || !state_.is_in_service(node);
   }
 
   // A role that a restart has reset is restored despite a hold, as an option file would do.
@@ -94,10 +87,10 @@ class RoleRules {
     const bool has_priorities = !policy_.probe->of(master_.key()).queries.semi_sync_priority.empty();
     std::vector<recovery::PossibleAcker> possible;
     for (const auto* each : replicas_) {
-      const bool may_enlist = !record_.excludes(each->key()) && (!is_held(*each) || is_essential(*each));
+      const bool may_enlist = !record_.excludes(each->key()) && (!is_set_aside(*each) || is_essential(*each));
       if ((has_role(*each) || may_enlist) && !view_.note_on(each->key()).drain &&
           (!has_priorities || each->instance()->semi_sync.priority > 0)) {
-        possible.push_back({each->observation->instance, has_role(*each), is_held(*each)});
+        possible.push_back({each->observation->instance, has_role(*each), is_set_aside(*each)});
       }
     }
     const std::size_t spares = policy_.analysis.enforce_exact_semi_sync_replicas ? 0 : 1;
@@ -113,17 +106,21 @@ class RoleRules {
     return std::cmp_greater_equal(std::ranges::count_if(replicas_, is_current), record_.wait_count.wanted);
   }
 
-  Repair& add(Kind kind, const Node& node, std::string problem, std::string remedy) {
-    return repairs_.emplace_back(
-        Repair{.point = {ReadinessPoint::Severity::weakens, kind, node.key(), std::move(problem), std::move(remedy)},
-               .is_automatic = true});
+  Repair& add(Kind kind, const Node& node, std::string problem, const std::string& command) {
+    return repairs_.emplace_back(Repair{point_with_command(kind, node.key(), std::move(problem), command)});
+  }
+
+  static void make_essential(Repair& repair) {
+    repair.activity = Activity::essential_repair;
+    repair.backoff.longest = 2 * repair.backoff.first;
   }
 
   void enable_role(const Node& replica) {
     auto& repair = add(Kind::semi_sync_lowered, replica,
-                       "it is needed as a semi-sync replica, and does not acknowledge transactions",
-                       client_command("repair", replica.key()));
-    repair.activity = is_essential(replica) ? Activity::essential_repair : Activity::repair;
+                       "it is needed as a semi-sync replica, and does not acknowledge transactions", "repair");
+    if (is_essential(replica)) {
+      make_essential(repair);
+    }
     repair.changes = [seen = *replica.instance()->primary_channel()](const ServerState& state) {
       return set_replica_role(state, seen, {.enabled = true});
     };
@@ -132,7 +129,7 @@ class RoleRules {
   void disable_role(const Node& replica) {
     auto& repair = add(Kind::semi_sync_replicas, replica,
                        "it is not needed as a semi-sync replica, and a failover might have to wait for it",
-                       client_command("disable-semi-sync-replica", replica.key()));
+                       "disable-semi-sync-replica");
     repair.lowers_role = true;
     repair.changes = [seen = *replica.instance()->primary_channel()](const ServerState& state) {
       return set_replica_role(state, seen, {.enabled = false});
@@ -152,8 +149,8 @@ class RoleRules {
             format("it is a semi-sync source without replicas, so its applier waits; its option file must not "
                    "set rpl_semi_sync_{}_enabled",
                    word),
-            client_command("disable-semi-sync-master", replica.key()));
-    repair.is_automatic = !is_held(replica);
+            "disable-semi-sync-master");
+    repair.is_automatic = state_.is_in_service(replica);
     repair.changes = [stalls](const ServerState& state) {
       return stalls(state) ? mysql::Changes{mysql::SemiSyncSource()} : mysql::Changes();
     };
@@ -165,7 +162,7 @@ class RoleRules {
     if (connected_ >= needed || (ping.semi_sync.master_clients >= needed && ping.unacknowledged_for.count() == 0)) {
       return;
     }
-    const auto delay = policy_.analysis.settings_of(cluster_).write_alone_after;
+    const auto delay = state_.intent.write_alone_after;
     if (delay.count() == 0) {
       return;
     }
@@ -173,9 +170,11 @@ class RoleRules {
                        format("it has {} of {} semi-sync replicas, and commits without the others after {} s "
                               "(WriteAloneAfterSeconds)",
                               connected_, needed, delay.count()),
-                       "start or attach a replica");
+                       "repair");
+    repair.point.remedy = "start or attach a replica";
+    repair.point.action.reset();
     repair.delay = delay;
-    repair.activity = Activity::essential_repair;
+    make_essential(repair);
     repair.lowers_role = true;
     repair.changes = [count = connected_, clients = ping.semi_sync.master_clients](const ServerState& state) {
       const bool has_replica_returned = state.semi_sync.master_clients > clients;
@@ -184,11 +183,11 @@ class RoleRules {
     };
   }
 
-  const Cluster& cluster_;
-  const FleetView& view_;
-  const SupervisorPolicy& policy_;
-  const ClusterRecord& record_;
-  const Node& master_;
+  const ClusterState& state_;
+  const FleetView& view_ = state_.view;
+  const SupervisorPolicy& policy_ = state_.policy;
+  const ClusterRecord& record_ = state_.record;
+  const Node& master_ = *state_.master;
   std::vector<const Node*> replicas_;  // that answer and replicate
   std::uint32_t connected_ = 0;        // with the semi-sync role
   std::vector<Repair> repairs_;
@@ -196,9 +195,8 @@ class RoleRules {
 
 }  // namespace
 
-std::vector<Repair> role_repairs_of(const Cluster& cluster, const FleetView& view, const SupervisorPolicy& policy,
-                                    const std::optional<MasterLastSeen>& ping) {
-  return RoleRules(cluster, view, policy).run(ping);
+std::vector<Repair> repair_roles(const ClusterState& state) {
+  return state.record.has_term() ? RoleRules(state).run(state.readings.ping) : std::vector<Repair>();
 }
 
 }  // namespace topology::supervisor

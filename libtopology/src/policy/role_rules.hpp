@@ -5,9 +5,7 @@
 
 namespace topology::supervisor {
 
-// The cluster has a serving master, whose latest ping is given. Pure.
-[[nodiscard]] std::vector<Repair> role_repairs_of(const Cluster& cluster, const FleetView& view,
-                                                  const SupervisorPolicy& policy,
-                                                  const std::optional<MasterLastSeen>& ping);
+// Empty unless the cluster has a write term. The state has a master. Pure.
+[[nodiscard]] std::vector<Repair> repair_roles(const ClusterState& state);
 
 }  // namespace topology::supervisor

@@ -5,6 +5,9 @@ target_sources(topology_supervisor PRIVATE
   aftermath.cpp
   certificate_settlement.cpp
   completed_commits.cpp
+  controller.cpp
+  controller_readings.cpp
+  controller_views.cpp
   crash_evidence.cpp
   dead_replica_sessions.cpp
   deposed_master_watch.cpp
@@ -13,10 +16,10 @@ target_sources(topology_supervisor PRIVATE
   drains.cpp
   file_store.cpp
   inspector.cpp
+  job_list.cpp
   last_master.cpp
   login_trials.cpp
   live_steps.cpp
-  lost_replicas.cpp
   marker_injection.cpp
   master_inspection.cpp
   master_monitor.cpp
@@ -26,7 +29,6 @@ target_sources(topology_supervisor PRIVATE
   parts.cpp
   planned_operations.cpp
   readiness_service.cpp
-  rebuilds.cpp
   recovery_blocks.cpp
   recovery_hooks.cpp
   recovery_model.cpp
@@ -34,18 +36,17 @@ target_sources(topology_supervisor PRIVATE
   recovery_terms.cpp
   refusal_check.cpp
   rejoin_options.cpp
-  repairs.cpp
   request_checks.cpp
   requests.cpp
   resumption.cpp
   server_settings.cpp
-  stalled_masters.cpp
   stored_journal.cpp
   supervisor.cpp
   takeover_record.cpp
   undrain.cpp
   what_if.cpp
   record_keeper.cpp
+  record_updates.cpp
   term_reviews.cpp
   writer_checks.cpp)
 add_subdirectory(observe)

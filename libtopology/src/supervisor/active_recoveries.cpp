@@ -57,7 +57,7 @@ ActiveRecoveries::ActiveRecoveries(asio::any_io_executor executor, const Supervi
       on_ended_(std::move(on_ended)),
 
       deposed_masters_(std::make_shared<DeposedMasters>(
-          FencingContext{parts_, policy_, [this](const ClusterId& cluster) { return is_busy(cluster); }})) {
+          FencingContext{parts_, policy_, [this](const ClusterId& cluster) { return is_busy(cluster); }, on_ended_})) {
   reconfigure();
 }
 
@@ -162,11 +162,11 @@ void ActiveRecoveries::look_at_roles(const Topology& topology) {
 
 bool ActiveRecoveries::may_be_deposed(const InstanceKey& instance) const {
   return recovering_.contains(instance) || deposed_masters_->may_contain(instance) ||
-         parts_.pending_successor(instance);
+         parts_.jobs->pending_successor(instance);
 }
 
 std::string ActiveRecoveries::reason_not_to_replace(const InstanceKey& master) const {
-  if (const auto candidate = parts_.pending_successor(master)) {
+  if (const auto candidate = parts_.jobs->pending_successor(master)) {
     return "a takeover is replacing " + master.to_string() + " by " + candidate->to_string() +
            "; promoting one of its replicas would make a second master";
   }
@@ -246,7 +246,7 @@ asio::awaitable<HookOutcome> ActiveRecoveries::admit_during(ClusterId cluster, R
   running_hooks_[cluster] = std::move(hook);
   auto outcome = co_await std::move(hooks);
   running_hooks_.erase(cluster);
-  co_await parts_.preempt(cluster);
+  co_await parts_.jobs->preempt(cluster);
   co_return outcome;
 }
 
@@ -299,7 +299,7 @@ asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding findin
 
 asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> self, std::shared_ptr<Waiter> waiter,
                                             Finding finding, RecoveryRun recovery) {
-  const bool was_taken_over = co_await self->parts_.preempt(finding.cluster.id);
+  const bool was_taken_over = co_await self->parts_.jobs->preempt(finding.cluster.id);
   if (was_taken_over && !recovery.unfinished) {
     self->busy_.erase(finding.cluster.id);
     self->pace_.outdated(paced(finding), steady_clock::now());

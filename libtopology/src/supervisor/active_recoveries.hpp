@@ -20,7 +20,7 @@ namespace topology::supervisor {
 // Belongs to one term of leadership, and is confined to one executor. The policy outlives it.
 class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
  public:
-  // `on_ended` is called when a cluster is free again. Must not block.
+  // `on_ended` is called when a cluster is free again, or an old master needs something. Must not block.
   ActiveRecoveries(boost::asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
                    std::function<void()> on_ended);
   ~ActiveRecoveries() { stop(); }
@@ -35,6 +35,10 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
     return is_recovering(cluster) || reserved_.contains(cluster);
   }
   [[nodiscard]] bool is_recovering(const ClusterId& cluster) const { return busy_.contains(cluster); }
+  // The probes may show a change that has not ended, so nothing is recorded or repaired there.
+  [[nodiscard]] bool is_in_flux(const ClusterId& cluster) const {
+    return !knows_history_ || is_busy(cluster) || parts_.jobs->suspends_repairs(cluster);
+  }
   // What its recovery waits for before the first change; null at any other time.
   [[nodiscard]] const RunningHook* running_hook(const ClusterId& cluster) const;
   // For a takeover whose hooks may fence the master, which must start no failover. False if a recovery has begun.

@@ -12,6 +12,7 @@
 #include "policy/fleet_evidence.hpp"
 #include "policy/lost_downtime.hpp"
 #include "supervisor/crash_evidence.hpp"
+#include "supervisor/job_list.hpp"
 #include "supervisor/refusal_check.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "topology/operations/run.hpp"
@@ -33,7 +34,6 @@ constexpr milliseconds look_interval{1000};
 constexpr milliseconds look_timeout{2000};
 constexpr milliseconds witness_timeout{300};  // of all together: the server takes writes meanwhile
 constexpr std::size_t most_witnesses = 3;
-constexpr std::chrono::seconds rejoin_interval{10};
 
 bool is_rejection(const Error& error) {
   return is_from_server(error) || error.code == Errc::access_denied || error.code == Errc::tls_failed ||
@@ -113,11 +113,14 @@ asio::awaitable<void> DeposedMasterWatch::run(std::shared_ptr<DeposedMasterWatch
   while (self->may_watch()) {
     const auto control = co_await self->connect();
     if (!control) {
+      self->set_reading({});
       continue;
     }
     const bool closed = co_await self->close(*control);
     if (closed) {
+      self->set_reading({});
       co_await self->hold(*control);
+      self->set_reading({});
     } else if (self->may_watch()) {
       self->certificate_->may_be_running();
       const auto time = self->may_change() ? after_failed_fence : self->attempt_interval_;
@@ -192,6 +195,7 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
     co_return true;
   }
   if (!state->read_only) {
+    reading_ = {Need::fence};
     certificate_->may_be_running();
   }
   if (!may_change()) {
@@ -318,42 +322,29 @@ asio::awaitable<bool> DeposedMasterWatch::admit(const ServerState& state) {
   // commit, because it is fenced and its successor has all its transactions.
   const bool would_wait = !compared.error.code && state.read_only && state.semi_sync.master_enabled;
   if (!has_diverged && !would_wait) {
+    set_reading({});
     co_return !compared.error.code || compared.error.code == Errc::unsafe || compared.error.code == Errc::unsupported;
   }
-  if (!may_watch() || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key)) {
+  if (!may_watch() || context_->is_recovering(master_.cluster_id)) {
     co_return false;
   }
   auto message = !has_diverged               ? name + " would wait for semi-sync replicas that have left it"
                  : compared.warnings.empty() ? compared.error.context
                                              : compared.warnings.front();
+  set_reading({has_diverged ? Need::detachment : Need::end_of_source_role, message});
   if (const auto hold = find_hold(Activity::quarantine)) {
     message += has_diverged ? ". It will be detached" : ". Semi-sync will be disabled there";
     message += hold->kind == Hold::Kind::global_switch ? " when recoveries are enabled" : " when its maintenance ends";
     co_await report_divergence(std::move(message));
-    co_return false;
   }
-  request = operations::Request(has_diverged ? "detach-replica-master-host" : "disable-semi-sync-master", master_.key);
-  operations::Ports ports{.may_act = [this] { return context_->store.still_leads(); }};
-  const auto changed = co_await operations::run(request, topology, settings, ports);
-  if (!has_diverged) {
-    if (changed.error.code) {
-      context_->log.error({.instance = name},
-                          "cannot disable semi-sync on old master {}: {}; its applier may wait for acknowledgements",
-                          name, changed.error.message());
-    }
-    co_return true;
-  }
-  message += changed.error.code ? ". It cannot be detached: " + changed.error.message() + "; retrying"
-                                : ". It is detached; reattach-replica-master-host accepts the difference";
-  co_await report_divergence(std::move(message));
-  has_left_ = !changed.error.code;
   co_return false;
 }
 
 // A master that was lost during its own promotion may still have the channel from its predecessor. That channel is no
 // operator's decision, so the server is compared like a co-master, and then moved below the present master.
 asio::awaitable<bool> DeposedMasterWatch::has_rejoined(const ServerState& state) {
-  const bool follows = follows_its_cluster(state.channels);
+  const bool follows =
+      !context_->jobs->changes(master_.key) && follows_its_cluster(state.channels);  // else it may be undone
   if (!follows || has_left_ || !master_.was_master || master_.is_demoted) {
     co_return follows;
   }
@@ -372,8 +363,12 @@ asio::awaitable<bool> DeposedMasterWatch::has_rejoined(const ServerState& state)
     co_return true;
   }
   const bool is_admitted = co_await admit(state);
-  if (is_admitted && has_former_source && may_watch()) {
-    co_await try_to_rejoin();
+  auto& notes = context_->keeper->notes();
+  if (const auto note = notes.find(master_.key);
+      is_admitted && has_former_source && note != notes.end() && note->second.lost) {
+    auto predecessor = master_;
+    predecessor.key = promotions->front().key;
+    note->second.lost->follow(predecessor);
   }
   co_return is_admitted;
 }
@@ -413,6 +408,13 @@ asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
     has_left_ = has_left_ || std::ranges::none_of(state->channels, [](const ReplicationChannel& channel) {
                   return is_started(channel.io_thread) && !channel.source.is_detached();
                 });
+    if (reading_.need == Need::detachment &&
+        std::ranges::any_of(state->channels, &InstanceKey::is_detached, &ReplicationChannel::source)) {
+      auto message =
+          std::exchange(reading_, {}).reason + ". It is detached; reattach-replica-master-host accepts the difference";
+      has_left_ = true;
+      co_await report_divergence(std::move(message));
+    }
     const bool is_back = co_await has_rejoined(*state);
     if (!may_watch()) {
       co_return;
@@ -431,14 +433,12 @@ asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
       co_await settle(Settlement::released, std::move(reason));
       co_return;
     }
-    // Another attempt would not make the master reachable, and would hold up the repairs of the cluster.
     const auto is_on_its_way = [this](const ReplicationChannel& channel) {
       return channel.io_thread == ThreadState::other && channel.sql_thread == ThreadState::running &&
              !proves_alive(channel.last_io_errno) && context_->discovery.resolved(channel.source) == master_.successor;
     };
-    if (next_rejoin_ == steady_clock::time_point() || std::ranges::none_of(state->channels, is_on_its_way) ||
-        steady_clock::now() > next_rejoin_ + 3 * rejoin_interval) {
-      co_await try_to_rejoin();
+    if (!follows_its_cluster(state->channels) && !context_->jobs->changes(master_.key)) {
+      set_reading({.need = Need::rejoin, .is_connecting = std::ranges::any_of(state->channels, is_on_its_way)});
     }
     co_await pause(look_interval);
     deadline = steady_clock::now() + look_timeout;
@@ -468,29 +468,11 @@ bool DeposedMasterWatch::follows_its_cluster(const std::vector<ReplicationChanne
   });
 }
 
-asio::awaitable<void> DeposedMasterWatch::try_to_rejoin() {
-  const auto topology = context_->discovery.topology();
-  // A candidate that was lost while it was made writable rejoins only a master that takes writes again.
-  const auto kept = topology->find(master_.successor);
-  const bool has_master =
-      master_.is_replaced || (kept && topology->writable_master(topology->cluster_of(topology->node(*kept))) == kept);
-  const bool is_wanted = intent_at(master_.successor, context_->view(), context_->policy).rejoins &&
-                         !find_hold(Activity::rejoin) && has_master && !master_.stays_stopped && !is_copy() &&
-                         may_change();
-  if (!is_wanted || context_->is_recovering(master_.cluster_id) || context_->is_operated(master_.key) ||
-      steady_clock::now() < next_rejoin_) {
-    co_return;
-  }
-  next_rejoin_ = steady_clock::now() + rejoin_interval;
-  operations::Request request("rejoin", master_.key);
-  const auto result = co_await context_->operate(std::move(request));
-  const auto& message = result.report.message;
-  if (result.report.end == operations::End::done) {
-    context_->log.info({.instance = master_.key.to_string()}, "{}", message);
-  } else if (message != last_rejoin_error_) {
-    context_->log.warning({.instance = master_.key.to_string()}, "an old master cannot rejoin its cluster: {}",
-                          message);
-    last_rejoin_error_ = message;
+void DeposedMasterWatch::set_reading(OldMasterReading reading) {
+  const bool is_news = reading.need != reading_.need && reading.need != Need::nothing;
+  reading_ = std::move(reading);
+  if (is_news && may_watch()) {
+    context_->on_reading();
   }
 }
 

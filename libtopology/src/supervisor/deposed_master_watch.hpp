@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "net/tasks.hpp"
+#include "policy/cluster_state.hpp"
 #include "policy/deposed_master.hpp"
-#include "policy/holds.hpp"
 #include "policy/member_note.hpp"
 #include "supervisor/certificate_settlement.hpp"
 #include "supervisor/parts.hpp"
@@ -28,6 +28,7 @@ namespace topology::supervisor {
 struct FencingContext : RecoveryParts {
   const SupervisorPolicy& policy;
   std::function<bool(const ClusterId&)> is_recovering;
+  std::function<void()> on_reading;  // an old master needs something else; must not block
   bool stopped = false;
 };
 
@@ -48,6 +49,10 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   [[nodiscard]] bool is_finished() const;
   [[nodiscard]] const DeposedMaster& master() const noexcept { return master_; }
   [[nodiscard]] DeposedMaster& master() noexcept { return master_; }
+  // What the controller has to do for it.
+  [[nodiscard]] const OldMasterReading& reading() const noexcept { return reading_; }
+  // The controller has changed it.
+  void read_again() { timer_.cancel(); }
   // Another server answered at its address last time.
   [[nodiscard]] bool has_lost_address() const noexcept { return has_lost_address_; }
   // The cluster has got another master, or the recovery has ended.
@@ -60,6 +65,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   void end_note();
 
  private:
+  using Need = OldMasterReading::Need;
   using Control = std::unique_ptr<mysql::ServerControl>;
 
   static boost::asio::awaitable<void> run(std::shared_ptr<DeposedMasterWatch> self);
@@ -72,7 +78,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   boost::asio::awaitable<void> handle_other_server(std::string error);
   // Whether it refuses writes now.
   boost::asio::awaitable<bool> close(mysql::ServerControl& control);
-  // Whether a server that came back replicating has rejoined. Detaches it if it has diverged.
+  // Whether a server that came back replicating has rejoined. One that has diverged needs a detachment.
   boost::asio::awaitable<bool> admit(const ServerState& state);
   // Whether it replicates from its cluster, and may go on doing so.
   boost::asio::awaitable<bool> has_rejoined(const ServerState& state);
@@ -84,7 +90,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   // Somebody may have given it its old place back while nobody watched.
   boost::asio::awaitable<bool> is_master_again(const ServerState& state);
   [[nodiscard]] bool follows_its_cluster(const std::vector<ReplicationChannel>& channels) const;
-  boost::asio::awaitable<void> try_to_rejoin();
+  void set_reading(OldMasterReading reading);
   boost::asio::awaitable<void> settle(Settlement settlement, std::string message);
   boost::asio::awaitable<void> record(RecoveryStep remark);
   boost::asio::awaitable<void> settle_certificate(mysql::ServerControl& control, FencedMaster master);
@@ -99,7 +105,7 @@ class DeposedMasterWatch : public std::enable_shared_from_this<DeposedMasterWatc
   std::chrono::milliseconds attempt_interval_{250};
   std::string last_error_;         // that the log has
   std::string last_rejoin_error_;  // likewise
-  std::chrono::steady_clock::time_point next_rejoin_{};
+  OldMasterReading reading_;
   SystemTime downtime_ends_at_{};  // as hold_downtime() last saw it
   bool running_ = false;
   bool over_ = master_.is_settled;

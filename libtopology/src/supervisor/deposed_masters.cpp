@@ -214,6 +214,22 @@ std::vector<DeposedMaster> DeposedMasters::all() const {
   return masters;
 }
 
+std::vector<OldMaster> DeposedMasters::readings() const {
+  std::vector<OldMaster> masters;
+  for (const auto& watch : watches_) {
+    if (!watch->is_over()) {
+      masters.push_back({watch->master(), watch->reading()});
+    }
+  }
+  return masters;
+}
+
+void DeposedMasters::read_again(const InstanceKey& instance) {
+  if (auto* const watch = watch_of(instance)) {
+    watch->read_again();
+  }
+}
+
 std::optional<InstanceKey> DeposedMasters::successor_of(const InstanceKey& instance) const {
   const auto* const watch = watch_of(instance);
   const bool is_deposed = watch != nullptr && watch->master().is_replaced && !watch->has_lost_address();

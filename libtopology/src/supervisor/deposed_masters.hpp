@@ -50,6 +50,10 @@ class DeposedMasters : public std::enable_shared_from_this<DeposedMasters> {
   // Null unless it is kept from writing; valid until the next suspension.
   [[nodiscard]] const DeposedMaster* find(const InstanceKey& instance) const;
   [[nodiscard]] std::vector<DeposedMaster> all() const;
+  // The same, with what each of them needs.
+  [[nodiscard]] std::vector<OldMaster> readings() const;
+  // After a change of the server, if it is one of them.
+  void read_again(const InstanceKey& instance);
   // Who has taken its place; nothing unless it is kept from writing.
   [[nodiscard]] std::optional<InstanceKey> successor_of(const InstanceKey& instance) const;
   // The successors of all that are kept from writing.

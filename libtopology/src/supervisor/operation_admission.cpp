@@ -1,7 +1,7 @@
 // Decides when a planned operation may begin, and when it must give way.
 #include "core/pause.hpp"
 #include "engine/operation.hpp"
-#include "supervisor/planned_job.hpp"
+#include "supervisor/planned_operations.hpp"
 
 namespace topology::supervisor {
 
@@ -125,84 +125,9 @@ asio::awaitable<Result<bool>> PlannedOperations::admit_during(Job& job, RunningH
   while (!std::ranges::all_of(admitted, &Job::has_ended) && steady_clock::now() < deadline) {
     co_await pause_for(2ms);
   }
-  co_await cancel(std::move(admitted));
+  co_await tools_.parts.jobs->cancel(std::move(admitted));
   job.is_outdated = job.is_outdated || is_outdated;
   co_return is_outdated ? Result<bool>(refusal("the cluster was changed during the hooks")) : ran;
-}
-
-void PlannedOperations::note_change(const Job& job, const InstanceKey& server) {
-  for (const auto& cluster : job.locks.clusters) {
-    changed_at_[{cluster, server}] = std::chrono::system_clock::now();
-  }
-}
-
-// A recovery takes the replicas from the topology, which must show them where an operation has left them. A member
-// that was last seen outside may also have been attached since, and have the only copy of a commit.
-PlannedOperations::Task PlannedOperations::await_probes(ClusterId cluster) {
-  auto& discovery = tools_.parts.discovery;
-  const auto view = tools_.parts.view();
-  for (const auto& member : view.record_of(cluster).members) {
-    const auto index = view.topology->find(member);
-    const auto* const node = index ? &view.topology->node(*index) : nullptr;
-    if (node != nullptr && node->observation->check.last_check_valid &&
-        view.topology->cluster_of(*node).id != cluster) {
-      changed_at_[{cluster, member}] = std::chrono::system_clock::now();
-    }
-  }
-  std::set<InstanceKey> asked;
-  for (const auto deadline = steady_clock::now() + 1s; steady_clock::now() < deadline;) {
-    std::erase_if(changed_at_, [&](const auto& each) {
-      const auto seen = discovery.observation(each.first.second);
-      return !seen || seen->check.last_attempted >= each.second;
-    });
-    bool waits = false;
-    for (const auto& each : changed_at_) {
-      const auto& [changed_cluster, server] = each.first;
-      if (changed_cluster == cluster && !tools_.parts.monitor.is_dead(server)) {
-        waits = true;
-        if (asked.insert(server).second) {
-          discovery.discover_later(server);
-        }
-      }
-    }
-    if (!waits) {
-      break;
-    }
-    co_await pause_for(1ms);
-  }
-}
-
-// An operation gets two seconds to undo its changes, and then loses its lease.
-asio::awaitable<bool> PlannedOperations::cancel(std::list<JobPtr> jobs) {
-  jobs.remove_if(
-      [](const JobPtr& job) { return job->stage != Job::Stage::running || job->has_returned || job->is_revoked(); });
-  for (const auto& job : jobs) {
-    job->handle->is_canceled = true;
-  }
-  const auto deadline = steady_clock::now() + 2s;
-  bool was_taken_over = false;
-  for (const auto& job : jobs) {
-    // A takeover that is still checking has nothing to undo, and may be waiting for the lost master.
-    const auto has_changed = [&job] { return !job->is_takeover() || !job->stored.journal.empty() || job->hook; };
-    while (!job->has_returned && !job->is_rebuild() &&
-           (job->handle->is_committed || (has_changed() && steady_clock::now() < deadline))) {
-      co_await pause_for(2ms);
-    }
-    job->lease.give_up();
-    was_taken_over = was_taken_over || job->result.report.is_promoted;
-    for (const auto& server : job->has_returned || job->is_rebuild() ? std::set<InstanceKey>() : job->locks.exclusive) {
-      note_change(*job, server);
-    }
-  }
-  co_return was_taken_over;
-}
-
-asio::awaitable<bool> PlannedOperations::preempt(ClusterId cluster) {
-  auto jobs = jobs_;
-  jobs.remove_if([&](const JobPtr& job) { return !job->locks.clusters.contains(cluster); });
-  const bool was_taken_over = co_await cancel(std::move(jobs));
-  co_await await_probes(std::move(cluster));
-  co_return was_taken_over;
 }
 
 }  // namespace topology::supervisor

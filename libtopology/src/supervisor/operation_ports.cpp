@@ -1,6 +1,5 @@
 // Connects planned operations with the hooks and the records.
 #include "engine/operation.hpp"
-#include "supervisor/planned_job.hpp"
 #include "supervisor/planned_operations.hpp"
 #include "supervisor/recovery_hooks.hpp"
 #include "supervisor/recovery_terms.hpp"

@@ -12,6 +12,7 @@
 
 namespace topology::supervisor {
 
+class JobList;
 class RecordKeeper;
 
 // Valid while one of `tasks` runs, or a guest of them lives.
@@ -32,15 +33,8 @@ struct RecoveryParts : SupervisorPorts {
   MasterMonitor& monitor;
   Log log;
   net::Tasks tasks;
-  // Ends the planned operations in a cluster. True if a takeover had to be finished instead.
-  std::function<boost::asio::awaitable<bool>(ClusterId)> preempt;
-  // A planned operation is changing the server.
-  std::function<bool(const InstanceKey&)> is_operated;
-  // The server that a takeover which has not ended may have made writable in the place of this one.
-  std::function<std::optional<InstanceKey>(const InstanceKey&)> pending_successor;
+  std::shared_ptr<JobList> jobs;
   RepairPoints repair_points;
-  // Runs a planned operation with its locks, journal and lease.
-  std::function<boost::asio::awaitable<OperationResult>(operations::Request)> operate;
   // See RecordKeeper::amend().
   std::function<boost::asio::awaitable<Result<void>>(InstanceKey, std::function<void(MemberNote&)>)> amend;
   std::shared_ptr<RecordKeeper> keeper;

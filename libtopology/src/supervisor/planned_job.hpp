@@ -1,8 +1,10 @@
 // One planned operation, from its request to its end.
 #pragma once
 
-#include "supervisor/planned_operations.hpp"
+#include "policy/operation_locks.hpp"
+#include "supervisor/job_list.hpp"
 #include "supervisor/recovery_terms.hpp"
+#include "topology/supervisor.hpp"
 
 namespace topology::supervisor {
 
@@ -19,10 +21,18 @@ struct StoredOperation {
   }
 };
 
-struct PlannedOperations::Job {
+// What the controller adds to a request.
+struct AutomaticRun {
+  std::function<boost::asio::awaitable<Result<void>>()>
+      confirm;  // awaited with the locks; an error refuses the request
+  KnownIdentities identities;
+  bool is_on_replica = false;
+};
+
+struct PlannedJob {
   enum class Stage { waiting, running, interrupted };
 
-  Job(const boost::asio::any_io_executor& executor, OperationStore& store, operations::Request wanted)
+  PlannedJob(const boost::asio::any_io_executor& executor, OperationStore& store, operations::Request wanted)
       : request(std::move(wanted)),
         row(*operations::find_operation(request.operation)),
         lease(store),
@@ -36,6 +46,7 @@ struct PlannedOperations::Job {
 
   operations::Request request;
   const operations::OperationRow& row;
+  std::optional<AutomaticRun> automatic;
   std::string uid = new_uid();
   Stage stage = Stage::waiting;
   OperationLocks locks;
@@ -44,9 +55,9 @@ struct PlannedOperations::Job {
   std::shared_ptr<operations::Handle> handle = std::make_shared<operations::Handle>();
   std::chrono::steady_clock::time_point retry_at{};
   std::chrono::steady_clock::time_point asked_at = std::chrono::steady_clock::now();
-  std::optional<RunningHook> hook;         // that it waits for
-  std::list<std::weak_ptr<Job>> admitted;  // the operations that have begun on its servers during that hook
-  bool is_outdated = false;                // by such an operation, before its own first change
+  std::optional<RunningHook> hook;                // that it waits for
+  std::list<std::weak_ptr<PlannedJob>> admitted;  // the operations that have begun on its servers during that hook
+  bool is_outdated = false;                       // by such an operation, before its own first change
   OperationResult result;
   bool awaits_servers = false;  // it is interrupted, and all that is left to do is on servers that do not answer
   bool supersedes = false;      // interrupted operations on its servers, from its first change on

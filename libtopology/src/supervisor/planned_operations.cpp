@@ -10,7 +10,7 @@
 #include "policy/contenders.hpp"
 #include "policy/overdue_probe.hpp"
 #include "supervisor/last_master.hpp"
-#include "supervisor/planned_job.hpp"
+#include "supervisor/rejoin_options.hpp"
 #include "supervisor/takeover_record.hpp"
 
 namespace topology::supervisor {
@@ -135,11 +135,13 @@ asio::awaitable<operations::Report> PlannedOperations::predict(operations::Reque
   co_return report;
 }
 
-asio::awaitable<OperationResult> PlannedOperations::run(operations::Request request) {
+asio::awaitable<OperationResult> PlannedOperations::run(operations::Request request,
+                                                        std::optional<AutomaticRun> automatic) {
   if (operations::find_operation(request.operation) == nullptr) {
     co_return refusal_of(make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation)));
   }
   const auto job = jobs_.emplace_back(std::make_shared<Job>(executor_, tools_.parts.store, std::move(request)));
+  job->automatic = std::move(automatic);
   spawn(job);
   while (!job->has_ended) {
     co_await wait_on(job->ended);
@@ -248,7 +250,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   note_time(std::chrono::system_clock::now());
   active_->end_reservation(job.uid);
   for (const auto& statement : report.statements) {
-    note_change(job, statement.server);
+    tools_.parts.jobs->note_change(job, statement.server);
   }
   if (takeover) {
     job.hook = RunningHook{.moment = HookMoment::post_takeover_window};
@@ -310,6 +312,10 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
     if (allowed) {
       allowed = co_await self->lock(job);
     }
+    if (allowed && job->automatic) {
+      allowed = co_await job->automatic->confirm();
+      options.connect_options = expecting(options, job->automatic->identities).connect_options;
+    }
     if (allowed) {  // the operation that it waited for may have changed the fence list
       allowed = co_await self->check(job->request, options);
     }
@@ -322,7 +328,7 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
   }
   // A finished takeover may leave the journal of a smaller operation, which is loaded as such.
   const bool is_handed_on = job->stage == Job::Stage::interrupted && job->result.report.is_promoted &&
-                            !self->pending_successor(job->request.instance);
+                            !self->tools_.parts.jobs->pending_successor(job->request.instance);
   if (job->stage != Job::Stage::interrupted || is_handed_on) {
     self->jobs_.remove(job);
     self->is_loaded_ = self->is_loaded_ && !is_handed_on;
@@ -402,37 +408,12 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
       again->uid = job->uid;
       again->stage = Job::Stage::running;
       again->locks = job->locks;
+      again->automatic = job->automatic;
       again->stored = job->stored;
       std::ranges::replace(jobs_, job, again);
       spawn(again);
     }
   }
-}
-
-bool PlannedOperations::holds(const ClusterId& cluster) const {
-  return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
-    return job->locks.clusters.contains(cluster) && !job->is_rebuild() &&
-           (job->stage == Job::Stage::running ||
-            (job->stage == Job::Stage::interrupted && job->is_takeover() && !job->awaits_servers));
-  });
-}
-
-bool PlannedOperations::changes(const InstanceKey& server) const {
-  return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
-    return job->stage == Job::Stage::running && job->locks.exclusive.contains(server);
-  });
-}
-
-// By server, not by cluster: once the candidate has forgotten its source, the old master heads a cluster of its own.
-std::optional<InstanceKey> PlannedOperations::pending_successor(const InstanceKey& master) const {
-  for (const auto& job : jobs_) {
-    if (job->is_takeover() && job->request.instance == master && !job->stored.journal.empty()) {
-      if (const auto summary = operations::summarize(job->stored.journal); summary && summary->successor) {
-        return summary->successor;
-      }
-    }
-  }
-  return std::nullopt;
 }
 
 std::vector<RunningOperation> PlannedOperations::running() const {

@@ -6,6 +6,7 @@
 
 #include "policy/operation_locks.hpp"
 #include "supervisor/active_recoveries.hpp"
+#include "supervisor/planned_job.hpp"
 #include "topology/supervisor.hpp"
 
 namespace topology::supervisor {
@@ -17,7 +18,11 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
       : executor_(std::move(executor)), active_(std::move(active)), tools_(active_->tools()) {}
 
   // See Supervisor.
-  [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request);
+  [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request) {
+    return run(std::move(request), std::nullopt);
+  }
+  [[nodiscard]] boost::asio::awaitable<OperationResult> run(operations::Request request,
+                                                            std::optional<AutomaticRun> automatic);
   [[nodiscard]] boost::asio::awaitable<OperationResult> dry_run(operations::Request request);
   // A dry run that may be repeated unattended: it tries no replication account, and of a takeover only runs the checks.
   [[nodiscard]] boost::asio::awaitable<operations::Report> predict(operations::Request request);
@@ -26,17 +31,12 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   // Starts, in the background, what the store has as interrupted. Call it regularly: a server may have been away.
   [[nodiscard]] boost::asio::awaitable<void> resume_interrupted();
   [[nodiscard]] bool is_loaded() const noexcept { return is_loaded_; }
-  // An operation is changing the cluster, or a takeover there has not ended.
-  [[nodiscard]] bool holds(const ClusterId& cluster) const;
-  // An operation that runs has the server to itself.
-  [[nodiscard]] bool changes(const InstanceKey& server) const;
-  // See RecoveryParts.
-  [[nodiscard]] std::optional<InstanceKey> pending_successor(const InstanceKey& master) const;
-  [[nodiscard]] boost::asio::awaitable<bool> preempt(ClusterId cluster);
+  [[nodiscard]] bool holds(const ClusterId& cluster) const { return tools_.parts.jobs->holds(cluster); }
+  [[nodiscard]] bool changes(const InstanceKey& server) const { return tools_.parts.jobs->changes(server); }
   void stop() noexcept { is_stopped_ = true; }
 
  private:
-  struct Job;
+  using Job = PlannedJob;
   using JobPtr = std::shared_ptr<Job>;
   using Task = boost::asio::awaitable<void>;
 
@@ -65,18 +65,12 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   [[nodiscard]] boost::asio::awaitable<Result<void>> lock(JobPtr job);
   [[nodiscard]] boost::asio::awaitable<Result<bool>> admit_during(Job& job, RunningHook hook,
                                                                   boost::asio::awaitable<Result<bool>> hooks);
-  // True if a takeover had to be finished instead.
-  boost::asio::awaitable<bool> cancel(std::list<JobPtr> jobs);
   Task record_outcome(const Job& job);
-  void note_change(const Job& job, const InstanceKey& server);
-  Task await_probes(ClusterId cluster);
 
   boost::asio::any_io_executor executor_;
   std::shared_ptr<ActiveRecoveries> active_;
   RecoveryTools tools_;
-  std::list<JobPtr> jobs_;  // running, waiting for locks, or interrupted
-  // Of servers that may not have been probed since, for each cluster that they may have joined or left.
-  std::map<std::pair<ClusterId, InstanceKey>, SystemTime> changed_at_;
+  std::list<JobPtr>& jobs_ = tools_.parts.jobs->all();
   bool is_loaded_ = false;
   bool is_stopped_ = false;
 };

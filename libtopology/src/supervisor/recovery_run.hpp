@@ -12,6 +12,7 @@
 #include "policy/failure_scope.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/recovery_history.hpp"
+#include "supervisor/job_list.hpp"
 #include "supervisor/live_steps.hpp"
 #include "supervisor/parts.hpp"
 #include "supervisor/record_keeper.hpp"

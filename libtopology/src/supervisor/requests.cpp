@@ -139,9 +139,7 @@ asio::awaitable<Supervisor::Readiness> Supervisor::Impl::with_advice(std::shared
     co_return make_error(Errc::busy, "the records of the clusters cannot be read");
   }
   if (clusters) {
-    for (auto& each : *clusters) {
-      each.plan = self->rebuilds_->plan();
-    }
+    self->controller_->add_plans(*clusters);
     co_await self->advisor_->complete(*clusters, asker);
   }
   co_return clusters;
@@ -278,11 +276,11 @@ asio::awaitable<std::vector<WhatIf>> Supervisor::what_if(std::set<InstanceKey> d
 }
 
 asio::awaitable<OperationResult> Supervisor::run(operations::Request request) {
-  return impl_->repairs_->run(std::move(request));
+  return impl_->controller_->run(std::move(request));
 }
 
 asio::awaitable<OperationResult> Supervisor::dry_run(operations::Request request) {
-  return impl_->operations_->dry_run(impl_->repairs_->completed(std::move(request)));
+  return impl_->operations_->dry_run(impl_->controller_->completed(std::move(request)));
 }
 
 asio::awaitable<Supervisor::Readiness> Supervisor::readiness(std::optional<ClusterId> cluster, SettingsAge settings) {

@@ -9,17 +9,14 @@
 
 #include "core/format.hpp"
 #include "core/pause.hpp"
-#include "policy/absent_members.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/holds.hpp"
-#include "policy/lost_downtime.hpp"
 #include "policy/obstacles.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/read_only_masters.hpp"
 #include "policy/recovered_kind.hpp"
 #include "supervisor/active_recoveries.hpp"
 #include "supervisor/lease.hpp"
-#include "supervisor/lost_replicas.hpp"
 #include "supervisor/supervisor_impl.hpp"
 #include "topology/supervisor/policy.hpp"
 #include "topology/supervisor/ports.hpp"
@@ -83,10 +80,6 @@ void catch_exceptions(std::function<void(Arguments...)>& event, const char* name
   };
 }
 
-asio::awaitable<void> propose(OperationStore& store, std::vector<Command> commands) {
-  [[maybe_unused]] const auto applied = co_await store.apply(std::move(commands));
-}
-
 }  // namespace
 
 Supervisor::Impl::Impl(asio::any_io_executor executor, Discovery& discovery, SupervisorPolicy policy,
@@ -105,8 +98,7 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
   auto evidence = evidence_of(now);
   evidence.judgements = parts_.monitor.judgements();
   evidence.stale_coordinates = stale_coordinates_;
-  evidence.commit_stalls = stalled_->stalls();
-  evidence.commit_stalls.merge(inspection_->commit_stalls());
+  controller_->add_evidence(evidence);
   evidence.successors = active_->deposed().successors(*now.topology);
   for (const auto& cluster : now.topology->clusters()) {  // one that may write alone needs no replica either
     const auto& record = now.record_of(cluster.id);
@@ -115,7 +107,6 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
       evidence.successors.insert(record.last_writer());
     }
   }
-  evidence.lowered_semi_sync = repairs_->lowered_semi_sync();
   auto policy = policy_.analysis;
   policy.include_no_problem = healthy == Healthy::included;
   return analyze(*now.topology, evidence, policy);
@@ -163,32 +154,24 @@ void Supervisor::Impl::prepare() {
   catch_exceptions(parts_.events.on_recovery_begun, "on_recovery_begun", parts_.tasks);
   catch_exceptions(parts_.events.on_recovery_ended, "on_recovery_ended", parts_.tasks);
   catch_exceptions(parts_.events.on_repair, "on_repair", parts_.tasks);
-  parts_.preempt = [this](ClusterId cluster) { return operations_->preempt(std::move(cluster)); };
-  parts_.is_operated = [this](const InstanceKey& server) { return operations_->changes(server); };
-  parts_.pending_successor = [this](const InstanceKey& master) { return operations_->pending_successor(master); };
+  parts_.jobs = std::make_shared<JobList>(parts_);
   parts_.repair_points = [this](const Cluster& cluster, const FleetView& view) {
-    return repairs_->points(cluster, view);
+    return controller_->points(cluster, view);
   };
-  parts_.operate = [this](operations::Request request) { return operations_->run(std::move(request)); };
   parts_.amend = [this](InstanceKey server, auto change) {
     return keeper_->amend(std::move(server), std::move(change));
   };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
   readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);
-  const auto is_busy = [this](const ClusterId& cluster) {
-    return !active_->knows_history() || active_->is_busy(cluster) || operations_->holds(cluster);
-  };
+  const auto is_busy = [this](const ClusterId& cluster) { return active_->is_in_flux(cluster); };
   markers_ = std::make_shared<MarkerInjection>(executor_, active_, is_busy);
   inspection_ = std::make_shared<MasterInspection>(executor_, active_->tools(), wake_);
   auto reviews = std::make_shared<TermReviews>(parts_, policy_, keeper_, is_busy, wake_);
-  repairs_ = std::make_shared<Repairs>(Repairs::Parts{active_, operations_, inspection_, keeper_, std::move(reviews)});
-  stalled_ = std::make_shared<StalledMasters>(active_, operations_);
-  rebuilds_ = std::make_shared<Rebuilds>(active_, operations_);
+  controller_ = std::make_shared<Controller>(active_, operations_, inspection_, std::move(reviews));
   advisor_ = std::make_shared<Advisor>(active_, operations_);
   blocks_ = std::make_shared<RecoveryBlocks>(active_);
   drains_ = std::make_unique<Drains>(Drains{operations_, active_->tools()});
-  lost_replicas_ = std::make_shared<LostReplicas>(policy_, parts_, is_busy);
 }
 
 void Supervisor::Impl::start() {
@@ -236,7 +219,7 @@ void Supervisor::Impl::reconnect_replicas(const InstanceKey& master) {
   const auto topology = watched_ ? watched_ : parts_.discovery.topology();
   const auto index = topology->find(master);
   const auto cluster = index ? topology->cluster_of(topology->node(*index)).id : ClusterId();
-  if (index && !active_->is_busy(cluster) && !operations_->holds(cluster) && !active_->is_replaced(master)) {
+  if (index && !active_->is_busy(cluster) && !parts_.jobs->suspends_repairs(cluster) && !active_->is_replaced(master)) {
     parts_.monitor.detector().reconnect_replicas(master);
   }
 }
@@ -265,27 +248,15 @@ void Supervisor::Impl::look() {
   }
   inspection_->watch(*now.topology);
   active_->look_at_roles(*now.topology);
-  lost_replicas_->look_at(now);
   const auto lost_here = parts_.monitor.lost_only_here(isolation_limit);
   if (lost_here && policy_.yields_leadership && steady_clock::now() >= next_hand_over_) {
     next_hand_over_ = steady_clock::now() + hand_over_interval;
     parts_.tasks.spawn("leadership transfer", hand_over(shared_from_this(), *lost_here));
   }
   if (active_->knows_history()) {
-    auto commands = follow_lost_downtimes(keeper_->notes(), now, policy_.lost_instances_downtime);
-    for (const auto& key : found_again(now, [this](const InstanceKey& each) { return active_->is_replaced(each); })) {
-      if (auto end = lost_replicas_->is_pending(key) ? std::nullopt : end_loss(keeper_->notes(), key, now)) {
-        commands.push_back(std::move(*end));
-      }
-    }
-    if (!commands.empty()) {
-      parts_.tasks.spawn("downtime update", propose(parts_.store, std::move(commands)));
-    }
     reconnect_all_replicas();
     markers_->look_at(now);
-    repairs_->check_soon();
-    stalled_->look_at(now);
-    rebuilds_->look_at(now);
+    controller_->tick(now);
     blocks_->check_soon();
     look_at_findings(*now.topology);
   }
@@ -478,7 +449,7 @@ void Supervisor::Impl::stop_loops() {
   timer_.cancel();
   readiness_->stop();
   operations_->stop();
-  repairs_->stop();
+  controller_->stop();
   advisor_->stop();
   drains_->is_stopped = true;
   inspection_->stop();

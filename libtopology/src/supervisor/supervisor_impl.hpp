@@ -8,15 +8,12 @@
 #include "policy/obstacles.hpp"
 #include "supervisor/active_recoveries.hpp"
 #include "supervisor/advisor.hpp"
+#include "supervisor/controller.hpp"
 #include "supervisor/drains.hpp"
-#include "supervisor/lost_replicas.hpp"
 #include "supervisor/marker_injection.hpp"
 #include "supervisor/planned_operations.hpp"
 #include "supervisor/readiness_service.hpp"
-#include "supervisor/rebuilds.hpp"
 #include "supervisor/recovery_blocks.hpp"
-#include "supervisor/repairs.hpp"
-#include "supervisor/stalled_masters.hpp"
 #include "topology/supervisor.hpp"
 
 namespace topology::supervisor {
@@ -86,13 +83,10 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   boost::asio::steady_timer timer_;
   std::shared_ptr<RecordKeeper> keeper_;
   std::shared_ptr<ActiveRecoveries> active_;
-  std::shared_ptr<LostReplicas> lost_replicas_;
   std::shared_ptr<PlannedOperations> operations_;
   std::shared_ptr<MarkerInjection> markers_;
   std::shared_ptr<MasterInspection> inspection_;
-  std::shared_ptr<Repairs> repairs_;
-  std::shared_ptr<StalledMasters> stalled_;
-  std::shared_ptr<Rebuilds> rebuilds_;
+  std::shared_ptr<Controller> controller_;
   std::shared_ptr<Advisor> advisor_;
   std::shared_ptr<RecoveryBlocks> blocks_;
   std::unique_ptr<Drains> drains_;

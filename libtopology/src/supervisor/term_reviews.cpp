@@ -5,6 +5,7 @@
 #include "engine/run_all.hpp"
 #include "policy/overdue_probe.hpp"
 #include "recovery/assessment.hpp"
+#include "supervisor/job_list.hpp"
 #include "topology/replication_links.hpp"
 
 namespace topology::supervisor {
@@ -110,7 +111,7 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
     co_return;
   }
   for (const auto& replica : replicas) {
-    if (self->parts_.is_operated(replica) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
+    if (self->parts_.jobs->changes(replica) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
       readings->in_flux.push_back(replica);
     }
   }

@@ -8,6 +8,7 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   holds_test.cpp
   members_test.cpp
   obstacles_test.cpp
+  plan_test.cpp
   read_only_masters_test.cpp
   readiness_log_test.cpp
   readiness_test.cpp

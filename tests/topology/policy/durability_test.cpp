@@ -419,7 +419,7 @@ TEST_CASE_METHOD(Declared, "The leader restores a replica's role after a restart
   const auto& cluster = topology_test::cluster(*topology, "db1");
   const FleetView view{topology, std::make_shared<const Annotations>(), topology_test::now,
                        std::make_shared<const ClusterRecords>(ClusterRecords{{cluster.id, record}})};
-  const auto repairs = role_repairs_of(cluster, view, policy, std::nullopt);
+  const auto repairs = repair_roles(assess(cluster, view, policy, {}));
   CHECK(repairs.size() == (has_restarted ? 1U : 0U));
   CHECK(std::ranges::all_of(repairs, [](const Repair& each) { return each.activity == Activity::essential_repair; }));
 }

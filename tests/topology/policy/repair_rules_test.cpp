@@ -43,14 +43,21 @@ struct Protected {
     role.master_clients = 3;
   }
 
+  // The view must outlive the result.
+  ClusterState state_in(FleetView& view) const {
+    const auto& cluster = topology_test::cluster(*view.topology, "db1");
+    view.records = std::make_shared<const ClusterRecords>(ClusterRecords{{cluster.id, record}});
+    return assess(cluster, view, policy, {});
+  }
+
   // "db1 semi-sync-lowered 1": the server, the kind, and how many changes are made automatically.
   Texts repairs() {
-    const FleetView view{std::make_shared<const Topology>(fleet.build()),
-                         std::make_shared<const Annotations>(annotations), topology_test::now};
+    FleetView view{std::make_shared<const Topology>(fleet.build()), std::make_shared<const Annotations>(annotations),
+                   topology_test::now};
     record = updated(record, *view.topology, topology_test::node(*view.topology, "db1"), nullptr);
     Texts texts;
     changes.clear();
-    for (const auto& repair : repairs_of(topology_test::cluster(*view.topology, "db1"), record, view, policy)) {
+    for (const auto& repair : plan(state_in(view))) {
       const auto& name = repair.point.instance.hostname;
       changes = repair.is_automatic && repair.changes ? repair.changes(observed_state(fleet[name])) : mysql::Changes();
       texts.push_back(name + " " + std::string(to_string(repair.point.kind)) + " " + std::to_string(changes.size()));
@@ -79,10 +86,10 @@ TEST_CASE_METHOD(Protected, "Only a replica that orchestrator itself has left st
   auto& replica = fleet["db2"];
   auto& channel = replica.channels[0];
   const auto started = [&] {
-    const FleetView view{std::make_shared<const Topology>(fleet.build()),
-                         std::make_shared<const Annotations>(annotations), topology_test::now};
+    FleetView view{std::make_shared<const Topology>(fleet.build()), std::make_shared<const Annotations>(annotations),
+                   topology_test::now};
     follow_interrupted_replicas(record, view);
-    return std::ranges::count_if(start_interrupted_replicas(record, view), [&](const Repair& each) {
+    return std::ranges::count_if(start_interrupted_replicas(state_in(view)), [&](const Repair& each) {
       return !hold_on(each.activity, each.point.instance, Intent{view});
     });
   };

@@ -2,6 +2,7 @@
 #include "topology/recovery/lost_replica.hpp"
 
 #include "engine/write_terms.hpp"
+#include "operations/functions.hpp"
 #include "operations/moves.hpp"
 #include "operations/rejoin/attachment.hpp"
 #include "operations/rejoin/comparison.hpp"
@@ -106,3 +107,11 @@ boost::asio::awaitable<Result<void>> repoint_lost_replica(LostReplica replica, R
 }
 
 }  // namespace topology::recovery
+
+namespace topology::operations {
+
+Done move_lost_replica(Operation& operation, Server& replica) {
+  return recovery::follow_new_master(operation, replica, operation.server(*operation.request.destination));
+}
+
+}  // namespace topology::operations

@@ -1,0 +1,154 @@
+// The operations make their own checks; these rules only say which one is worth trying.
+#include "policy/return_rules.hpp"
+
+#include "core/format.hpp"
+#include "policy/absent_members.hpp"
+#include "policy/members.hpp"
+#include "recovery/assessment.hpp"
+
+namespace topology::supervisor {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr std::uint32_t most_copies = 3;
+
+Repair repair_by(operations::Request request, Activity activity, std::string problem) {
+  return {
+      .point = {.kind = ReadinessPoint::Kind::old_master, .instance = request.instance, .problem = std::move(problem)},
+      .activity = activity,
+      .operation = std::move(request),
+      .backoff = {1s, 10s}};
+}
+
+// A replica with all of the master's data and nothing else, which the server's version can read; the nearest first.
+std::optional<InstanceKey> choose_donor(const Instance& server, const ClusterState& state) {
+  const auto& master = *state.view.find(state.intent.master);
+  std::optional<InstanceKey> chosen;
+  for (const auto& member : members_of(state.cluster, {}, state.view, state.policy.analysis.view)) {
+    const auto* const replica = state.view.find(member.key)->instance();
+    const bool is_suitable = member.state == MemberStatus::State::ok && member.source == master.key() &&
+                             member.key != server.key && state.view.note_on(member.key).is_empty() &&
+                             !is_on_server(hold_on(Activity::rebuild, member.key, state.intent)) &&
+                             replica->channels.size() == 1 && replica->primary_channel()->uses_gtid() &&
+                             replica->log_bin && replica->log_replica_updates &&
+                             replica->version.number == server.version.number &&
+                             recovery::why_cannot_pass_on(*replica, *master.instance()).empty();
+    if (is_suitable && (!chosen || replica->attributes.data_center == server.attributes.data_center)) {
+      chosen = member.key;
+    }
+  }
+  return chosen;
+}
+
+// The copies that were begun are counted in the server's note, so their limit holds across elections.
+Repair plan_rebuild(const InstanceKey& server, const Divergence& divergence, const ClusterState& state) {
+  const auto copies = state.view.note_on(server).copies;
+  operations::Request request("rebuild", server);
+  request.unacknowledged = divergence.unacknowledged;
+  if (copies + 1 < most_copies) {  // the replica may be why the copies fail
+    request.donor = choose_donor(*state.view.find(server)->instance(), state);
+  }
+  auto repair = repair_by(std::move(request), Activity::rebuild, format("{} is not rebuilt automatically", server));
+  repair.backoff = {2s, 5min};
+  if (copies >= most_copies) {
+    repair.obstacle = format("{} copies have failed", copies);
+  } else if (!divergence.unacknowledged) {
+    repair.obstacle = "its recovery has no final LOSSLESS verdict, so clients may have been told of its transactions";
+  }
+  return repair;
+}
+
+std::optional<Repair> plan_return(const OldMaster& old, const ClusterState& state) {
+  using Need = OldMasterReading::Need;
+  const auto& key = old.deposed.key;
+  switch (old.reading.need) {
+    case Need::fence:
+      return repair_by(operations::set_read_only(key), Activity::fence, "an old master is writable");
+    case Need::detachment:
+      return repair_by({"detach-replica-master-host", key}, Activity::quarantine,
+                       "an old master that has diverged cannot be detached");
+    case Need::end_of_source_role:
+      return repair_by({"disable-semi-sync-master", key}, Activity::quarantine,
+                       "the applier of an old master waits for semi-sync replicas");
+    case Need::nothing:
+    case Need::rejoin:
+      break;
+  }
+  const bool is_copy = state.view.note_on(key).copies > 0;
+  if (old.divergence && (is_copy || old.divergence->has_extra_transactions) && may_be_rebuilt(old.deposed, state)) {
+    return plan_rebuild(key, *old.divergence, state);
+  }
+  // A candidate that was lost while it was made writable rejoins only a master that takes writes again.
+  const bool has_master =
+      old.deposed.is_replaced || (state.master != nullptr && state.master->key() == old.deposed.successor);
+  if (old.reading.need != Need::rejoin || !state.intent.rejoins || !has_master || old.deposed.stays_stopped ||
+      is_copy) {
+    return std::nullopt;
+  }
+  auto repair = repair_by({"rejoin", key}, Activity::rejoin, "an old master cannot rejoin its cluster");
+  if (old.reading.is_connecting) {  // another attempt would not make the master reachable
+    repair.backoff = {40s, 40s};
+  }
+  return repair;
+}
+
+}  // namespace
+
+const Node* new_source_of(const InstanceKey& replica, const FleetView& view, const SupervisorPolicy& policy) {
+  const auto* const successor = is_stranded(replica, view) ? view.find(view.note_on(replica).lost->successor) : nullptr;
+  if (successor == nullptr) {
+    return nullptr;
+  }
+  const auto& topology = *view.topology;
+  const auto& cluster = topology.cluster_of(*successor);
+  const auto writable = topology.writable_master(cluster);  // people may have changed it since
+  const auto& master =
+      writable && !view.note_on(topology.node(*writable).key()).deposed ? topology.node(*writable) : *successor;
+  const bool is_there = master.key() == replica || view.find(replica)->master == topology.find(master.key());
+  return !is_there && intent_of(cluster, view, policy).rejoins ? &master : nullptr;
+}
+
+std::vector<Repair> move_stranded_replicas(const ClusterState& state) {
+  std::vector<Repair> repairs;
+  for (const auto& key : state.readings.absent.stranded_replicas) {
+    const auto* const master = new_source_of(key, state.view, state.policy);
+    if (master == nullptr || !master->observation->check.last_check_valid) {
+      continue;
+    }
+    auto request = operations::relocate(key, master->key());
+    request.is_lost_replica = true;
+    auto& repair = repairs.emplace_back(repair_by(std::move(request), Activity::replica_move,
+                                                  format("cannot move lost replica {} to {}", key, master->key())));
+    const auto& loss = *state.view.note_on(key).lost;
+    if (loss.identity) {
+      repair.identities.emplace(key, *loss.identity);
+    }
+    if (loss.successor_identity) {
+      repair.identities.emplace(loss.successor, *loss.successor_identity);
+    }
+  }
+  return repairs;
+}
+
+bool may_be_rebuilt(const DeposedMaster& old_master, const ClusterState& state) {
+  const auto* const server = state.view.find(old_master.key);
+  return state.intent.rebuilds && old_master.was_master && old_master.is_replaced && state.master != nullptr &&
+         server != nullptr && server->observation->check.last_check_valid && server->instance()->read_only;
+}
+
+std::vector<Repair> return_old_masters(const ClusterState& state) {
+  std::vector<Repair> repairs;
+  for (const auto& old : state.readings.absent.old_masters) {
+    if (auto repair = plan_return(old, state)) {
+      if (repair->activity == Activity::quarantine) {  // a rejoin and a rebuild have their own rules for identities
+        repair->identities = old.deposed.identities();
+      }
+      repairs.push_back(std::move(*repair));
+    }
+  }
+  return repairs;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,113 @@
+// A release is a repair of one replica: starting its receiver makes the engine ask for the missing acknowledgement.
+#include "policy/stalled_master.hpp"
+
+#include <algorithm>
+
+#include "core/error_numbers.hpp"
+
+namespace topology::supervisor {
+
+namespace {
+
+bool can_be_frozen(const Node* replica) {
+  const auto& channel = *replica->instance()->primary_channel();
+  return channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0 && !channel.has_until_condition;
+}
+
+// Those that could acknowledge.
+std::vector<const Node*> ready_replicas(const Node& master, const FleetView& view) {
+  std::vector<const Node*> ready;
+  for (const auto index : master.replicas) {
+    const auto& node = view.topology->node(index);
+    if (!node.observation->check.last_check_valid || !node.instance()->semi_sync.replica_enabled) {
+      continue;
+    }
+    const auto& channel = *node.instance()->primary_channel();
+    // An error of the master's own, such as a denied login, would be the same on a successor.
+    if (!is_started(channel.io_thread) || proves_alive(channel.last_io_errno)) {
+      continue;
+    }
+    ready.push_back(&node);
+  }
+  return ready;
+}
+
+}  // namespace
+
+void StalledMaster::follow(const ClusterState& state, std::span<const InstanceKey> silent, Clock::time_point now) {
+  const auto& intent = state.intent;
+  const auto& master = *state.view.find(intent.master);
+  const bool is_managed =
+      intent.durability != Durability::undeclared && intent.recovers_master && !state.readings.may_be_deposed;
+  auto ready = is_managed ? ready_replicas(master, state.view) : std::vector<const Node*>();
+  const bool can_be_replaced = std::erase_if(ready, std::not_fn(can_be_frozen)) == 0;  // that precedes its fence
+  // A master that may write alone is not replaced by replicas that cannot connect to it.
+  const bool needs_connection = releases_ > 1 && intent.write_alone_after.count() > 0;
+  std::erase_if(ready, [&](const Node* each) {
+    return std::ranges::count(silent, each->key()) > 0 ||
+           (needs_connection && !each->instance()->primary_channel()->is_replicating());
+  });
+  // A large transaction, or a replica that catches up, keeps the master waiting for a good reason.
+  for (const auto* replica : ready) {
+    if (const auto& received = replica->instance()->primary_channel()->read_coordinates; received_ < received) {
+      received_ = received;
+      idle_since_ = now;
+    }
+  }
+  const bool is_short = ready.size() < std::max(1U, master.instance()->semi_sync.master_wait_for_replica_count);
+  idle_since_ = is_short && !state.readings.is_in_flux ? now : idle_since_;
+  const auto idle_for = now - idle_since_ - state.policy.analysis.view.poll_interval;
+
+  const auto is_held = [&](const Node* each) { return hold_on(Activity::release, each->key(), intent).has_value(); };
+  const bool are_all_held = std::ranges::all_of(ready, is_held);
+  if (!are_all_held) {
+    std::erase_if(ready, is_held);
+  }
+  // While the cluster is held, only an operator replaces it. Afterwards the releases get their whole time.
+  const bool is_cluster_held = is_held(&master);
+  is_stuck_ = can_be_replaced && !is_short && (releases_ > 0 || is_cluster_held) &&
+              idle_for >= state.policy.analysis.stuck_master_timeout;
+  if (!is_cluster_held && releases_ == 0 && idle_for >= state.policy.analysis.stuck_master_timeout) {
+    idle_since_ += idle_for;
+  }
+  ready_replicas_ = ready.size();
+  const bool is_due = !is_short && idle_for.count() > 0 && now >= next_release_;
+  due_ = is_due ? std::optional(Release{ready[releases_ % ready.size()]->key(), releases_}) : std::nullopt;
+}
+
+// Once each receiver has been restarted, a slow login gets its time.
+void StalledMaster::note_release(Clock::time_point now) {
+  next_release_ = now + std::chrono::seconds(is_stuck_ ? 30 : releases_ < ready_replicas_ ? 3 : 12);
+  ++releases_;
+  due_.reset();
+}
+
+// The first attempt leaves a connection alone that seems to work.
+std::vector<Repair> release_master(const ClusterState& state) {
+  const auto& release = state.readings.release;
+  const auto* const replica = release ? state.view.find(release->replica) : nullptr;
+  if (replica == nullptr || !replica->master) {
+    return {};
+  }
+  const auto restart = [name = replica->instance()->primary_channel()->name,
+                        is_first = release->earlier_attempts == 0](const ServerState& server) {
+    constexpr auto receiver = mysql::ReplicationThreads::receiver;
+    const auto* const channel = server.channel(name);
+    mysql::Changes changes;
+    if (channel != nullptr && is_started(channel->io_thread) && is_started(channel->sql_thread)) {
+      if (!is_first || channel->io_thread != ThreadState::running) {
+        changes.emplace_back(mysql::StopThreads{name, receiver});
+      }
+      changes.emplace_back(mysql::StartThreads{name, receiver});
+    }
+    return changes;
+  };
+  return {{.point = {.kind = ReadinessPoint::Kind::not_receiving,
+                     .instance = replica->key(),
+                     .problem = "its master waits for an acknowledgement"},
+           .activity = Activity::release,
+           .changes = restart,
+           .backoff = {.longest = std::chrono::seconds(0)}}};
+}
+
+}  // namespace topology::supervisor

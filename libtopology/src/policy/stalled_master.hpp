@@ -1,0 +1,38 @@
+// Tells whether a master without semi-sync acknowledgements is waiting or stuck.
+#pragma once
+
+#include "policy/plan.hpp"
+
+namespace topology::supervisor {
+
+// A master is waiting while no replica is ready to acknowledge, or while one is still receiving. Otherwise an
+// acknowledgement or a connection was lost. In a cluster with a declared durability the replicas are then reconnected
+// in turn, and after AnalysisPolicy::stuck_master_timeout the master counts as stuck. Pure.
+class StalledMaster {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  explicit StalledMaster(Clock::time_point now) : idle_since_(now) {}
+
+  // About once a second while its commits wait. The probes of the `silent` servers are overdue.
+  void follow(const ClusterState& state, std::span<const InstanceKey> silent, Clock::time_point now);
+  // The release that was due has begun.
+  void note_release(Clock::time_point now);
+
+  [[nodiscard]] const std::optional<Release>& due_release() const noexcept { return due_; }
+  [[nodiscard]] bool is_stuck() const noexcept { return is_stuck_; }
+
+ private:
+  BinlogCoordinates received_;  // the farthest of any ready replica
+  Clock::time_point idle_since_;
+  Clock::time_point next_release_;
+  std::optional<Release> due_;
+  std::size_t releases_ = 0;
+  std::size_t ready_replicas_ = 0;
+  bool is_stuck_ = false;
+};
+
+// The rule for Readings::release.
+[[nodiscard]] std::vector<Repair> release_master(const ClusterState& state);
+
+}  // namespace topology::supervisor

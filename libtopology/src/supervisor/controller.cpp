@@ -1,0 +1,205 @@
+// Runs the rounds, and the repairs that they find.
+#include "supervisor/controller.hpp"
+
+#include "core/pause.hpp"
+#include "operations/refusal_kind.hpp"
+#include "policy/return_rules.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+
+namespace {
+
+// Of a repair that the cluster no longer needs or allows when it has its locks.
+constexpr std::string_view withdrawn = "the repair is withdrawn";
+
+std::string describe_outcome(const Repair& repair, const operations::Report& report) {
+  const bool is_done = report.end == operations::End::done;
+  if (repair.operation) {
+    return is_done ? report.message : format("{}: {}", repair.point.problem, report.message);
+  }
+  std::vector<std::string> statements;
+  std::ranges::transform(report.statements, std::back_inserter(statements), &operations::Statement::text);
+  std::ranges::copy(report.warnings, std::back_inserter(statements));
+  return format("{}; {}: {}", repair.point.problem, is_done ? "repaired" : "the repair has failed and is retried",
+                is_done ? join(statements, "; ") : report.message);
+}
+
+}  // namespace
+
+// ---- Rounds --------------------------------------------------------------------------------------------------------
+
+void Controller::tick(const FleetView& view) {
+  follow_stalls(view);
+  request_round();
+}
+
+void Controller::request_round() {
+  is_round_wanted_ = true;
+  if (!is_stopped_ && !std::exchange(is_running_, true)) {
+    tools_.parts.tasks.spawn("controller", run_rounds(shared_from_this()));
+  }
+}
+
+Controller::Task Controller::run_rounds(std::shared_ptr<Controller> self) {
+  const auto end = net::on_release([self] { self->is_running_ = false; });
+  while (self->is_round_wanted_ && !self->is_stopped_ && self->active_->knows_history()) {
+    if (const auto early = self->next_round_ - Clock::now(); early.count() > 0) {
+      co_await pause_for(early);
+      continue;
+    }
+    self->is_round_wanted_ = false;
+    self->next_round_ = Clock::now() + 200ms;
+    co_await self->run_round();
+  }
+}
+
+Controller::Task Controller::run_round() {
+  auto& parts = tools_.parts;
+  auto view = parts.view();
+  updates_.check_holders(view);
+  for (const auto& cluster : view.topology->clusters()) {
+    const auto started = view.record_of(cluster.id).started;
+    co_await updates_.follow(cluster, view);
+    if (const auto& record = view.record_of(cluster.id); record.started != started) {
+      attempts_.forget(record.master);
+    }
+  }
+  updates_.purge(view);
+  view = parts.view(view.topology);  // with the present holds
+  std::erase_if(immovable_, [&](const InstanceKey& each) { return !view.note_on(each).lost; });
+  const std::function<bool(const InstanceKey&)> awaits_move = [&](const InstanceKey& replica) {
+    return !immovable_.contains(replica) && new_source_of(replica, view, tools_.policy) != nullptr;
+  };
+  co_await updates_.follow_losses(view, awaits_move);
+  [[maybe_unused]] const auto saved = co_await parts.keeper->save();
+  if (is_stopped_) {
+    co_return;
+  }
+  std::erase_if(comparisons_, [&](const auto& each) { return !view.note_on(each.first).deposed; });
+  auto absent = find_absent(view);
+  attempts_.begin_round(Clock::now());
+  for (const auto& cluster : view.topology->clusters()) {
+    auto own = absent.extract(cluster.id);
+    const auto state = state_of(cluster, view, own ? std::move(own.mapped()) : AbsentMembers());
+    begin_due_comparisons(state);
+    begin_due_repairs(state);
+  }
+}
+
+void Controller::begin_due_repairs(const ClusterState& state) {
+  auto& parts = tools_.parts;
+  const auto& topology = *state.view.topology;
+  for (auto& repair : plan(state)) {
+    const auto& server = repair.point.instance;
+    // An unfinished promotion, perhaps of an earlier leader.
+    if (repair.changes && repair.point.kind == ReadinessPoint::Kind::lost_history &&
+        serving_master(topology, state.cluster) == nullptr) {
+      parts.discovery.note_successor(state.cluster.id, server);
+    }
+    // A MariaDB master answers no probe while its commits wait. On any other silent server the attempt would time out.
+    if (!attempts_.is_due(repair, state) || (is_silent(server) && server != state.intent.master) ||
+        parts.jobs->changes(server) || (repair.activity == Activity::rebuild && parts.jobs->has_rebuild())) {
+      continue;
+    }
+    if (repair.activity == Activity::release) {
+      stalled_.at(state.intent.master).note_release(Clock::now());
+    }
+    attempts_.begin(repair, state.cluster.id);
+    parts.tasks.spawn("repair", attempt(shared_from_this(), cluster_info(topology, state.cluster), std::move(repair)));
+  }
+}
+
+// ---- Repairs -------------------------------------------------------------------------------------------------------
+
+Controller::Task Controller::attempt(std::shared_ptr<Controller> self, ClusterInfo cluster, Repair repair) {
+  const auto end = net::on_release([&] { self->attempts_.withdraw(repair); });
+  if (!repair.obstacle.empty()) {
+    self->conclude(cluster, repair, operations::refused_report(operations::refusal("{}", repair.obstacle)));
+    co_return;
+  }
+  const auto& writer = self->tools_.parts.view().record_of(cluster.id).last_writer();
+  std::optional<AutomaticRun> automatic =
+      AutomaticRun{std::bind_front(&Controller::confirm, self.get(), cluster.id, repair), repair.identities,
+                   repair.point.instance != writer};
+  auto request = repair.request();
+  const auto result = co_await self->operations_->run(std::move(request), std::move(automatic));
+  if (result.report.error.context != withdrawn) {
+    self->conclude(cluster, repair, result.report);
+  }
+}
+
+// With the locks. Repair::changes checks the server again by itself; an operation must still be in the plan.
+asio::awaitable<Result<void>> Controller::confirm(ClusterId cluster, Repair repair) {
+  auto& parts = tools_.parts;
+  const auto& server = repair.point.instance;
+  if (repair.activity == Activity::rebuild) {
+    co_await compare(shared_from_this(), server);
+  }
+  const auto recoveries = co_await parts.read_global_switch();
+  const auto view = parts.view();
+  const auto clusters = view.topology->clusters();
+  const auto found = std::ranges::find(clusters, cluster, &Cluster::id);
+  if (recoveries == GlobalRecoveries::unknown || found == clusters.end() || active_->is_busy(cluster)) {
+    co_return operations::refusal(withdrawn);
+  }
+  const auto is_same = [&](const Repair& each) {
+    return each.point == repair.point && each.activity == repair.activity && each.obstacle.empty();
+  };
+  if (const auto state = state_of(*found, view, find_absent(view)[cluster]);
+      hold_on(repair, state) || (repair.operation && std::ranges::none_of(plan(state), is_same))) {
+    co_return operations::refusal(withdrawn);
+  }
+  auto saved = Result<void>();
+  if (repair.lowers_role) {
+    auto& record = parts.keeper->records()[cluster];
+    const auto kept = std::ranges::find(record.replicas, server, &KeptReplica::key);
+    (kept == record.replicas.end() ? record.wait_count : kept->acknowledges).is_being_lowered = true;
+    saved = co_await parts.keeper->save(cluster);
+  }
+  co_return saved;
+}
+
+// Each change is audited, and so is each new reason why there was none.
+void Controller::conclude(const ClusterInfo& cluster, const Repair& repair, const operations::Report& report) {
+  const auto& server = repair.point.instance;
+  const bool is_done = report.end == operations::End::done;
+  const bool is_needless =
+      !repair.operation && report.statements.empty() && report.error.refusal == info(Refusal::precondition).name;
+  const bool is_new_error = attempts_.end(repair, is_done || is_needless ? "" : report.message, Clock::now());
+  if (repair.activity == Activity::replica_move &&
+      (report.error.code == Errc::unsupported || report.error.code == Errc::wrong_server)) {
+    immovable_.insert(server);
+  }
+  if (is_done) {
+    updates_.note_done(repair.request(), cluster.id, repair.point.kind == ReadinessPoint::Kind::events);
+    comparisons_.erase(server);
+    active_->deposed().read_again(server);
+    request_round();
+  }
+  if (report.statements.empty() && !is_new_error && !(is_done && !report.warnings.empty())) {
+    return;
+  }
+  const auto message = describe_outcome(repair, report);
+  tools_.parts.log.write(is_done ? LogLevel::info : LogLevel::warning,
+                         {.cluster = cluster.alias, .instance = server.to_string()},
+                         format("cluster {}: {}: {}", cluster.alias, server, message));
+  tools_.parts.events.on_repair(cluster, server, message);
+}
+
+asio::awaitable<OperationResult> Controller::run(operations::Request request) {
+  const net::Tasks::Guest guest(tools_.parts.tasks);
+  updates_.record_members(request.instance);
+  request = completed(std::move(request));
+  auto result = co_await operations_->run(request);
+  const auto topology = tools_.parts.discovery.topology();
+  if (const auto index = topology->find(request.instance); index && result.report.end == operations::End::done) {
+    updates_.note_done(request, topology->cluster_of(topology->node(*index)).id, request.operation == "repair");
+    request_round();
+  }
+  co_return result;
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,127 @@
+// Gathers what the rules need beyond the probes.
+#include "policy/absent_members.hpp"
+#include "policy/overdue_probe.hpp"
+#include "policy/return_rules.hpp"
+#include "supervisor/controller.hpp"
+#include "topology/recovery/certificate_json.hpp"
+
+namespace topology::supervisor {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+const Node& head_of(const Cluster& cluster, const Topology& topology) {
+  return topology.node(topology.writable_master(cluster).value_or(cluster.root));
+}
+
+}  // namespace
+
+ClusterState Controller::state_of(const Cluster& cluster, const FleetView& view, AbsentMembers absent) const {
+  const auto& master = head_of(cluster, *view.topology).key();
+  const auto stalled = stalled_.find(master);
+  return assess(
+      cluster, view, tools_.policy,
+      {.ping = view.record_of(cluster.id).has_term() ? tools_.parts.monitor.detector().last_seen(master) : std::nullopt,
+       .are_events_read = inspection_->events_of(master) != nullptr,
+       .may_be_deposed = active_->may_be_deposed(master),
+       .is_in_flux = active_->is_in_flux(cluster.id),
+       .absent = std::move(absent),
+       .release = stalled == stalled_.end() ? std::nullopt : stalled->second.due_release()});
+}
+
+// By the cluster of their successor. During a recovery, that may be a part that has split off.
+std::map<ClusterId, AbsentMembers> Controller::find_absent(const FleetView& view) const {
+  std::map<ClusterId, AbsentMembers> absent;
+  const auto home_of = [&](const ClusterId& cluster, const InstanceKey& successor) {
+    const auto* const node = active_->is_busy(cluster) ? nullptr : view.find(successor);
+    return node == nullptr ? nullptr : &absent[view.topology->cluster_of(*node).id];
+  };
+  for (auto& old : active_->deposed().readings()) {
+    if (const auto found = comparisons_.find(old.deposed.key);
+        found != comparisons_.end() && found->second.recovery_uid == old.deposed.recovery_uid) {
+      old.divergence = found->second.result;
+    }
+    if (auto* const home = home_of(old.deposed.cluster_id, old.deposed.successor)) {
+      home->old_masters.push_back(std::move(old));
+    }
+  }
+  for (const auto& [key, note] : *view.notes) {
+    if (auto* const home = is_stranded(key, view) ? home_of(note.lost->cluster, note.lost->successor) : nullptr) {
+      home->stranded_replicas.push_back(key);
+    }
+  }
+  return absent;
+}
+
+bool Controller::is_silent(const InstanceKey& server) const {
+  const auto seen = tools_.parts.discovery.observation(server);
+  return seen && is_overdue(*seen, tools_.policy.analysis.view.poll_interval, std::chrono::system_clock::now());
+}
+
+std::optional<CommitStall> Controller::stall_of(const InstanceKey& master) const {
+  const auto ping = tools_.parts.monitor.detector().last_seen(master);
+  return !ping || ping->read_only
+             ? std::nullopt
+             : unacknowledged_commits(*ping, std::chrono::system_clock::now(), tools_.policy.detection.ping_interval);
+}
+
+void Controller::follow_stalls(const FleetView& view) {
+  const auto now = Clock::now();
+  auto earlier = std::exchange(stalled_, {});
+  for (const auto& cluster : view.topology->clusters()) {
+    const auto& master = head_of(cluster, *view.topology);
+    if (master.instance() == nullptr || !stall_of(master.key())) {
+      continue;
+    }
+    std::vector<InstanceKey> silent;
+    for (const auto index : master.replicas) {
+      if (const auto& replica = view.topology->node(index).key(); is_silent(replica)) {
+        silent.push_back(replica);
+      }
+    }
+    auto state = state_of(cluster, view);
+    state.readings.is_in_flux =
+        state.readings.is_in_flux || tools_.parts.jobs->holds(cluster.id);  // a release stops a receiver
+    stalled_.insert(earlier.extract(master.key()));
+    stalled_.try_emplace(master.key(), now).first->second.follow(state, silent, now);
+  }
+}
+
+void Controller::begin_due_comparisons(const ClusterState& state) {
+  for (const auto& old : state.readings.absent.old_masters) {
+    const auto& server = old.deposed.key;
+    if (!may_be_rebuilt(old.deposed, state)) {
+      comparisons_.erase(server);
+    } else if (auto& known = comparisons_[server]; Clock::now() >= known.next && !tools_.parts.jobs->changes(server)) {
+      known.interval = std::clamp<Clock::duration>(2 * known.interval, 1s, 30s);
+      known.next = Clock::now() + known.interval;
+      tools_.parts.tasks.spawn("comparison of an old master", compare(shared_from_this(), server));
+    }
+  }
+}
+
+// Only the certificate of the recovery can prove that no client was told of the extra transactions.
+Controller::Task Controller::compare(std::shared_ptr<Controller> self, InstanceKey old_master) {
+  const auto* const deposed = self->active_->deposed().find(old_master);
+  if (deposed == nullptr) {
+    co_return;
+  }
+  const auto uid = deposed->recovery_uid;
+  operations::Request rejoin("rejoin", old_master);
+  const auto compared = co_await self->operations_->predict(std::move(rejoin));
+  const auto question = [uid](StoreView& view) { return view.recoveries({.uid = uid}); };
+  const auto found = co_await self->tools_.parts.store.ask(question);
+  Divergence result{compared.extra_transactions > 0};
+  const auto certificate = recovery::read_certificate(found && !found->empty() ? found->front().certificate : "");
+  if (certificate && certificate->verdict == recovery::CertificateVerdict::lossless &&
+      !certificate->provisional_until && !certificate->down_since) {
+    result.unacknowledged = certificate->missing;
+  }
+  auto& known = self->comparisons_[old_master];
+  known.recovery_uid = uid;
+  known.result = found ? std::optional(std::move(result)) : std::nullopt;
+  self->request_round();
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,47 @@
+// The planned operations that have not ended, as recoveries and the controller see them.
+#pragma once
+
+#include <list>
+
+#include "supervisor/parts.hpp"
+
+namespace topology::supervisor {
+
+struct PlannedJob;
+
+// Belongs to one term of leadership, and is confined to one executor. Call it only while the parts are valid.
+class JobList {
+ public:
+  using JobPtr = std::shared_ptr<PlannedJob>;
+
+  explicit JobList(const RecoveryParts& parts) : parts_(parts) {}
+
+  // Running, waiting for locks, or interrupted. PlannedOperations adds and removes them.
+  [[nodiscard]] std::list<JobPtr>& all() noexcept { return jobs_; }
+
+  // An operation is changing the cluster, or a takeover there has not ended.
+  [[nodiscard]] bool holds(const ClusterId& cluster) const;
+  // The same, without the automatic work on single replicas: one that hangs must not delay the others.
+  [[nodiscard]] bool suspends_repairs(const ClusterId& cluster) const;
+  // An operation that runs has the server to itself.
+  [[nodiscard]] bool changes(const InstanceKey& server) const;
+  [[nodiscard]] bool has_rebuild() const;
+  // The server that a takeover which has not ended may have made writable in the place of this one.
+  [[nodiscard]] std::optional<InstanceKey> pending_successor(const InstanceKey& master) const;
+
+  // The next recovery of the job's clusters first waits for a probe of the server.
+  void note_change(const PlannedJob& job, const InstanceKey& server);
+  // Both end operations, and return true if a takeover had to be finished instead.
+  boost::asio::awaitable<bool> cancel(std::list<JobPtr> jobs);
+  boost::asio::awaitable<bool> preempt(ClusterId cluster);
+
+ private:
+  boost::asio::awaitable<void> await_probes(ClusterId cluster);
+
+  const RecoveryParts& parts_;
+  std::list<JobPtr> jobs_;
+  // Of servers that may not have been probed since, for each cluster that they may have joined or left.
+  std::map<std::pair<ClusterId, InstanceKey>, SystemTime> changed_at_;
+};
+
+}  // namespace topology::supervisor

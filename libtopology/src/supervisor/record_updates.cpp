@@ -1,0 +1,202 @@
+// Changes the records in memory; the controller has them stored before it acts on them.
+#include "supervisor/record_updates.hpp"
+
+#include "policy/absent_members.hpp"
+#include "policy/holder_relay_logs.hpp"
+#include "policy/interrupted_replicas.hpp"
+#include "policy/lost_downtime.hpp"
+#include "policy/members.hpp"
+#include "policy/recovery_order.hpp"
+
+namespace topology::supervisor {
+
+// A master that was changed by hand has the settings that its operator wants.
+RecordUpdates::Task RecordUpdates::follow(const Cluster& cluster, const FleetView& view) {
+  const auto& topology = *view.topology;
+  follow_notes(keeper_.notes(), cluster, view);
+  const auto* const master = serving_master(topology, cluster);
+  if (master == nullptr || active_->is_in_flux(cluster.id) || active_->is_new_master(master->key()) ||
+      active_->may_be_deposed(master->key())) {
+    co_return;
+  }
+  auto record = records_[cluster.id];
+  const auto is_promoting_it = [&](const auto& each) {
+    return each.second.successor == master->key() &&
+           (active_->is_in_flux(each.first) || (each.second.has_term() && !record.has_term()));
+  };
+  if (record.master != master->key() && std::ranges::any_of(records_, is_promoting_it)) {
+    co_return;
+  }
+  if ((record.master != master->key() || record.successor == master->key()) && record.has_settings()) {
+    RecoveryQuery query{.cluster_id = cluster.id, .successor = master->key(), .stage = RecoveryStage::ended};
+    query.page.size = 1;
+    const auto question = [query](StoreView& view) { return view.recoveries(query); };
+    const auto found = co_await tools_.parts.store.ask(question);
+    if (!found) {
+      co_return;
+    }
+    const bool is_promoted =
+        !found->empty() && (record.successor == master->key() || found->front().ended_at > record.since ||
+                            (found->front().key == record.master && record.durability != Durability::undeclared));
+    const auto uid = is_promoted ? found->front().uid : std::string();
+    const auto read_steps = [uid](StoreView& view) { return view.steps(uid); };
+    const auto steps = co_await tools_.parts.store.ask(read_steps);
+    if (!steps || active_->is_in_flux(cluster.id) || records_[cluster.id].term_number != record.term_number) {
+      co_return;
+    }
+    record = records_[cluster.id];
+    // A takeover has moved the events. They count as running until they are read, since the successor may fail first.
+    std::vector<mysql::ScheduledEvent> moved;
+    if (read_order(*steps).is_takeover()) {  // one that has lost the old master may have lowered semi-sync
+      moved = std::exchange(record.events, {});
+      record = found->front().errors.empty() ? without_carried_settings(record) : record;
+    }
+    record =
+        is_promoted || (record.has_term() && record.successor == master->key())
+            ? inherited(std::move(record), master->key())
+            : ClusterRecord{.members = record.members, .notes = record.notes, .term_number = record.term_number + 1};
+    record.events = std::move(moved);
+  }
+  if (record.master != master->key() || record.started == std::chrono::sys_seconds()) {
+    record.master = master->key();
+    record.since = std::chrono::time_point_cast<Time::duration>(master->observation->check.last_seen);
+  }
+  follow_members(record.members, cluster, topology);
+  record = declared(std::move(record), tools_.policy.durability(cluster));
+  const auto is_changing = [&](const InstanceKey& replica) {
+    return view.was_operated_since(replica, SystemTime::max());
+  };
+  records_[cluster.id] =
+      updated(std::move(record), topology, *master, inspection_->events_of(master->key()), is_changing);
+  if (records_[cluster.id].has_term()) {
+    reviews_->consider(cluster.id, topology, *master);
+  }
+}
+
+// After a failure or an election just after a promotion, the topology may leave the cluster's id with the old master.
+void RecordUpdates::keep_id_with_writer(const ClusterId& cluster, const FleetView& view) {
+  const auto& record = view.record_of(cluster);
+  const auto& topology = *view.topology;
+  const auto index = record.has_term() ? topology.find(record.last_writer()) : std::nullopt;
+  const auto* const writer = index ? &topology.node(*index) : nullptr;
+  if (writer != nullptr && writer->replicas.empty() && !writer->observation->check.last_check_valid) {
+    tools_.parts.discovery.discover_later(writer->key());  // the detector does not tell of its return
+  }
+  if (writer == nullptr || writer->master || view.record_of(topology.cluster_of(*writer).id).has_term() ||
+      (!writer->observation->check.last_check_valid && writer->replicas.empty())) {
+    return;
+  }
+  const auto clusters = topology.clusters();
+  const auto holder = std::ranges::find(clusters, cluster, &Cluster::id);
+  if (record.successor || (holder != clusters.end() && active_->may_be_deposed(topology.node(holder->root).key()))) {
+    tools_.parts.discovery.note_successor(cluster, writer->key());
+  }
+}
+
+void RecordUpdates::check_holders(const FleetView& view) {
+  for (auto& [server, time] : *tools_.parts.operated_at) {  // the clock may have been set back
+    time = time == SystemTime::max() ? time : std::min(time, view.now);
+  }
+  const auto earlier = std::exchange(checked_topology_, view.topology);
+  for (auto& [cluster, record] : records_) {
+    if (!active_->is_in_flux(cluster)) {
+      keep_id_with_writer(cluster, view);
+      follow_interrupted_replicas(record, view);
+    }
+    if (record.holders.wait_count == 0) {
+      continue;
+    }
+    const auto& detector = tools_.parts.monitor.detector();
+    const auto ping = detector.last_seen(record.last_writer());
+    if (ping && (record.holders.bypass_count != ping->semi_sync.bypass_count() || ping->precedes_shutdown ||
+                 record.holders.released_at_shutdown)) {
+      record.observe(recovery::term::Pinged{detector.pings(record.last_writer()).answered, view.now});
+    }
+    note_refetching(record, *view.topology, *earlier, ping);
+    if (!active_->is_in_flux(cluster)) {
+      const auto& judgements = tools_.parts.monitor.judgements();
+      const auto judged = judgements.find(record.last_writer());
+      follow_relay_logs(record, view, judged == judgements.end() ? nullptr : &judged->second);
+    }
+  }
+}
+
+// An operation may take a server out of its cluster before any check has seen it there.
+void RecordUpdates::record_members(const InstanceKey& server) {
+  const auto topology = tools_.parts.discovery.topology();
+  const auto index = topology->find(server);
+  if (!keeper_.is_loaded() || !index) {
+    return;
+  }
+  const auto& cluster = topology->cluster_of(topology->node(*index));
+  const auto* const master = serving_master(*topology, cluster);
+  if (master != nullptr && !active_->is_in_flux(cluster.id) && !active_->may_be_deposed(master->key())) {
+    follow_members(records_[cluster.id].members, cluster, *topology);
+  }
+}
+
+void RecordUpdates::note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events) {
+  using operations::Kind;
+  if (operations::find_operation(request.operation)->kind == Kind::stop) {
+    keeper_.end_interruption(request.instance);
+  }
+  const auto found = records_.find(cluster);
+  if (found == records_.end()) {
+    return;
+  }
+  auto& record = found->second;
+  const auto& row = *operations::find_operation(request.operation);
+  const bool disables = row.variant == operations::Variant::plain;
+  if (request.instance == record.master && has_moved_events) {
+    std::ranges::move(std::exchange(record.missing_events, {}), std::back_inserter(record.events));
+    inspection_->forget_events(record.master);
+  } else if (request.instance == record.master && row.kind == Kind::semi_sync_source) {
+    record.wait_count = record.timeout_ms = record.waits_after_sync = {};
+  } else if (const auto replica = std::ranges::find(record.replicas, request.instance, &KeptReplica::key);
+             replica != record.replicas.end() && row.kind == Kind::semi_sync_replica && disables) {
+    replica->acknowledges = {};
+    replica->is_excluded = true;
+  }
+}
+
+void RecordUpdates::purge(const FleetView& view) {
+  const auto clusters = view.topology->clusters();
+  if (clusters.empty()) {
+    return;
+  }
+  if (const auto now = std::chrono::steady_clock::now(); now >= next_purge_) {
+    next_purge_ = now + std::chrono::hours(1);
+    std::erase_if(records_,
+                  [&](const auto& each) { return std::ranges::count(clusters, each.first, &Cluster::id) == 0; });
+  }
+  std::erase_if(keeper_.notes(), [&](const auto& each) { return view.find(each.first) == nullptr; });
+}
+
+// After an error, the downtimes bring the losses back, and the next call tries again.
+RecordUpdates::Task RecordUpdates::follow_losses(const FleetView& view,
+                                                 const std::function<bool(const InstanceKey&)>& awaits_move) {
+  auto commands = follow_lost_downtimes(keeper_.notes(), view, tools_.policy.lost_instances_downtime);
+  for (const auto& key : found_again(view, std::bind_front(&ActiveRecoveries::is_replaced, active_))) {
+    if (awaits_move(key)) {
+      continue;
+    }
+    std::erase_if(commands, [&](const Command& each) {
+      const auto* const begin = std::get_if<BeginDowntime>(&each);
+      return begin != nullptr && begin->downtime.key == key;
+    });
+    if (auto end = end_loss(keeper_.notes(), key, view)) {
+      tools_.parts.log.info({.instance = key.to_string()},
+                            "{} has a place in its cluster again: its downtime as lost in a recovery ends", key);
+      commands.push_back(std::move(*end));
+    }
+  }
+  if (commands.empty()) {
+    co_return;
+  }
+  const auto applied = co_await tools_.parts.store.apply(std::move(commands));
+  if (!applied) {
+    tools_.parts.log.warning({}, "cannot store the downtimes of lost servers: {}; retrying", applied.error().message());
+  }
+}
+
+}  // namespace topology::supervisor

@@ -1,0 +1,44 @@
+// Brings the records of the clusters up to date with the probes, the pings and what operators have done.
+#pragma once
+
+#include "supervisor/active_recoveries.hpp"
+#include "supervisor/master_inspection.hpp"
+#include "supervisor/term_reviews.hpp"
+
+namespace topology::supervisor {
+
+// A part of the controller. Nothing is recorded of a cluster while it is in flux.
+class RecordUpdates {
+ public:
+  using Task = boost::asio::awaitable<void>;
+
+  RecordUpdates(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<MasterInspection> inspection,
+                std::shared_ptr<TermReviews> reviews)
+      : active_(std::move(active)), inspection_(std::move(inspection)), reviews_(std::move(reviews)) {}
+
+  // The steps of a round, in this order. The arguments must outlive the tasks.
+  void check_holders(const FleetView& view);
+  Task follow(const Cluster& cluster, const FleetView& view);
+  // Drops what is about forgotten servers and clusters.
+  void purge(const FleetView& view);
+  Task follow_losses(const FleetView& view, const std::function<bool(const InstanceKey&)>& awaits_move);
+
+  // Before an operation on the server.
+  void record_members(const InstanceKey& server);
+  // After one has succeeded. What an operator disables is no longer restored.
+  void note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events);
+
+ private:
+  void keep_id_with_writer(const ClusterId& cluster, const FleetView& view);
+
+  std::shared_ptr<ActiveRecoveries> active_;
+  std::shared_ptr<MasterInspection> inspection_;
+  std::shared_ptr<TermReviews> reviews_;
+  RecoveryTools tools_ = active_->tools();
+  RecordKeeper& keeper_ = *tools_.parts.keeper;
+  ClusterRecords& records_ = keeper_.records();
+  std::shared_ptr<const Topology> checked_topology_ = std::make_shared<const Topology>();
+  std::chrono::steady_clock::time_point next_purge_ = std::chrono::steady_clock::now() + std::chrono::hours(1);
+};
+
+}  // namespace topology::supervisor
