@@ -65,7 +65,20 @@ boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerC
     co_return status ? position.error() : status.error();
   }
   const auto lsn = status->empty() ? std::nullopt : status->row(0).number<std::uint64_t>("Value");
-  co_return recovery::DataMark{{}, lsn.value_or(0), *position};
+  recovery::DataMark mark{{}, lsn.value_or(0), *position};
+  const std::string file_times =
+      "SELECT COUNT(*) AS has_tables, UNIX_TIMESTAMP(MAX(CREATE_TIME)) AS created, UNIX_TIMESTAMP(MAX(UPDATE_TIME)) AS "
+      "written FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME = 'help_category' AND "
+      "ENGINE IN ('Aria', 'MyISAM')";
+  const auto times = co_await server.select(file_times, file_times, deadline);
+  if (!times) {
+    co_return times.error();
+  }
+  if (!times->empty() && times->row(0).flag("has_tables")) {
+    mark.table_created = times->row(0).number<std::int64_t>("created").value_or(0);
+    mark.file_written = times->row(0).number<std::int64_t>("written").value_or(0);
+  }
+  co_return mark;
 }
 
 bool has_run_since_it_was_master(const Operation& operation, const Server& server) {

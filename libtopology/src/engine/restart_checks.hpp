@@ -6,7 +6,7 @@
 
 namespace topology::operations {
 
-// MariaDB only. The caller sets DataMark::process. Errors: those of the session.
+// MariaDB only. The caller sets DataMark::process and has_source. Errors: those of the session.
 [[nodiscard]] boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerControl& server,
                                                                                 mysql::Deadline deadline);
 

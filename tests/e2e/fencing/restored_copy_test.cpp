@@ -51,6 +51,31 @@ struct Shop : e2e::SupervisedCluster {
         donor, number);
   }
 
+  // Until the leader has read the master's data mark, and has gone on to its next question.
+  void await_inspection(std::size_t master) {
+    auto& server = (*this)[master];
+    server.execute("SET GLOBAL log_output = 'TABLE', general_log = 1");
+    const auto is_inspected = [&] {
+      return server
+                 .query(
+                     "SELECT COUNT(*) FROM mysql.general_log mark JOIN mysql.general_log later USING (thread_id) WHERE "
+                     "mark.argument LIKE 'SHOW%lsn_flushed%' AND later.event_time > mark.event_time + INTERVAL 2 "
+                     "SECOND")
+                 .scalar() != "0";
+    };
+    REQUIRE(support::wait_until(is_inspected, 30s, 200ms));
+  }
+
+  // Waits for the leader's decision on an old master that has started.
+  bool is_refused(std::size_t number) {
+    const auto is_attached = [&] { return !sandbox::replication_status((*this)[number]).empty(); };
+    const bool is_decided = support::wait_until(
+        [&] { return e2e::contains(server().log(), "seems to be restored") || is_attached(); }, 30s);
+    INFO(server().log());
+    REQUIRE(is_decided);
+    return !is_attached();
+  }
+
   void restore(std::size_t number) {
     run_script("cd $1 && mv data old && mv new data && mv old/binlog.* data", number, number);
     cluster().start(number);
@@ -87,23 +112,15 @@ TEST_CASE("an old master that is restored from an earlier backup beside its own 
   CAPTURE(donor);
   Shop shop;
   const auto position = shop.back_up(donor, 0);
-  shop[0].execute("SET GLOBAL log_output = 'TABLE'");
   shop[0].execute("UPDATE app.balance SET amount = amount + 10");
   shop[0].execute("CREATE TABLE app.filler SELECT seq FROM app.seq_1_to_5000");
   shop[0].execute("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
-  shop[0].execute("SET GLOBAL general_log = 1");
-  const auto has_been_inspected = [&] {
-    return shop[0].query("SELECT COUNT(*) FROM mysql.general_log WHERE argument LIKE 'SHOW%lsn_flushed%'").scalar() !=
-           "0";
-  };
-  REQUIRE(support::wait_until(has_been_inspected, 30s));
+  shop.await_inspection(0);
   for (const std::size_t each : {1U, 2U}) REQUIRE(shop.catches_up(each, 0));
   shop.crash(0);
   shop.restore(0);
   const auto is_attached = [&] { return !sandbox::replication_status(shop[0]).empty(); };
-  REQUIRE(support::wait_until(
-      [&] { return e2e::contains(shop.server().log(), "seems to be restored") || is_attached(); }, 30s));
-  REQUIRE_FALSE(is_attached());
+  REQUIRE(shop.is_refused(0));
   CHECK(e2e::contains(shop.order("attach-replica", {0, 1}), "seems to be restored"));
   shop[0].execute("RESET MASTER");
   shop[0].execute("SET GLOBAL gtid_slave_pos = '" + position + "'");
@@ -113,6 +130,40 @@ TEST_CASE("an old master that is restored from an earlier backup beside its own 
   CHECK(support::wait_until([&] { return shop.order("attach-replica", {0, 1}).starts_with(R"({"Code":"OK")"); }, 30s));
   REQUIRE(shop.catches_up(0, 1));
   CHECK(shop[0].query("SELECT amount FROM app.balance").scalar() == "110");
+}
+
+TEST_CASE("file times tell a backup of the master's last moments from a crash") {
+  const bool is_restored = GENERATE(true, false);
+  CAPTURE(is_restored);
+  Shop shop;
+  shop[0].execute("GRANT SHOW VIEW ON mysql.help_category TO recovery");
+  shop.await_inspection(0);
+  shop.back_up(0, 0);
+  shop[0].execute("UPDATE app.balance SET amount = amount + 10");
+  for (const std::size_t each : {1U, 2U}) REQUIRE(shop.catches_up(each, 0));
+  shop.crash(0);
+  if (is_restored) {
+    shop.restore(0);
+  } else {
+    shop.run_script("chmod -R g+r $0/data", 0, 0);  // as a container's start may do
+    shop.cluster().start(0);
+  }
+  CHECK(shop.is_refused(0) == is_restored);
+}
+
+TEST_CASE("a restored master is recognized although the leader has failed with it") {
+  Shop shop;
+  shop.back_up(2, 0);
+  shop[0].execute("UPDATE app.balance SET amount = amount + 10");
+  shop.await_inspection(0);
+  for (const std::size_t each : {1U, 2U}) REQUIRE(shop.catches_up(each, 0));
+  shop.server().kill();
+  shop[0].kill();
+  shop.cluster().set_role_at_start(0, e2e::DatabaseCluster::Role::replica);
+  shop.server().start();
+  REQUIRE(shop.publishes(1));
+  shop.restore(0);
+  CHECK(shop.is_refused(0));
 }
 
 TEST_CASE("a crashed master that has written nothing since its promotion rejoins") {

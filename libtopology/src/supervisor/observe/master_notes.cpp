@@ -11,7 +11,6 @@ namespace topology::supervisor {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
-// The gtid_slave_pos of a master with a source moves on.
 MasterNotes::Task MasterNotes::read_data_mark(mysql::ServerControl& control, steady_clock::duration interval) {
   if (!control.version().is_mariadb() || steady_clock::now() < next_data_mark_) {
     co_return;
@@ -19,14 +18,33 @@ MasterNotes::Task MasterNotes::read_data_mark(mysql::ServerControl& control, ste
   const auto deadline = steady_clock::now() + 2s;
   const auto state = co_await control.read_state(deadline);
   auto mark = co_await operations::read_data_mark(control, deadline);
-  if (mark && state && !state->read_only && state->channels.empty()) {
+  if (mark && state && !state->read_only) {
     mark->process = state->started;
+    mark->has_source = !state->channels.empty();
     data_mark_ = std::move(*mark);
+    note_data_mark();
   }
   next_data_mark_ = steady_clock::now() + interval;
 }
 
-// Only when the master has failed or has been replaced, so that a healthy one causes no writes to the store.
+// The periodic save stores the note. Mere progress is noted at every sixth reading, and the readings slow down as the
+// fleet grows, so that any fleet causes at most about four changed records a second.
+void MasterNotes::note_data_mark() {
+  constexpr int readings_per_note = 6;
+  const auto topology = tools_.parts.discovery.topology();
+  const auto index = topology->find(master_);
+  // Before the records are loaded, a new note would hide the stored one.
+  if (!index || tools_.parts.records->empty()) {
+    return;
+  }
+  const MemberNote empty{master_, topology->cluster_of(topology->node(*index)).id};
+  auto& noted = tools_.parts.notes->try_emplace(master_, empty).first->second.data_mark;
+  if (!noted || !is_still_valid(*noted, *data_mark_) || ++unnoted_readings_ >= readings_per_note) {
+    noted = data_mark_;
+    unnoted_readings_ = 0;
+  }
+}
+
 MasterNotes::Task MasterNotes::store_data_mark() {
   const auto mark = std::exchange(data_mark_, std::nullopt);
   next_data_mark_ = {};

@@ -14,15 +14,19 @@ class MasterNotes {
 
   // See MemberNote::data_mark. Does nothing until the interval has passed.
   Task read_data_mark(mysql::ServerControl& control, std::chrono::steady_clock::duration interval);
+  // Stores the latest reading, when the master has failed or has been replaced.
   Task store_data_mark();
   // See MemberNote::unflushed_process.
   Task check_flushing(mysql::ServerControl& control);
 
  private:
+  void note_data_mark();
+
   RecoveryTools tools_;
   InstanceKey master_;
   std::optional<recovery::DataMark> data_mark_;  // from the present session
   std::chrono::steady_clock::time_point next_data_mark_{};
+  int unnoted_readings_ = 0;
 };
 
 }  // namespace topology::supervisor
