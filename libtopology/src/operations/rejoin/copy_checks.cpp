@@ -98,20 +98,6 @@ Done check_stated_position(Server& server, MariadbGtidPosition position) {
       server.key(), position, position_remedy, may_be_empty ? ". The position of an empty server is ''" : "");
 }
 
-// A replica skips the transactions that have its own server_id, without any error (seen on 10.11).
-Result<void> check_own_transactions(const Server& copy, const Server& source, const MariadbGtidPosition& position) {
-  for (const auto& gtid : gtids_of(source.state.binlog_state)) {
-    if (copy.state.binlog_state.empty() && gtid.server_id == copy.state.server_id &&
-        gtid.sequence > position.domain(gtid.domain).value_or(MariadbGtid()).sequence) {
-      return refusal(
-          "{} would skip the transactions up to {}, because they have its own server_id; restore a newer "
-          "backup, or give it another server_id",
-          copy.key(), gtid.to_string());
-    }
-  }
-  return {};
-}
-
 }  // namespace
 
 Done check_storage_engines(Server& server) {
@@ -159,7 +145,7 @@ Done check_position(const Operation& operation, Server& server, const Server& so
   if (!is_known) {
     done = co_await check_stated_position(server, positions.server);
   }
-  co_return done ? check_own_transactions(server, source, positions.server) : done;
+  co_return done;
 }
 
 }  // namespace topology::operations

@@ -11,6 +11,7 @@
 #include "operations/rejoin/copy_checks.hpp"
 #include "operations/rejoin/export_command.hpp"
 #include "operations/rejoin/saved_transactions.hpp"
+#include "operations/rejoin/skipped_transactions.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/recovery/fence.hpp"
 
@@ -164,6 +165,11 @@ Done check_rebuild(Operation& operation, Server& server, Server& master, Server&
   }
   if (done && &donor != &master && (&donor == &server || channel_from(operation, donor, master) == nullptr)) {
     done = refusal("the donor {} is not another replica of {}", donor.key(), master.key());
+  }
+  if (done && &donor != &master) {
+    auto data = transactions_of(donor);
+    done = co_await check_skipped_transactions(operation, server, master, std::move(data));
+    done = done ? done : explained(done.error(), "the donor {} is behind {}", donor.key(), master.key());
   }
   if (done && !operation.options.rebuilds_by_hook) {
     done = co_await check_clone(server, donor);

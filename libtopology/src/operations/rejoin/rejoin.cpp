@@ -14,6 +14,7 @@
 #include "operations/rejoin/copy_checks.hpp"
 #include "operations/rejoin/export_command.hpp"
 #include "operations/rejoin/saved_transactions.hpp"
+#include "operations/rejoin/skipped_transactions.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/recovery/fence.hpp"
 
@@ -38,7 +39,11 @@ Done add_backup_positions(const Operation& operation, Server& server, Server& ma
   const recovery::SlavePositions positions{*own, *other};
   const bool has_log = !server.state.binlog_state.empty();
   if (server.state.channels.empty()) {
-    const auto known = co_await check_position(operation, server, master, positions);
+    auto known = co_await check_position(operation, server, master, positions);
+    if (known && !has_log) {
+      TransactionSet data(*own);
+      known = co_await check_skipped_transactions(operation, server, master, std::move(data));
+    }
     if (!known) {
       co_return known;
     }
@@ -142,6 +147,9 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
   }
   if (extra.empty()) {
     done = co_await check_joining(operation, old_master, new_master);
+    if (done && !old_master.state.version.is_mariadb()) {
+      done = co_await check_skipped_transactions(operation, old_master, new_master, old_master.state.executed);
+    }
     co_return done;
   }
   operation.report.lines = extra.ranges;

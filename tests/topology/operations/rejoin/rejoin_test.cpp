@@ -98,6 +98,58 @@ class Cluster {
 
 }  // namespace
 
+TEST_CASE("an old master is not rebuilt from a donor that lacks its last transactions") {
+  Cluster cluster;
+  cluster.sibling().execute("STOP REPLICA");
+  cluster.sibling().execute(is_mysql ? "CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 3600"
+                                     : "CHANGE MASTER TO MASTER_DELAY = 3600");
+  Cluster::write(cluster.old_master());
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(cluster.new_master(), cluster.old_master()); }, 20s));
+  cluster.replace_master();
+  cluster.old_master().execute("SET GLOBAL read_only = 1");
+
+  topology::operations::Request request("rebuild", key_of(cluster.old_master()), key_of(cluster.new_master()));
+  request.donor = key_of(cluster.sibling());
+  topology::operations::Options options;
+  static_cast<RejoinOptions&>(options) = by_recovery_account();
+  options.credentials_query = credentials_query();
+  options.rebuilds_by_hook = true;
+  EventLoop loop;
+  const auto report =
+      loop.run(topology::operations::dry_run(request, std::make_shared<const topology::Topology>(), options));
+  CHECK_THAT(report.message, Catch::Matchers::Contains("they have its own server_id"));
+}
+
+#ifdef TEST_WITH_MYSQL
+TEST_CASE("a copy is not attached while it would skip transactions that have its server_id") {
+  Cluster cluster;
+  auto& copy = cluster.sibling();  // like a restored old master: older data, its server_id, and another server_uuid
+  Controlled control(copy);
+  control.must(control->forget_source("", soon()));
+  Cluster::write(cluster.old_master());
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(cluster.new_master(), cluster.old_master()); }, 20s));
+  copy.execute("SET GLOBAL server_id = " + cluster.old_master().query("SELECT @@server_id").scalar());
+  cluster.old_master().kill();
+  Controlled successor(cluster.new_master());
+  successor.must(successor->forget_source("", soon()));
+  successor.must(successor->make_writable(soon()));
+  cluster.new_master().execute("FLUSH BINARY LOGS");
+  Cluster::write(cluster.new_master());
+
+  EventLoop loop;
+  auto options = by_recovery_account();
+  options.credentials_query = credentials_query();
+  const topology::recovery::RejoinRequest request{
+      .old_master = key_of(copy), .new_master = key_of(cluster.new_master()), .mode = RejoinMode::carry_out};
+  const auto refused = loop.run(topology::recovery::rejoin(request, options));
+  REQUIRE_FALSE(refused);
+  CHECK_THAT(refused.error().context, Catch::Matchers::Contains("they have its own server_id"));
+  copy.execute("SET GLOBAL server_id = 4711");
+  REQUIRE(loop.run(topology::recovery::rejoin(request, options)));
+  CHECK(support::wait_until([&] { return rows_of(copy) == rows_of(cluster.new_master()); }, 20s));
+}
+#endif
+
 TEST_CASE("a killed master whose transactions all arrived becomes a replica like its siblings") {
   Cluster cluster(sandbox::SemiSync::on);
   cluster.replace_master();
