@@ -3,7 +3,6 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "policy/drain_plan.hpp"
-#include "policy/fleet_evidence.hpp"
 #include "policy/members.hpp"
 #include "supervisor/drains.hpp"
 
@@ -182,13 +181,11 @@ class ClusterDrain {
 
   // A repeated drain keeps the state from before the first one.
   Done record(InstanceKey key) {
-    const auto* const downtime = downtime_of(*run_.view.annotations, key, run_.view.now);
     const auto length = run_.options.duration;
     const auto shown = length % 1h == 0s     ? format("{}h", length / 1h)
                        : length % 1min == 0s ? format("{}m", length / 1min)
                                              : format("{}s", length / 1s);
-    if ((downtime != nullptr && downtime->reason == lost_in_recovery) ||
-        !run_.begin(format("downtime {} for {}", key, shown))) {
+    if (run_.is_lost(key) || !run_.begin(format("downtime {} for {}", key, shown))) {
       co_return Result<void>();
     }
     const auto& server = *run_.find(key)->instance();

@@ -1,6 +1,8 @@
 // One server at a time: wait for it, restore what a restart has taken, wait for replication, end the drain.
 #include <algorithm>
 
+#include "policy/fleet_evidence.hpp"
+#include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
 #include "recovery/assessment.hpp"
 #include "supervisor/drains.hpp"
@@ -21,13 +23,18 @@ class ServerUndrain {
       : run_(run), key_(std::move(key)), deadline_(deadline), before_(drain_of(key_, run.view)) {}
 
   Done carry_out() {
-    if (const auto* const downtime = downtime_of(*run_.view.annotations, key_, run_.view.now);
-        downtime != nullptr && !parse_drain_reason(downtime->reason)) {
+    // A failover may have replaced the downtime of a drain.
+    const auto* const downtime =
+        before_ ? operators_downtime(run_.view, key_) : downtime_of(*run_.view.annotations, key_, run_.view.now);
+    if (downtime != nullptr && !parse_drain_reason(downtime->reason)) {
       co_return refusal(
           "the downtime of {} has another reason, '{}'; use end-downtime, or rejoin if it is an old master", key_,
           downtime->reason);
     }
     auto done = co_await await(&ServerUndrain::why_silent);
+    if (done && run_.is_lost(key_)) {
+      done = co_await await_place();
+    }
     if (done && is_replica()) {
       done = co_await restore_replica();
     }
@@ -81,6 +88,12 @@ class ServerUndrain {
     return check.last_check_valid ? "" : format("{} does not answer: {}", key_, check.error);
   }
 
+  [[nodiscard]] Result<std::string> why_lost() const {
+    return run_.is_lost(key_)
+               ? format("{} has missed a failover and does not follow the new master yet; see relocate", key_)
+               : "";
+  }
+
   [[nodiscard]] Result<std::string> why_behind() const {
     const auto* const channel = node().instance()->primary_channel();
     if (channel == nullptr || !node().observation->check.last_check_valid) {
@@ -102,6 +115,19 @@ class ServerUndrain {
 
   Done operate(std::string_view step, std::string_view operation) {
     return run_.operate(format(step, key_), {operation, key_});
+  }
+
+  // The supervisor moves a lost replica only while its applier runs.
+  Done await_place() {
+    const auto* const channel = node().instance()->primary_channel();
+    auto done = Result<void>();
+    if (before_ && !before_->was_stopped && channel != nullptr && !is_started(channel->sql_thread)) {
+      done = co_await operate("start replication on {}", "start-replica");
+    }
+    if (done) {
+      done = co_await await(&ServerUndrain::why_lost);
+    }
+    co_return done;
   }
 
   Done restore_replica() {

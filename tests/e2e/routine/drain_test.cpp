@@ -68,6 +68,26 @@ TEST_CASE("Every MySQL server is restarted in turn under writes", "[.][mysql]") 
   check_rolling_restart(sandbox::Flavour::mysql);
 }
 
+TEST_CASE("A drained replica that has missed a failover is undrained below the new master") {
+  e2e::WatchedCluster cluster({.servers = 3});
+  const auto name = [&](std::size_t number) { return cluster.servers[number].endpoint(); };
+  cluster.start({{"AutoRejoinDeposedMaster", "true"}});
+  REQUIRE(cluster.node.client({"drain", name(1)}).exit_status == 0);
+  cluster.servers[1].stop();
+  cluster.servers[0].kill();
+  REQUIRE(cluster.shows({"which-lost-in-recovery"}, 0, name(1)));
+  REQUIRE(cluster.master() == 2);
+  cluster.servers[2].execute("INSERT INTO app.written VALUES (1)");
+  CHECK_THAT(cluster.node.client({"undrain", name(0)}).errors, Contains("has another reason"));
+  CHECK_THAT(cluster.node.client({"undrain", name(1), "--timeout", "1"}).errors, Contains("does not answer"));
+
+  cluster.servers.start(1);
+  CHECK(cluster.node.answer({"undrain", name(1)}) == name(1) + " is in service\n");
+  CHECK(cluster.node.answer({"which-master", name(1)}) == name(2) + "\n");
+  CHECK(cluster.servers[1].query("SELECT COUNT(*) FROM app.written").scalar() == "1");
+  CHECK(cluster.node.answer({"downtimed"}) == name(0) + "\n");
+}
+
 TEST_CASE("A data center with the master and an intermediate master is drained") {
   e2e::WatchedCluster cluster({.servers = 3});
   const auto name = [&](std::size_t number) { return cluster.servers[number].endpoint(); };
