@@ -22,6 +22,9 @@ orchestrator_add_test(topology_views_test LABELS unit DEPENDS topology::core SOU
   search_test.cpp
   topology_text_test.cpp)
 
+orchestrator_add_test(write_facts_test LABELS unit DEPENDS topology::recovery SOURCES write_facts_test.cpp)
+target_include_directories(write_facts_test PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/src")
+
 # Against the servers that define the semantics.
 orchestrator_add_test(topology_gtid_mariadb_test LABELS integration DEPENDS topology::core sandbox TIMEOUT 120
   SOURCES gtid_mariadb_test.cpp)

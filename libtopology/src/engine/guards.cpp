@@ -15,10 +15,6 @@ namespace {
 
 using mysql::ReplicationThreads;
 
-bool was_read_only(const Server& server) {
-  return server.is_read() ? server.state.read_only : server.instance != nullptr && server.instance->read_only;
-}
-
 // Without the options that override the refusal, which follow its last semicolon.
 void warn_instead(Operation& operation, Result<void>& refused, const std::string& prefix) {
   const auto text = text_of(std::exchange(refused, Result<void>()).error());
@@ -191,49 +187,40 @@ safety::Objections objections_to_deletion(const Server& replica, const mysql::Ch
 
 }  // namespace
 
-safety::WriteFacts writers_beside(Operation& operation, const Server& server, const Server* replaced) {
-  safety::WriteFacts facts;
-  const auto& top = replaced == nullptr ? server : *replaced;
-  // A master that was writable when the operation began is the one that its clients use.
-  const bool is_serving = replaced != nullptr && replaced->was_writable();
-  const auto add_successor = [&](const InstanceKey& key) {
-    const auto fenced = operation.options.fenced.find(key);
-    if (fenced != operation.options.fenced.end() && fenced->second != top.key() && fenced->second != server.key() &&
-        ((replaced != nullptr && !is_serving) || !was_read_only(operation.server(fenced->second)))) {
-      facts.replaced_by = fenced->second;
-    }
+cluster::Readings readings_of(Operation& operation, const Server& server) {
+  std::vector<InstanceKey> sources;
+  std::ranges::transform(servers_above(operation, server), std::back_inserter(sources), &Server::key);
+  const auto read = [&operation](const InstanceKey& key) {
+    const auto& each = operation.server(key);
+    const auto& fenced = operation.options.fenced;
+    return cluster::Reading{each.is_read() ? each.state : cluster::last_probe(*operation.topology, key).state,
+                            each.is_read(), fenced.contains(key) ? std::optional(fenced.at(key)) : std::nullopt};
   };
-  add_successor(top.key());
-  for (const auto* above : is_serving ? std::vector<Server*>() : servers_above(operation, top)) {
-    add_successor(above->key());
-    if (above != &server && above->instance != nullptr && !was_read_only(*above)) {
-      facts.other_writers.push_back(above->key());
-    }
-  }
-  for (const auto* replica : operation.replicas_of(top.key())) {
-    // Beside a master that serves, a stopped replica without read_only is still a replica.
-    const bool is_master = recovery::acts_as_master(replica->state) && (!is_serving || replica->state.channels.empty());
-    if (replica != &server && replica->is_read() && is_master && replica->journaled.pending.empty()) {
-      facts.other_writers.push_back(replica->key());
-    }
-  }
-  if (!is_serving && !facts.replaced_by) {
-    std::ranges::copy(recovery::suspected_successors(*operation.topology, top.state),
-                      std::back_inserter(facts.other_writers));
-  }
-  return facts;
+  cluster::Readings readings(*operation.topology, server.key(), std::move(sources), read);
+  readings.replicas.clear();  // an operation also counts those on further channels
+  std::ranges::transform(operation.replicas_of(server.key()), std::back_inserter(readings.replicas), &Server::key);
+  return readings;
 }
 
-// A replica or a co-master may take writes on purpose.
+safety::Objections objections_to_writer(Operation& operation, const Server& server, const Server& master) {
+  using enum safety::Occasion;
+  auto readings = readings_of(operation, master);
+  // The operation may have stopped these itself.
+  std::erase_if(readings.replicas, [&](const auto& key) { return !operation.server(key).journaled.pending.empty(); });
+  const bool is_extra = &server == &master && operation.row->kind != Kind::takeover;
+  const auto otherwise = master.was_writable() ? takeover : idle_takeover;
+  return may_take_writes(assess_writes(readings, cluster::Unread(), cluster::Unread()),
+                         is_extra ? extra_writer : otherwise, server.key());
+}
+
 Result<void> check_writer(Operation& operation, const Server& server) {
-  const auto* const replaced =
-      operation.row->kind == Kind::takeover ? &operation.server(operation.request.instance) : nullptr;
-  auto facts = writers_beside(operation, server, replaced);
-  if (replaced == nullptr && !facts.other_writers.empty()) {
-    operation.report.warnings.push_back(
-        format("{} takes writes too", join(std::exchange(facts.other_writers, {}), ", ")));
+  const auto& master = operation.row->kind == Kind::takeover ? operation.server(operation.request.instance) : server;
+  auto found = objections_to_writer(operation, server, master);
+  if (!found.empty() && found.back().weight == safety::Weight::risk) {
+    operation.report.warnings.push_back(found.back().reason);
+    found.pop_back();
   }
-  const auto allowed = enforce(may_take_writes(described(operation, server), facts), operation.request.overrides());
+  const auto allowed = enforce(found, operation.request.overrides());
   return allowed ? allowed : explained(allowed.error(), "{} cannot be made writable", server.key());
 }
 

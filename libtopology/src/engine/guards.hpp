@@ -17,8 +17,10 @@ using safety::SourceRole;
 // The sources of a server and theirs, nearest first: as they were read, else as the topology has them.
 [[nodiscard]] std::vector<Server*> servers_above(Operation& operation, const Server& server);
 
-// Who else takes writes, by the last readings and the fence list. `replaced` may be null.
-[[nodiscard]] safety::WriteFacts writers_beside(Operation& operation, const Server& server, const Server* replaced);
+// For cluster::assess_writes(). A server that the operation has not read is known by its last probe. Reads nothing.
+[[nodiscard]] cluster::Readings readings_of(Operation& operation, const Server& server);
+// By the last readings. `master` is the server itself unless it takes over.
+[[nodiscard]] safety::Objections objections_to_writer(Operation& operation, const Server& server, const Server& master);
 
 // Refuses to continue from a read-only server that lacks commits of its cluster's last master, while that master takes
 // no writes.

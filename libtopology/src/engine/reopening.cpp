@@ -6,6 +6,7 @@
 
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
+#include "engine/guards.hpp"
 #include "engine/restart_checks.hpp"
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
@@ -65,42 +66,31 @@ Done await_restarted_holders(Operation& operation, Server& master, std::vector<S
   co_return read;
 }
 
-boost::asio::awaitable<Result<safety::WriteFacts>> assess_reopening(Operation& operation, Server& master,
-                                                                    const std::vector<Server*>& replicas,
-                                                                    const recovery::ReadOnlyMaster& known) {
-  safety::WriteFacts facts;
-  std::vector<const ServerState*> read;
+boost::asio::awaitable<Result<cluster::WriteFacts>> assess_reopening(Operation& operation, Server& master,
+                                                                     const std::vector<Server*>& replicas,
+                                                                     const recovery::ReadOnlyMaster& known) {
+  auto readings = readings_of(operation, master);
+  readings.replicas.clear();
   std::vector<InstanceKey> unread;
   for (const auto* replica : replicas) {
-    if (!replica->is_read()) {
-      unread.push_back(replica->key());
-      continue;
-    }
-    read.push_back(&replica->state);
-    if (recovery::acts_as_master(replica->state)) {
-      facts.other_writers.push_back(replica->key());
-    }
+    (replica->is_read() ? readings.replicas : unread).push_back(replica->key());
   }
-  if (!master.state.read_only) {
-    co_return facts;
-  }
-  facts.lost_history = recovery::describe_lost_history(master.state, read, {known.last_seen, known.was_seen_writable});
-  if (facts.lost_history.empty()) {
-    facts.lost_history = co_await describe_doubtful_restart(operation, master);
+  cluster::OwnPast past{{known.last_seen, known.was_seen_writable}, ""};
+  if (master.state.read_only) {
+    past.restart = co_await describe_doubtful_restart(operation, master);
   }
   // A master that has lost its role has restarted. With sync_binlog=1 it has kept all that it acknowledged.
-  if (facts.lost_history.empty() && known.durability == Durability::wait && !unread.empty() &&
+  if (master.state.read_only && past.restart.empty() && known.durability == Durability::wait && !unread.empty() &&
       has_lost_role(master.state, known)) {
     const auto syncs = co_await master.ask(&mysql::ServerControl::read_variable, "sync_binlog");
     if (!syncs) {
       co_return syncs.error();
     }
     if (*syncs != "1") {
-      facts.lost_history =
-          format("has restarted without sync_binlog=1, and cannot be compared with {}", join(unread, ", "));
+      past.restart = format("has restarted without sync_binlog=1, and cannot be compared with {}", join(unread, ", "));
     }
   }
-  co_return facts;
+  co_return assess_writes(readings, past, cluster::Unread());
 }
 
 Done restore_roles(Operation& operation, Server& master, const std::vector<Server*>& replicas,

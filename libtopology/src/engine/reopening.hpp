@@ -13,8 +13,8 @@ namespace topology::operations {
 [[nodiscard]] Done await_restarted_holders(Operation& operation, Server& master, std::vector<Server*> replicas,
                                            const CommitHolders& holders);
 
-// The facts for safety::may_any_take_writes(). Errors: the master no longer answers.
-[[nodiscard]] boost::asio::awaitable<Result<safety::WriteFacts>> assess_reopening(
+// The facts for safety::may_take_writes(). Errors: the master no longer answers.
+[[nodiscard]] boost::asio::awaitable<Result<cluster::WriteFacts>> assess_reopening(
     Operation& operation, Server& master, const std::vector<Server*>& replicas, const recovery::ReadOnlyMaster& known);
 
 // Gives the master and its replicas the semi-sync roles that a restart has reset. Errors: of the master only.

@@ -14,14 +14,12 @@ namespace {
 
 // An intermediate master takes no writes, but its replicas depend on it in the same way.
 safety::Objections objections_to_candidate(Operation& operation, const Server& replica, const Server& master,
-                                           SourceRole role, std::string errant) {
+                                           SourceRole role, const std::string& errant) {
   const bool is_promoted = role == SourceRole::future_master;
   const recovery::LostMaster replaced{master.key(), master.instance, {}};
-  auto facts = is_promoted ? writers_beside(operation, replica, &master) : safety::WriteFacts();
-  facts.master = &replaced;
-  facts.policy = is_promoted ? &operation.options.choice : nullptr;
-  facts.errant = std::move(errant);
-  auto found = may_take_writes(described(operation, replica), facts);
+  const safety::Vacancy vacancy(replaced, {}, is_promoted ? &operation.options.choice : nullptr);
+  auto found = is_promoted ? objections_to_writer(operation, replica, master) : safety::Objections();
+  std::ranges::move(may_succeed(described(operation, replica), vacancy, errant), std::back_inserter(found));
   std::erase_if(found, [&](const auto& each) {
     return !is_promoted && (each.refusal == Refusal::group_member || each.refusal == Refusal::replica_left_behind);
   });
@@ -68,7 +66,7 @@ TransactionSet errant_in(Operation& operation, const Server& replica, const Serv
 }
 
 Result<void> check_candidate(Operation& operation, const Server& replica, const Server& master, SourceRole role,
-                             std::string errant) {
+                             const std::string& errant) {
   if (!replica.is_read()) {
     return refusal(Refusal::unreachable, "it does not answer");
   }
@@ -85,8 +83,7 @@ Result<void> check_candidate(Operation& operation, const Server& replica, const 
     return refusal(Refusal::source_not_logging, "{} is off",
                    replica.state.log_bin ? recovery::name_of_log_updates(replica.state.version) : "log_bin");
   }
-  return enforce(objections_to_candidate(operation, replica, master, role, std::move(errant)),
-                 operation.request.overrides());
+  return enforce(objections_to_candidate(operation, replica, master, role, errant), operation.request.overrides());
 }
 
 Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::vector<Server*>& replicas,

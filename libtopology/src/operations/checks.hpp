@@ -13,9 +13,9 @@ namespace topology::operations {
 // recovery::errant_in() by the last readings. The master must have been read after the replica.
 [[nodiscard]] TransactionSet errant_in(Operation& operation, const Server& replica, const Server& master);
 
-// Whether the replica may be given its siblings or become the master. `errant`: see safety::WriteFacts.
+// Whether the replica may be given its siblings or become the master. `errant`: see safety::may_succeed().
 [[nodiscard]] Result<void> check_candidate(Operation& operation, const Server& replica, const Server& master,
-                                           SourceRole role, std::string errant = {});
+                                           SourceRole role, const std::string& errant = {});
 // The replicas that may, the best first; of a master that does not answer, that is the one that has received most. An
 // error when there is none.
 [[nodiscard]] Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::vector<Server*>& replicas,

@@ -191,13 +191,11 @@ Done check_reopening(Operation& operation, Server& master, const std::vector<Ser
   if (!done) {
     co_return done;
   }
-  auto facts = co_await assess_reopening(operation, master, replicas, known);
+  const auto facts = co_await assess_reopening(operation, master, replicas, known);
   if (!facts) {
     co_return facts.error();
   }
-  std::ranges::copy(recovery::promoted_elsewhere(*operation.topology, master.key()),
-                    std::back_inserter(facts->other_writers));
-  co_return enforce(safety::may_any_take_writes(*facts), operation.request.overrides());
+  co_return enforce(safety::may_take_writes(*facts, safety::Occasion::reopening), operation.request.overrides());
 }
 
 // A master passes the same checks as in a recovery, and gets a write term. A server that takes writes beside a writable

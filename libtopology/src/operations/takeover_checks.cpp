@@ -344,8 +344,7 @@ Done check_restart(Operation& operation, Server& master, const std::vector<Serve
   if (!reopening) {
     co_return reopening.error();
   }
-  auto done =
-      enforce(safety::may_any_take_writes({.lost_history = reopening->lost_history}), operation.request.overrides());
+  auto done = enforce(safety::may_take_writes(*reopening, safety::Occasion::handover), operation.request.overrides());
   if (done) {
     done = co_await restore_roles(operation, master, replicas, known);
   }

@@ -2,10 +2,8 @@
 #pragma once
 
 #include <chrono>
-#include <string>
 
 #include "policy/failure_scope.hpp"
-#include "safety/rules.hpp"
 #include "topology/recovery/read_only_master.hpp"
 
 namespace topology::supervisor {
@@ -13,13 +11,6 @@ namespace topology::supervisor {
 // How long it must have been read-only. One that has just started is so by its option file, and clients wait; of any
 // other somebody may have a use for it, such as a tool that moves the master by hand. Pure.
 [[nodiscard]] std::chrono::seconds read_only_patience(const Topology& topology, const InstanceKey& master);
-
-// Why another server may be the master; "" when none can. Pure.
-[[nodiscard]] std::string rival_of(const Topology& topology, const InstanceKey& master);
-
-// What speaks against promoting a replica of a master that `successor` has replaced already. Pure.
-[[nodiscard]] safety::WriteFacts facts_of_return(const FleetView& view, const InstanceKey& old_master,
-                                                 const InstanceKey& successor);
 
 // What to open. The uid is left to the caller. Pure.
 [[nodiscard]] recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDetails& details);

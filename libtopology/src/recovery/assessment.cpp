@@ -61,9 +61,9 @@ std::vector<InstanceKey> promoted_elsewhere(const Topology& topology, const Inst
   return found;
 }
 
-std::vector<InstanceKey> suspected_successors(const Topology& topology, const ServerState& master) {
-  auto found = promoted_elsewhere(topology, master.key);
-  const auto index = found.empty() ? topology.find(master.key) : std::nullopt;
+std::vector<InstanceKey> namesakes_of(const Topology& topology, const ServerState& master) {
+  std::vector<InstanceKey> found;
+  const auto index = topology.find(master.key);
   for (const auto& cluster : index ? topology.clusters() : std::span<const Cluster>()) {
     const auto& own = topology.cluster_of(topology.node(*index));
     const auto writer = topology.writable_master(cluster);

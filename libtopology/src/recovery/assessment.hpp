@@ -26,9 +26,8 @@ namespace topology::recovery {
 
 // The writable servers that have left the master's cluster by a promotion and now head a cluster of their own.
 [[nodiscard]] std::vector<InstanceKey> promoted_elsewhere(const Topology& topology, const InstanceKey& master);
-// The same or, if no promotion was observed, the masters that have its alias or its transactions. That is enough to
-// refuse a takeover, but not to prolong an outage.
-[[nodiscard]] std::vector<InstanceKey> suspected_successors(const Topology& topology, const ServerState& master);
+// The writable masters of other clusters that have its alias or its transactions.
+[[nodiscard]] std::vector<InstanceKey> namesakes_of(const Topology& topology, const ServerState& master);
 
 // ---- Errant transactions -------------------------------------------------------------------------------------------
 

@@ -135,10 +135,8 @@ constexpr std::array<std::pair<Rule, Refusal>, 5> failover_vetoes{{
 }};
 
 safety::Objections objections_to(const Contender& contender, const Situation& situation) {
-  auto found = safety::may_take_writes(contender, {.master = &situation.lost,
-                                                   .replicas = situation.servers,
-                                                   .policy = &situation.policy,
-                                                   .errant = has_errant_transactions(contender, situation)});
+  auto found = safety::may_succeed(contender, {situation.lost, situation.servers, &situation.policy},
+                                   has_errant_transactions(contender, situation));
   for (const auto& [rule, refusal] : failover_vetoes) {
     if (auto reason = rule(contender, situation); !reason.empty()) {
       found.push_back({refusal, std::move(reason)});

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/write_facts.hpp"
 #include "topology/recovery/choice.hpp"
 #include "topology/refusal.hpp"
 
@@ -45,22 +46,45 @@ inline constexpr std::string_view read_only_transactions =
 
 // ---- May this server take writes? ----------------------------------------------------------------------------------
 
-struct WriteFacts {
-  // The master that it replaces, dead or alive; null when it is only made writable.
-  const recovery::LostMaster* master = nullptr;
-  // All replicas of that master. Only a recovery gives them, to infer the filters that a MySQL master may not show.
-  std::span<const Contender* const> replicas{};
-  const recovery::ChoicePolicy* policy = nullptr;  // for the permitted places; may be null
-  std::string errant{};                            // describes its transactions that the master lacks
-  std::vector<InstanceKey> other_writers{};        // that would go on taking writes
-  // It, or the master above it, has been replaced by this server.
-  std::optional<InstanceKey> replaced_by{};
-  std::string lost_history{};       // see recovery::describe_lost_history()
-  std::string abandoned_commits{};  // see recovery::describe_abandoned_commits()
+// Decides which facts count; the table is in occasions.cpp.
+enum class Occasion {
+  failover,             // before it begins
+  second_failover,      // of a master that has been replaced already
+  automatic_reopening,  // before that recovery begins
+  reopening,            // a read-only master is made writable
+  continuation,         // the cluster continues from a server that was not its last master
+  handover,             // a read-only master passes its transactions on
+  takeover,             // from a master that was writable, and so is the one that clients use
+  idle_takeover,        // from one that was not
+  extra_writer,         // set-writeable; other writers may be intended, and are only a risk
 };
-[[nodiscard]] Objections may_take_writes(const Contender& server, const WriteFacts& facts);
+// `candidate` takes the writes in place of the assessed server, and is no rival.
+[[nodiscard]] Objections may_take_writes(const cluster::WriteFacts& facts, Occasion occasion,
+                                         const std::optional<InstanceKey>& candidate = std::nullopt);
+
+// The place of a master, dead or alive, as it is offered to one replica.
+struct Vacancy {
+  Vacancy(const recovery::LostMaster& replaced, std::span<const Contender* const> all,
+          const recovery::ChoicePolicy* places)
+      : master(replaced), replicas(all), policy(places) {}
+
+  const recovery::LostMaster& master;
+  // All replicas of that master. Only a recovery gives them, to infer the filters that a MySQL master may not show.
+  std::span<const Contender* const> replicas;
+  const recovery::ChoicePolicy* policy;  // null if it may be anywhere
+};
+// Whether the replica itself is fit. `errant` describes its transactions that the master lacks.
+[[nodiscard]] Objections may_succeed(const Contender& server, const Vacancy& vacancy, const std::string& errant);
 // The part of that answer which is the same for all replicas of a master.
-[[nodiscard]] Objections may_any_take_writes(const WriteFacts& facts);
+[[nodiscard]] Objections may_be_replaced(const recovery::LostMaster& master);
+
+// For readiness, which reads only the risks named Refusal::locked.
+struct OnlyMaster {
+  const recovery::LostMaster* master;
+};
+[[nodiscard]] inline Objections may_take_writes(const Contender& server, OnlyMaster only) {
+  return may_succeed(server, {*only.master, {}, nullptr}, "");
+}
 
 // ---- May it replicate from that one? -------------------------------------------------------------------------------
 

@@ -19,7 +19,7 @@ namespace topology::safety {
                                                                            const InstanceKey& server,
                                                                            const InstanceKey* source = nullptr);
 
-// The parts of may_take_writes() and may_replicate() that concern these conflicts. `master`, which the server
+// The parts of may_succeed() and may_replicate() that concern these conflicts. `master`, which the server
 // replaces, may be null.
 void add_ignoring_replicas(const Contender& server, const Instance* master, Objections& found);
 void add_id_conflicts(const Contender& replica, const Contender& source, const SourceFacts& facts, Objections& found);

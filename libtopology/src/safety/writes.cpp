@@ -1,4 +1,4 @@
-// May this server take writes?
+// May this replica take its master's place?
 #include <algorithm>
 
 #include "core/format.hpp"
@@ -13,44 +13,41 @@ namespace topology::safety {
 namespace {
 
 // The master's place may be unknown, since it died in the middle of a probe; that forbids nothing.
-void add_forbidden_places(const Contender& server, const WriteFacts& facts, Objections& found) {
-  if (facts.policy == nullptr || facts.master->instance == nullptr || server.instance == nullptr) {
+void add_forbidden_places(const Contender& server, const Vacancy& vacancy, Objections& found) {
+  if (vacancy.policy == nullptr || vacancy.master.instance == nullptr || server.instance == nullptr) {
     return;
   }
   const auto compare = [&](std::string InstanceAttributes::* place, std::string_view kind, std::string_view option) {
     const auto& own = server.instance->attributes.*place;
-    const auto& wanted = facts.master->instance->attributes.*place;
+    const auto& wanted = vacancy.master.instance->attributes.*place;
     if (!wanted.empty() && own != wanted) {
       found.push_back({Refusal::place, format(own.empty() ? "its {} is not known" : "is in {} {}", kind, own) +
-                                           format("; {} was in {} and {} is on", facts.master->key, wanted, option)});
+                                           format("; {} was in {} and {} is on", vacancy.master.key, wanted, option)});
     }
   };
-  if (facts.policy->prevent_cross_data_center) {
+  if (vacancy.policy->prevent_cross_data_center) {
     compare(&InstanceAttributes::data_center, "data center", "PreventCrossDataCenterMasterFailover");
   }
-  if (facts.policy->prevent_cross_region) {
+  if (vacancy.policy->prevent_cross_region) {
     compare(&InstanceAttributes::region, "region", "PreventCrossRegionMasterFailover");
   }
 }
 
 // The worst first.
-void add_risks(const Contender& server, const WriteFacts& facts, Objections& found) {
+void add_risks(const Contender& server, const Vacancy& vacancy, Objections& found) {
   const auto add = [&](Refusal refusal, std::string reason) {
     found.push_back({refusal, std::move(reason), Weight::risk});
   };
   const auto& state = server.state;
-  const auto* const own = source_channel(state, *facts.master);
-  if (!facts.errant.empty()) {
-    add(Refusal::errant_transactions, facts.errant);
-  }
-  if (const auto filters = own_binlog_filters(server, *facts.master); !filters.empty()) {
+  const auto* const own = source_channel(state, vacancy.master);
+  if (const auto filters = own_binlog_filters(server, vacancy.master); !filters.empty()) {
     add(Refusal::binlog_filters, "would not log all writes: it has " + filters);
   }
   const auto sources = std::ranges::count_if(state.channels, [&](const ReplicationChannel& channel) {
     // A recovery may have stopped the receiver itself, and with semi-sync that makes the other receivers fail.
     const bool is_in_use =
         is_started(channel.io_thread) || (channel.last_io_errno != 0 && is_started(channel.sql_thread));
-    return channel.source.is_valid() && (&channel == own || !facts.replicas.empty() || is_in_use);
+    return channel.source.is_valid() && (&channel == own || !vacancy.replicas.empty() || is_in_use);
   });
   if (sources > 1) {
     add(Refusal::outside_channel, format("replicates from {} sources", sources));
@@ -61,7 +58,7 @@ void add_risks(const Contender& server, const WriteFacts& facts, Objections& fou
   if (state.transaction_read_only) {
     add(Refusal::locked, std::string(read_only_transactions));
   }
-  add_ignoring_replicas(server, facts.master->instance.get(), found);
+  add_ignoring_replicas(server, vacancy.master.instance.get(), found);
   if (own != nullptr && own->auto_position && recovery::lacks_gtids(server)) {
     add(Refusal::replica_left_behind,
         format("its gtid_mode is {}, so no replica could follow it by GTID", server.instance->gtid_mode));
@@ -76,38 +73,20 @@ void add_risks(const Contender& server, const WriteFacts& facts, Objections& fou
 
 }  // namespace
 
-Objections may_any_take_writes(const WriteFacts& facts) {
+Objections may_be_replaced(const recovery::LostMaster& master) {
   Objections found;
-  if (facts.replaced_by) {
+  const auto* const seen = master.instance.get();
+  if (seen != nullptr && (seen->is_galera_node || !seen->group.name.empty())) {
     found.push_back(
-        {Refusal::fenced, format("{} is fenced because {} is the master, and there would be two; use rejoin",
-                                 facts.master == nullptr ? "it" : facts.master->key.to_string(), *facts.replaced_by)});
-  }
-  if (!facts.other_writers.empty()) {
-    found.push_back({Refusal::second_writer,
-                     format("{} takes writes too; use set-read-only there first", join(facts.other_writers, ", "))});
-  }
-  if (!facts.abandoned_commits.empty()) {
-    found.push_back({Refusal::data_loss, facts.abandoned_commits});
-  }
-  if (!facts.lost_history.empty()) {
-    found.push_back({Refusal::data_loss, facts.lost_history + "; replace it with force-master-failover"});
-  }
-  const auto* const master = facts.master == nullptr ? nullptr : facts.master->instance.get();
-  if (master != nullptr && (master->is_galera_node || !master->group.name.empty())) {
-    found.push_back({Refusal::group_member,
-                     format("{} belongs to a {}, whose other members may go on taking writes", facts.master->key,
-                            master->is_galera_node ? "Galera cluster" : "replication group")});
+        {Refusal::group_member, format("{} belongs to a {}, whose other members may go on taking writes", master.key,
+                                       seen->is_galera_node ? "Galera cluster" : "replication group")});
   }
   return found;
 }
 
-Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
-  auto found = may_any_take_writes(facts);
-  if (facts.master == nullptr) {
-    return found;
-  }
-  for (const auto* other : facts.replicas) {
+Objections may_succeed(const Contender& server, const Vacancy& vacancy, const std::string& errant) {
+  auto found = may_be_replaced(vacancy.master);
+  for (const auto* other : vacancy.replicas) {
     if (other->is_made_writable() && other->state.key != server.state.key) {
       found.push_back({Refusal::second_writer, format("{} has been made writable since the failure; promote that "
                                                       "server, or use set-read-only there",
@@ -120,19 +99,22 @@ Objections may_take_writes(const Contender& server, const WriteFacts& facts) {
   if (!server.state.log_bin) {
     found.push_back({Refusal::no_binary_log, "log_bin is off"});
   }
-  if (const auto filters = filters_of(server.state, *facts.master);
-      !filters.empty() && !recovery::are_filters_of_master(filters, *facts.master, facts.replicas)) {
-    const auto* const master = facts.master->instance.get();
+  if (const auto filters = filters_of(server.state, vacancy.master);
+      !filters.empty() && !recovery::are_filters_of_master(filters, vacancy.master, vacancy.replicas)) {
+    const auto* const master = vacancy.master.instance.get();
     const bool is_hidden = master != nullptr && !master->replication_filters && !master->version.is_mariadb() &&
                            master->version.number.major >= 8;
     found.push_back({Refusal::replication_filters,
-                     format("has replication filters ({}), so it lacks data of {}{}", filters, facts.master->key,
+                     format("has replication filters ({}), so it lacks data of {}{}", filters, vacancy.master.key,
                             is_hidden ? " (to show that the master has the same, grant SELECT on "
                                         "performance_schema.replication_applier_global_filters)"
                                       : "")});
   }
-  add_forbidden_places(server, facts, found);
-  add_risks(server, facts, found);
+  add_forbidden_places(server, vacancy, found);
+  if (!errant.empty()) {
+    found.push_back({Refusal::errant_transactions, errant, Weight::risk});
+  }
+  add_risks(server, vacancy, found);
   return found;
 }
 

@@ -44,7 +44,7 @@ recovery::ReadOnlyMaster recall_master(const InstanceKey& server, const Recovery
   return read_only_master(view, {finding, tools.policy, detector.last_seen(server), detector.pings(server)});
 }
 
-std::optional<operations::LastMaster> last_master_of(const InstanceKey& member, ActiveRecoveries& active) {
+std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& member, ActiveRecoveries& active) {
   const auto tools = active.tools();
   const auto view = tools.parts.view();
   const auto* const recorded = record_with(member, view);
@@ -79,7 +79,7 @@ std::optional<operations::LastMaster> last_master_of(const InstanceKey& member, 
 
 void add_records(operations::Options& options, ActiveRecoveries& active) {
   options.recall = [&active](const InstanceKey& key) { return recall_master(key, active.tools()); };
-  options.last_master = [&active](const InstanceKey& member) { return last_master_of(member, active); };
+  options.last_master = [&active](const InstanceKey& member) { return recall_last_writer(member, active); };
 }
 
 // The fence list decides about old masters and their successors.

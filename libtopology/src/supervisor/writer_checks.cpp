@@ -1,12 +1,33 @@
 // Asks before a recovery begins whether it could make a second writer.
-#include "policy/read_only_masters.hpp"
 #include "policy/recovered_kind.hpp"
-#include "recovery/assessment.hpp"
 #include "safety/rules.hpp"
 #include "supervisor/last_master.hpp"
 #include "supervisor/supervisor_impl.hpp"
 
 namespace topology::supervisor {
+namespace {
+
+// `successor` has replaced the master already.
+cluster::WriteFacts assess_by_probes(const InstanceKey& master, const std::optional<InstanceKey>& successor,
+                                     ActiveRecoveries& active) {
+  const auto view = active.tools().parts.view();
+  const auto& topology = *view.topology;
+  const cluster::Readings readings(topology, master, {}, [&](const InstanceKey& key) {
+    auto reading = cluster::last_probe(topology, key);
+    reading.replaced_by = key == master ? successor : std::nullopt;
+    return reading;
+  });
+  cluster::LastWriter last = cluster::NoOtherMaster();
+  if (const auto index = successor ? topology.find(*successor) : std::nullopt) {
+    const auto durability = view.record_of(topology.cluster_of(topology.node(*index)).id).durability;
+    last = cluster::NewerMaster{*successor, durability, readings.replicas};
+  } else if (auto problem = describe_departure(master, active).problem; !problem.empty()) {
+    last = cluster::LeftMaster{std::move(problem)};
+  }
+  return assess_writes(readings, cluster::Unread(), last);
+}
+
+}  // namespace
 
 // Nobody may write to two servers, not even on an operator's word.
 std::string Supervisor::Impl::reason_to_stay_read_only(const Finding& finding) const {
@@ -19,8 +40,8 @@ std::string Supervisor::Impl::reason_to_stay_read_only(const Finding& finding) c
   if (active_->may_be_deposed(finding.key)) {
     return "another server has taken the place of " + finding.key.to_string();
   }
-  auto rival = rival_of(*parts_.discovery.topology(), finding.key);
-  rival = rival.empty() ? describe_departure(finding.key, *active_).problem : rival;
+  const auto facts = assess_by_probes(finding.key, std::nullopt, *active_);
+  const auto rival = first_veto(may_take_writes(facts, safety::Occasion::automatic_reopening));
   return rival.empty() ? "" : finding.key.to_string() + " may not be the master: " + rival;
 }
 
@@ -30,18 +51,15 @@ Result<void> Supervisor::Impl::check_no_other_writer(const Finding& finding, con
   if (kind_of(finding) != RecoveredKind::master || !seen) {
     return {};
   }
-  const recovery::LostMaster master{finding.key, seen->instance, {}};
-  const auto view = parts_.view();
-  safety::WriteFacts facts;
-  if (!active_->deposed().successor_of(finding.key)) {
-    facts.other_writers = recovery::promoted_elsewhere(*view.topology, finding.key);
-    facts.abandoned_commits = describe_departure(finding.key, *active_).problem;
-  } else if (!active_->reason_not_to_replace(finding.key).empty()) {
-    facts = facts_of_return(view, finding.key,
-                            rejoin_request(*view.topology, *active_->deposed().find(finding.key)).new_master);
+  const bool is_deposed = active_->deposed().successor_of(finding.key).has_value();
+  std::optional<InstanceKey> successor;
+  if (is_deposed && !active_->reason_not_to_replace(finding.key).empty()) {
+    successor = rejoin_request(*parts_.discovery.topology(), *active_->deposed().find(finding.key)).new_master;
   }
-  facts.master = &master;
-  return enforce(may_any_take_writes(facts), order.overrides());
+  auto found = may_take_writes(assess_by_probes(finding.key, successor, *active_),
+                               is_deposed ? safety::Occasion::second_failover : safety::Occasion::failover);
+  std::ranges::move(safety::may_be_replaced({finding.key, seen->instance, {}}), std::back_inserter(found));
+  return enforce(found, order.overrides());
 }
 
 }  // namespace topology::supervisor

@@ -28,22 +28,6 @@ TEST_CASE("A master that has just started is opened at once, any other after a w
   CHECK(read_only_patience(fleet.build(), key("db1")) == 3s);
 }
 
-TEST_CASE("A read-only master has no rival unless another server could be meant by its cluster's name") {
-  auto fleet = read_only_master_of_two();
-  CHECK(rival_of(fleet.build(), key("db1")).empty());
-  CHECK_FALSE(rival_of(fleet.build(), key("db9")).empty());
-
-  fleet["db1"].attributes.cluster_alias = "shop";
-  static_cast<void>(fleet.build());
-  fleet.add("db4");  // a person has promoted it, and has left the rest behind
-  fleet["db4"].attributes.cluster_alias = "shop";
-  const auto picture = fleet.build();
-  const auto& closed = picture.cluster_of(picture.node(*picture.find(key("db1"))));
-  const auto& open = picture.cluster_of(picture.node(*picture.find(key("db4"))));
-  CHECK(closed.alias != open.alias);
-  CHECK(rival_of(picture, key(closed.claimed_alias.empty() ? "db4" : "db1")) == "another cluster is called shop");
-}
-
 TEST_CASE("All replicas of a read-only master are asked whether they have been promoted") {
   auto fleet = read_only_master_of_two();
   const FleetView view{std::make_shared<const topology::Topology>(fleet.build()), std::make_shared<const Annotations>(),

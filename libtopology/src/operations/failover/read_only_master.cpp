@@ -127,7 +127,7 @@ asio::awaitable<bool> MasterOpening::look() {
     refuse(RecoveryEnd::failed, master_.key, assessed.error().message());
     co_return false;
   }
-  if (auto veto = first_veto(safety::may_any_take_writes(*assessed)); !veto.empty()) {
+  if (auto veto = first_veto(safety::may_take_writes(*assessed, safety::Occasion::reopening)); !veto.empty()) {
     refuse(RecoveryEnd::refused, master_.key, std::move(veto));
     co_return false;
   }

@@ -40,8 +40,8 @@ const TransactionSet& applied_by(const ReplicaSession& replica, const LostMaster
 
 safety::Objections Succession::lasting_risks(const Contender& candidate, std::span<const Contender> replicas) const {
   const auto errant = errant_in(candidate, lost_, replicas);
-  auto objections = safety::may_take_writes(
-      candidate, {.master = &lost_, .errant = errant.empty() ? "" : "has errant transactions: " + brief(errant)});
+  auto objections = safety::may_succeed(candidate, {lost_, {}, nullptr},
+                                        errant.empty() ? "" : "has errant transactions: " + brief(errant));
   std::erase_if(objections, [](const safety::Objection& each) {
     constexpr std::array lasting{Refusal::errant_transactions, Refusal::outside_channel, Refusal::binlog_filters,
                                  Refusal::locked, Refusal::replica_left_behind};
