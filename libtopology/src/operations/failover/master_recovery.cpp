@@ -69,6 +69,8 @@ class MasterRecovery {
   asio::awaitable<bool> freeze();
   asio::awaitable<bool> find_successor();
   Task hand_over();
+  Task put_in_service();
+  [[nodiscard]] bool has_writable_successor() const;
   Task repoint(ReplicaSession& replica);
   Task repoint_all();
   Task lose(ReplicaSession& replica, steady_clock::time_point begun, std::string reason);
@@ -91,6 +93,7 @@ class MasterRecovery {
   LivingMaster master_;
   CertificateEvidence certified_;
   asio::steady_timer repointed_;  // expires when all replicas are moved, or have had their time
+  bool is_promoted_ = false;
 };
 
 MasterRecovery::MasterRecovery(const asio::any_io_executor& executor, MasterFailure failure, RecoveryOptions options,
@@ -402,7 +405,7 @@ void MasterRecovery::report_followers() {
 // The successor's session does one thing at a time.
 asio::awaitable<void> MasterRecovery::settle_successor() {
   co_await forget_source();
-  if (options_.promotion != Promotion::writable || report_.has_lost_successor) {
+  if (!has_writable_successor()) {
     co_return;
   }
   const auto begun = steady_clock::now();
@@ -417,21 +420,40 @@ asio::awaitable<void> MasterRecovery::settle_successor() {
   }
 }
 
+bool MasterRecovery::has_writable_successor() const {
+  return options_.promotion == Promotion::writable && !report_.has_lost_successor;
+}
+
+asio::awaitable<void> MasterRecovery::put_in_service() {
+  is_promoted_ = co_await succession_.finish_promotion();
+  if (!is_promoted_) {
+    co_return;
+  }
+  if (options_.on_promoted) {
+    options_.on_promoted(report_);
+  }
+  std::vector<Task> tasks;
+  if (has_writable_successor()) {
+    tasks.push_back(context_.publish(succession_.successor().key()));
+  }
+  tasks.push_back(settle_successor());
+  co_await run_all(std::move(tasks));
+}
+
 asio::awaitable<void> MasterRecovery::hand_over() {
-  const bool is_writable = options_.promotion == Promotion::writable && !report_.has_lost_successor;
   std::chrono::milliseconds limit = acker_limit;
   for (const auto& replica : replicas_.all()) {
     limit = replica->is_usable() ? std::max(limit, replica->server().network_time(Exchange::receiver)) : limit;
   }
   repointed_.expires_after(limit);
   std::vector<Task> tasks;
-  if (is_writable) {
-    tasks.push_back(context_.publish(succession_.successor().key()));
-  }
-  tasks.push_back(settle_successor());
+  tasks.push_back(put_in_service());
   tasks.push_back(repoint_all());
   co_await run_all(std::move(tasks));
-  if (is_writable) {
+  if (!is_promoted_) {
+    co_return;
+  }
+  if (has_writable_successor()) {
     co_await succession_.match_semi_sync_to_followers();
     co_await save_channel_options();
   }
@@ -463,10 +485,9 @@ asio::awaitable<RecoveryReport> MasterRecovery::run() {
     goes_on = co_await find_successor();
   }
   if (goes_on) {
-    if (options_.on_promoted) {
-      options_.on_promoted(report_);
-    }
     co_await hand_over();
+  }
+  if (is_promoted_) {
     draw_certificate();
     report_followers();
   } else if (has_stored_writer() && report_.end == RecoveryEnd::failed) {

@@ -30,31 +30,53 @@ constexpr std::chrono::milliseconds retry_pause{250};
 
 asio::awaitable<Succession::Attempt> Succession::open() {
   promoted_ = successor_->contender();
-  const auto replicas = replicas_.contenders();
+  contenders_ = replicas_.contenders();
   JournalEntry entry{.step = Step::promote, .instance = successor_->key(), .message = "opening it for writes"};
   entry.facts.emplace_back("received", has_.to_string());
   const bool recorded = co_await context_.begin(std::move(entry));
   if (!recorded) {
     co_return Attempt::give_up;
   }
-  const auto begun = steady_clock::now();
+  promotion_begun_ = steady_clock::now();
   const auto running = context_.show_running(Step::promote, successor_->key(), "making it the master");
-  auto attempt = Attempt::try_another;
-  const auto done = co_await stop_and_open(attempt);
+  auto done = co_await prepare_promotion();
+  if (done && options_.promotion == Promotion::writable) {
+    if (is_final() && is_writer()) {
+      is_promotion_pending_ = true;
+      co_return Attempt::succeeded;
+    }
+    done = co_await allow_writes();
+  }
+  const bool is_master = co_await report_promotion(std::move(done));
+  co_return is_master ? Attempt::succeeded : Attempt::try_another;
+}
+
+asio::awaitable<bool> Succession::finish_promotion() {
+  if (!std::exchange(is_promotion_pending_, false)) {
+    co_return true;
+  }
+  const auto running = context_.show_running(Step::promote, successor_->key(), "making it the master");
+  auto done = co_await allow_writes();
+  const bool is_master = co_await report_promotion(std::move(done));
+  co_return is_master;
+}
+
+asio::awaitable<bool> Succession::report_promotion(Result<void> done) {
+  const auto begun = promotion_begun_;
   if (!done && is_writer() && !context_.is_left()) {
     keep_lost_successor(begun, done.error().message());
-    co_return Attempt::succeeded;
+    co_return true;
   }
   if (!done) {
     auto reason = done.error().message();
     context_.failed(Step::promote, begun, successor_->key(), reason);
     tried_.push_back(successor_->key());
     co_await successor_->fail(std::move(reason));
-  } else if (attempt == Attempt::succeeded) {
+  } else {
     succeed(begun, options_.promotion == Promotion::writable ? "takes writes" : "is left read-only");
-    report_risks(replicas);
+    report_risks(contenders_);
   }
-  co_return attempt;
+  co_return done.has_value();
 }
 
 // An outage is harm too, so such a replica is promoted as a last resort. Somebody must then check the data.
@@ -91,7 +113,7 @@ void Succession::succeed(RecoveryContext::Clock::time_point begun, std::string m
   context_.done(Step::promote, begun, successor_->key(), std::move(message));
 }
 
-asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
+asio::awaitable<Result<void>> Succession::prepare_promotion() {
   // MariaDB does not show the position while commits wait for a semi-sync replica, and the stop must not wait for that.
   successor_->server().reads_back_position = !successor_->server().state.semi_sync.master_status;
   auto done = co_await successor_->stop_replication();
@@ -108,7 +130,6 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
     context_.failed(Step::promote, steady_clock::now(), successor_->key(), updated.error().message());
   }
   if (options_.promotion == Promotion::chosen) {
-    attempt = Attempt::succeeded;
     co_return done;
   }
   // Shows that the account may change read_only. On MySQL, the semi-sync variables need the same privilege.
@@ -130,18 +151,17 @@ asio::awaitable<Result<void>> Succession::stop_and_open(Attempt& attempt) {
   }
   report_.successor_coordinates = start_.empty() ? "" : start_.to_string();
   done = co_await store_term(std::move(ackers));
-  if (!done) {
-    co_return done;
-  }
+  co_return done;
+}
+
+asio::awaitable<Result<void>> Succession::allow_writes() {
   // After a crash the channel would start again, and apply the old master's unacknowledged transactions on top of newer
   // ones. A failure is reported by the second attempt, after the promotion.
   if (is_final() && !successor_->applier_lingers()) {
     [[maybe_unused]] const auto forgotten = co_await forget_source();
   }
-  done = co_await make_writable();
-  if (done) {
-    attempt = Attempt::succeeded;
-  } else if (!context_.is_left() && !is_writer()) {
+  const auto done = co_await make_writable();
+  if (!done && !context_.is_left() && !is_writer()) {
     co_await confirm_read_only(*successor_);
   }
   co_return done;

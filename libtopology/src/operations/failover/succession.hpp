@@ -37,7 +37,10 @@ class Succession {
   // The same after another program was about to open these servers, the latest last.
   [[nodiscard]] Done resume(const std::vector<InstanceKey>& promoted);
 
-  // After one of them has succeeded.
+  // After one of them has succeeded. They return as soon as a write term is stored: from then on the replicas follow
+  // the successor whatever becomes of it, so they can be moved while this makes it writable. False if another program
+  // acts now.
+  [[nodiscard]] Done finish_promotion();
   [[nodiscard]] ReplicaSession& successor() const noexcept { return *successor_; }
   // What it had when it was opened.
   [[nodiscard]] const TransactionSet& transactions() const noexcept { return has_; }
@@ -94,7 +97,9 @@ class Succession {
   [[nodiscard]] Change fetch_from_donor(BinlogCoordinates end, RecoveryContext::Clock::time_point deadline);
   [[nodiscard]] bool is_rescue_pending() const { return options_.start_donor && !master_lives_ && !has_tried_rescue_; }
   [[nodiscard]] boost::asio::awaitable<Attempt> open();
-  [[nodiscard]] Change stop_and_open(Attempt& attempt);
+  [[nodiscard]] Change prepare_promotion();
+  [[nodiscard]] Change allow_writes();
+  [[nodiscard]] Done report_promotion(Result<void> done);
   [[nodiscard]] Change make_writable();
   [[nodiscard]] bool is_writer() const;
   [[nodiscard]] bool is_final() const;
@@ -126,6 +131,9 @@ class Succession {
   Contender promoted_;       // the successor as a replica, just before it was opened
   BinlogCoordinates start_;  // its binary log before its first write; empty when that is not known
   mysql::ChannelOptions channel_options_;
+  std::vector<Contender> contenders_;  // when the promotion began
+  RecoveryContext::Clock::time_point promotion_begun_{};
+  bool is_promotion_pending_ = false;
   bool has_forgotten_source_ = false;
   bool is_resumed_ = false;
   bool has_tried_rescue_ = false;
