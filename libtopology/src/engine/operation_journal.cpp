@@ -36,8 +36,8 @@ BOOST_DESCRIBE_STRUCT(JournaledServer, (), (key, identity, sessions, started, pe
 BOOST_DESCRIBE_STRUCT(JournaledPeer, (), (key, was_read_only, seen_at))
 BOOST_DESCRIBE_STRUCT(TakeoverPlan, (),
                       (candidate, channel, tls, by_gtid, siblings, final_transactions, final_position, start_position,
-                       events, wait_count, moves_scheduler, starts_old_master, keeps_ring, is_open,
-                       logged_transactions))
+                       events, wait_count, moves_scheduler, starts_old_master, keeps_ring, is_open, logged_transactions,
+                       restores_semi_sync))
 BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover, peers))
 
 std::string encode(const OperationJournal& journal) {

@@ -48,6 +48,7 @@ struct TakeoverPlan {
   bool is_open = false;     // the candidate has been seen writable
   // What the old master can send of final_transactions: MariaDB's position may have a domain that is in no binary log.
   std::optional<TransactionSet> logged_transactions{};
+  bool restores_semi_sync = false;  // the old master commits alone, and does so again after an undo
 };
 
 struct OperationJournal {

@@ -115,7 +115,7 @@ Done Takeover::prepare() {
     phase.front().second.emplace_back(mysql::SetEvent{event, false});
   }
   // The role takes effect when the receiver connects.
-  if (setup_.old_master_connects && master_.state.semi_sync.master_enabled && !master_.state.lacks_semi_sync_replica) {
+  if (setup_.old_master_connects && setup_.role.master_enabled && !master_.state.lacks_semi_sync_replica) {
     phase.front().second.emplace_back(mysql::SemiSyncReplica{true});
   }
   if (candidate_.state.semi_sync.master_enabled) {
@@ -323,7 +323,7 @@ Done Takeover::await_ackers() {
   if (!is_ready) {
     co_return is_ready.error();
   }
-  const auto& wanted = master_.state.semi_sync;
+  const auto& wanted = setup_.role;
   const auto& present = candidate_.state.semi_sync;
   Changes role{mysql::SemiSyncSource{
       true, plan_.wait_count, wanted.master_timeout > present.master_timeout ? wanted.master_timeout : 0ms,

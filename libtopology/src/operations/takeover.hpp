@@ -19,6 +19,7 @@ struct TakeoverSetup {
   bool has_account = true;
   std::vector<Sibling> siblings{};
   bool needs_lock = false;
+  SemiSync role{};  // that the candidate gets as a source
 
   // Without semi-sync: the sibling that is moved first, to show that the candidate can be replicated from.
   std::optional<Sibling> trial{};

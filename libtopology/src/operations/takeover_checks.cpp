@@ -4,6 +4,7 @@
 #include "engine/reopening.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
@@ -108,9 +109,31 @@ auto distance_class(const Sibling& sibling) {
   return sibling.server->round_trip() / std::chrono::milliseconds(25);
 }
 
+bool can_acknowledge(const Sibling& sibling) {
+  return sibling.channel.is_replicating() && (sibling.server->is_locked != true || sibling.channel.auto_position) &&
+         sibling.server->state.semi_sync.replica_status;
+}
+
+// That of the master. If it commits alone for want of replicas, the cluster's record decides, as in a failover.
+SemiSync successor_role(const Operation& operation, const Server& master, const TakeoverSetup& setup) {
+  auto role = master.state.semi_sync;
+  const auto recorded =
+      !role.master_enabled && term_of(operation, master) ? operation.options.last_master(master.key()) : std::nullopt;
+  if (recorded) {
+    const auto ackers = static_cast<std::uint32_t>(std::ranges::count_if(setup.siblings, can_acknowledge)) +
+                        (setup.has_account && !master.state.lacks_semi_sync_replica ? 1U : 0U);
+    role.master_wait_for_replica_count = std::min(recorded->master.recorded_wait_count, ackers);
+    role.master_enabled = role.master_wait_for_replica_count > 0;
+    role.master_timeout = endless_semi_sync_timeout;
+    role.wait_point = "AFTER_SYNC";
+  }
+  return role;
+}
+
 // The master keeps as many acknowledging replicas as it waits for, the candidate included.
 Result<void> plan_semi_sync(const Operation& operation, const Server& master, TakeoverSetup& setup) {
-  const auto& role = master.state.semi_sync;
+  setup.role = successor_role(operation, master, setup);
+  const auto& role = setup.role;
   const auto& candidate = setup.candidate->state;
   if (!role.master_enabled) {
     return {};
@@ -120,11 +143,9 @@ Result<void> plan_semi_sync(const Operation& operation, const Server& master, Ta
                             candidate.key);
   }
   setup.plan.wait_count = std::max(1U, role.master_wait_for_replica_count);
+  setup.plan.restores_semi_sync = !master.state.semi_sync.master_enabled;
   std::vector<Sibling> ackers;
-  std::ranges::copy_if(setup.siblings, std::back_inserter(ackers), [](const Sibling& each) {
-    return each.channel.is_replicating() && (each.server->is_locked != true || each.channel.auto_position) &&
-           each.server->state.semi_sync.replica_status;
-  });
+  std::ranges::copy_if(setup.siblings, std::back_inserter(ackers), can_acknowledge);
   std::ranges::stable_sort(ackers, std::less(), [](const Sibling& each) {
     return std::tuple(each.channel.sql_delay, !is_quick_to_move(each), distance_class(each));
   });
@@ -181,7 +202,7 @@ Done plan_connections(Operation& operation, Server& master, TakeoverSetup& setup
   const bool needs_trial = !plan.keeps_ring && !operation.request.allows(Refusal::replication_account);
   for (const auto& sibling : setup.siblings) {
     const bool is_nearest = !setup.trial || distance_class(sibling) < distance_class(*setup.trial);
-    if (needs_trial && is_nearest && !master.state.semi_sync.master_enabled && is_quick_to_move(sibling) &&
+    if (needs_trial && is_nearest && !setup.role.master_enabled && is_quick_to_move(sibling) &&
         sibling.channel.uses_gtid() && candidate.state.log_replica_updates) {
       setup.trial = sibling;
     }

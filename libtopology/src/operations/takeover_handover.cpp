@@ -178,7 +178,7 @@ Done Handover::attach_old_master() {
                       old_.key(), plan_.final_position, new_.key());
   }
   Changes changes{mysql::SetWriteAccess{mysql::WriteAccess::super_read_only}};
-  if (old_.state.semi_sync.master_enabled) {
+  if (old_.state.semi_sync.master_enabled || plan_.restores_semi_sync) {
     changes.emplace_back(mysql::SemiSyncReplica{!old_.state.lacks_semi_sync_replica});
     changes.emplace_back(mysql::SemiSyncSource());
   }

@@ -71,7 +71,8 @@ Done return_term(Operation& operation, Server& master, const Server& candidate) 
   if (!term || term->writer != candidate.key()) {
     co_return Result<void>();
   }
-  recovery::term::Return back{master.key(), term->holders.wait_count, term->holders.replicas};
+  const auto count = operation.takeover->restores_semi_sync ? 0 : term->holders.wait_count;
+  recovery::term::Return back{master.key(), count, term->holders.replicas};
   auto replicas = operation.takeover->siblings;
   replicas.insert(replicas.end(), candidate.is_read() ? 1 : 0, candidate.key());
   for (const auto& key : replicas) {
