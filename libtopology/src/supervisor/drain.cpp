@@ -3,6 +3,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "policy/drain_plan.hpp"
+#include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
 #include "supervisor/drains.hpp"
 
@@ -185,7 +186,8 @@ class ClusterDrain {
     const auto shown = length % 1h == 0s     ? format("{}h", length / 1h)
                        : length % 1min == 0s ? format("{}m", length / 1min)
                                              : format("{}s", length / 1s);
-    if (run_.is_lost(key) || !run_.begin(format("downtime {} for {}", key, shown))) {
+    if ((run_.view.note_on(key).lost && operators_downtime(run_.view, key) == nullptr) ||
+        !run_.begin(format("downtime {} for {}", key, shown))) {
       co_return Result<void>();
     }
     const auto& server = *run_.find(key)->instance();

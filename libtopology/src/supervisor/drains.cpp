@@ -5,8 +5,6 @@
 
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
-#include "policy/fleet_evidence.hpp"
-#include "policy/lost_downtime.hpp"
 
 namespace topology::supervisor {
 
@@ -67,10 +65,6 @@ const Node* DrainRun::find(const InstanceKey& server) const {
 
 void DrainRun::show(std::string message) {
   progress_->steps.push_back({.step = recovery::Step::apply, .message = std::move(message)});
-}
-
-bool DrainRun::is_lost(const InstanceKey& server) const {
-  return downtime_of(*view.annotations, server, view.now) != nullptr && operators_downtime(view, server) == nullptr;
 }
 
 bool DrainRun::begin(std::string step) {

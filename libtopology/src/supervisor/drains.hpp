@@ -39,8 +39,6 @@ class DrainRun {
   [[nodiscard]] boost::asio::awaitable<void> probe(std::vector<InstanceKey> servers);
   // In `view`; null if it has been forgotten, or was never read.
   [[nodiscard]] const Node* find(const InstanceKey& server) const;
-  // In `view`, a recovery has gone on without it, and it has no place in its cluster yet.
-  [[nodiscard]] bool is_lost(const InstanceKey& server) const;
 
   // Reports a step. False in a dry run.
   bool begin(std::string step);

@@ -23,7 +23,7 @@ class ServerUndrain {
       : run_(run), key_(std::move(key)), deadline_(deadline), before_(drain_of(key_, run.view)) {}
 
   Done carry_out() {
-    // A failover may have replaced the downtime of a drain.
+    // A leader of an earlier release may have replaced the downtime of a drain.
     const auto* const downtime =
         before_ ? operators_downtime(run_.view, key_) : downtime_of(*run_.view.annotations, key_, run_.view.now);
     if (downtime != nullptr && !parse_drain_reason(downtime->reason)) {
@@ -32,7 +32,7 @@ class ServerUndrain {
           downtime->reason);
     }
     auto done = co_await await(&ServerUndrain::why_silent);
-    if (done && run_.is_lost(key_)) {
+    if (done && run_.view.note_on(key_).lost) {
       done = co_await await_place();
     }
     if (done && is_replica()) {
@@ -89,7 +89,7 @@ class ServerUndrain {
   }
 
   [[nodiscard]] Result<std::string> why_lost() const {
-    return run_.is_lost(key_)
+    return run_.view.note_on(key_).lost
                ? format("{} has missed a failover and does not follow the new master yet; see relocate", key_)
                : "";
   }
