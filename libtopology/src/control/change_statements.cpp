@@ -3,6 +3,7 @@
 #include "control/change_statements.hpp"
 
 #include "control/events.hpp"
+#include "control/expiries.hpp"
 #include "control/failover_settings.hpp"
 #include "control/slave_position.hpp"
 #include "core/format.hpp"
@@ -246,13 +247,14 @@ ControlStatements unlogged(ControlStatements statements) {
   return statements;
 }
 
-ControlStatements account_statements(const ProvideAccount& account) {
+ControlStatements account_statements(const ServerVersion& version, const ProvideAccount& account) {
   const auto name = mysql::quoted(account.user) + "@" + mysql::quoted(account.host);
   ControlStatements statements;
   if (!account.password.empty()) {
     const auto start =
         format("CREATE USER IF NOT EXISTS {} IDENTIFIED BY {}", name, account.is_hash ? "PASSWORD " : "");
-    statements.push_back({.text = start + mysql::quoted(account.password), .shown = start + "<secret>"});
+    const auto* const end = has_password_expiry(version) ? " PASSWORD EXPIRE NEVER" : "";
+    statements.push_back({.text = start + mysql::quoted(account.password) + end, .shown = start + "<secret>" + end});
   }
   if (!account.privileges.empty()) {
     // Fails for a missing account, which GRANT would create without a password except on MySQL 8 and later.
@@ -322,7 +324,7 @@ Planned statements_for(ControlBackend& backend, const Change& change, Deadline d
             return at_once(unlogged(
                 {{format("INSTALL PLUGIN {} SONAME {}", identifier(plugin.name), mysql::quoted(plugin.library))}}));
           },
-          [](const ProvideAccount& account) { return at_once(account_statements(account)); },
+          [&](const ProvideAccount& account) { return at_once(account_statements(version, account)); },
           // In the spelling that PseudoGTIDPattern settings for the Go program expect.
           [](const WriteMarker& marker) {
             return one("drop view if exists `_pseudo_gtid_`." + identifier(marker.name), Need::nothing);

@@ -94,6 +94,8 @@ enum class SessionList { information_schema, performance_schema };
 [[nodiscard]] ControlStatement blocked_writers_statement();
 // Gives a row if no other client could connect after this session has ended.
 [[nodiscard]] ControlStatement full_server_statement();
+// A row if no further client could connect while this session stays.
+[[nodiscard]] ControlStatement no_free_connection_statement();
 // Fail with error 1205 while a lock holds up commits, and change nothing.
 [[nodiscard]] ControlStatements commit_probe_statements(const ServerVersion& version);
 // MariaDB: the binary logs, oldest first, and the GTID position at the start of one.

@@ -5,6 +5,7 @@
 #include "control/control_backend.hpp"
 #include "control/events.hpp"
 #include "control/failover_settings.hpp"
+#include "control/lock_holders.hpp"
 #include "core/ascii.hpp"
 #include "core/format.hpp"
 #include "mysql/server_error.hpp"
@@ -41,11 +42,6 @@ Texts first_column(const ResultSet& rows) {
 
 bool has_rows(const ResultSet& rows) {
   return !rows.empty();
-}
-
-std::string describe_session(const Row& row) {
-  return format("session {} of {}@{} ({}, {} s)", row.text("ID"), row.text("USER"), row.text("HOST"),
-                row.text("COMMAND"), row.text("TIME"));
 }
 
 // On MySQL the second event of a binary log has the set of all earlier ones.
@@ -226,13 +222,27 @@ std::string verb_of(const Row& session) {
   return lower_case(text.substr(0, text.find_first_of(" \t\r\n")));
 }
 
+bool changes_rows(const Row& session) {
+  constexpr std::array<std::string_view, 6> verbs{"insert", "update", "delete", "replace", "load", "commit"};
+  return std::ranges::count(verbs, verb_of(session)) > 0;
+}
+
 // States: seen under FLUSH TABLES WITH READ LOCK on MariaDB 10.11 and MySQL 8.4. DDL also waits for the lighter lock of
 // an online backup, which lets rows change.
-bool is_locked_out(const Row& session) {
-  constexpr std::array<std::string_view, 3> states{"Waiting for backup lock", "Waiting for global read lock",
+std::optional<WaitingWriters::Lock> awaited_lock(const Row& session) {
+  constexpr std::array<std::string_view, 3> global{"Waiting for backup lock", "Waiting for global read lock",
                                                    "Waiting for commit lock"};
-  constexpr std::array<std::string_view, 7> verbs{"insert", "update", "delete", "replace", "load", "select", "commit"};
-  return std::ranges::count(states, session.text("State")) > 0 && std::ranges::count(verbs, verb_of(session)) > 0;
+  const auto state = session.text("State");
+  if (std::ranges::count(global, state) > 0 && (changes_rows(session) || verb_of(session) == "select")) {
+    return WaitingWriters::Lock::global;
+  }
+  const bool waits = state.starts_with("Waiting for ") && (state.ends_with(" lock") || state.ends_with("table flush"));
+  return waits && changes_rows(session) ? std::optional(WaitingWriters::Lock::table) : std::nullopt;
+}
+
+// No state shows a wait for a row lock. A SELECT may have FOR UPDATE beyond the part that the list shows.
+bool may_wait_for_row(const Row& session) {
+  return session.number<std::int64_t>("Time") > 0 && (changes_rows(session) || verb_of(session) == "select");
 }
 
 // States: MySQL Reference Manual and MariaDB Knowledge Base, "General Thread States"; seen with a full and with a
@@ -255,15 +265,23 @@ Answer<WaitingWriters> waiting_writers(ControlBackend& backend, Deadline deadlin
   if (!rows) {
     co_return rows.error();
   }
-  WaitingWriters writers;
+  WaitingWriters writers{.sessions = rows->size()};
   auto& commits = writers.commits;
   bool may_roll_back = false;
+  bool has_slow_statement = false;
   for (std::size_t i = 0; i < rows->size(); ++i) {
-    writers.are_locked_out = writers.are_locked_out || is_locked_out(rows->row(i));
+    writers.lock = std::max(writers.lock, awaited_lock(rows->row(i)));
+    has_slow_statement = has_slow_statement || may_wait_for_row(rows->row(i));
     if (const auto row = rows->row(i); row.number<std::int64_t>("Time") > 0 && is_in_commit(row)) {
       commits.push_back({row.number<std::uint64_t>("Id").value_or(0), row.text("State").ends_with("free space")});
       may_roll_back = may_roll_back || row.text("State") == "query end";
     }
+  }
+  writers.are_locked_out = writers.lock == WaitingWriters::Lock::global;
+  if (has_slow_statement && !writers.lock && commits.empty()) {
+    question = {.text = "SELECT 1 FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT' LIMIT 1"};
+    const auto waiting = co_await ask_one(backend, question, deadline);
+    writers.lock = waiting && !waiting->empty() ? std::optional(WaitingWriters::Lock::row) : std::nullopt;
   }
   if (may_roll_back) {
     question = {

@@ -139,6 +139,16 @@ std::string_view to_string(Kind kind) noexcept {
       return "lost-history";
     case Kind::durability_setting:
       return "durability-setting";
+    case Kind::lock_wait:
+      return "lock-wait";
+    case Kind::connection_limit:
+      return "connection-limit";
+    case Kind::connections_refused:
+      return "connections-refused";
+    case Kind::password_expiry:
+      return "password-expiry";
+    case Kind::certificate_expiry:
+      return "certificate-expiry";
     case Kind::option_file:
       return "option-file";
     case Kind::accounts:
@@ -149,6 +159,36 @@ std::string_view to_string(Kind kind) noexcept {
       return "only-copy";
     case Kind::galera:
       return "galera";
+  }
+  return "";
+}
+
+std::string_view to_string(Hold::Kind kind) noexcept {
+  switch (kind) {
+    case Hold::Kind::global_switch:
+      return "global-switch";
+    case Hold::Kind::pause:
+      return "pause";
+    case Hold::Kind::downtime:
+      return "downtime";
+    case Hold::Kind::maintenance:
+      return "maintenance";
+    case Hold::Kind::drain:
+      return "drain";
+  }
+  return "";
+}
+
+std::string_view to_string(PlannedAction::Stage stage) noexcept {
+  switch (stage) {
+    case PlannedAction::Stage::running:
+      return "running";
+    case PlannedAction::Stage::due:
+      return "due";
+    case PlannedAction::Stage::held:
+      return "held";
+    case PlannedAction::Stage::failed:
+      return "failed";
   }
   return "";
 }

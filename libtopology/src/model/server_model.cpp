@@ -223,6 +223,7 @@ void ServerModel::apply(Server& server, const Change& change) {
                    state.executed = state.received =
                        donor == servers.end() ? TransactionSet() : donor->second.state.executed;
                    state.channels.clear();
+                   server.disconnected.clear();
                  },
                  [](const auto&) {}},
       change);

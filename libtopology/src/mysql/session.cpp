@@ -46,13 +46,15 @@ asio::awaitable<Result<std::unique_ptr<Session>>> Session::open(asio::any_io_exe
   auto connected = co_await without_throwing(std::move(operation));
   // MySQL 8.4 may refuse an unknown user with this error (seen on 8.4.2).
   constexpr unsigned plugin_not_loaded = 1524;
-  if (!connected && options.previous_credentials &&
-      (connected.error().code == Errc::access_denied || connected.error().number == plugin_not_loaded)) {
+  const auto is_refused = [](const auto& attempt) {
+    return !attempt && (attempt.error().code == Errc::access_denied || attempt.error().number == plugin_not_loaded);
+  };
+  if (is_refused(connected) && options.previous_credentials) {
     options.use_only(*options.previous_credentials);
     connection = std::make_shared<Connection>(std::move(executor), std::move(options));
     auto second = connection->connect(deadline);
     const auto again = co_await without_throwing(std::move(second));
-    connected = again ? again : connected;
+    connected = is_refused(again) ? connected : again;  // a timeout says nothing about the account
   }
   if (!connected) {
     co_return connected.error();

@@ -37,7 +37,7 @@ bool CommitWatch::take_ping(const MasterLastSeen& ping) {
 
 void CommitWatch::take_sessions(const mysql::WaitingWriters& writers, SystemTime at) {
   const auto& sessions = writers.commits;
-  locked_since_ = writers.are_locked_out ? std::optional(locked_since_.value_or(at)) : std::nullopt;
+  locked_since_ = writers.are_locked_out || writers.lock ? std::optional(locked_since_.value_or(at)) : std::nullopt;
   std::map<std::uint64_t, SystemTime> seen;
   for (const auto& each : sessions) {
     const auto known = first_seen_.find(each.session);

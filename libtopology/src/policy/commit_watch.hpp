@@ -27,7 +27,7 @@ class CommitWatch {
   // Nothing either when the samples are too old to tell.
   [[nodiscard]] std::optional<CommitStall> stall(SystemTime now, std::chrono::milliseconds ping_interval) const;
 
-  // A global read lock has blocked all writes for longer than a backup normally holds it.
+  // Writers have waited for a lock, and nothing has committed, for longer than a backup normally holds one.
   [[nodiscard]] bool is_locked(SystemTime now) const;
 
  private:

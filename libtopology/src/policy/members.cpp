@@ -37,6 +37,14 @@ std::vector<NodeIndex> left_with(const Node& old_master, const Topology& topolog
   return servers;
 }
 
+Remedy remedy_for_errant(const Node& replica) {
+  const auto remedy = make_remedy("compare its data with the master's; if the transactions are harmless, use ",
+                                  mention({"ack-errant-transactions", replica.key()}));
+  return replica.instance()->version.is_mariadb()
+             ? remedy
+             : make_remedy(remedy, " or ", mention({"gtid-errant-inject-empty", replica.key()}));
+}
+
 class MemberAssessment {
  public:
   MemberAssessment(const Cluster& cluster, const FleetView& view, const ViewPolicy& policy)
@@ -49,7 +57,8 @@ class MemberAssessment {
   [[nodiscard]] MemberStatus status_of(const Node& node, bool is_old_master) const {
     const auto* const instance = node.instance();
     auto [state, problem, remedy] = judge(node);
-    MemberStatus status{.key = node.key(), .state = state, .problem = std::move(problem), .remedy = std::move(remedy)};
+    MemberStatus status{.key = node.key(), .state = state, .problem = std::move(problem)};
+    status.set_remedy(std::move(remedy));
     if (instance != nullptr && instance->is_replica()) {
       status.source = node.master ? topology_.node(*node.master).key() : instance->master_key();
     }
@@ -74,27 +83,33 @@ class MemberAssessment {
   struct Judged {
     State state = State::ok;
     std::string problem{};
-    std::string remedy{};
+    Remedy remedy{};
   };
 
   [[nodiscard]] Judged judge(const Node& node) const {
     const auto& key = node.key();
     const auto* const downtime = downtime_of(*view_.annotations, key, view_.now);
     if (view_.note_on(key).copies > 0) {
-      return {State::incomplete, "may have incomplete data, because its rebuild has not ended",
-              node.observation->check.last_check_valid ? "" : "start it with read_only"};
+      return {State::incomplete,
+              "may have incomplete data, because its rebuild has not ended",
+              {node.observation->check.last_check_valid ? "" : "start it with read_only"}};
     }
     if (operators_downtime(view_, key) != nullptr) {
       return {drain_of(key, view_) ? State::drained : State::downtimed};
     }
     if (view_.note_on(key).drain && downtime == nullptr) {
       return {State::drained, "is still drained, and its downtime has ended",
-              node.observation->check.last_check_valid ? client_command("undrain", key)
-                                                       : "start it and use undrain, or repeat the drain"};
+              node.observation->check.last_check_valid
+                  ? make_remedy(Action{"undrain", key})
+                  : make_remedy("start it and use ", mention({"undrain", key}), ", or repeat the drain")};
+    }
+    if (!node.observation->check.last_check_valid && node.observation->check.last_checked == SystemTime()) {
+      return {State::unknown, "has not been probed yet"};
     }
     if (!node.observation->check.last_check_valid) {
       return {State::unreachable, describe(Problem::last_check_invalid, node, topology_),
-              &node == &master_ ? "" : "start it; if it is gone for good, use forget"};
+              &node == &master_ ? Remedy()
+                                : make_remedy("start it; if it is gone for good, use ", mention({"forget", key}))};
     }
     if (node.cluster == master_.cluster) {
       return judge_replication(node);
@@ -102,7 +117,9 @@ class MemberAssessment {
     return {State::outside,
             node.instance()->read_only ? "does not replicate from the cluster"
                                        : "is writable, and does not replicate from the cluster",
-            node.instance()->read_only ? "" : "use set-read-only; if it has left on purpose, use forget"};
+            node.instance()->read_only ? Remedy()
+                                       : make_remedy("use ", mention({"set-read-only", key}),
+                                                     "; if it has left on purpose, use ", mention({"forget", key}))};
   }
 
   [[nodiscard]] Judged judge_replication(const Node& node) const {
@@ -126,14 +143,14 @@ class MemberAssessment {
     }
     if (const auto errant = errant_.find(node.key());
         errant != errant_.end() && !are_acknowledged(errant->second, note)) {
-      return {
-          State::diverged,
-          with_rest(format("{}has errant transactions: {}", is_writable ? "is writable and " : "", errant->second)),
-          format("compare its data with the master's; if the transactions are harmless, use ack-errant-transactions{}",
-                 server.version.is_mariadb() ? "" : " or gtid-errant-inject-empty")};
+      return {State::diverged,
+              with_rest(format("{}has errant transactions: {}", is_writable ? "is writable and " : "", errant->second)),
+              remedy_for_errant(node)};
     }
     if (is_stranded && !is_writable) {
-      return {State::broken, text, "start that server, or use relocate or begin-downtime for this one"};
+      return {State::broken, text,
+              make_remedy("start that server, or use ", mention({"relocate", node.key(), master_.key()}),
+                          " or begin-downtime for this one")};
     }
     // A receiver that was stopped while its source was down keeps the client library's error, from 2000 to 2999.
     const auto has_failed = [&](const ReplicationChannel& each) {
@@ -146,7 +163,7 @@ class MemberAssessment {
       return {State::broken,
               shows_error ? text
                           : format("does not replicate: its SQL thread has stopped with error {}", note.applier_error),
-              "correct the cause, and use start-replica"};
+              make_remedy("correct the cause, and use ", mention({"start-replica", node.key()}))};
     }
     if (is_writable) {
       return {State::writable, with_rest("is a replica and read_only is off")};

@@ -11,6 +11,7 @@
 #include "detection/receiver_restart.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/planning.hpp"
+#include "policy/readiness_action.hpp"
 #include "policy/readiness_data.hpp"
 #include "policy/readiness_inputs.hpp"
 #include "policy/readiness_rules.hpp"
@@ -35,25 +36,22 @@ using Severity = Point::Severity;
 // A frozen master is judged after 1.5 s, and the steps after that take less than as long again.
 constexpr std::chrono::seconds time_to_replace_silent_master{3};
 
-Kind point_kind_of(Blocker::Kind kind) {
-  using Obstacle = Blocker::Kind;
-  switch (kind) {
-    case Obstacle::global_switch:
-      return Kind::global_switch;
-    case Obstacle::filter:
-      return Kind::filter;
-    case Obstacle::missing_grants:
-      return Kind::missing_grants;
-    case Obstacle::downtime:
-      return Kind::downtime;
-    case Obstacle::recent_recovery:
-    case Obstacle::running_recovery:
-    case Obstacle::too_many_recoveries:
-    case Obstacle::not_actionable:
-    case Obstacle::state_unavailable:
-      break;  // not among these obstacles
+Point point_of(const Blocker& blocker, const Finding& death) {
+  const auto point = [&](Kind kind) { return Point{Severity::prevents, kind, {}, blocker.reason}; };
+  if (blocker.kind == Blocker::Kind::global_switch) {
+    return with_hold(point(Kind::global_switch), Hold::Kind::global_switch, {"enable-global-recoveries"});
   }
-  return Kind::excluded;
+  if (blocker.kind == Blocker::Kind::downtime) {
+    return death.cluster.pause.empty()
+               ? with_hold(point(Kind::downtime), Hold::Kind::downtime, {"end-downtime", death.key})
+               : with_hold(point(Kind::downtime), Hold::Kind::pause,
+                           {.operation = "resume", .cluster = death.cluster.alias});
+  }
+  return {Severity::prevents,
+          blocker.kind == Blocker::Kind::filter ? Kind::filter : Kind::excluded,
+          {},
+          blocker.reason,
+          blocker.remedy};
 }
 
 bool is_login_refused(const Error& error) {
@@ -65,9 +63,9 @@ Point rehearsal_point(const InstanceKey& master, const MemberNote& note) {
   const bool has_failed = !note.rescue_error.empty();
   const auto history = has_worked ? format("a rehearsed rescue last worked at {} UTC", timestamp(note.rescue_worked))
                                   : "no rehearsed rescue has worked yet";
-  return {has_failed ? Severity::weakens : Severity::note, Kind::rescue, master,
-          history + (has_failed ? "; the latest one failed: " + note.rescue_error : ""),
-          has_worked && !has_failed ? "" : client_command("rehearse-rescue", master)};
+  const Point point{has_failed ? Severity::weakens : Severity::note, Kind::rescue, master,
+                    history + (has_failed ? "; the latest one failed: " + note.rescue_error : "")};
+  return has_worked && !has_failed ? point : with_action(point, {"rehearse-rescue", master});
 }
 
 class Assessment {
@@ -142,21 +140,25 @@ class Assessment {
 
   void add_decisions() {
     for (const auto& obstacle : obstacles_to(death(), facts_.recoveries)) {
-      add(Severity::prevents, point_kind_of(obstacle.kind), {}, obstacle.reason, obstacle.remedy);
+      add(point_of(obstacle, death()));
     }
     const auto recent = std::find_if(facts_.recent_recoveries.begin(), facts_.recent_recoveries.end(),
                                      [&](const Recovery& each) { return each.cluster_id == cluster_.id; });
     if (recent != facts_.recent_recoveries.end()) {
-      add(Severity::prevents, Kind::recent_recovery, {},
-          "the recovery of " + recent->key.to_string() +
-              " is not acknowledged; it blocks the next automatic one until " +
-              timestamp(recent->ended_at + own_.recovery_block.value_or(facts_.policy.recovery_block)) + " UTC",
-          client_command("ack-cluster-recoveries", cluster_.alias) + " -r TEXT");
+      add(with_action(
+          {Severity::prevents,
+           Kind::recent_recovery,
+           {},
+           "the recovery of " + recent->key.to_string() +
+               " is not acknowledged; it blocks the next automatic one until " +
+               timestamp(recent->ended_at + own_.recovery_block.value_or(facts_.policy.recovery_block)) + " UTC"},
+          conditional({.operation = "ack-cluster-recoveries", .cluster = cluster_.alias})));
+      result_.points.back().remedy += " -r TEXT";
     }
     if (const auto* maintenance = maintenance_of(*facts_.view.annotations, master_.key(), facts_.view.now)) {
-      add(Severity::prevents, Kind::downtime, master_.key(),
-          "it is in maintenance by " + maintenance->owner + ", so its failure is not analyzed",
-          client_command("end-maintenance", master_.key()));
+      add(with_hold({Severity::prevents, Kind::downtime, master_.key(),
+                     "it is in maintenance by " + maintenance->owner + ", so its failure is not analyzed"},
+                    Hold::Kind::maintenance, {"end-maintenance", master_.key()}));
     }
     if (master_.matches(facts_.policy.analysis.ignore)) {
       add(Severity::prevents, Kind::filter, master_.key(), "RecoveryIgnoreHostnameFilters matches its name",
@@ -269,9 +271,10 @@ class Assessment {
       const auto& key = replica.state.key;
       const auto* const channel = source_channel(replica.state, lost);
       if (key == choice.successor && channel != nullptr && !is_started(channel->sql_thread)) {
-        add(Severity::weakens, Kind::stopped_applier, key,
-            "it is the first choice, but its SQL thread is stopped, so nothing shows that it can apply its relay log",
-            client_command("start-replica", key));
+        add(with_action(
+            {Severity::weakens, Kind::stopped_applier, key,
+             "it is the first choice, but its SQL thread is stopped, so nothing shows that it can apply its relay log"},
+            {"start-replica", key}));
       }
     }
   }
@@ -453,7 +456,8 @@ class Assessment {
                                .cluster_uses_gtids = uses_gtids(),
                                .follows_by_markers = follows_by_markers(node),
                                .master_settings = settings_of(master_.key()),
-                               .has_write_term = facts_.policy.durability(cluster_) == Durability::wait});
+                               .has_write_term = facts_.policy.durability(cluster_) == Durability::wait,
+                               .now = facts_.view.now});
     }
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
@@ -504,6 +508,7 @@ class Assessment {
     const auto asked = facts_.settings.find(node.key());
     if (!check.last_check_valid) {
       add(Severity::unknown, Kind::unreachable, node.key(), why_silent(check));
+      result_.points.back().is_pending = check.last_checked == SystemTime();
     } else if (asked != facts_.settings.end() && !asked->second && is_login_refused(asked->second.error())) {
       // A recovery opens new connections, and gives up no living replica unread.
       add(verdict_on(node) == nullptr ? Severity::weakens : Severity::prevents, Kind::login_refused, node.key(),

@@ -6,6 +6,7 @@
 
 #include "core/format.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/readiness_action.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
@@ -50,8 +51,8 @@ class DataPoints {
     }
     if (const auto lost = recovery::describe_lost_history(observed_state(master_), states, {lost_.holders.baseline});
         !lost.empty()) {
-      points_.push_back({Severity::weakens, Kind::lost_history, master_.key, "it " + lost,
-                         client_command("force-master-failover", master_.key)});
+      points_.push_back(with_action({Severity::weakens, Kind::lost_history, master_.key, "it " + lost},
+                                    {"force-master-failover", master_.key}));
     }
   }
 
@@ -68,22 +69,29 @@ class DataPoints {
       add_single_failures();
       return;
     }
-    points_.push_back({Severity::prevents, Kind::durability, master_.key,
-                       "a failover needs --accept-data-loss, because Durability is \"wait\" and " + doubt,
-                       answers_ ? remedy_for_proof() : "start the servers that are down"});
+    points_.push_back(missing_proof(doubt));
   }
 
-  [[nodiscard]] std::string remedy_for_proof() const {
+  [[nodiscard]] ReadinessPoint missing_proof(const std::string& doubt) const {
+    ReadinessPoint point{Severity::prevents, Kind::durability, master_.key,
+                         "a failover needs --accept-data-loss, because Durability is \"wait\" and " + doubt};
     const auto& role = master_.semi_sync;
-    if (!role.master_enabled) {
-      return std::ranges::any_of(replicas_, is_connected) ? client_command("enable-semi-sync-master", master_.key)
-                                                          : "start or attach a semi-sync replica";
+    const bool has_replica = std::ranges::any_of(replicas_, is_connected);
+    if (!answers_) {
+      point.remedy = "start the servers that are down";
+    } else if (!role.master_enabled && has_replica) {
+      return with_action(std::move(point), {"enable-semi-sync-master", master_.key});
+    } else if (!role.master_enabled) {
+      point.remedy = "start or attach a semi-sync replica";
+    } else if (role.master_status && !waits_indefinitely(role)) {
+      point.remedy = format("SET GLOBAL rpl_semi_sync_{}_timeout = {}",
+                            role.master_plugin_new_words ? "source" : "master", endless_semi_sync_timeout.count());
+    } else {
+      point.remedy = "start and discover all of its semi-sync replicas";
+      // Semi-sync works, so the next review of the write term is likely to end the doubt.
+      point.is_pending = role.master_status && has_replica && !master_.read_only;
     }
-    if (role.master_status && !waits_indefinitely(role)) {
-      return format("SET GLOBAL rpl_semi_sync_{}_timeout = {}", role.master_plugin_new_words ? "source" : "master",
-                    endless_semi_sync_timeout.count());
-    }
-    return "start and discover all of its semi-sync replicas";
+    return point;
   }
 
   static bool is_connected(const recovery::Contender& replica) {
@@ -133,8 +141,10 @@ class DataPoints {
     const auto problem = format("{}: if only it has the last transaction, a failover {}", reason,
                                 channel->sql_delay.count() > 0 ? "waits for the delay" : "needs --accept-data-loss");
     if (master_.semi_sync.master_enabled && replica.state.semi_sync.replica_status) {
-      points_.push_back({Severity::weakens, replica.state.log_bin ? Kind::semi_sync_replicas : Kind::only_copy, key,
-                         "it acknowledges and " + problem, client_command("disable-semi-sync-replica", key)});
+      points_.push_back(
+          with_action({Severity::weakens, replica.state.log_bin ? Kind::semi_sync_replicas : Kind::only_copy, key,
+                       "it acknowledges and " + problem},
+                      {"disable-semi-sync-replica", key}));
     } else if (!master_.semi_sync.master_enabled && choice_.successor.value_or(key) != key && replica.trouble.empty() &&
                is_started(channel->io_thread) && replica.state.log_bin) {  // or else binary-log names it
       points_.push_back({Severity::weakens, Kind::only_copy, key, "it " + problem,

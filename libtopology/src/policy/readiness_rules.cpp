@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "core/format.hpp"
+#include "policy/readiness_action.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
 #include "topology/remedy.hpp"
@@ -81,11 +82,11 @@ std::optional<Point> not_receiving(const JudgedServer& server) {
       (is_started(channel->io_thread) && channel->last_io_errno == 0)) {
     return std::nullopt;
   }
-  return point(*server.if_unfit, Kind::not_receiving,
-               format("it does not receive from {}{}", channel->source,
-                      channel->last_io_errno == 0 ? "" : format(" (error {})", channel->last_io_errno)),
-               (channel->last_io_errno == 0 ? "" : "correct that, then ") +
-                   client_command("start-replica", server.instance.key));
+  return with_action(point(*server.if_unfit, Kind::not_receiving,
+                           format("it does not receive from {}{}", channel->source,
+                                  channel->last_io_errno == 0 ? "" : format(" (error {})", channel->last_io_errno)),
+                           channel->last_io_errno == 0 ? "" : "correct that, then "),
+                     {"start-replica", server.instance.key});
 }
 
 std::optional<Point> events_on_replica(const JudgedServer& server) {
@@ -107,13 +108,15 @@ std::optional<Point> no_gtid(const JudgedServer& server) {
   if (server.follows_by_markers) {
     return missing_markers(server);
   }
-  const auto remedy =
-      is_mariadb || instance.supports_mysql_gtid()
-          ? client_command("enable-gtid", instance.key)
-          : "set gtid_mode=ON on all servers of the cluster, then SOURCE_AUTO_POSITION=1 on it, or use AutoPseudoGTID; "
-            "until then it follows only from exactly the successor's position";
-  return point(server.cluster_uses_gtids ? Severity::weakens : Severity::prevents, Kind::no_gtid,
-               "it does not replicate by GTID, so it could not follow a new master", remedy);
+  auto found = point(server.cluster_uses_gtids ? Severity::weakens : Severity::prevents, Kind::no_gtid,
+                     "it does not replicate by GTID, so it could not follow a new master", "");
+  if (is_mariadb || instance.supports_mysql_gtid()) {
+    return with_action(std::move(found), {"enable-gtid", instance.key});
+  }
+  found.remedy =
+      "set gtid_mode=ON on all servers of the cluster, then SOURCE_AUTO_POSITION=1 on it, or use AutoPseudoGTID; "
+      "until then it follows only from exactly the successor's position";
+  return found;
 }
 
 std::optional<Point> read_only(const JudgedServer& server) {
@@ -281,6 +284,31 @@ std::optional<Point> optional_grants(const JudgedServer& server) {
                format("optional privileges would improve a failover: {}", join(gains, "; ")), join(statements, "; "));
 }
 
+std::optional<Point> password_expiry(const JudgedServer& server) {
+  const auto known = server.settings == nullptr ? mysql::Expiries() : server.settings->expiries;
+  if (known.password_lifetime.count() == 0 || (known.password && !known.password->ends_soon(server.now))) {
+    return std::nullopt;
+  }
+  return point(known.password ? Severity::weakens : Severity::unknown, Kind::password_expiry,
+               "the password of MySQLTopologyUser expires " +
+                   (known.password ? format("at {} UTC", timestamp(known.password->until))
+                                   : format("{} days after its last change", known.password_lifetime.count())),
+               "rotate it in time, or run ALTER USER … PASSWORD EXPIRE NEVER; check the replication account too");
+}
+
+std::optional<Point> certificate_expiry(const JudgedServer& server) {
+  const auto validity = server.settings == nullptr ? std::nullopt : server.settings->expiries.certificate;
+  if (!validity || !validity->ends_soon(server.now)) {
+    return std::nullopt;
+  }
+  const auto& version = server.instance.version;
+  return point(Severity::weakens, Kind::certificate_expiry,
+               format("its TLS certificate is not valid after {} UTC", timestamp(validity->until)),
+               format("renew it, then {}", version.is_mariadb()                        ? "run FLUSH SSL"
+                                           : version.number >= VersionNumber{8, 0, 16} ? "run ALTER INSTANCE RELOAD TLS"
+                                                                                       : "restart the server"));
+}
+
 // ---- The master's promise to its clients ---------------------------------------------------------------------------
 
 bool waits_for_replicas(const JudgedServer& server) noexcept {
@@ -351,10 +379,26 @@ bool replicates_by_gtid(const Instance& replica) {
 
 std::vector<Point> judge_settings(const JudgedServer& server) {
   std::vector<Point> points;
-  for (const Rule rule : {missing_grants, binary_log, no_gtid, read_only, relay_log_recovery, semi_sync_replicas,
-                          semi_sync_timeout, semi_sync_wait_no_replica, semi_sync_wait_point, sync_binlog, crash_safety,
-                          unflushed_master, role_in_option_file, replication_timers, slow_receiver_stop, not_receiving,
-                          events_on_replica, optional_grants}) {
+  for (const Rule rule : {missing_grants,
+                          binary_log,
+                          no_gtid,
+                          read_only,
+                          relay_log_recovery,
+                          semi_sync_replicas,
+                          semi_sync_timeout,
+                          semi_sync_wait_no_replica,
+                          semi_sync_wait_point,
+                          sync_binlog,
+                          crash_safety,
+                          unflushed_master,
+                          role_in_option_file,
+                          replication_timers,
+                          slow_receiver_stop,
+                          not_receiving,
+                          events_on_replica,
+                          optional_grants,
+                          password_expiry,
+                          certificate_expiry}) {
     if (auto found = rule(server)) {
       found->instance = server.instance.key;
       points.push_back(*std::move(found));

@@ -23,6 +23,7 @@ struct JudgedServer {
   bool follows_by_markers = false;             // it has no GTIDs, and a failover would use Pseudo-GTID
   const mysql::FailoverSettings* master_settings = nullptr;
   bool has_write_term = false;  // its cluster has Durability::wait
+  SystemTime now{};
 
   [[nodiscard]] bool is_master() const noexcept { return &instance == &master; }
 };

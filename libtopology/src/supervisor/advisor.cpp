@@ -6,7 +6,10 @@
 #include "core/format.hpp"
 #include "core/pause.hpp"
 #include "policy/members.hpp"
+#include "policy/overdue_probe.hpp"
+#include "policy/readiness_action.hpp"
 #include "supervisor/last_master.hpp"
+#include "supervisor/observe/running_work.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
@@ -17,13 +20,17 @@ using namespace std::chrono_literals;
 
 namespace {
 
+bool is_stopped_replica(const MemberStatus& member) {
+  return member.state == MemberStatus::State::stopped && member.role != MemberStatus::Role::master;
+}
+
 // The operation that would bring the member back without replacing its data.
 std::optional<operations::Request> way_back(const MemberStatus& member, const InstanceKey& master) {
   using enum MemberStatus::State;
   if (member.state == writable) {
     return operations::set_read_only(member.key);
   }
-  if (member.state == stopped && member.role != MemberStatus::Role::master) {
+  if (is_stopped_replica(member)) {
     return operations::start_replica(member.key);
   }
   if (member.state != outside || !member.remedy.empty()) {
@@ -52,14 +59,40 @@ bool may_need_copy(const MemberStatus& member, const FleetView& view) {
           std::ranges::all_of(view.topology->node(*index).instance()->channels, is_about_data));
 }
 
-std::string advice_for(const operations::Request& request, const operations::Report& prediction) {
+Remedy advice_for(const operations::Request& request, const operations::Report& prediction) {
   if (prediction.end != operations::End::done) {
-    return format("{} would be refused: {}", request.operation, prediction.message);
+    return {format("{} would be refused: {}", request.operation, prediction.message)};
   }
-  return format("{}{}{}{}", client_command(request.operation, request.instance),
-                request.destination ? client_argument(request.destination->to_string(), "destination") : "",
-                request.allow.empty() ? "" : " --allow " + join(request.allow, ","),
-                request.accept_data_loss ? " --accept-data-loss" : "");
+  return make_remedy(Action{.operation = request.operation,
+                            .instance = request.instance,
+                            .destination = request.destination,
+                            .allow = request.allow,
+                            .accept_data_loss = request.accept_data_loss,
+                            .is_conditional = request.operation == "rebuild"});
+}
+
+// The probe of a silent host takes seconds to fail, and the previous one shows it as the master that it was.
+bool has_outdated_probe(const DeposedMaster& old_master, const RecoveryTools& tools, const FleetView& view) {
+  const auto index = view.topology->find(old_master.key);
+  const auto latest = tools.parts.discovery.observation(old_master.key);
+  if (!index || !latest) {
+    return false;
+  }
+  const auto& shown = *view.topology->node(*index).observation;
+  return shown.check.last_check_valid && !shown.instance->read_only &&
+         (shown.check.last_seen < old_master.rival_since || !latest->check.last_check_valid ||
+          is_overdue(*latest, tools.policy.analysis.view.poll_interval, view.now));
+}
+
+void mark_outdated(std::vector<MemberStatus>& members, const std::set<InstanceKey>& outdated) {
+  for (auto& member : members) {
+    if (member.role == MemberStatus::Role::old_master && outdated.contains(member.key)) {
+      member = {
+          .key = member.key,
+          .role = member.role,
+          .problem = member.problem.empty() ? "" : "has been replaced, and has not answered its latest probe yet"};
+    }
+  }
 }
 
 void explain_failed_rebuilds(ClusterReadiness& cluster) {
@@ -75,13 +108,13 @@ void explain_failed_rebuilds(ClusterReadiness& cluster) {
 }  // namespace
 
 asio::awaitable<Advisor::Advice> Advisor::advise(MemberStatus member, InstanceKey master) {
-  Advice advice{member.remedy};
+  Advice advice{{member.remedy, member.actions}};
   bool needs_copy = may_need_copy(member, tools_.parts.view());
   if (const auto request = way_back(member, master)) {
     const auto report = co_await operations_->predict(*request);
     advice.extra = join(report.lines, ", ");
     needs_copy = !report.lines.empty() || report.error.refusal == info(Refusal::purged_logs).name;
-    advice.remedy = needs_copy ? "" : advice_for(*request, report);
+    advice.remedy = needs_copy ? Remedy() : advice_for(*request, report);
   }
   if (!needs_copy) {
     co_return advice;
@@ -100,7 +133,8 @@ asio::awaitable<Advisor::Advice> Advisor::advise(MemberStatus member, InstanceKe
                               : tools_.policy.operations.save_directory.empty()
                                   ? "to destroy them, once you have exported what you need, run: "
                                   : "to save them to a file and replace its data, run: ";
-  advice.remedy += format("{}{}{}", advice.remedy.empty() ? "" : "; ", purpose, advice_for(rebuild, report));
+  advice.remedy =
+      make_remedy(advice.remedy, advice.remedy.text.empty() ? "" : "; ", purpose, advice_for(rebuild, report));
   co_return advice;
 }
 
@@ -113,11 +147,14 @@ asio::awaitable<void> Advisor::work(std::shared_ptr<Advisor> self) {
       continue;
     }
     const auto master = entry->members.front().key;
-    auto takeover = operations::takeover(master);
-    const auto report = co_await self->operations_->predict(std::move(takeover));
-    Answers answers{report.end == operations::End::done ? "" : report.message};
+    Answers answers;
+    if (entry->has_writer) {
+      auto takeover = operations::takeover(master);
+      const auto report = co_await self->operations_->predict(std::move(takeover));
+      answers.takeover_refusal = report.end == operations::End::done ? "" : report.message;
+    }
     for (const auto& member : entry->members) {
-      if (!member.problem.empty() && !self->is_stopped_) {
+      if (!member.problem.empty() && (entry->has_writer || is_stopped_replica(member)) && !self->is_stopped_) {
         auto advice = co_await self->advise(member, master);
         answers.members.emplace(member.key, std::move(advice));
       }
@@ -129,7 +166,7 @@ asio::awaitable<void> Advisor::work(std::shared_ptr<Advisor> self) {
   }
 }
 
-Advisor::EntryPtr Advisor::entry_for(const ClusterReadiness& cluster, Asker asker) {
+Advisor::EntryPtr Advisor::entry_for(const ClusterReadiness& cluster, const Node* writer, Asker asker) {
   constexpr std::size_t most_workers = 8;
   const auto shape = [](const MemberStatus& each) {
     return std::tie(each.key, each.role, each.state, each.semi_sync, each.source, each.remedy);
@@ -139,8 +176,10 @@ Advisor::EntryPtr Advisor::entry_for(const ClusterReadiness& cluster, Asker aske
     points.emplace_back(point.instance, point.kind);
   }
   auto& entry = entries_[cluster.cluster.id];
-  if (!entry || entry->points != points || !std::ranges::equal(entry->members, cluster.members, {}, shape, shape)) {
+  if (!entry || entry->has_writer != (writer != nullptr) || entry->points != points ||
+      !std::ranges::equal(entry->members, cluster.members, {}, shape, shape)) {
     entry = std::make_shared<Entry>(Entry{cluster.members, std::move(points)});
+    entry->has_writer = writer != nullptr;
   }
   const auto age = Clock::now() - entry->since;
   const bool is_due = asker == Asker::monitor ? age > (entry->answers ? 10min : 1min) && queue_.size() < most_workers
@@ -157,7 +196,6 @@ Advisor::EntryPtr Advisor::entry_for(const ClusterReadiness& cluster, Asker aske
 }
 
 void Advisor::fill_in(ClusterReadiness& cluster, const Answers& answers) {
-  cluster.is_takeover_checked = true;
   if (!answers.takeover_refusal.empty()) {
     cluster.takeover_blockers.push_back({ReadinessPoint::Severity::weakens,
                                          ReadinessPoint::Kind::takeover,
@@ -169,7 +207,7 @@ void Advisor::fill_in(ClusterReadiness& cluster, const Answers& answers) {
     if (advice == answers.members.end()) {
       continue;
     }
-    member.remedy = advice->second.remedy;
+    member.set_remedy(advice->second.remedy);
     if (!advice->second.extra.empty()) {
       member.state = MemberStatus::State::diverged;
       member.problem += ", and has transactions that the master lacks: " + advice->second.extra;
@@ -184,7 +222,7 @@ void Advisor::mark_rebuilds(std::vector<MemberStatus>& members) const {
       if (each.request.operation == "rebuild" && each.request.instance == member.key) {
         member.state = MemberStatus::State::rebuilding;
         member.problem = "is being rebuilt" + (each.steps.empty() ? "" : ": " + each.steps.back().message);
-        member.remedy.clear();
+        member.set_remedy({});
       }
     }
   }
@@ -194,9 +232,13 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
   const auto view = tools_.parts.view();
   const auto& topology = *view.topology;
   std::map<ClusterIndex, std::vector<InstanceKey>> old_masters;
+  std::set<InstanceKey> outdated;
   for (const auto& each : active_->deposed().all()) {
     if (const auto index = topology.find(each.successor); index && each.is_replaced) {
       old_masters[topology.node(*index).cluster].push_back(each.key);
+    }
+    if (has_outdated_probe(each, tools_, view)) {
+      outdated.insert(each.key);
     }
   }
   std::erase_if(entries_, [oldest = Clock::now() - 1h](const auto& each) { return each.second->since < oldest; });
@@ -212,11 +254,17 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
     limits.reasonable_lag = tools_.policy.analysis.settings_of(cluster).reasonable_lag.value_or(limits.reasonable_lag);
     each.members = members_of(cluster, old_masters[master.cluster], view, limits);
     mark_rebuilds(each.members);
-    if (each.members.size() > 1 && serving_master(topology, cluster) == &master &&
-        !active_->is_recovering(cluster.id) && !operations_->holds(cluster.id)) {
-      asked.emplace_back(&each, entry_for(each, asker));
+    mark_outdated(each.members, outdated);
+    const auto* const writer = serving_master(topology, cluster);
+    const bool can_start_replica =
+        master.observation->check.last_check_valid && std::ranges::any_of(each.members, is_stopped_replica);
+    if (each.members.size() > 1 && (writer != nullptr || can_start_replica) && !active_->is_recovering(cluster.id) &&
+        !operations_->holds(cluster.id)) {
+      asked.emplace_back(&each, entry_for(each, writer, asker));
     }
   }
+  add_takeovers(clusters, operations_->running());
+  co_await add_recoveries(clusters, *active_);
   const auto is_pending = [](const auto& each) { return each.second->is_pending; };
   const auto deadline = Clock::now() + (asker == Asker::monitor ? 0s : 3s);
   while (!is_stopped_ && Clock::now() < deadline && std::ranges::any_of(asked, is_pending)) {
@@ -224,6 +272,7 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
   }
   for (const auto& [cluster, entry] : asked) {
     if (entry->answers) {
+      cluster->is_takeover_checked = entry->has_writer;
       fill_in(*cluster, *entry->answers);
     }
     explain_failed_rebuilds(*cluster);
@@ -239,11 +288,16 @@ asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervis
   }
   for (auto& each : *clusters) {
     if (auto reason = active->reason_not_to_replace(each.master); !reason.empty()) {
-      each.points.insert(each.points.begin(), {ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::old_master,
-                                               each.master, std::move(reason), client_command("rejoin", each.master)});
+      each.points.insert(each.points.begin(),
+                         with_action({ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::old_master, each.master,
+                                      std::move(reason)},
+                                     {"rejoin", each.master}));
     } else if (auto left = describe_departure(each.master, *active); !left.problem.empty()) {
       for (auto& point : each.points) {
-        point.remedy = point.kind == ReadinessPoint::Kind::durability ? left.remedy : point.remedy;
+        if (point.kind == ReadinessPoint::Kind::durability) {
+          point.remedy = left.remedy;
+          point.action.reset();
+        }
       }
       each.points.insert(each.points.begin(), {ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history,
                                                each.master, std::move(left.problem), std::move(left.remedy)});

@@ -26,7 +26,7 @@ class Advisor : public std::enable_shared_from_this<Advisor> {
   Advisor(std::shared_ptr<ActiveRecoveries> active, std::shared_ptr<PlannedOperations> operations)
       : active_(std::move(active)), operations_(std::move(operations)), tools_(active_->tools()) {}
 
-  // Fills in ClusterReadiness::members and takeover_blockers.
+  // Fills in ClusterReadiness::members and takeover_blockers, and adds recoveries and takeovers to the plan.
   [[nodiscard]] boost::asio::awaitable<void> complete(std::vector<ClusterReadiness>& clusters, Asker asker);
   void forget() noexcept { entries_.clear(); }
   void stop() noexcept { is_stopped_ = true; }
@@ -35,7 +35,7 @@ class Advisor : public std::enable_shared_from_this<Advisor> {
   using Clock = std::chrono::steady_clock;
 
   struct Advice {
-    std::string remedy{};
+    Remedy remedy{};
     std::string extra{};  // the transactions that keep it outside
 
     friend bool operator==(const Advice&, const Advice&) = default;
@@ -54,10 +54,11 @@ class Advisor : public std::enable_shared_from_this<Advisor> {
     Clock::time_point since = Clock::now();  // the answers, or else the shape
     Clock::duration lifetime{};
     bool is_pending = false;
+    bool has_writer = false;  // else only stopped replicas get advice
   };
   using EntryPtr = std::shared_ptr<Entry>;
 
-  [[nodiscard]] EntryPtr entry_for(const ClusterReadiness& cluster, Asker asker);
+  [[nodiscard]] EntryPtr entry_for(const ClusterReadiness& cluster, const Node* writer, Asker asker);
   static boost::asio::awaitable<void> work(std::shared_ptr<Advisor> self);
   [[nodiscard]] boost::asio::awaitable<Advice> advise(MemberStatus member, InstanceKey master);
   void mark_rebuilds(std::vector<MemberStatus>& members) const;

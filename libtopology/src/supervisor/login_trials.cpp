@@ -26,8 +26,13 @@ asio::awaitable<Result<void>> log_in_once(mysql::ConnectOptions login) {
   if (!session) {
     co_return session.error();
   }
+  // MariaDB admits an account whose password has expired, and refuses its statements (tried on 10.11).
+  const auto results = co_await (*session)->query("DO 0", deadline);
   co_await (*session)->close(deadline);
-  co_return Result<void>();
+  if (!results) {
+    co_return results.error();
+  }
+  co_return results->failure ? Result<void>(results->failure->error) : Result<void>();
 }
 
 }  // namespace

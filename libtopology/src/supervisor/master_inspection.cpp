@@ -5,7 +5,9 @@
 
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
+#include "policy/readiness_action.hpp"
 #include "supervisor/dead_replica_sessions.hpp"
+#include "supervisor/observe/client_access.hpp"
 #include "supervisor/observe/master_notes.hpp"
 
 namespace topology::supervisor {
@@ -31,12 +33,14 @@ struct MasterInspection::Master {
     timer.expires_after(is_retired ? steady_clock::duration() : time);
     return wait_on(timer);
   }
+  Task read_writers(mysql::ServerControl& control);
   Task read_events(mysql::ServerControl& control, steady_clock::duration interval);
 
   InstanceKey key;
   ServerIdentity identity;
   asio::steady_timer timer;
   CommitWatch commits;
+  ClientAccess access;
   std::optional<std::vector<mysql::ScheduledEvent>> events;
   steady_clock::time_point next_events{};
   MasterNotes notes;
@@ -45,6 +49,20 @@ struct MasterInspection::Master {
   bool lacks_privilege = false;
   bool is_retired = false;
 };
+
+MasterInspection::Task MasterInspection::Master::read_writers(mysql::ServerControl& control) {
+  const auto deadline = steady_clock::now() + 2s;
+  const auto writers = co_await control.read_waiting_writers(deadline);
+  if (!writers) {
+    co_return;
+  }
+  const auto now = std::chrono::system_clock::now();
+  commits.take_sessions(*writers, now);
+  access.note_sessions(*writers);
+  if (commits.is_locked(now) && !commits.is_suspicious()) {
+    co_await access.read_lock_holders(control);
+  }
+}
 
 MasterInspection::Task MasterInspection::Master::read_events(mysql::ServerControl& control,
                                                              steady_clock::duration interval) {
@@ -111,6 +129,8 @@ MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> s
     const auto control = co_await mysql::ServerControl::connect(self->executor_, std::move(connect), deadline);
     if (control) {
       co_await self->inspect(*master, **control);
+    } else {
+      master->access.note_failed_login(control.error());
     }
     if (control && !self->is_stopped_ && (master->is_retired || !(*control)->is_alive())) {
       co_await master->notes.store_data_mark();
@@ -131,11 +151,9 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
     const bool was_stalled = is_stalled();
     const auto ping = tools_.parts.monitor.detector().last_seen(master.key);
     if (ping && master.commits.take_ping(*ping)) {
-      const auto deadline = steady_clock::now() + 2s;
-      const auto sessions = co_await control.read_waiting_writers(deadline);
-      if (sessions) {
-        master.commits.take_sessions(*sessions, std::chrono::system_clock::now());
-      }
+      co_await master.read_writers(control);
+    } else if (ping) {
+      master.access.note_commit();
     }
     if (!master.is_retired && was_stalled != is_stalled()) {
       on_stall_();
@@ -153,6 +171,7 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
     if (!is_suspicious) {
       co_await master.notes.read_data_mark(control, 10 * usual);
       co_await master.dead_replicas.end(control);
+      co_await master.access.read_admission(control, 5 * usual);
     }
     const auto interval = is_suspicious ? 500ms : usual;
     co_await master.pause(interval);
@@ -164,25 +183,25 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
 
 std::vector<ReadinessPoint> MasterInspection::points(const Cluster& cluster, const FleetView& view) const {
   std::vector<ReadinessPoint> points;
-  if (const auto* master = serving_master(*view.topology, cluster); master != nullptr && is_locked(master->key())) {
-    points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::locked, master->key(),
-                      "a global read lock blocks its writes",
-                      "end the backup, or KILL the session that ran FLUSH TABLES WITH READ LOCK"});
+  const auto* const serving = serving_master(*view.topology, cluster);
+  if (const auto found = serving == nullptr ? masters_.end() : masters_.find(serving->key()); found != masters_.end()) {
+    const auto& master = *found->second;
+    if (master.commits.is_locked(view.now)) {
+      points.push_back(master.access.lock_point(master.key));
+    }
+    if (auto refusal = master.access.admission_point(master.key)) {
+      points.push_back(*std::move(refusal));
+    }
   }
   const auto& root = view.topology->node(cluster.root);
   if (const auto& process = view.note_on(root.key()).unflushed_process;
       process && view.record_of(cluster.id).has_term() && root.observation->check.last_check_valid &&
       root.instance()->read_only && !is_same_start(*process, root.instance()->started)) {
-    points.push_back({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, root.key(),
-                      "it did not flush each commit before its restart, and may lack acknowledged commits",
-                      client_command("force-master-failover", root.key())});
+    points.push_back(with_action({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, root.key(),
+                                  "it did not flush each commit before its restart, and may lack acknowledged commits"},
+                                 {"force-master-failover", root.key()}));
   }
   return points;
-}
-
-bool MasterInspection::is_locked(const InstanceKey& master) const {
-  const auto found = masters_.find(master);
-  return found != masters_.end() && found->second->commits.is_locked(std::chrono::system_clock::now());
 }
 
 std::unordered_map<InstanceKey, CommitStall> MasterInspection::commit_stalls() const {

@@ -1,4 +1,4 @@
-// Reads of each writable master what pings and probes do not: waiting commits and scheduled events.
+// Reads of each writable master what pings and probes do not: waiting commits, blocked clients and scheduled events.
 #pragma once
 
 #include "discovery/turnstile.hpp"
@@ -22,8 +22,6 @@ class MasterInspection : public std::enable_shared_from_this<MasterInspection> {
   [[nodiscard]] std::unordered_map<InstanceKey, CommitStall> commit_stalls() const;
   // What it has found out about the cluster's master.
   [[nodiscard]] std::vector<ReadinessPoint> points(const Cluster& cluster, const FleetView& view) const;
-  // See CommitWatch::is_locked().
-  [[nodiscard]] bool is_locked(const InstanceKey& master) const;
   // The events that run on the master. Null until they have been read, and without the privilege.
   [[nodiscard]] const std::vector<mysql::ScheduledEvent>* events_of(const InstanceKey& master) const;
   // After they were changed: events_of() is null until they have been read again.

@@ -16,6 +16,7 @@
 #include "policy/own_settings.hpp"
 #include "policy/readiness.hpp"
 #include "policy/readiness_log.hpp"
+#include "policy/readiness_pending.hpp"
 #include "policy/recovery_history.hpp"
 #include "supervisor/server_settings.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -136,6 +137,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   steady_clock::time_point next_check_ = steady_clock::time_point::max();
   std::set<InstanceKey> refusing_;  // at the last look
   ReadinessLog log_;
+  PendingPoints pending_;
   std::weak_ptr<const Topology> last_topology_;
   bool stopped_ = false;
 };
@@ -236,7 +238,8 @@ std::vector<InstanceKey> ReadinessService::Impl::servers_to_read(const Picture& 
     std::erase_if(servers, [&](const InstanceKey& server) {
       const auto read = read_at_.find(server);
       const bool is_old = read != read_at_.end() && steady_clock::now() > read->second + retry_interval;
-      return settings_.contains(server) && !(is_old && may_be_locked(*picture.topology, server));
+      const auto known = settings_.find(server);
+      return known != settings_.end() && !(is_old && (!known->second || may_be_locked(*picture.topology, server)));
     });
   }
   return servers;
@@ -289,7 +292,11 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(
       read_at_[server] = steady_clock::now();
     }
   }
-  co_return judge(picture, *decisions);
+  auto clusters = judge(picture, *decisions);
+  for (auto& cluster : clusters) {
+    pending_.apply(cluster, steady_clock::now());
+  }
+  co_return clusters;
 }
 
 std::vector<ClusterReadiness> ReadinessService::Impl::judge(const Picture& picture, const Decisions& decisions) const {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "control/control_statements.hpp"
+#include "control/expiries.hpp"
 #include "core/pause.hpp"
 #include "engine/log_scan.hpp"
 #include "topology/mysql/server_control.hpp"
@@ -114,6 +115,8 @@ asio::awaitable<Result<mysql::FailoverSettings>> read_one(std::shared_ptr<Round>
   }
   if (settings) {
     settings->locked_at = co_await find_locked_appliers(**connected, round->options.statement_timeout);
+    const auto limit = steady_clock::now() + round->options.statement_timeout;
+    settings->expiries = co_await mysql::read_expiries(**connected, limit);
   }
   co_return settings;
 }

@@ -219,6 +219,7 @@ Reply table_denied(const Call& /*call*/) {
 
 constexpr auto queries = std::to_array<Rule>({
     {"SELECT @@GLOBAL.rpl_semi_sync_", " AS PERSISTED", no_rows},
+    {"SELECT @@GLOBAL.", "offline_mode", [](const Call&) { return one_value("0"); }},
     {"SELECT @@GLOBAL.", "", select_variables},
     {"SHOW GLOBAL STATUS WHERE Variable_name IN", "", show_variables<status_variable>},
     {"SHOW GLOBAL VARIABLES WHERE Variable_name IN", "", show_variables<variable>},
@@ -263,6 +264,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"XA ", "", no_rows},
     {"SHOW PROCESSLIST", "", no_rows},
     {"SHOW GLOBAL STATUS", "Threads_connected", no_rows},
+    {"SHOW GLOBAL STATUS", "Ssl_server_not_", no_rows},
     {"SHOW CREATE USER", "", no_rows},
     {"SELECT IF(@@GLOBAL.require_secure_transport", "", no_rows},
     {"DO 0", "", no_rows},

@@ -7,6 +7,7 @@
 
 #include "catch.hpp"
 #include "fleet.hpp"
+#include "policy/readiness_pending.hpp"
 #include "settings/recovery_policies.hpp"
 
 namespace topology::supervisor {
@@ -111,6 +112,34 @@ void check(const std::vector<Case>& cases) {
 }
 
 }  // namespace
+
+TEST_CASE("A server that has not been probed is excused for a while only") {
+  World world;
+  world.fleet.check("db3") = {};
+  PendingPoints pending;
+  const auto is_excused_at = [&](std::chrono::seconds time) {
+    auto cluster = world.readiness();
+    pending.apply(cluster, PendingPoints::TimePoint(time));
+    return std::ranges::any_of(cluster.points, &ReadinessPoint::is_pending);
+  };
+  CHECK(is_excused_at(100s));
+  CHECK(is_excused_at(109s));
+  CHECK_FALSE(is_excused_at(110s));
+  CHECK_FALSE(is_excused_at(111s));
+}
+
+TEST_CASE("A server's certificate is named in its last 30 days, or the last quarter of a short life") {
+  const auto summary_with = [](int age, int left) {
+    World world;
+    const auto today = std::chrono::floor<std::chrono::seconds>(topology_test::now);
+    world.said_by("db3").expiries.certificate = {today - std::chrono::days(age), today + std::chrono::days(left)};
+    return summary(world.readiness());
+  };
+  CHECK(summary_with(300, 31) == "ready db2");
+  CHECK(summary_with(300, 29) == "ready db2; weakens certificate-expiry db3");
+  CHECK(summary_with(4, 3) == "ready db2");
+  CHECK(summary_with(6, 1) == "ready db2; weakens certificate-expiry db3");
+}
 
 TEST_CASE("What people have decided keeps a cluster from failing over") {
   check({

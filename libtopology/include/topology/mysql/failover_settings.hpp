@@ -1,6 +1,7 @@
 // Settings of one server that decide how a failover of its cluster ends, beside those that every probe measures.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -17,6 +18,28 @@ struct OptionalGrant {
   std::string gain;       // for people
 
   friend bool operator==(const OptionalGrant&, const OptionalGrant&) = default;
+};
+
+// Of a certificate or a password.
+struct Validity {
+  std::chrono::sys_seconds from{};
+  std::chrono::sys_seconds until{};
+
+  // Within 30 days. A short-lived one is usually renewed automatically, so only its last quarter counts.
+  [[nodiscard]] bool ends_soon(std::chrono::system_clock::time_point now) const {
+    return until - std::chrono::floor<std::chrono::seconds>(now) <
+           std::min<std::chrono::seconds>(std::chrono::days(30), (until - from) / 4);
+  }
+  friend bool operator==(const Validity&, const Validity&) = default;
+};
+
+// What will stop working on a server unless it is renewed.
+struct Expiries {
+  std::optional<Validity> certificate{};
+  std::chrono::days password_lifetime{0};  // of the account that asked; 0 is unlimited
+  std::optional<Validity> password{};      // if the account may read when it was changed
+
+  friend bool operator==(const Expiries&, const Expiries&) = default;
 };
 
 // A plain value. Nothing stands for what the server does not tell.
@@ -44,6 +67,7 @@ struct FailoverSettings {
   bool lacks_markers = false;                  // its log was searched for a Pseudo-GTID marker without result
   std::vector<BinlogCoordinates> locked_at{};  // where its applier has waited for a lock for a second
   bool starts_as_semi_sync_replica = false;    // by its option file; false also if a statement has hidden that
+  Expiries expiries{};
 
   friend bool operator==(const FailoverSettings&, const FailoverSettings&) = default;
 };

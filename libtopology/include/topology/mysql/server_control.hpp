@@ -39,8 +39,11 @@ struct WaitingCommit {
 };
 
 struct WaitingWriters {
+  enum class Lock { row, table, global };  // a metadata lock counts as that of a table
   std::vector<WaitingCommit> commits{};
   bool are_locked_out = false;  // a client's change of rows, or its commit, waits for a global read lock
+  std::optional<Lock> lock{};   // the widest lock of any kind that such a statement waits for
+  std::size_t sessions = 0;     // all of the server
 };
 
 // Questions that are sent behind another call, in the same round trip. If the next calls of read_log_position(),

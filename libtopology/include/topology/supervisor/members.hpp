@@ -6,8 +6,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "topology/instance_key.hpp"
+#include "topology/remedy.hpp"
 
 namespace topology::supervisor {
 
@@ -38,8 +40,14 @@ struct MemberStatus {
   SemiSync semi_sync = SemiSync::off;  // the role that is in effect
   std::optional<InstanceKey> source{};
   std::optional<std::chrono::seconds> lag{};
-  std::string problem{};  // follows the server's name; "" if the state is intended
-  std::string remedy{};   // a complete command in it has passed its dry run
+  std::string problem{};          // follows the server's name; "" if the state is intended
+  std::string remedy{};           // a complete command in it has passed its dry run
+  std::vector<Action> actions{};  // that the remedy names
+
+  void set_remedy(Remedy value) {
+    remedy = std::move(value.text);
+    actions = std::move(value.actions);
+  }
 };
 
 // In the order of the enumerators.

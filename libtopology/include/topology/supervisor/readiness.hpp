@@ -52,6 +52,19 @@ struct ServerSetting {
   friend bool operator==(const ServerSetting&, const ServerSetting&) = default;
 };
 
+// An operator's decision that postpones automatic work.
+struct Hold {
+  enum class Kind { global_switch, pause, downtime, maintenance, drain };
+  Kind kind = Kind::pause;
+  std::string reason{};  // "db2:3306 is downtimed by dba: restore"
+  Action release{};      // the command that ends it
+
+  friend bool operator==(const Hold&, const Hold&) = default;
+};
+
+// "global-switch", "pause" …
+[[nodiscard]] std::string_view to_string(Hold::Kind kind) noexcept;
+
 // One thing that is in the way of a failover, or that spoils it.
 struct ReadinessPoint {
   enum class Severity {
@@ -112,6 +125,11 @@ struct ReadinessPoint {
     accounts,             // its servers have different ones, or accept only the previous one
     durability_setting,   // Durability::wait: a setting of the server can lose acknowledged commits
     option_file,          // Durability::wait: the server acknowledges after a restart, before it is on record
+    lock_wait,            // the master's writers wait for a table or row lock, and nothing commits
+    connection_limit,     // the master admits no new client, but its sessions commit
+    connections_refused,  // it admits no client, and nothing commits
+    password_expiry,      // of the topology account
+    certificate_expiry,   // of the server
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
@@ -120,6 +138,8 @@ struct ReadinessPoint {
   std::string remedy{};                    // what to do; "" when there is nothing
   std::optional<ServerSetting> setting{};  // that the remedy asks for
   std::optional<Action> action{};          // likewise
+  std::optional<Hold> hold{};              // if the point is an operator's decision
+  bool is_pending = false;                 // it rests on a fact that the leader is about to gather
 
   friend bool operator==(const ReadinessPoint&, const ReadinessPoint&) = default;
 };
@@ -133,16 +153,6 @@ struct ReadinessPoint {
 // People have decided so, or the cluster is meant to be what it is: no fault of a setting.
 [[nodiscard]] bool is_intended(ReadinessPoint::Kind kind) noexcept;
 
-// An operator's decision that postpones automatic work.
-struct Hold {
-  enum class Kind { global_switch, pause, downtime, maintenance, drain };
-  Kind kind = Kind::pause;
-  std::string reason{};  // "db2:3306 is downtimed by dba: restore"
-  Action release{};      // the command that ends it
-
-  friend bool operator==(const Hold&, const Hold&) = default;
-};
-
 // Something that orchestrator does in a cluster without being asked.
 struct PlannedAction {
   enum class Stage { running, due, held, failed };  // a failed one is retried
@@ -150,10 +160,14 @@ struct PlannedAction {
   std::optional<ReadinessPoint::Kind> cause{};  // the point of the same server that it ends; else the member's problem
   Stage stage = Stage::due;
   std::optional<Hold> hold{};
-  std::string error{};  // of the last attempt
+  std::string error{};     // of the last attempt
+  std::string progress{};  // the running steps of a recovery or takeover
 
   friend bool operator==(const PlannedAction&, const PlannedAction&) = default;
 };
+
+// "running", "due", "held", "failed".
+[[nodiscard]] std::string_view to_string(PlannedAction::Stage stage) noexcept;
 
 struct ClusterReadiness {
   ClusterInfo cluster{};
