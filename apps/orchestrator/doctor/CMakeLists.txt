@@ -14,4 +14,4 @@ orchestrator_configure_target(orchestrator_doctor)
 target_include_directories(orchestrator_doctor PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(orchestrator_doctor
   PUBLIC orchestrator_configuration
-  PRIVATE orchestrator::control orchestrator_group orchestrator_http orchestrator_logging orchestrator_server orchestrator_state Boost::json OpenSSL::Crypto fmt::fmt)
+  PRIVATE orchestrator::control orchestrator_group orchestrator_http orchestrator_logging orchestrator_server orchestrator_state Boost::json fmt::fmt)

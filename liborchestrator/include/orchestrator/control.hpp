@@ -5,6 +5,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <chrono>
+#include <concepts>
 #include <exception>
 #include <memory>
 #include <optional>
@@ -89,6 +90,15 @@ class Control {
   Pending<topology::operations::Report> run(const topology::operations::Request& request);
   // The same on a model; changes nothing.
   Pending<topology::operations::Report> dry_run(const topology::operations::Request& request);
+  // The same for an action of ClusterHealth. One that changes no server, such as resume or forget, has nothing to check
+  // in a dry run. An acknowledgement needs a comment, and is an invalid_argument. They are templates so that a braced
+  // list still means a Request.
+  Pending<topology::operations::Report> run(const std::same_as<topology::Action> auto& action) {
+    return act(action, ActionMode::run);
+  }
+  Pending<topology::operations::Report> dry_run(const std::same_as<topology::Action> auto& action) {
+    return act(action, ActionMode::dry_run);
+  }
   // A takeover from the cluster's current master. Errors: those of run(); not_found from a leader of release 0.4.
   Pending<topology::operations::Report> switchover(std::string_view cluster, const SwitchoverOptions& options = {});
   // The operations and drains that have not ended, with their steps so far. Each request has only its operation,
@@ -133,6 +143,8 @@ class Control {
 
   // Any node answers if there is no leader.
   Pending<GroupSummary> group();
+  // GroupSummary::problems; also of a node without RaftEnabled.
+  Pending<std::vector<GroupSummary::Problem>> node_problems();
   // Members are named by their Raft address. A node joins by itself; add_member() fails unless it has done so.
   Pending<void> add_member(std::string_view address);
   Pending<void> remove_member(std::string_view address);
@@ -180,6 +192,8 @@ class Control {
 
  private:
   friend class client::Exchange;
+  enum class ActionMode { dry_run, run };
+  Pending<topology::operations::Report> act(const topology::Action& action, ActionMode mode);
   // Takes the request to the leader. Must not block, unless every caller uses blocking().
   virtual void send(std::shared_ptr<client::Exchange> exchange) = 0;
 };

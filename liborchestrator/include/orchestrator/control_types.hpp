@@ -62,7 +62,9 @@ struct ReadinessSummary {
     std::optional<topology::InstanceKey> instance{};
     std::string problem{};
     std::string remedy{};
-    bool is_intended = false;  // by an operator, such as a downtime
+    bool is_intended = false;                  // by an operator, such as a downtime
+    std::optional<topology::Action> action{};  // that the remedy names
+    std::optional<ClusterHealth::Hold> hold{};
   };
   topology::ClusterInfo cluster{};
   bool is_ready = false;  // the master would be replaced automatically

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "topology/cluster_info.hpp"
+#include "topology/remedy.hpp"
 #include "topology/supervisor/members.hpp"
 
 namespace orchestrator {
@@ -17,7 +18,27 @@ struct ClusterHealth {
   enum class Level { ok, notice, warning, critical };
   enum class Answer { unknown, yes, no, not_applicable };
 
-  // Aspects and codes are texts, since a group of a later release may have more of them.
+  // Kinds, stages, aspects and codes are texts, since a group of a later release may have more of them.
+
+  // An operator's decision that postpones automatic work.
+  struct Hold {
+    std::string kind{};  // "global-switch", "pause", "downtime", "maintenance" or "drain"
+    std::string reason{};
+    topology::Action release{};  // ends it
+
+    friend bool operator==(const Hold&, const Hold&) = default;
+  };
+
+  // Something that orchestrator is doing, or is going to do.
+  struct Work {
+    topology::Action action{};
+    std::string stage{};  // "running", "due", "held" or "failed"
+    std::optional<Hold> hold{};
+    std::string description{};  // for people, with the running step or the error
+
+    friend bool operator==(const Work&, const Work&) = default;
+  };
+
   struct Problem {
     Level level = Level::warning;
     std::string aspect{};  // "writes", "endpoints", "replication" …
@@ -25,6 +46,12 @@ struct ClusterHealth {
     std::optional<topology::InstanceKey> instance{};
     std::string problem{};
     std::string remedy{};
+    // A leader of an earlier release leaves the rest empty.
+    std::vector<topology::Action> actions{};  // that the remedy names; see Control::dry_run()
+    std::optional<Hold> hold{};               // that this problem reports, or that postpones `work`
+    std::optional<Work> work{};               // that would end it
+    std::optional<topology::supervisor::MemberStatus::State> member_state{};  // with the codes "instance" and "drained"
+    std::optional<std::size_t> cause{};  // of a consequence: an index in `problems`; that problem has no cause
   };
 
   topology::ClusterInfo cluster{};  // without its id
@@ -42,6 +69,7 @@ struct ClusterHealth {
   std::vector<std::string> origins{};                         // for people: what is set for this cluster, and where
   std::string summary{};                                      // the level and the answers in one line
   std::string protection{};                                   // "none", "active", "suspended", "lost" or "acknowledged"
+  std::vector<Work> plan{};                                   // the most urgent first
 };
 
 // In the order of the enumerators.

@@ -63,6 +63,13 @@ std::string forwarding_remedy(const MemberStatus& member, std::string_view error
   return fmt::format(fmt::runtime(remedy), member.address, member.uri);
 }
 
+void check_certificates(const std::string& title, const std::string& address, const std::string& expiring,
+                        GroupReport& report) {
+  if (expiring.empty()) return;
+  report.findings.push_back({Kind::certificate_expiry, Severity::warning, address,
+                             fmt::format("on {}, {}", title, expiring), "renew it; new connections take the new file"});
+}
+
 class Examination {
  public:
   explicit Examination(const GroupStatus& group) : group_(group) {
@@ -80,6 +87,7 @@ class Examination {
       check_listed(member);
       check_space(member);
       check_agreement(member);
+      check_certificates(title_of(member), member.address, member.expiring_certificates, report_);
     }
     check_configured_nodes();
     std::ranges::stable_sort(report_.findings, std::greater(), &GroupFinding::severity);
@@ -245,6 +253,8 @@ std::string_view to_string(Kind kind) noexcept {
       return "other-settings";
     case Kind::login_refused:
       return "login-refused";
+    case Kind::certificate_expiry:
+      return "certificate-expiry";
     case Kind::low_space:
       return "low-space";
     case Kind::not_a_member:
@@ -258,7 +268,9 @@ std::string_view to_string(Severity severity) noexcept {
 }
 
 GroupReport examine_group(const GroupStatus& group) {
-  return group.name.empty() ? GroupReport{} : Examination(group).run();
+  auto report = group.name.empty() ? GroupReport{} : Examination(group).run();
+  check_certificates("this node", "", group.expiring_certificates, report);
+  return report;
 }
 
 }  // namespace orchestrator::api

@@ -24,6 +24,7 @@ struct GroupFinding {
     low_space,       // a member has no room for its log
     other_settings,  // a voter would act differently as the leader
     login_refused,   // a database server refuses a voter
+    certificate_expiry,
   };
   enum class Severity { warning, error };
 
@@ -35,9 +36,10 @@ struct GroupFinding {
 };
 
 inline constexpr std::array group_finding_kinds{
-    GroupFinding::Kind::no_leader,  GroupFinding::Kind::second_group,   GroupFinding::Kind::silent_member,
-    GroupFinding::Kind::forwarding, GroupFinding::Kind::unlisted_voter, GroupFinding::Kind::not_a_member,
-    GroupFinding::Kind::low_space,  GroupFinding::Kind::other_settings, GroupFinding::Kind::login_refused};
+    GroupFinding::Kind::no_leader,         GroupFinding::Kind::second_group,   GroupFinding::Kind::silent_member,
+    GroupFinding::Kind::forwarding,        GroupFinding::Kind::unlisted_voter, GroupFinding::Kind::not_a_member,
+    GroupFinding::Kind::low_space,         GroupFinding::Kind::other_settings, GroupFinding::Kind::login_refused,
+    GroupFinding::Kind::certificate_expiry};
 
 [[nodiscard]] std::string_view to_string(GroupFinding::Kind kind) noexcept;          // "no-leader" …
 [[nodiscard]] std::string_view to_string(GroupFinding::Severity severity) noexcept;  // "warning", "error"
@@ -49,7 +51,7 @@ struct GroupReport {
   std::vector<GroupFinding> findings{};  // errors first
 };
 
-// Pure. Empty for a server without RaftEnabled.
+// Pure. Of a server without RaftEnabled, only the certificates are reported.
 [[nodiscard]] GroupReport examine_group(const GroupStatus& group);
 
 }  // namespace orchestrator::api

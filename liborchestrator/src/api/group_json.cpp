@@ -32,6 +32,7 @@ void write_members(JsonWriter& out, const GroupStatus& group) {
     out.key("URI").text(member.uri).key("HTTPError").text(member.http_error);
     if (member.is_low_on_space) out.key("IsLowOnSpace").boolean(true);
     if (!member.other_settings.empty()) out.key("OtherSettings").text(member.other_settings);
+    if (!member.expiring_certificates.empty()) out.key("ExpiringCertificates").text(member.expiring_certificates);
     if (!member.login_error.empty()) {
       out.key("LoginError").text(member.login_error).key("HasPreviousLogin").boolean(member.has_previous_login);
     }
@@ -72,6 +73,7 @@ MemberStatus member_from(const json::value& entry) {
   member.other_settings = text_field(entry, "OtherSettings");
   member.login_error = text_field(entry, "LoginError");
   member.has_previous_login = field(entry, "HasPreviousLogin") == true;
+  member.expiring_certificates = text_field(entry, "ExpiringCertificates");
   member.uri = text_field(entry, "URI");
   member.http_error = text_field(entry, "HTTPError");
   return member;

@@ -44,6 +44,7 @@ struct MemberStatus {
   std::string login_error{};        // of a database server that refuses it
   bool has_previous_login = false;  // which that server accepts
   bool is_earlier_release = false;
+  std::string expiring_certificates{};  // see describe_expiring()
 };
 
 // A node at a configured address that belongs to another group.
@@ -74,6 +75,8 @@ struct GroupStatus {
   bool has_leader_view = false;
   std::vector<std::string> configured_nodes{};  // RaftNodes
   std::vector<ForeignNode> foreign_nodes{};
+
+  std::string expiring_certificates{};  // of a server without RaftEnabled
 };
 
 [[nodiscard]] std::string_view to_string(GroupRole role) noexcept;  // "Leader" …

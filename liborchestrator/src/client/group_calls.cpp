@@ -55,6 +55,13 @@ Control::Pending<GroupSummary> Control::group() {
   return perform<GroupSummary>(*this, request);
 }
 
+Control::Pending<std::vector<GroupSummary::Problem>> Control::node_problems() {
+  auto request = reading("group/report");
+  request.form = ControlRequest::Form::object;
+  request.needs_leader = false;
+  return perform<std::vector<GroupSummary::Problem>>(*this, request);
+}
+
 Control::Pending<void> Control::add_member(std::string_view address) {
   return perform<void>(*this, member_action(address, "add"));
 }

@@ -6,6 +6,14 @@ namespace orchestrator::client {
 
 namespace json = boost::json;
 
+void decode(const json::value& from, std::vector<GroupSummary::Problem>& problems) {
+  const auto problem_from = [](const json::value& each) {
+    return GroupSummary::Problem{text_at(each, "Severity"), text_at(each, "Kind"), text_at(each, "Address"),
+                                 text_at(each, "Message"), text_at(each, "Remedy")};
+  };
+  problems = list_at(from, "Findings", problem_from);
+}
+
 void decode(const json::value& from, GroupSummary& summary) {
   const auto member_from = [](const json::value& each) {
     const auto& heard = field(each, "IsHeard");
@@ -13,19 +21,15 @@ void decode(const json::value& from, GroupSummary& summary) {
                                 text_at(each, "Role"),
                                 heard.is_bool() ? std::optional(heard.get_bool()) : std::nullopt};
   };
-  const auto problem_from = [](const json::value& each) {
-    return GroupSummary::Problem{text_at(each, "Severity"), text_at(each, "Kind"), text_at(each, "Address"),
-                                 text_at(each, "Message"), text_at(each, "Remedy")};
-  };
   summary = {.leader = std::string(from.at("Leader").as_string()),
              .summary = text_at(from, "Summary"),
              .failure_tolerance = number_at<unsigned>(from, "FailureTolerance"),
              .members = list_at(from, "Members", member_from),
-             .problems = list_at(from, "Findings", problem_from),
              .has_member_list = !field(from, "Members").is_null(),
              .voters = texts_at(from, "Peers"),
              .leader_url = text_at(from, "LeaderURI"),
              .own_state = text_at(from, "State")};
+  decode(from, summary.problems);
 }
 
 void decode(const json::value& from, StoreSummary& store) {

@@ -142,15 +142,11 @@ void decode(const json::value& from, FindingSummary& finding) {
 }
 
 void decode(const json::value& from, ReadinessSummary& readiness) {
-  const auto point_from = [](const json::value& point) {
-    return ReadinessSummary::Point{text_at(point, "Severity"), text_at(point, "Kind"),   key_at(point, "Key"),
-                                   text_at(point, "Problem"),  text_at(point, "Remedy"), flag_at(point, "IsIntended")};
-  };
   readiness = {.cluster = cluster_from(from.at("Cluster")),
                .is_ready = flag_at(from, "IsReady"),
                .master = key_at(from, "MasterKey"),
-               .successor = key_at(from, "SuccessorKey"),
-               .points = list_at(from, "Points", point_from)};
+               .successor = key_at(from, "SuccessorKey")};
+  decode(field(from, "Points"), readiness.points);
   if (field(from, "Health").is_object()) decode(from, readiness.health.emplace());
 }
 

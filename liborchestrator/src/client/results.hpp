@@ -22,6 +22,7 @@ void decode(const boost::json::value& from, ClusterExplanation::Blocker& blocker
 void decode(const boost::json::value& from, AnnotationSummary& annotation);
 void decode(const boost::json::value& from, FindingSummary& finding);
 void decode(const boost::json::value& from, ReadinessSummary& readiness);
+void decode(const boost::json::value& from, ReadinessSummary::Point& point);
 void decode(const boost::json::value& from, topology::supervisor::WhatIf& prediction);
 void decode(const boost::json::value& from, RecoverySummary& recovery);
 void decode(const boost::json::value& from, RecoverResult& result);
@@ -35,6 +36,7 @@ void decode(const boost::json::value& from, RecoveryDetails::Step& step);
 void decode(const boost::json::value& from, RecoveryDetails& recovery);
 void decode(const boost::json::value& from, ClusterExplanation& explanation);
 void decode(const boost::json::value& from, GroupSummary& summary);
+void decode(const boost::json::value& from, std::vector<GroupSummary::Problem>& problems);
 void decode(const boost::json::value& from, StoreSummary& store);
 void decode(const boost::json::value& from, ProxySummary& proxy);
 void decode(const boost::json::value& from, AuditSummary& entry);

@@ -3,6 +3,7 @@
 add_library(orchestrator_configuration STATIC
   address.cpp
   advice.cpp
+  certificate_files.cpp
   codec.cpp
   credentials.cpp
   diagnostic.cpp
@@ -28,4 +29,4 @@ add_library(orchestrator_configuration STATIC
   text_file.cpp)
 orchestrator_configure_part(orchestrator_configuration)
 target_link_libraries(orchestrator_configuration PUBLIC orchestrator_shared Boost::headers orchestrator::net topology::core
-  PRIVATE Boost::json fmt::fmt re2::re2)
+  PRIVATE Boost::json OpenSSL::Crypto fmt::fmt re2::re2)

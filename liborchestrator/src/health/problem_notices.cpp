@@ -43,9 +43,16 @@ void describe(ProblemNotice& notice, const std::vector<HealthProblem>& problems,
     const auto instance = each.instance.is_valid() ? each.instance.to_string() : "";
     notice.text +=
         "\n" + topology::log_text(fmt::format("{}{}{}{}{}", instance, instance.empty() ? "" : ": ", each.problem,
-                                              each.remedy.empty() ? "" : "; remedy: ", each.remedy));
+                                              each.remedy.text.empty() ? "" : "; remedy: ", each.remedy.text));
+    notice.text += each.work ? topology::log_text("; " + describe_work(*each.work)) : "";
     out.begin_object().key("code").text(each.code).key("level").text(level_name(each.severity));
-    out.key("instance").text(instance).key("problem").text(each.problem).key("remedy").text(each.remedy).end_object();
+    out.key("instance")
+        .text(instance)
+        .key("problem")
+        .text(each.problem)
+        .key("remedy")
+        .text(each.remedy.text)
+        .end_object();
   }
   notice.json = out.end_array().key("text").text(notice.text).end_object().take();
 }

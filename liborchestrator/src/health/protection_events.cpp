@@ -17,7 +17,7 @@ ProtectionEvent change_of_protection(const HealthVerdict& verdict) {
     event.type = "protection-" + std::string(name_of(verdict.protection));
     event.message =
         topology::log_text((verdict.protection == Protection::lost ? "" : "automatic failover is suspended: ") +
-                           cause->problem + (cause->remedy.empty() ? "" : " (" + cause->remedy + ")"));
+                           cause->problem + (cause->remedy.text.empty() ? "" : " (" + cause->remedy.text + ")"));
   }
   return event;
 }

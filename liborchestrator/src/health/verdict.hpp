@@ -27,7 +27,15 @@ struct HealthProblem {
   std::string code{};                // an analysis code, the kind of a readiness point, or a word like those
   topology::InstanceKey instance{};  // empty if it concerns the whole cluster
   std::string problem{};
-  std::string remedy{};
+  topology::Remedy remedy{};
+  // As in ClusterHealth::Problem:
+  std::optional<topology::supervisor::Hold> hold{};
+  std::optional<topology::supervisor::PlannedAction> work{};
+  std::optional<topology::supervisor::MemberStatus::State> member_state{};
+  std::optional<std::size_t> cause{};
+  // What it was made from:
+  std::optional<topology::supervisor::ReadinessPoint::Kind> point{};
+  std::optional<topology::AnalysisCode> analysis{};
 };
 
 struct HealthVerdict {
@@ -78,6 +86,8 @@ struct HealthFacts {
 [[nodiscard]] std::string_view level_name(topology::Severity level);
 // What the death of the master could lose.
 [[nodiscard]] std::string_view possible_loss(HealthVerdict::Durability durability);
+// "the rejoin of db1:3306 is held: …"
+[[nodiscard]] std::string describe_work(const topology::supervisor::PlannedAction& work);
 // The level and the five answers in one line.
 [[nodiscard]] std::string summary_of(const HealthVerdict& verdict);
 

@@ -1,7 +1,48 @@
 // The words for the parts of a health verdict.
+#include <algorithm>
+#include <array>
+
 #include "health/verdict.hpp"
 
 namespace orchestrator::api {
+namespace {
+
+std::string title_of_work(const topology::supervisor::PlannedAction& work) {
+  using Noun = std::pair<std::string_view, std::string_view>;
+  constexpr auto nouns = std::to_array<Noun>({{"recover", "recovery"},
+                                              {"relocate", "move"},
+                                              {"set-read-only", "fencing"},
+                                              {"graceful-master-takeover", "switchover"},
+                                              {"graceful-master-takeover-auto", "switchover"}});
+  const auto& action = work.action;
+  const auto* const found = std::ranges::find(nouns, action.operation, &Noun::first);
+  const auto noun = found != nouns.end()                          ? std::string(found->second)
+                    : action.operation == "repair" && !work.cause ? "reconnection"
+                                                                  : action.operation;
+  return "the " + noun + " of " + action.instance.to_string() +
+         (action.destination ? " to " + action.destination->to_string() : "") +
+         (work.cause ? " (" + std::string(to_string(*work.cause)) + ")" : "");
+}
+
+}  // namespace
+
+std::string describe_work(const topology::supervisor::PlannedAction& work) {
+  using Stage = topology::supervisor::PlannedAction::Stage;
+  const auto sentence = [&](const char* verb, const std::string& detail) {
+    return title_of_work(work) + verb + (detail.empty() ? "" : ": " + detail);
+  };
+  switch (work.stage) {
+    case Stage::running:
+      return sentence(" is running", work.progress);
+    case Stage::due:
+      return sentence(" will start automatically", "");
+    case Stage::held:
+      return sentence(" is held", work.hold ? work.hold->reason : "");
+    case Stage::failed:
+      return sentence(" has failed", work.error);
+  }
+  return "";
+}
 
 std::string_view name_of(Protection protection) {
   switch (protection) {

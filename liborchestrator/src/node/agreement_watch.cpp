@@ -54,6 +54,7 @@ void AgreementWatch::add_routes(api::RouteTable routes) {
 std::string AgreementWatch::own_report() const {
   boost::json::object report;
   report["Settings"] = boost::json::value_from(own_settings_);
+  report["ExpiringCertificates"] = parts_.health.expiring_certificates();
   report["Ports"] = port_names(parts_.configuration.ports.get());
   for (const auto& refused : parts_.monitor.refused_logins()) {
     report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
@@ -79,6 +80,7 @@ void AgreementWatch::take_report(const std::string& member, std::string_view rep
   const auto error = text_in(document, "/LoginError");
   status.login_error = error.value_or(text_in(document, "/NewLoginError").value_or(""));
   status.has_previous_login = !error;
+  status.expiring_certificates = text_in(document, "/ExpiringCertificates").value_or("");
 }
 
 asio::awaitable<void> AgreementWatch::compare() {

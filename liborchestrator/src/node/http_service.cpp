@@ -134,6 +134,7 @@ http::Result<void> HttpService::start() {
   recovery_watch_.start(services_);
   problem_watch_.start(services_);
   graphite_.start();
+  certificates_.start();
   if (configuration.raft.enabled) {
     group_watch_.start();
     fitness_.start();
@@ -242,6 +243,7 @@ asio::awaitable<void> HttpService::stop() {
   group_watch_.stop();
   fitness_.stop();
   agreement_.stop();
+  certificates_.stop();
   recovery_watch_.stop();
   problem_watch_.stop();
   graphite_.stop();

@@ -75,6 +75,7 @@ const api::MemberStatus* member_named(const api::GroupStatus& group, const std::
 void adopt_agreement(api::MemberStatus& member, const api::MemberStatus& seen) {
   member.other_settings = seen.other_settings;
   member.login_error = seen.login_error;
+  member.expiring_certificates = seen.expiring_certificates;
   member.has_previous_login = seen.has_previous_login;
   member.is_earlier_release = seen.is_earlier_release;
 }
@@ -137,6 +138,8 @@ api::GroupStatus NodeHealth::group_status() const {
   }
   if (configuration_.raft.enabled) {
     add_contacts(known);
+  } else {
+    known.expiring_certificates = expiring_certificates_;
   }
   return known;
 }

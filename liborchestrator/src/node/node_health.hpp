@@ -44,6 +44,9 @@ class NodeHealth {
   void forget_contact(const std::string& member) { contacts_.erase(member); }
   // What AgreementWatch has found out, by the member's name.
   void set_agreement(std::map<std::string, api::MemberStatus> members) { agreement_ = std::move(members); }
+  // See describe_expiring().
+  void set_expiring_certificates(std::string text) { expiring_certificates_ = std::move(text); }
+  [[nodiscard]] const std::string& expiring_certificates() const { return expiring_certificates_; }
   // Why the state waits for its database; "": it does not any more.
   void backend_is(std::string trouble) { backend_trouble_ = std::move(trouble); }
   [[nodiscard]] bool can_write_state() const { return backend_trouble_.empty(); }
@@ -63,6 +66,7 @@ class NodeHealth {
   std::string backend_trouble_;
   std::string failure_;
   std::map<std::string, api::MemberStatus> agreement_;
+  std::string expiring_certificates_;
   std::map<std::string, MemberContact> contacts_;  // by the member's name
 };
 

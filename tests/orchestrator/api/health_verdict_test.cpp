@@ -13,12 +13,16 @@ using topology::supervisor::ClusterReadiness;
 using topology::supervisor::ReadinessPoint;
 using topology_test::key;
 using Kind = ReadinessPoint::Kind;
+using topology::supervisor::MemberStatus;
+using topology::supervisor::PlannedAction;
 
 struct JudgedCluster {
   JudgedCluster() {
     fleet.add("db1").add("db2", "db1");
     readiness.cluster.id = "c1";
     readiness.cluster.has_automated_master_recovery = true;
+    readiness.cluster.alias = "shop";
+    readiness.master = key("db1");
     readiness.successor = key("db2");
     readiness.is_takeover_checked = true;
   }
@@ -26,6 +30,18 @@ struct JudgedCluster {
   void lose_master(unsigned error_number) {
     fleet.check("db1").last_check_valid = false;
     fleet.check("db1").error_number = error_number;
+  }
+  void add_member(const std::string& name, MemberStatus::State state) {
+    readiness.members.push_back({.key = key(name),
+                                 .role = name == "db1" ? MemberStatus::Role::master : MemberStatus::Role::replica,
+                                 .state = state,
+                                 .problem = "is " + std::string(to_string(state)),
+                                 .remedy = "a command"});
+  }
+  std::vector<HealthProblem> causes() {
+    auto problems = verdict().problems;
+    std::erase_if(problems, [](const HealthProblem& each) { return each.cause.has_value(); });
+    return problems;
   }
   HealthVerdict verdict() {
     const auto known = fleet.build();
@@ -90,7 +106,7 @@ TEST_CASE("every write outage of a protected cluster is critical and has a remed
   const auto verdict = cluster.verdict();
   CHECK_THAT(summary_of(verdict), Contains("critical; takes writes: no") && Contains("switch over: no"));
   CHECK(name_of(verdict.problems.at(0).aspect) == "writes");
-  CHECK_THAT(verdict.problems.at(0).remedy, Contains(remedy));
+  CHECK_THAT(verdict.problems.at(0).remedy.text, Contains(remedy));
 }
 
 TEST_CASE("what is not a known outage of a protected cluster is not critical") {
@@ -111,6 +127,77 @@ TEST_CASE("what is not a known outage of a protected cluster is not critical") {
   }
   CHECK(cluster.verdict().takes_writes != HealthVerdict::Answer::yes);
   CHECK(cluster.verdict().level() < Severity::critical);
+}
+
+TEST_CASE("the loss of the only replica is one cause, and its consequences keep their codes") {
+  JudgedCluster cluster;
+  cluster.fleet.check("db2").last_check_valid = false;
+  cluster.add_member("db2", MemberStatus::State::unreachable);
+  cluster.prevent(Kind::no_candidate);
+  REQUIRE(cluster.causes().size() == 1);
+  CHECK(cluster.causes()[0].instance == key("db2"));
+  CHECK(cluster.verdict().problems.at(0).code == "protection-lost");
+  cluster.readiness.points.push_back({ReadinessPoint::Severity::prevents, Kind::hook, {}, "another cause"});
+  CHECK(cluster.causes().size() == 2);
+}
+
+TEST_CASE("a running failover replaces the advice that would disturb it") {
+  JudgedCluster cluster;
+  cluster.lose_master(2002);
+  cluster.fleet["db2"].channels.front().io_thread = topology::ThreadState::stopped;
+  cluster.add_member("db1", MemberStatus::State::unreachable);
+  cluster.add_member("db2", MemberStatus::State::stopped);
+  REQUIRE(cluster.causes().size() == 2);
+  CHECK(cluster.causes()[0].remedy.actions == std::vector<topology::Action>{{"recover", key("db1")}});
+  cluster.readiness.plan = {
+      {.action = {"recover", key("db1")}, .stage = PlannedAction::Stage::running, .progress = "apply"}};
+  REQUIRE(cluster.causes().size() == 1);
+  CHECK(describe_work(cluster.causes()[0].work.value()) == "the recovery of db1:3306 is running: apply");
+  CHECK(cluster.causes()[0].remedy == topology::Remedy());
+  CHECK(cluster.verdict().readiness.members.at(1).remedy.empty());
+}
+
+TEST_CASE("planned work is shown with the problem that it would end") {
+  using enum MemberStatus::State;
+  using topology::supervisor::Hold;
+  const std::vector<std::pair<MemberStatus::State, PlannedAction>> cases{
+      {outside, {{"rejoin", key("db2")}}},
+      {outside, {{"relocate", key("db2"), key("db1")}}},
+      {diverged, {{"rebuild", key("db2")}}},
+      {writable, {{"repair", key("db2")}, Kind::writable_replica}},
+      {broken, {{"repair", key("db2")}, Kind::receiver_gave_up}}};
+  for (const auto& [state, planned] : cases) {
+    JudgedCluster cluster;
+    cluster.add_member("db3", state);
+    cluster.add_member("db2", state);
+    auto& work = cluster.readiness.plan.emplace_back(planned);
+    CHECK_FALSE(cluster.causes().at(0).work);
+    CHECK(cluster.causes().at(1).work == work);
+    work.stage = PlannedAction::Stage::running;
+    CHECK(cluster.causes().at(1).remedy.text.empty());
+    work.stage = PlannedAction::Stage::held;
+    work.hold = Hold{Hold::Kind::pause, "paused", {"resume"}};
+    CHECK(client_command(cluster.causes().at(1).hold.value().release) == "orchestrator-client resume shop");
+    CHECK(cluster.causes().at(1).remedy.text == "a command");
+  }
+}
+
+TEST_CASE("a pending fact is neither an alarm nor ready") {
+  JudgedCluster cluster;
+  cluster.prevent(Kind::durability);
+  CHECK(cluster.verdict().level() == Severity::warning);
+  cluster.readiness.points.back().is_pending = true;
+  CHECK_THAT(summary_of(cluster.verdict()), Contains("notice; takes writes: yes; can fail over: unknown"));
+}
+
+TEST_CASE("only a current probe shows that an old master is writable") {
+  JudgedCluster cluster;
+  cluster.fleet.add("db0");
+  const auto known = cluster.fleet.build();
+  cluster.facts.former_masters = {&known.node(known.find(key("db0")).value())};
+  CHECK(cluster.verdict().level() == Severity::critical);
+  cluster.add_member("db0", MemberStatus::State::unknown);
+  CHECK(cluster.verdict().level() == Severity::warning);
 }
 
 TEST_CASE("endpoints are correct only if every store says so") {

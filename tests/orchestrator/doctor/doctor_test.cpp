@@ -6,6 +6,7 @@
 
 #include "catch.hpp"
 #include "certificates.hpp"
+#include "configuration/certificate_files.hpp"
 #include "doctor/examination.hpp"
 #include "sandbox/port_lease.hpp"
 #include "sandbox/temporary_directory.hpp"
@@ -83,6 +84,10 @@ TEST_CASE("certificates are judged by their dates") {
   CHECK(certificate(file, -72h).grade == Grade::bad);
   CHECK_THAT(certificate(file, -72h).message, Catch::Contains("not valid yet"));
   CHECK(certificate(directory.path() / "none", 0h).grade == Grade::bad);
+  const std::vector<CertificateFile> files{{"SSLCertFile", file}};
+  CHECK(describe_expiring(files, std::chrono::system_clock::now()).empty());
+  CHECK_THAT(describe_expiring(files, std::chrono::system_clock::now() + 13h),
+             Catch::StartsWith("SSLCertFile is not valid after"));
 }
 
 TEST_CASE("a peer is there when a node of the group answers, not when just anything listens") {

@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "client/json_access.hpp"
+#include "client/problem_report.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -105,10 +106,7 @@ struct Screen {
     for (const auto& cluster : clusters) {
       if (rows.size() > most_rows && cluster_level(cluster) == ok) break;
       rows.push_back(row_of(cluster));
-      for (const auto& each : cluster.problems) {
-        const auto subject = rows.back().front() + (each.instance ? ": " : "") + shown_key(each.instance, "");
-        problems += problem_lines(name_of(each.level), subject, escaped(each.problem), escaped(each.remedy));
-      }
+      problems += problem_report(cluster);
     }
     text += "\n" + aligned(rows);
     if (const std::size_t others = clusters.size() + 1 - rows.size(); others > 0) {
@@ -133,7 +131,15 @@ std::string show_status(const Invocation& in) {
   json::object answers{{"Group", group ? api.latest_answer() : json::value()}};
   api.stay_with_node();
   Screen screen;
-  screen.add_group(group ? *group : GroupSummary());
+  auto summary = group ? *group : GroupSummary();
+  if (!summary.has_member_list) {
+    const auto own = blocking(api.node_problems());
+    if (own && !own->empty()) {
+      summary.problems = *own;
+      answers["Node"] = api.latest_answer();
+    }
+  }
+  screen.add_group(summary);
   if (group && group->has_member_list && group->leader.empty()) {
     const auto known = blocking(api.clusters());
     answers["Error"] = "orchestrator has no leader";

@@ -39,8 +39,8 @@ std::string health_lines(const ReadinessSummary& entry) {
 }  // namespace
 
 std::string problem_line(const ClusterHealth::Problem& problem) {
-  return point_line(
-      {std::string(name_of(problem.level)), problem.code, problem.instance, problem.problem, problem.remedy});
+  return point_line({std::string(name_of(problem.level)), problem.code, problem.instance,
+                     problem.problem + (problem.work ? "; " + problem.work->description : ""), problem.remedy});
 }
 
 std::string readiness_lines(const std::vector<ReadinessSummary>& clusters) {

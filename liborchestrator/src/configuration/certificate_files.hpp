@@ -1,0 +1,23 @@
+// Reads the dates of the certificates that the configuration names.
+#pragma once
+
+#include "configuration/configuration.hpp"
+#include "topology/mysql/failover_settings.hpp"
+
+namespace orchestrator {
+
+struct CertificateFile {
+  std::string_view key;  // of the configuration
+  std::string file;
+};
+
+[[nodiscard]] std::vector<CertificateFile> certificate_files(const Configuration& configuration);
+
+// One entry for each certificate of a PEM file; an empty one if its dates are malformed. Blocks.
+[[nodiscard]] std::vector<std::optional<topology::mysql::Validity>> read_validities(const std::string& file);
+
+// "SSLCertFile is not valid after …" for each file that ends soon; "" if there is none. Blocks.
+[[nodiscard]] std::string describe_expiring(const std::vector<CertificateFile>& files,
+                                            std::chrono::system_clock::time_point now);
+
+}  // namespace orchestrator
