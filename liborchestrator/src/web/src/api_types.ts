@@ -11,6 +11,7 @@ export type ClusterOverview = Schemas['ClusterOverview'];
 export type Explanation = Schemas['Explanation'];
 export type Finding = Schemas['Finding'];
 export type FormerMaster = Schemas['FormerMaster'];
+export type HealthAction = Schemas['HealthAction'];
 export type HealthProblem = Schemas['HealthProblem'];
 export type Instance = Schemas['Instance'];
 export type Key = Schemas['Key'];
@@ -28,6 +29,7 @@ export type Store = Schemas['Store'];
 export type TopologyEvent = Schemas['TopologyEvent'];
 export type Verdict = Schemas['Verdict'];
 export type WhatIfOutcome = Schemas['WhatIfOutcome'];
+export type Work = Schemas['Work'];
 
 type PathsWith<Operation> = { [Path in keyof paths]: paths[Path] extends Operation ? Path : never }[keyof paths];
 type JsonAnswer<Value> = { get: { responses: { 200: { content: { 'application/json': Value } } } } };

@@ -5,7 +5,7 @@ import { resultOf } from './recovery_result.ts';
 import { byName, clusterTitle, nameOf, words } from './text.ts';
 import { errorOf, stateOf, type Level } from './topology/instance_state.ts';
 
-export type Problem = { level: Level; title: string; key: Key | null; cause: string } & (
+export type Problem = { level: Level; title: string; key: Key | null; cause: string; consequences?: HealthProblem[]; isBeingFixed?: boolean } & (
   | { kind: 'finding'; finding: Finding }
   | { kind: 'instance'; instance: Instance }
   | { kind: 'member'; member: MemberStatus }
@@ -32,8 +32,6 @@ export interface Health extends ClusterOverview {
   level: Level;
 }
 
-export const isPause = ({ Remedy: remedy }: ReadinessPoint): boolean => remedy.startsWith('orchestrator-client resume ');
-
 export const needsAttention = ({ level }: { level: Level }): boolean => level === 'critical' || level === 'warning';
 
 function ofFinding(finding: Finding): Problem {
@@ -58,6 +56,7 @@ const formerStates = {
 
 // The other aspects are shown with their finding, instance, old master or readiness point.
 function titleOf({ Aspect: aspect, Code: code, Severity: level }: HealthProblem): string | undefined {
+  if (aspect === 'writes' && code === 'connection-limit') return words(code);
   if (aspect === 'writes') return code === 'not-probed' || code === 'UnreachableMaster' ? 'Writes unknown' : 'Takes no writes';
   if (aspect === 'protection') return level === 'critical' ? 'Protection lost' : undefined;
   if (aspect === 'switchover') return 'Cannot switch over';
@@ -83,8 +82,31 @@ function ofRecovery(recovery: Recovery): Problem {
 
 const other = (level: Level, title: string, cause: string): Problem => ({ kind: 'other', level, title, key: null, cause });
 
+function isShownAs({ Code: code, Key: key, Aspect: aspect, MemberState: state, Problem: text }: HealthProblem, problem: Problem): boolean {
+  if (nameOf(key) !== nameOf(problem.key)) return false;
+  if (problem.kind === 'finding') return code === problem.finding.Analysis && aspect !== 'writes';
+  if (problem.kind === 'member' || problem.kind === 'former-master') return state !== undefined || aspect === 'fencing';
+  return text === problem.cause;
+}
+
+// A consequence is listed with its cause, if that is shown. A failure that can be recovered keeps its card.
+function folded(problems: Problem[], judged: HealthProblem[]): Problem[] {
+  const indexes = problems.map((problem) => judged.findIndex((entry) => isShownAs(entry, problem)));
+  return problems.flatMap((problem, at) => {
+    const entry = judged[indexes[at] ?? -1];
+    const isCard = problem.kind === 'finding' && problem.finding.IsActionableRecovery;
+    if (entry?.Cause !== undefined && indexes.includes(entry.Cause) && !isCard) return [];
+    const consequences = judged.filter(({ Cause: cause }) => cause === indexes[at]);
+    const worst = consequences[0]?.Severity ?? problem.level;
+    return [{ ...problem, level: rank(worst) < rank(problem.level) ? worst : problem.level, consequences, isBeingFixed: entry?.Work?.Stage === 'running' }];
+  });
+}
+
 function problemsOf({ cluster, durability }: ClusterOverview, evidence: Evidence, readiness: Readiness | undefined): Problem[] {
-  const formerMasters = evidence.formerMasters.filter((former) => former.ClusterName === cluster.ClusterName);
+  const memberState = (key: Key) => readiness?.Health?.Members?.find((each) => nameOf(each.Key) === nameOf(key))?.State;
+  const formerMasters = evidence.formerMasters
+    .filter((former) => former.ClusterName === cluster.ClusterName)
+    .map((former): FormerMaster => (memberState(former.Key) === 'unknown' ? { ...former, State: 'unreachable' } : former));
   const formerNames = formerMasters.map((former) => nameOf(former.Key));
   // Replicas that were left below an old master carry its name as that of their cluster.
   const names = new Set([cluster.ClusterName, ...formerNames]);
@@ -95,7 +117,9 @@ function problemsOf({ cluster, durability }: ClusterOverview, evidence: Evidence
   const isReadOnly = judged.some(({ Code: code }) => code === 'read-only-master');
   const members = (readiness?.Health?.Members ?? []).filter((each) => (each.Problem || each.State === 'drained') && !explained.has(nameOf(each.Key)));
   for (const { Key: key } of members) explained.add(nameOf(key));
-  return [
+  // An unreachable source is reported in place of its replicas.
+  for (const each of evidence.problems) if (memberState(each.MasterKey) === 'unreachable') explained.add(nameOf(each.Key));
+  const problems = [
     ...formerMasters.map((former): Problem => ({ kind: 'former-master', former, key: former.Key, ...formerStates[former.State] })),
     ...findings.filter((finding) => !isReadOnly || codeOf(finding) !== 'NoWriteableMasterStructureWarning').map(ofFinding),
     ...judged.flatMap(ofVerdict),
@@ -106,6 +130,7 @@ function problemsOf({ cluster, durability }: ClusterOverview, evidence: Evidence
     ...(readiness ? [] : [other('notice', 'Readiness unknown', 'The servers have not been checked yet.')]),
     ...(durability === 'degraded' ? [other('warning', 'Semi-sync is degraded', 'Too few replicas acknowledge commits; a failover may lose transactions.')] : []),
   ];
+  return folded(problems, judged);
 }
 
 // Worst first.

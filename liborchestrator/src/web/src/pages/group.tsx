@@ -71,6 +71,7 @@ const titles: Record<GroupReport['Findings'][number]['Kind'], string> = {
   'low-space': 'Low on space',
   'other-settings': 'Other settings',
   'login-refused': 'Login refused',
+  'certificate-expiry': 'Certificate expires',
 };
 
 const sentence = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

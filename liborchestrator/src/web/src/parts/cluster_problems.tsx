@@ -2,20 +2,20 @@
 import type { Health, Problem } from '../health.ts';
 import { count, nameOf } from '../text.ts';
 import { FindingCard } from './finding_card.tsx';
-import { ProblemList } from './problem_list.tsx';
+import { PlanList, ProblemList } from './problem_list.tsx';
 
 const mostListed = 4;
 
-export function ClusterProblems({ health: { cluster, problems } }: { health: Health }) {
+export function ClusterProblems({ health: { cluster, problems, readiness } }: { health: Health }) {
   const isCard = (problem: Problem, at: number) => problem.kind === 'finding' && (problem.finding.IsActionableRecovery || (at === 0 && problem.level === 'critical'));
   const cards = problems.filter(isCard);
   const others = problems.filter((problem) => !cards.includes(problem));
   // In an outage every replica has a problem, and the tree must stay in view.
   const listed = cards.length > 0 ? 0 : mostListed;
-  if (problems.length === 0) return null;
   return (
     <>
       {cards.map((problem) => problem.kind === 'finding' && <FindingCard key={nameOf(problem.key)} finding={problem.finding} />)}
+      <PlanList plan={readiness?.Health?.Plan ?? []} />
       {others.length > 0 && (
         <div class="panel">
           <ProblemList problems={others.slice(0, listed)} cluster={cluster} />

@@ -28,3 +28,13 @@ test.each<[string, Partial<Evidence>, string, string | undefined]>([
   const [health] = healthOf({ ...healthy, ...change });
   expect([health?.level, health?.problems[0]?.title]).toEqual([level, title]);
 });
+
+test('a consequence is shown with its cause, which takes its level', () => {
+  const Problems = [
+    { Aspect: 'protection', Severity: 'critical', Code: 'protection-lost', Key: keyOf('db1'), Problem: 'automatic failover is lost', Cause: 1 },
+    { Aspect: 'replication', Severity: 'warning', Code: 'instance', Key: keyOf('db2'), Problem: 'it is unreachable', MemberState: 'unreachable' },
+  ];
+  const Members = [{ Key: keyOf('db2'), State: 'unreachable', Problem: 'is unreachable' }];
+  const [health] = healthOf({ ...healthy, readiness: [{ ...ready, Health: { Level: 'critical', Problems, Members } } as unknown as Readiness] });
+  expect(health?.problems).toMatchObject([{ title: 'Unreachable', level: 'critical', consequences: [{ Code: 'protection-lost' }] }]);
+});

@@ -1,20 +1,14 @@
 import { expect, test } from 'vitest';
-import { operationsIn } from '../../src/operations/remedies.ts';
+import type { HealthAction } from '../../src/api_types.ts';
+import { requestFor } from '../../src/operations/remedies.ts';
 import { keyOf } from './samples.ts';
 
-const instance = keyOf('db2');
+const rebuild: HealthAction = { Operation: 'rebuild', Key: keyOf('db2'), DestinationKey: keyOf('db3'), Cluster: '', Allow: ['not-a-replica'], AcceptDataLoss: true, IsConditional: true, Command: '' };
 
-test('a command becomes a request without its overrides', () => {
-  expect(operationsIn('orchestrator-client rebuild db2:3306 db3:3306 --accept-data-loss', instance)).toEqual({
-    requests: [{ operation: 'rebuild', instance, destination: keyOf('db3') }],
-    isWhole: true,
-  });
+test('an action becomes a request without its overrides', () => {
+  expect(requestFor(rebuild)).toEqual({ operation: 'rebuild', instance: keyOf('db2'), destination: keyOf('db3') });
 });
 
-test('the text of a remedy with further steps is kept', () => {
-  expect(operationsIn('correct the cause, and use start-replica', instance)).toEqual({ requests: [{ operation: 'start-replica', instance }], isWhole: false });
-});
-
-test.each(['orchestrator-client rebuild db1:3306', 'orchestrator-client start-replica db2:3306 --channel b', 'use constructor'])('no button for: %s', (remedy) => {
-  expect(operationsIn(remedy, instance).requests).toEqual([]);
+test.each([{ Operation: 'constructor' }, { Operation: 'delay-replication' }, { Key: null }])('no request for %o', (change) => {
+  expect(requestFor({ ...rebuild, ...change })).toBeUndefined();
 });
