@@ -84,7 +84,7 @@ groups:
           summary: "the configuration of {{ $labels.job }} names a node of another group; both groups may act"
 
       - alert: OrchestratorGroupMisconfigured
-        expr: max by (job, kind) (orchestrator_raft_findings{kind=~"forwarding|unlisted-voter|not-a-member|low-space|other-settings|login-refused"}) > 0
+        expr: max by (job, kind) (orchestrator_raft_findings{kind=~"forwarding|unlisted-voter|not-a-member|low-space|other-settings|login-refused|certificate-expiry"}) > 0
         for: 10m
         labels:
           severity: warning
