@@ -67,6 +67,12 @@ bool follows_missing_replica(const HealthProblem& cause, const HealthProblem& ef
          (effect.instance == master || effect.instance.hostname.empty());
 }
 
+bool follows_missing_role(const HealthProblem& cause, const HealthProblem& effect, const HealthVerdict& verdict) {
+  using enum Point::Kind;
+  return cause.point == semi_sync_lowered && effect.instance == verdict.readiness.master &&
+         (effect.point == single_failure || effect.point == durability || effect.point == semi_sync_replicas);
+}
+
 bool loses_protection(const HealthProblem& cause, const HealthProblem& effect, const HealthVerdict& /*verdict*/) {
   return cause.aspect == Aspect::protection && effect.aspect == Aspect::failover && cause.point == effect.point &&
          cause.instance == effect.instance && cause.hold == effect.hold;
@@ -79,8 +85,9 @@ bool repeats_account(const HealthProblem& cause, const HealthProblem& effect, co
 }
 
 // The first rule that applies counts.
-constexpr auto cause_rules = std::to_array<CauseRule>({follows_change_of_master, repeats_failure, follows_dead_source,
-                                                       follows_missing_replica, loses_protection, repeats_account});
+constexpr auto cause_rules =
+    std::to_array<CauseRule>({follows_change_of_master, repeats_failure, follows_dead_source, follows_missing_replica,
+                              follows_missing_role, loses_protection, repeats_account});
 
 }  // namespace
 

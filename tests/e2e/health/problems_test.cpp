@@ -89,8 +89,10 @@ void check_blocked_clients(sandbox::Flavour flavour) {
     shop.servers[0].execute("SET GLOBAL offline_mode = ON");
     shop.await("offline mode");
     shop.servers[0].execute("SET GLOBAL offline_mode = OFF");
+    shop.servers[1].execute("STOP REPLICA");  // it was refused too, and would wait a minute
+    shop.servers[1].execute("START REPLICA");
   }
-  REQUIRE(shop.shows({"status", "shop"}, 0, "shop"));
+  shop.await_ok();
 }
 
 void check_expiring_password(sandbox::Flavour flavour) {
@@ -152,6 +154,12 @@ TEST_CASE("A master that blocks or refuses its clients is not ok") {
 
 TEST_CASE("A password is named before it expires") {
   check_expiring_password(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("A trial login finds an expired password, although MariaDB admits the account") {
+  Shop shop({.servers = 2});
+  shop.servers[0].execute("ALTER USER recovery PASSWORD EXPIRE");
+  CHECK(shop.shows({"status", "shop"}, 2, "a recovery could not log in"));
 }
 
 TEST_CASE("Blocked clients and expiring passwords are found on MySQL", "[.][mysql-problems]") {

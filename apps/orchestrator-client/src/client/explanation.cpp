@@ -62,6 +62,12 @@ std::string result_line(const ClusterExplanation& plan) {
   return (plan.message.empty() ? "nobody" + place : escaped(plan.message)) + "\n";
 }
 
+bool has_outdated_probe(const topology::InstanceKey& server, const ClusterHealth& health) {
+  return std::ranges::any_of(health.members, [&](const auto& each) {
+    return each.key == server && each.state == topology::supervisor::MemberStatus::State::unknown;
+  });
+}
+
 // The rest of the explanation covers replication, failover and suspended protection.
 std::string verdict_problem_lines(const ClusterHealth& health) {
   std::string lines;
@@ -80,7 +86,8 @@ std::string verdict_problem_lines(const ClusterHealth& health) {
 std::string explanation_lines(const ClusterExplanation& explanation) {
   const auto& cluster = explanation.cluster;
   std::string problems;
-  for (const auto& old : explanation.old_masters) {
+  for (auto old : explanation.old_masters) {
+    if (explanation.health && has_outdated_probe(old.key, *explanation.health)) old.state = "unreachable";
     // Advice on recovering this cluster would lead to a second master.
     if (key_text(old.key) == escaped(cluster.name))
       return "Cluster " + escaped(old.cluster_name) + ":\n" + old_master_lines(old);

@@ -1,4 +1,4 @@
-// Only a command that the operator may run follows "->".
+// Scripts read the remedy after "->", so the other details have labels of their own.
 #include "client/problem_report.hpp"
 
 #include <algorithm>
@@ -36,6 +36,13 @@ std::string delayed_work(const ClusterHealth::Problem& problem, const ClusterHea
   return text;
 }
 
+// As in "automatic failover is lost: …".
+bool is_quoted(const ClusterHealth::Problem& problem, const ClusterHealth& cluster) {
+  return std::ranges::any_of(cluster.problems, [&](const auto& other) {
+    return other.instance == problem.instance && other.problem.ends_with(": " + problem.problem);
+  });
+}
+
 std::string cause_lines(std::size_t index, ClusterHealth::Level level, const ClusterHealth& cluster) {
   const auto& cause = cluster.problems[index];
   auto lines = std::string(name_of(level)) + ": " + escaped(cluster.cluster.alias) + ": " + sentence_of(cause) +
@@ -43,8 +50,7 @@ std::string cause_lines(std::size_t index, ClusterHealth::Level level, const Clu
                detail_line("delays:", delayed_work(cause, cluster));
   for (const auto& each : cluster.problems) {
     if (each.cause != index) continue;
-    if (lines.find(escaped(each.problem)) == std::string::npos || each.instance != cause.instance)
-      lines += "  also: " + sentence_of(each);
+    if (!is_quoted(each, cluster)) lines += "  also: " + sentence_of(each);
     // Such a consequence can be ended by itself, in case the cause cannot.
     if (!each.actions.empty() && each.remedy != cause.remedy &&
         (each.level > cause.level || each.aspect == "durability"))
