@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "core/format.hpp"
 #include "policy/fleet_evidence.hpp"
@@ -88,6 +89,9 @@ class DataPoints {
                             role.master_plugin_new_words ? "source" : "master", endless_semi_sync_timeout.count());
     } else {
       point.remedy = "start and discover all of its semi-sync replicas";
+      if (std::cmp_greater(role.master_clients, std::ranges::count_if(replicas_, is_connected))) {
+        point.remedy += "; if one has left, KILL its Binlog Dump session, which an idle master keeps";
+      }
       // Semi-sync works, so the next review of the write term is likely to end the doubt.
       point.is_pending = role.master_status && has_replica && !master_.read_only;
     }

@@ -84,6 +84,24 @@ bool has_outdated_probe(const DeposedMaster& old_master, const RecoveryTools& to
           is_overdue(*latest, tools.policy.analysis.view.poll_interval, view.now));
 }
 
+struct OldMasters {
+  std::map<ClusterIndex, std::vector<InstanceKey>> by_cluster;  // of the successor
+  std::set<InstanceKey> outdated;
+};
+
+OldMasters find_old_masters(ActiveRecoveries& active, const FleetView& view) {
+  OldMasters found;
+  for (const auto& each : active.deposed().all()) {
+    if (const auto index = view.topology->find(each.successor); index && each.is_replaced) {
+      found.by_cluster[view.topology->node(*index).cluster].push_back(each.key);
+    }
+    if (has_outdated_probe(each, active.tools(), view)) {
+      found.outdated.insert(each.key);
+    }
+  }
+  return found;
+}
+
 void mark_outdated(std::vector<MemberStatus>& members, const std::set<InstanceKey>& outdated) {
   for (auto& member : members) {
     if (member.role == MemberStatus::Role::old_master && outdated.contains(member.key)) {
@@ -231,16 +249,7 @@ void Advisor::mark_rebuilds(std::vector<MemberStatus>& members) const {
 asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters, Asker asker) {
   const auto view = tools_.parts.view();
   const auto& topology = *view.topology;
-  std::map<ClusterIndex, std::vector<InstanceKey>> old_masters;
-  std::set<InstanceKey> outdated;
-  for (const auto& each : active_->deposed().all()) {
-    if (const auto index = topology.find(each.successor); index && each.is_replaced) {
-      old_masters[topology.node(*index).cluster].push_back(each.key);
-    }
-    if (has_outdated_probe(each, tools_, view)) {
-      outdated.insert(each.key);
-    }
-  }
+  auto old_masters = find_old_masters(*active_, view);
   std::erase_if(entries_, [oldest = Clock::now() - 1h](const auto& each) { return each.second->since < oldest; });
   std::vector<std::pair<ClusterReadiness*, EntryPtr>> asked;
   for (auto& each : clusters) {
@@ -252,9 +261,9 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
     const auto& cluster = topology.cluster_of(master);
     auto limits = tools_.policy.analysis.view;
     limits.reasonable_lag = tools_.policy.analysis.settings_of(cluster).reasonable_lag.value_or(limits.reasonable_lag);
-    each.members = members_of(cluster, old_masters[master.cluster], view, limits);
+    each.members = members_of(cluster, old_masters.by_cluster[master.cluster], view, limits);
     mark_rebuilds(each.members);
-    mark_outdated(each.members, outdated);
+    mark_outdated(each.members, old_masters.outdated);
     const auto* const writer = serving_master(topology, cluster);
     const bool can_start_replica =
         master.observation->check.last_check_valid && std::ranges::any_of(each.members, is_stopped_replica);
