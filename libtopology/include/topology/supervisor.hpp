@@ -81,6 +81,8 @@ class Supervisor {
   [[nodiscard]] boost::asio::awaitable<DrainResult> drain(DrainRequest request);
   // Also after its downtime has ended. It should get no clients; neither should a server whose rebuild has not ended.
   [[nodiscard]] bool is_out_of_service(const InstanceKey& instance) const;
+  // A recovery has gone on without the server, which has no place in its cluster yet.
+  [[nodiscard]] bool is_lost(const InstanceKey& instance) const;
   // Its present errant transactions, which are returned, no longer count as a problem of the member. The safety rules
   // still see them. Errors: the store cannot be written.
   [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> acknowledge_errant(InstanceKey replica);

@@ -232,6 +232,10 @@ asio::awaitable<DrainResult> Supervisor::drain(DrainRequest request) {
   return Impl::drain(impl_, std::move(request));
 }
 
+bool Supervisor::is_lost(const InstanceKey& instance) const {
+  return note_on(*impl_->parts_.notes, instance).lost.has_value();
+}
+
 bool Supervisor::is_out_of_service(const InstanceKey& instance) const {
   const auto& note = note_on(*impl_->parts_.notes, instance);
   return note.drain || note.copies > 0;
