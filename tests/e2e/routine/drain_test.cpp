@@ -75,7 +75,7 @@ TEST_CASE("A drained replica that has missed a failover is undrained below the n
   REQUIRE(cluster.node.client({"drain", name(1)}).exit_status == 0);
   cluster.servers[1].stop();
   cluster.servers[0].kill();
-  REQUIRE(cluster.shows({"which-lost-in-recovery"}, 0, name(1)));
+  REQUIRE(cluster.shows({"which-lost-in-recovery"}, 0, name(0)));
   REQUIRE(cluster.master() == 2);
   cluster.servers[2].execute("INSERT INTO app.written VALUES (1)");
   CHECK_THAT(cluster.node.client({"undrain", name(0)}).errors, Contains("has another reason"));
