@@ -20,6 +20,20 @@ LastWriterRead read_successor(Operation& operation, const Server& server, Server
   co_return newer;
 }
 
+// The record may lack the newest members. Without one the origin stands in, although it may never have been a master.
+void add_origin(Operation& operation, const cluster::Origin& origin, std::optional<LastMaster>& last) {
+  const auto durability = operation.options.recall(origin.key).durability;
+  if (!last && (origin.is_cut_off || durability == Durability::wait)) {
+    last = LastMaster{{origin.key, operation.server(origin.key).instance, {}}, origin.replicas};
+    last->master.durability = durability;
+  }
+  if (last && last->master.key == origin.key) {
+    std::ranges::copy_if(origin.replicas, std::back_inserter(last->replicas), [&](const InstanceKey& key) {
+      return std::ranges::count(last->replicas, key) == 0 && !operation.options.fenced.contains(key);
+    });
+  }
+}
+
 bool has_source(const Server& server) {
   return std::ranges::any_of(server.state.channels, [](const auto& each) { return !each.source.is_detached(); });
 }
@@ -100,13 +114,8 @@ Done check_abandoned_commits(Operation& operation, Server& server) {
   };
   const auto readings = readings_of(operation, server);
   auto last = operation.options.last_master(server.key());
-  // Without a record an origin stands in, although it may never have been a master.
-  for (const auto& origin : last ? std::vector<cluster::Origin>() : origins_of(readings)) {
-    const auto durability = operation.options.recall(origin.key).durability;
-    if (!last && (origin.is_cut_off || durability == Durability::wait)) {
-      last = LastMaster{{origin.key, operation.server(origin.key).instance, {}}, origin.replicas};
-      last->master.durability = durability;
-    }
+  for (const auto& origin : origins_of(readings)) {
+    add_origin(operation, origin, last);
   }
   cluster::LastWriter writer = cluster::NoOtherMaster();
   // A successor may still have the old master as its source.
