@@ -63,6 +63,13 @@ bool follows_dead_source(const HealthProblem& cause, const HealthProblem& effect
 
 bool follows_missing_replica(const HealthProblem& cause, const HealthProblem& effect, const HealthVerdict& verdict) {
   const auto& master = verdict.readiness.master;
+  // A replica that is well and cannot be promoted shows that there is another cause.
+  const auto is_well = [&](const Member& each) {
+    return each.key != master && each.problem.empty() && each.state != Member::State::drained;
+  };
+  if (effect.point == Point::Kind::no_candidate && std::ranges::any_of(verdict.readiness.members, is_well)) {
+    return false;
+  }
   return is_out_of_service(cause) && cause.instance != master && is_lack_of_replicas(effect) &&
          (effect.instance == master || effect.instance.hostname.empty());
 }

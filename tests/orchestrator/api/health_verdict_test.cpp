@@ -139,6 +139,8 @@ TEST_CASE("the loss of the only replica is one cause, and its consequences keep 
   CHECK(cluster.verdict().problems.at(0).code == "protection-lost");
   cluster.readiness.points.push_back({ReadinessPoint::Severity::prevents, Kind::hook, {}, "another cause"});
   CHECK(cluster.causes().size() == 2);
+  cluster.readiness.members.push_back({.key = key("db3"), .state = MemberStatus::State::ok});
+  CHECK(cluster.causes().at(0).code == "protection-lost");
 }
 
 TEST_CASE("a running failover replaces the advice that would disturb it") {
