@@ -7,6 +7,7 @@ target_sources(topology_recovery PRIVATE
   promotion.cpp
   read_only_master.cpp
   recovery_context.cpp
+  remaining_receivers.cpp
   replica_role.cpp
   replica_session.cpp
   replica_sessions.cpp

@@ -415,39 +415,6 @@ asio::awaitable<bool> Succession::choose() {
   co_return true;
 }
 
-// A replica whose applier is stopped or delayed still acknowledges. Its receiver is stopped last, when its relay log
-// is no longer needed, so that the old master cannot complete a commit beside the new one.
-asio::awaitable<bool> Succession::freeze_remaining() {
-  if (master_lives_) {
-    co_return true;
-  }
-  // MariaDB deletes the relay log after both threads were stopped. Only Durability::wait is worth that.
-  const auto may_stop = [this](const ReplicaSession& replica) {
-    const auto& channel = *replica.channel();
-    return lost_.durability == Durability::wait || !channel.uses_mariadb_gtid() || is_started(channel.sql_thread);
-  };
-  const auto is_covered = [this](const ReplicaSession& replica) {
-    return replica.is_usable() && missing_from(replica.contender().state.received, replica).empty();
-  };
-  for (const auto& replica : replicas_.all()) {
-    if (!replica->is_left_acknowledging() || !may_stop(*replica) || !is_covered(*replica)) {
-      continue;
-    }
-    co_await replica->refresh();
-    if (is_covered(*replica)) {
-      co_await replica->stop_acknowledging();
-    }
-    if (replica->is_frozen()) {
-      frozen_late_.push_back(replica->contender());
-      note_relay_logs();
-    }
-    if (!is_covered(*replica) && !policy_.accept_any_loss) {
-      co_return false;
-    }
-  }
-  co_return true;
-}
-
 // Ends, because a round that leads nowhere either rules a replica out or brings one closer to its deadline.
 asio::awaitable<bool> Succession::run() {
   // A replica that has restarted has lost its relay log, so the others may hold what only it had acknowledged.
@@ -486,6 +453,7 @@ asio::awaitable<bool> Succession::run() {
       co_await rescue();
       continue;
     }
+    auto remaining = ready ? find_remaining() : std::vector<const ReplicaSession*>();
     if (ready && steady_clock::now() - begun > state_lifetime) {
       co_await replicas_.refresh();
     }
@@ -495,7 +463,7 @@ asio::awaitable<bool> Succession::run() {
     auto attempt = Attempt::try_another;
     const auto is_unread = [this](const auto& replica) { return is_slow(*replica) || may_hold_more(*replica); };
     if (ready && std::ranges::none_of(replicas_.all(), is_unread)) {
-      const bool is_frozen = co_await freeze_remaining();
+      const bool is_frozen = co_await freeze_remaining(std::move(remaining));
       if (is_frozen) {
         attempt = co_await open();
       }

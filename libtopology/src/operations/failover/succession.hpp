@@ -90,7 +90,9 @@ class Succession {
   [[nodiscard]] Done catch_up(ReplicaSession& source);
   [[nodiscard]] Done bring_up_to_date();
   // False if the successor must be chosen again.
-  [[nodiscard]] Done freeze_remaining();
+  [[nodiscard]] bool is_covered(const ReplicaSession& replica) const;
+  [[nodiscard]] std::vector<const ReplicaSession*> find_remaining() const;
+  [[nodiscard]] Done freeze_remaining(std::vector<const ReplicaSession*> remaining);
   // The successor is up to date. Afterwards it is chosen again.
   Task rescue();
   Task rescue_from_donor();
