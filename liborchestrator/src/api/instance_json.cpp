@@ -159,6 +159,9 @@ void write_annotations(JsonWriter& out, const Observation& observation, const In
   const auto elapsed = std::chrono::floor<std::chrono::seconds>(view.now - shown.begins_at);
   out.key("IsDowntimed").boolean(downtime != nullptr);
   out.key("DowntimeReason").text(shown.reason);
+  if (view.is_lost && view.is_lost(observation.key)) {
+    out.key("IsLostInRecovery").boolean(true);
+  }
   out.key("DowntimeOwner").text(shown.owner);
   out.key("DowntimeEndTimestamp").text(topology::timestamp(shown.ends_at));
   out.key("ElapsedDowntime").number(downtime != nullptr ? std::chrono::nanoseconds(elapsed).count() : 0);

@@ -1,6 +1,7 @@
 // Writes the domain's instances in their legacy JSON form.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct InstanceView {
   topology::SystemTime now{};
   topology::ViewPolicy policy{};
   state::AnnotationsPtr annotations = state::no_annotations();
+  std::function<bool(const topology::InstanceKey&)> is_lost{};  // adds IsLostInRecovery where it is true; may be empty
 };
 
 // What is measured and how the checks went. Of several replication channels the legacy keys show the primary one, and

@@ -98,6 +98,8 @@ class Recoveries {
   [[nodiscard]] virtual std::shared_ptr<const Findings> analysis() const = 0;
   // False while this node does not lead: analysis() is empty then, whatever is wrong.
   [[nodiscard]] virtual bool is_analyzing() const { return true; }
+  // See topology::Supervisor::is_lost().
+  [[nodiscard]] virtual bool is_lost(const topology::InstanceKey& /*instance*/) const { return false; }
   // See topology::Supervisor::successor_of().
   [[nodiscard]] virtual std::optional<topology::InstanceKey> successor_of(const topology::InstanceKey&) const {
     return std::nullopt;

@@ -90,6 +90,11 @@ std::shared_ptr<const api::Recoveries::Findings> LeaderRecoveries::analysis() co
   return std::make_shared<const Findings>(services ? services->supervisor().findings() : Findings());
 }
 
+bool LeaderRecoveries::is_lost(const topology::InstanceKey& instance) const {
+  const auto services = leader_services_();
+  return services && services->supervisor().is_lost(instance);
+}
+
 std::optional<topology::InstanceKey> LeaderRecoveries::successor_of(const topology::InstanceKey& instance) const {
   const auto services = leader_services_();
   return services ? services->supervisor().successor_of(instance) : std::nullopt;

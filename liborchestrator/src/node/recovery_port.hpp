@@ -14,6 +14,7 @@ class LeaderRecoveries final : public api::Recoveries {
 
   [[nodiscard]] std::shared_ptr<const Findings> analysis() const override;
   [[nodiscard]] bool is_analyzing() const override { return leader_services_() != nullptr; }
+  [[nodiscard]] bool is_lost(const topology::InstanceKey& instance) const override;
   [[nodiscard]] std::optional<topology::InstanceKey> successor_of(const topology::InstanceKey& instance) const override;
   [[nodiscard]] std::vector<state::RecoveryStep> live_steps() const override;
   Outcome<api::RecoveryOutcome> recover(api::RecoveryRequest request) override;

@@ -193,6 +193,9 @@ Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Acco
   if (!master.version.is_mariadb() && !master.replication_filters.value_or("").empty()) {
     privileges["performance_schema.replication_applier_global_filters"] = {"SELECT"};
   }
+  if (master.version.is_mariadb()) {  // the file time of this table tells a restore from a crash
+    privileges["mysql.help_category"] = {"SHOW VIEW"};
+  }
   AccountPlanner planner(cluster, options, accounts);
   auto done = options.replication_host.empty() ? check_replication_host(cluster, options.account_host) : Result<void>();
   done = done ? planner.add(accounts.topology, options.account_host, privileges) : done;

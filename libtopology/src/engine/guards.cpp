@@ -303,7 +303,8 @@ Done guard(Operation& operation, Server& server, mysql::Change change) {
     }
     co_return done ? check_writer(operation, server) : done;
   }
-  if (operation.takeover) {  // past its point of no return, and all was asked before that
+  // A takeover has asked all this before its point of no return. A lost replica follows by the rules of its failover.
+  if (operation.takeover || operation.request.is_lost_replica) {
     co_return done;
   }
   server.applies_until = server.applies_until || std::holds_alternative<mysql::ApplyUntil>(change);

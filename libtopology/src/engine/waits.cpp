@@ -99,8 +99,9 @@ Done await_connection(Operation& operation, Server& replica, std::string channel
     // A receiver does not notice that its source is frozen, and that may be a master's only semi-sync replica.
     auto& source = operation.source_of(*now);
     // A repair holds up the other repairs of its cluster, and a promotion holds up the failover of a lost successor.
-    const bool is_brief =
-        operation.row == nullptr || operation.takeover ? source.has_failed() : operation.row->kind == Kind::repair;
+    const bool is_brief = operation.row == nullptr || operation.takeover || operation.request.is_lost_replica
+                              ? source.has_failed()
+                              : operation.row->kind == Kind::repair;
     const auto timeout = std::min(operation.options.start_timeout, is_brief ? 2000ms : operation.options.start_timeout);
     const bool waits = !*decided && Clock::now() - begun < timeout + time_between(replica, source, Exchange::receiver);
     if ((waits || has_thread_error(*now)) && source.is_read()) {

@@ -36,7 +36,8 @@ bool runs_both_threads(const ServerState& replica) {
 
 // Other operations may leave a replica stopped on purpose.
 bool restarts_what_it_stops(const Operation& operation) {
-  return operation.row == nullptr || operation.row->kind == Kind::repair || operation.row->kind == Kind::takeover;
+  return operation.row == nullptr || operation.request.is_lost_replica || operation.row->kind == Kind::repair ||
+         operation.row->kind == Kind::takeover;
 }
 
 bool is_writer(const Operation& operation, const Server& server) {
@@ -58,7 +59,9 @@ std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Ser
 }
 
 Done change_term(Operation& operation, const Server& member, recovery::TermEvent event) {
-  if (member.connect_options().model || !term_of(operation, member)) {
+  // Without Durability::wait, set-writeable does not say which server is the master.
+  const bool is_by_hand = operation.row != nullptr && operation.row->kind == Kind::read_only;
+  if (member.connect_options().model || !operation.options.write_terms || (is_by_hand && !term_of(operation, member))) {
     co_return Result<void>();
   }
   auto done = co_await operation.check_lease();

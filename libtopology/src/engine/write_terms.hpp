@@ -14,7 +14,7 @@ class WriteTerms {
 
   // Nothing unless the cluster has Durability::wait, and has been seen with a master.
   [[nodiscard]] virtual std::optional<recovery::WriteTerm> find(const InstanceKey& member) const = 0;
-  // Returns when the resulting term is stored. Does nothing for a cluster without a term.
+  // Returns when the resulting term is stored. Without Durability::wait it stores only a new writer, and does not fail.
   // Errors: those of recovery::next(); Errc::busy if the store fails, after which the term may still be stored.
   [[nodiscard]] virtual operations::Done change(InstanceKey member, recovery::TermEvent event) = 0;
   // A thread of the replica is about to be stopped, and is meant to run again. If the operation or its leader fails

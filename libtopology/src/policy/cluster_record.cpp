@@ -15,7 +15,7 @@ BOOST_DESCRIBE_STRUCT(CommitHolders, (),
 }  // namespace topology
 
 namespace topology::recovery {
-BOOST_DESCRIBE_STRUCT(DataMark, (), (process, flushed_lsn, slave_position))
+BOOST_DESCRIBE_STRUCT(DataMark, (), (process, flushed_lsn, slave_position, has_source, table_created, file_written))
 }  // namespace topology::recovery
 
 namespace topology::supervisor {
@@ -65,7 +65,8 @@ KeptReplica& entry_of(std::vector<KeptReplica>& replicas, const InstanceKey& key
 void follow_replicas(ClusterRecord& record, const Topology& topology, const Node& master,
                      const IsChanging& is_changing) {
   std::erase_if(record.replicas, [&](const KeptReplica& each) {
-    return record.wait_count.wanted == 0 || each.key == master.key() || !topology.find(each.key);
+    return record.wait_count.wanted == 0 || each.key == master.key() ||
+           (!topology.find(each.key) && record.term().find(each.key) == nullptr);
   });
   for (const auto index : master.replicas) {
     const auto& node = topology.node(index);
@@ -94,6 +95,16 @@ Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
   term_number = changed->number;
   holders = std::move(changed->holders);
   return {};
+}
+
+bool ClusterRecord::change_weak_term(const recovery::TermEvent& event) {
+  const auto* const open = std::get_if<recovery::term::Open>(&event);
+  const auto* const confirm = std::get_if<recovery::term::Confirm>(&event);
+  recovery::term::Open forced{.writer = open != nullptr      ? open->writer
+                                        : confirm != nullptr ? confirm->writer
+                                                             : last_writer()};
+  forced.is_forced = true;
+  return forced.writer != last_writer() && change_term(forced);
 }
 
 bool ClusterRecord::observe(const recovery::TermEvent& event) {

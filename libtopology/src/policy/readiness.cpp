@@ -293,7 +293,7 @@ class Assessment {
           "grant SELECT on performance_schema.replication_applier_global_filters (MySQL 8.0), or attach a replica "
           "without filters");
     }
-    for (const auto& risk : safety::may_take_writes(*successor, {.master = &lost})) {
+    for (const auto& risk : safety::may_succeed(*successor, {lost, {}, nullptr}, "")) {
       if (risk.refusal == Refusal::locked) {
         add(Severity::weakens, Kind::locked, *choice.successor, "it is the first choice, but " + risk.reason);
       }

@@ -20,7 +20,7 @@ namespace topology::supervisor {
 // What servers said of their settings, or why they did not.
 using SettingsByServer = std::map<InstanceKey, Result<mysql::FailoverSettings>>;
 
-// What repairs_of() finds in a cluster.
+// What the controller finds in a cluster.
 using RepairPoints = std::function<std::vector<ReadinessPoint>(const Cluster&, const FleetView&)>;
 
 struct ReadinessFacts {

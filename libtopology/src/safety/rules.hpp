@@ -78,14 +78,6 @@ struct Vacancy {
 // The part of that answer which is the same for all replicas of a master.
 [[nodiscard]] Objections may_be_replaced(const recovery::LostMaster& master);
 
-// For readiness, which reads only the risks named Refusal::locked.
-struct OnlyMaster {
-  const recovery::LostMaster* master;
-};
-[[nodiscard]] inline Objections may_take_writes(const Contender& server, OnlyMaster only) {
-  return may_succeed(server, {*only.master, {}, nullptr}, "");
-}
-
 // ---- May it replicate from that one? -------------------------------------------------------------------------------
 
 enum class SourceRole { as_it_is, future_master };

@@ -4,6 +4,7 @@ target_sources(topology_supervisor PRIVATE
   advisor.cpp
   aftermath.cpp
   certificate_settlement.cpp
+  client_access.cpp
   completed_commits.cpp
   controller.cpp
   controller_readings.cpp
@@ -23,6 +24,7 @@ target_sources(topology_supervisor PRIVATE
   marker_injection.cpp
   master_inspection.cpp
   master_monitor.cpp
+  master_notes.cpp
   memory_store.cpp
   operation_admission.cpp
   operation_ports.cpp
@@ -39,6 +41,7 @@ target_sources(topology_supervisor PRIVATE
   request_checks.cpp
   requests.cpp
   resumption.cpp
+  running_work.cpp
   server_settings.cpp
   stored_journal.cpp
   supervisor.cpp
@@ -49,6 +52,5 @@ target_sources(topology_supervisor PRIVATE
   record_updates.cpp
   term_reviews.cpp
   writer_checks.cpp)
-add_subdirectory(observe)
 orchestrator_add_headers(topology supervisor inspector.hpp supervisor.hpp supervisor/log.hpp supervisor/master_monitor.hpp
   supervisor/order.hpp supervisor/policy.hpp supervisor/ports.hpp supervisor/store.hpp)

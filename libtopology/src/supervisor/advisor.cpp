@@ -9,7 +9,7 @@
 #include "policy/overdue_probe.hpp"
 #include "policy/readiness_action.hpp"
 #include "supervisor/last_master.hpp"
-#include "supervisor/observe/running_work.hpp"
+#include "supervisor/running_work.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
@@ -236,7 +236,7 @@ void Advisor::fill_in(ClusterReadiness& cluster, const Answers& answers) {
 void Advisor::mark_rebuilds(std::vector<MemberStatus>& members) const {
   for (auto& member : members) {
     for (const auto& each :
-         operations_->changes(member.key) ? operations_->running() : std::vector<RunningOperation>()) {
+         tools_.parts.jobs->changes(member.key) ? operations_->running() : std::vector<RunningOperation>()) {
       if (each.request.operation == "rebuild" && each.request.instance == member.key) {
         member.state = MemberStatus::State::rebuilding;
         member.problem = "is being rebuilt" + (each.steps.empty() ? "" : ": " + each.steps.back().message);
@@ -268,7 +268,7 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
     const bool can_start_replica =
         master.observation->check.last_check_valid && std::ranges::any_of(each.members, is_stopped_replica);
     if (each.members.size() > 1 && (writer != nullptr || can_start_replica) && !active_->is_recovering(cluster.id) &&
-        !operations_->holds(cluster.id)) {
+        !tools_.parts.jobs->holds(cluster.id)) {
       asked.emplace_back(&each, entry_for(each, writer, asker));
     }
   }
@@ -305,11 +305,12 @@ asio::awaitable<Supervisor::Readiness> with_old_masters(asio::awaitable<Supervis
       for (auto& point : each.points) {
         if (point.kind == ReadinessPoint::Kind::durability) {
           point.remedy = left.remedy;
-          point.action.reset();
+          point.action = left.action;
         }
       }
-      each.points.insert(each.points.begin(), {ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history,
-                                               each.master, std::move(left.problem), std::move(left.remedy)});
+      each.points.insert(each.points.begin(),
+                         {ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, each.master,
+                          std::move(left.problem), std::move(left.remedy), std::nullopt, left.action});
     }
   }
   co_return clusters;

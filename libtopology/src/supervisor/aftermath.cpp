@@ -41,6 +41,11 @@ std::vector<Command> record_outcome(const RecoveryTools& tools, const Finding& f
       commands.push_back(std::move(*end));
     }
   }
+  if (const auto& record = view.record_of(cluster);
+      !report.successful() && kind_of(finding) == RecoveredKind::master && record.successor && !record.has_term()) {
+    keeper.records()[cluster].change_weak_term(
+        recovery::term::Confirm{finding.key});  // its candidate is read-only, or fenced
+  }
   if (!report.successful() || order.is_takeover()) {
     lost.clear();
   }

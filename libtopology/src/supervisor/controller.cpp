@@ -120,10 +120,9 @@ Controller::Task Controller::attempt(std::shared_ptr<Controller> self, ClusterIn
     self->conclude(cluster, repair, operations::refused_report(operations::refusal("{}", repair.obstacle)));
     co_return;
   }
-  const auto& writer = self->tools_.parts.view().record_of(cluster.id).last_writer();
-  std::optional<AutomaticRun> automatic =
-      AutomaticRun{std::bind_front(&Controller::confirm, self.get(), cluster.id, repair), repair.identities,
-                   repair.point.instance != writer};
+  const bool is_on_replica = repair.point.instance != self->tools_.parts.view().record_of(cluster.id).last_writer();
+  std::optional<AutomaticRun> automatic = AutomaticRun{
+      std::bind_front(&Controller::confirm, self.get(), cluster.id, repair), repair.identities, is_on_replica};
   auto request = repair.request();
   const auto result = co_await self->operations_->run(std::move(request), std::move(automatic));
   if (result.report.error.context != withdrawn) {

@@ -16,31 +16,46 @@ using std::chrono::steady_clock;
 
 namespace {
 
-// The names and addresses of unreachable replicas that the master still counts, although it can commit without them.
+// An idle master does not notice the end of a receiver either.
+bool has_no_receiver(const Node& replica, const RecoveryTools& tools) {
+  const auto& check = replica.observation->check;
+  const auto latest = tools.parts.discovery.observation(replica.key());
+  if (latest && is_overdue(*latest, tools.policy.analysis.view.poll_interval, std::chrono::system_clock::now())) {
+    return true;
+  }
+  if (!check.last_check_valid) {
+    return !proves_alive(check.error_number) && check.last_checked != SystemTime();
+  }
+  return std::ranges::none_of(replica.instance()->channels, is_started, &ReplicationChannel::io_thread) &&
+         !tools.parts.view().was_operated_since(replica.key(), check.last_attempted);
+}
+
+// The names and addresses of the listed replicas that the master only seems to have, if it can commit without them.
 std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const Node& master,
                                                 const ClusterRecord& record, const RecoveryTools& tools) {
-  std::vector<std::string> lost;
-  std::vector<std::string> living;
+  const auto hosts_of = [&](const InstanceKey& replica) {
+    const auto seen = tools.parts.discovery.observation(replica);
+    const auto* const kept = record.find_replica(replica);  // this leader may never have reached it
+    return std::array{replica.hostname, seen ? seen->address : "", kept == nullptr ? "" : kept->address};
+  };
+  std::vector<InstanceKey> lost;
+  std::vector<std::string> hosts;
+  for (const auto& holder : record.holders.replicas) {
+    if (const auto index = topology.find(holder.key); !index || has_no_receiver(topology.node(*index), tools)) {
+      lost.push_back(holder.key);
+      std::ranges::remove_copy(hosts_of(holder.key), std::back_inserter(hosts), std::string());
+    }
+  }
   std::uint32_t ackers = 0;
   for (const auto index : master.replicas) {
-    const auto& replica = topology.node(index);
-    const auto& check = replica.observation->check;
-    const auto latest = tools.parts.discovery.observation(replica.key());
-    const bool is_lost =
-        (!check.last_check_valid && !proves_alive(check.error_number) && check.last_checked != SystemTime()) ||
-        (latest && is_overdue(*latest, tools.policy.analysis.view.poll_interval, std::chrono::system_clock::now()));
-    auto& hosts = is_lost && record.term().find(replica.key()) != nullptr ? lost : living;
-    const auto* const kept = record.find_replica(replica.key());  // this leader may never have reached it
-    hosts.insert(hosts.end(),
-                 {replica.key().hostname, replica.observation->address, kept == nullptr ? "" : kept->address});
-    ackers += !is_lost && recovery::is_acknowledging(replica) ? 1 : 0;
+    if (const auto& replica = topology.node(index); !hosts.empty() && std::ranges::count(lost, replica.key()) == 0) {
+      std::ranges::for_each(hosts_of(replica.key()), [&](const std::string& shared) { std::erase(hosts, shared); });
+      ackers += recovery::is_acknowledging(replica) ? 1 : 0;
+    }
   }
   const auto& role = master.instance()->semi_sync;
   const bool are_spare = role.master_clients > ackers && ackers >= std::max(1U, role.master_wait_for_replica_count);
-  std::erase_if(lost, [&](const std::string& host) {
-    return !are_spare || host.empty() || std::ranges::count(living, host) > 0;
-  });
-  return lost;
+  return are_spare ? hosts : std::vector<std::string>();
 }
 
 }  // namespace
@@ -67,7 +82,10 @@ boost::asio::awaitable<void> DeadReplicaSessions::end(mysql::ServerControl& cont
   if (hosts_.empty() || (steady_clock::now() < next_ && hosts_ == disconnected_hosts_)) {
     co_return;
   }
-  next_ = steady_clock::now() + 1min;
+  // A replica that only this node has lost comes back each time, so it is tested less and less often.
+  const bool is_repeated = hosts_ == disconnected_hosts_ && steady_clock::now() < next_ + 1min;
+  interval_ = is_repeated ? std::min<steady_clock::duration>(2 * interval_, 1min) : 2s;
+  next_ = steady_clock::now() + interval_;
   disconnected_hosts_ = hosts_;
   Lease lease(tools_.parts.store);
   const auto deadline = steady_clock::now() + 2s;
@@ -77,11 +95,13 @@ boost::asio::awaitable<void> DeadReplicaSessions::end(mysql::ServerControl& cont
     const std::string peer(sessions->row(at).text("HOST"));
     const auto session = sessions->row(at).number<std::uint64_t>("ID").value_or(0);
     const bool leads = co_await lease.may_act();
-    if (leads && std::ranges::count(hosts_, peer.substr(0, peer.rfind(':'))) > 0) {
+    const auto is_peer = [&](const std::string& host) {
+      return peer.starts_with(host + ":") || peer.starts_with(host + ".");
+    };
+    if (leads && std::ranges::any_of(hosts_, is_peer)) {
       const auto ended = co_await control.end_session(session, deadline);
-      tools_.parts.log.info({.instance = master_.to_string()},
-                            "{}: ending the session of the unreachable replica at {}: {}", master_, peer,
-                            ended ? "done" : ended.error().message());
+      tools_.parts.log.info({.instance = master_.to_string()}, "{}: ending the session of the absent replica at {}: {}",
+                            master_, peer, ended ? "done" : ended.error().message());
     }
   }
 }

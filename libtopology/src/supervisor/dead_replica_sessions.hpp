@@ -1,4 +1,4 @@
-// Ends the sessions that unreachable semi-sync replicas have left on a master.
+// Ends the sessions that unreachable or stopped semi-sync replicas have left on a master.
 #pragma once
 
 #include "supervisor/recovery_run.hpp"
@@ -22,6 +22,7 @@ class DeadReplicaSessions {
   std::vector<std::string> hosts_;
   std::vector<std::string> disconnected_hosts_;
   std::chrono::steady_clock::time_point next_{};  // for the same hosts
+  std::chrono::steady_clock::duration interval_{};
 };
 
 }  // namespace topology::supervisor

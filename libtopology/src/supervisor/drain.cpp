@@ -200,7 +200,7 @@ class ClusterDrain {
                                             .was_semi_sync_replica = server.semi_sync.replica_enabled});
     state.master_wait_count = std::max(state.master_wait_count, plan_.lower_wait_count ? plan_.wait_count : 0);
     const std::function<void(MemberNote&)> keep = [state](MemberNote& note) { note.drain = state; };
-    auto done = co_await run_.drains.tools.parts.amend(key, keep);
+    auto done = co_await run_.drains.tools.parts.keeper->amend(key, keep);
     if (done) {
       Command begin =
           BeginDowntime{{key, run_.options.owner, drain_reason(state), stored_now(), stored_now() + length}};

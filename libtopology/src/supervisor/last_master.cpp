@@ -97,10 +97,12 @@ Departure describe_departure(const InstanceKey& server, ActiveRecoveries& active
     return {};
   }
   const auto seen = active.tools().parts.discovery.observation(master);
-  return {format("{} may lack commits of {}, the last master of its cluster", server, master),
-          seen && seen->check.last_check_valid
-              ? client_command("attach-replica", server) + client_argument(master.to_string(), "destination")
-              : format("start {}; if it is gone for good, use set-writeable", master)};
+  auto problem = format("{} may lack commits of {}, the last master of its cluster", server, master);
+  if (const Action attach{"attach-replica", server, master}; seen && seen->check.last_check_valid) {
+    return {std::move(problem), client_command(attach), attach};
+  }
+  return {std::move(problem), format("start {}; if it is gone for good, use set-writeable", master),
+          conditional({"set-writeable", server})};
 }
 
 }  // namespace topology::supervisor

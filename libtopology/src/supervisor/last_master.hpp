@@ -15,6 +15,7 @@ void add_records(operations::Options& options, ActiveRecoveries& active);
 struct Departure {
   std::string problem{};  // "" if there is none
   std::string remedy{};
+  Action action{};
 };
 
 // A read-only replica that has lost its source looks like a master. Under Durability::wait, no recovery continues from

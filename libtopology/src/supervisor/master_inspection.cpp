@@ -6,9 +6,9 @@
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 #include "policy/readiness_action.hpp"
+#include "supervisor/client_access.hpp"
 #include "supervisor/dead_replica_sessions.hpp"
-#include "supervisor/observe/client_access.hpp"
-#include "supervisor/observe/master_notes.hpp"
+#include "supervisor/master_notes.hpp"
 
 namespace topology::supervisor {
 

@@ -34,12 +34,9 @@ struct RecoveryParts : SupervisorPorts {
   Log log;
   net::Tasks tasks;
   std::shared_ptr<JobList> jobs;
-  RepairPoints repair_points;
-  // See RecordKeeper::amend().
-  std::function<boost::asio::awaitable<Result<void>>(InstanceKey, std::function<void(MemberNote&)>)> amend;
   std::shared_ptr<RecordKeeper> keeper;
-  std::shared_ptr<ClusterRecords> records = std::make_shared<ClusterRecords>();      // see RecordKeeper
-  std::shared_ptr<MemberNotes> notes = std::make_shared<MemberNotes>();              // of all records
+  std::shared_ptr<const ClusterRecords> records;                                     // the keeper's
+  std::shared_ptr<const MemberNotes> notes;                                          // likewise
   std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // by operations and recoveries
   std::shared_ptr<bool> are_recoveries_disabled = std::make_shared<bool>();
 };

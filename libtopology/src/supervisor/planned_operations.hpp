@@ -31,8 +31,6 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   // Starts, in the background, what the store has as interrupted. Call it regularly: a server may have been away.
   [[nodiscard]] boost::asio::awaitable<void> resume_interrupted();
   [[nodiscard]] bool is_loaded() const noexcept { return is_loaded_; }
-  [[nodiscard]] bool holds(const ClusterId& cluster) const { return tools_.parts.jobs->holds(cluster); }
-  [[nodiscard]] bool changes(const InstanceKey& server) const { return tools_.parts.jobs->changes(server); }
   void stop() noexcept { is_stopped_ = true; }
 
  private:

@@ -60,11 +60,11 @@ struct Picture {
 
 class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  Impl(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts)
+  Impl(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts, RepairPoints repair_points)
       : executor_(std::move(executor)),
         policy_(policy),
-
         parts_(std::move(parts)),
+        repair_points_(std::move(repair_points)),
         timer_(executor_),
         turn_(executor_, steady_clock::time_point::max()) {}
 
@@ -126,6 +126,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   SupervisorPolicy policy_;
 
   RecoveryParts parts_;
+  RepairPoints repair_points_;
   asio::steady_timer timer_;
   asio::steady_timer turn_;  // waited on for the turn to ask
   bool is_asking_ = false;
@@ -308,7 +309,7 @@ std::vector<ClusterReadiness> ReadinessService::Impl::judge(const Picture& pictu
                              settings_,
                              state_server_,
                              parts_.store_health(),
-                             parts_.repair_points,
+                             repair_points_,
                              parts_.hooks.has_commands(HookMoment::rescue),
                              parts_.monitor.refused_logins()};
   std::vector<ClusterReadiness> found;
@@ -345,8 +346,9 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness_of_r
 
 // ---- The service ---------------------------------------------------------------------------------------------------
 
-ReadinessService::ReadinessService(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts)
-    : impl_(std::make_shared<Impl>(std::move(executor), policy, std::move(parts))) {}
+ReadinessService::ReadinessService(asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
+                                   RepairPoints repair_points)
+    : impl_(std::make_shared<Impl>(std::move(executor), policy, std::move(parts), std::move(repair_points))) {}
 
 ReadinessService::~ReadinessService() {
   impl_->stop();

@@ -19,7 +19,8 @@ namespace topology::supervisor {
 // that many requests open no more connections than one does.
 class ReadinessService {
  public:
-  ReadinessService(boost::asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts);
+  ReadinessService(boost::asio::any_io_executor executor, const SupervisorPolicy& policy, RecoveryParts parts,
+                   RepairPoints repair_points);
   ~ReadinessService();
   ReadinessService(const ReadinessService&) = delete;
   ReadinessService& operator=(const ReadinessService&) = delete;

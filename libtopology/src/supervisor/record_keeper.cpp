@@ -111,7 +111,7 @@ RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
 
 Command RecordKeeper::save_command(const ClusterId& cluster) {
   file_notes();
-  stored_[cluster] = {};  // the proposal may fail
+  stored_[cluster].since = Time::max();  // the proposal may fail, so the next save() must find a difference
   const auto& record = records_[cluster];
   return SaveClusterRecord{cluster, record.is_worth_storing() ? encode(record) : ""};
 }
@@ -139,19 +139,24 @@ RecordKeeper::Done RecordKeeper::amend(InstanceKey server, std::function<void(Me
 // ---- The write terms -----------------------------------------------------------------------------------------------
 
 // During a promotion the topology splits the cluster, and the parts get other ids.
-ClusterRecords::value_type* RecordKeeper::record_with_term(const InstanceKey& member) const {
+const ClusterRecords::value_type* RecordKeeper::record_with_writer(const InstanceKey& member) const {
   const auto topology = parts_.discovery.topology();
   const auto index = topology->find(member);
   const auto own = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
-  auto* best = own != records_.end() && own->second.last_writer().is_valid() ? &*own : nullptr;
-  for (auto& each : records_) {
+  const auto* best = own != records_.end() && own->second.last_writer().is_valid() ? &*own : nullptr;
+  for (const auto& each : records_) {
     const auto& [cluster, record] = each;
     if (record.has_term() && (record.last_writer() == member || std::ranges::binary_search(record.members, member)) &&
         (best == nullptr || (is_busy_(cluster) && !is_busy_(best->first)))) {
       best = &each;
     }
   }
-  return best != nullptr && best->second.has_term() ? best : nullptr;
+  return best;
+}
+
+const ClusterRecords::value_type* RecordKeeper::record_with_term(const InstanceKey& member) const {
+  const auto* const found = record_with_writer(member);
+  return found != nullptr && found->second.has_term() ? found : nullptr;
 }
 
 std::optional<recovery::WriteTerm> RecordKeeper::find(const InstanceKey& member) const {
@@ -174,13 +179,25 @@ void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
   }
 }
 
+// Such a cluster prefers a writer to waiting, also for the store.
+RecordKeeper::Done RecordKeeper::store_writer(ClusterId cluster, recovery::TermEvent event) {
+  if (records_[cluster].change_weak_term(event)) {
+    [[maybe_unused]] const auto saved = co_await save(std::move(cluster));
+  }
+  co_return Result<void>();
+}
+
 RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent event) {
-  auto* const found = record_with_term(member);
+  const auto* const found = record_with_writer(member);
   if (found == nullptr) {
     co_return Result<void>();
   }
   const auto cluster = found->first;
-  auto& record = found->second;
+  auto& record = records_[cluster];
+  if (!record.has_term()) {
+    const auto stored = co_await store_writer(cluster, std::move(event));
+    co_return stored;
+  }
   auto* const open = std::get_if<recovery::term::Open>(&event);
   const bool is_reopening = open != nullptr && open->writer == record.last_writer();
   if (open != nullptr) {
@@ -211,8 +228,8 @@ void RecordKeeper::note_servers(const std::shared_ptr<const Topology>& topology,
   std::set<ClusterId> changed;
   for (const auto* server : servers) {
     // It may be promoted again before any probe has seen it as a replica.
-    if (const auto note = notes_.find(server->key);
-        note != notes_.end() && note->second.data_mark && !server->channels.empty()) {
+    if (const auto note = notes_.find(server->key); note != notes_.end() && note->second.data_mark &&
+                                                    !note->second.data_mark->has_source && !server->channels.empty()) {
       note->second.data_mark.reset();
       changed.insert(note->second.cluster);
       file_notes();
@@ -235,10 +252,10 @@ void RecordKeeper::note_servers(const std::shared_ptr<const Topology>& topology,
 }
 
 void RecordKeeper::begin_interruption(const ReplicaProcess& replica) {
-  if (auto* const found = record_with_term(replica.key);
+  if (const auto* const found = record_with_term(replica.key);
       found != nullptr && found->second.last_writer() != replica.key) {
-    found->second.end_interruption(replica.key);
-    found->second.interrupted.push_back(replica);
+    records_[found->first].end_interruption(replica.key);
+    records_[found->first].interrupted.push_back(replica);
     auto& time = (*parts_.operated_at)[replica.key];
     time = std::max(time, std::chrono::system_clock::now());
     parts_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), found->first));
@@ -246,7 +263,8 @@ void RecordKeeper::begin_interruption(const ReplicaProcess& replica) {
 }
 
 void RecordKeeper::end_interruption(const InstanceKey& replica) {
-  if (auto* const found = record_with_term(replica); found != nullptr && found->second.end_interruption(replica)) {
+  if (const auto* const found = record_with_term(replica);
+      found != nullptr && records_[found->first].end_interruption(replica)) {
     parts_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), found->first));
   }
 }

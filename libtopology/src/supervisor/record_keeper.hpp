@@ -46,8 +46,11 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;
 
  private:
-  // Null unless the record has a write term.
-  [[nodiscard]] ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
+  // Null until the cluster has been seen with a master.
+  [[nodiscard]] const ClusterRecords::value_type* record_with_writer(const InstanceKey& member) const;
+  // Also null unless it has Durability::wait.
+  [[nodiscard]] const ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
+  [[nodiscard]] Done store_writer(ClusterId cluster, recovery::TermEvent event);
   void add_own_replicas(recovery::term::Open& open) const;
   void file_notes();
   [[nodiscard]] Done write(ClusterRecords records);
@@ -56,8 +59,8 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   RecoveryParts& parts_;
   const SupervisorPolicy& policy_;
   IsBusy is_busy_;
-  ClusterRecords& records_ = *parts_.records;
-  MemberNotes& notes_ = *parts_.notes;
+  ClusterRecords records_;
+  MemberNotes notes_;
   ClusterRecords stored_;  // as the store has them
   std::set<ClusterId> writing_;
   boost::asio::steady_timer written_{parts_.tasks.executor(), operations::Clock::time_point::max()};

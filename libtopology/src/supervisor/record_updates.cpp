@@ -10,25 +10,34 @@
 
 namespace topology::supervisor {
 
-// A master that was changed by hand has the settings that its operator wants.
 RecordUpdates::Task RecordUpdates::follow(const Cluster& cluster, const FleetView& view) {
-  const auto& topology = *view.topology;
   follow_notes(keeper_.notes(), cluster, view);
-  const auto* const master = serving_master(topology, cluster);
-  if (master == nullptr || active_->is_in_flux(cluster.id) || active_->is_new_master(master->key()) ||
-      active_->may_be_deposed(master->key())) {
+  const auto* const master = serving_master(*view.topology, cluster);
+  if (master == nullptr || active_->is_new_master(master->key()) || active_->may_be_deposed(master->key())) {
     co_return;
   }
+  if (!active_->is_in_flux(cluster.id)) {
+    co_await follow_master(cluster, *master, view);
+  }
+  if (const auto& record = view.record_of(cluster.id);
+      record.has_term() && !record.successor && record.master == master->key()) {
+    reviews_->consider(cluster.id, *view.topology, *master);
+  }
+}
+
+// A master that was changed by hand has the settings that its operator wants.
+RecordUpdates::Task RecordUpdates::follow_master(const Cluster& cluster, const Node& master, const FleetView& view) {
+  const auto& topology = *view.topology;
   auto record = records_[cluster.id];
   const auto is_promoting_it = [&](const auto& each) {
-    return each.second.successor == master->key() &&
+    return each.second.successor == master.key() &&
            (active_->is_in_flux(each.first) || (each.second.has_term() && !record.has_term()));
   };
-  if (record.master != master->key() && std::ranges::any_of(records_, is_promoting_it)) {
+  if (record.master != master.key() && std::ranges::any_of(records_, is_promoting_it)) {
     co_return;
   }
-  if ((record.master != master->key() || record.successor == master->key()) && record.has_settings()) {
-    RecoveryQuery query{.cluster_id = cluster.id, .successor = master->key(), .stage = RecoveryStage::ended};
+  if ((record.master != master.key() || record.successor == master.key()) && record.has_settings()) {
+    RecoveryQuery query{.cluster_id = cluster.id, .successor = master.key(), .stage = RecoveryStage::ended};
     query.page.size = 1;
     const auto question = [query](StoreView& view) { return view.recoveries(query); };
     const auto found = co_await tools_.parts.store.ask(question);
@@ -36,7 +45,7 @@ RecordUpdates::Task RecordUpdates::follow(const Cluster& cluster, const FleetVie
       co_return;
     }
     const bool is_promoted =
-        !found->empty() && (record.successor == master->key() || found->front().ended_at > record.since ||
+        !found->empty() && (record.successor == master.key() || found->front().ended_at > record.since ||
                             (found->front().key == record.master && record.durability != Durability::undeclared));
     const auto uid = is_promoted ? found->front().uid : std::string();
     const auto read_steps = [uid](StoreView& view) { return view.steps(uid); };
@@ -52,14 +61,14 @@ RecordUpdates::Task RecordUpdates::follow(const Cluster& cluster, const FleetVie
       record = found->front().errors.empty() ? without_carried_settings(record) : record;
     }
     record =
-        is_promoted || (record.has_term() && record.successor == master->key())
-            ? inherited(std::move(record), master->key())
+        is_promoted || (record.has_term() && record.successor == master.key())
+            ? inherited(std::move(record), master.key())
             : ClusterRecord{.members = record.members, .notes = record.notes, .term_number = record.term_number + 1};
     record.events = std::move(moved);
   }
-  if (record.master != master->key() || record.started == std::chrono::sys_seconds()) {
-    record.master = master->key();
-    record.since = std::chrono::time_point_cast<Time::duration>(master->observation->check.last_seen);
+  if (record.master != master.key() || record.started == std::chrono::sys_seconds()) {
+    record.master = master.key();
+    record.since = std::chrono::time_point_cast<Time::duration>(master.observation->check.last_seen);
   }
   follow_members(record.members, cluster, topology);
   record = declared(std::move(record), tools_.policy.durability(cluster));
@@ -67,10 +76,7 @@ RecordUpdates::Task RecordUpdates::follow(const Cluster& cluster, const FleetVie
     return view.was_operated_since(replica, SystemTime::max());
   };
   records_[cluster.id] =
-      updated(std::move(record), topology, *master, inspection_->events_of(master->key()), is_changing);
-  if (records_[cluster.id].has_term()) {
-    reviews_->consider(cluster.id, topology, *master);
-  }
+      updated(std::move(record), topology, master, inspection_->events_of(master.key()), is_changing);
 }
 
 // After a failure or an election just after a promotion, the topology may leave the cluster's id with the old master.

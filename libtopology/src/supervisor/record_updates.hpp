@@ -7,7 +7,7 @@
 
 namespace topology::supervisor {
 
-// A part of the controller. Nothing is recorded of a cluster while it is in flux.
+// A part of the controller. No setting is recorded of a cluster while it is in flux.
 class RecordUpdates {
  public:
   using Task = boost::asio::awaitable<void>;
@@ -29,6 +29,7 @@ class RecordUpdates {
   void note_done(const operations::Request& request, const ClusterId& cluster, bool has_moved_events);
 
  private:
+  Task follow_master(const Cluster& cluster, const Node& master, const FleetView& view);
   void keep_id_with_writer(const ClusterId& cluster, const FleetView& view);
 
   std::shared_ptr<ActiveRecoveries> active_;

@@ -10,7 +10,6 @@
 
 #include "policy/deposed_master.hpp"
 #include "policy/failure_scope.hpp"
-#include "policy/lost_downtime.hpp"
 #include "policy/recovery_history.hpp"
 #include "supervisor/job_list.hpp"
 #include "supervisor/live_steps.hpp"

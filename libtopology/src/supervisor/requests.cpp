@@ -1,4 +1,5 @@
 // Answers operators' requests.
+#include "core/pause.hpp"
 #include "policy/holds.hpp"
 #include "policy/members.hpp"
 #include "policy/own_settings.hpp"
@@ -24,6 +25,25 @@ void presume_dead(Finding& finding) {
   finding.recovery = info(finding.code).recovery;
   finding.is_actionable = true;
   finding.facts.reachability = Reachability::lost;
+}
+
+// Scripts wait for a quiet status, so a write term that is about to be complete gets a moment. A large fleet is not
+// judged again for that.
+asio::awaitable<Supervisor::Readiness> settled_readiness(ReadinessService& service, std::optional<ClusterId> cluster,
+                                                         SettingsAge settings) {
+  constexpr std::size_t most_clusters = 100;
+  const auto is_pending = [](const ClusterReadiness& each) {
+    return std::ranges::any_of(each.points, &ReadinessPoint::is_pending);
+  };
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(1500);
+  const auto interval = std::chrono::milliseconds(100);
+  auto clusters = co_await service.readiness(cluster, settings);
+  while (clusters && clusters->size() <= most_clusters && std::ranges::any_of(*clusters, is_pending) &&
+         std::chrono::steady_clock::now() < deadline) {
+    co_await pause_for(interval);
+    clusters = co_await service.readiness(cluster, SettingsAge::recent);
+  }
+  co_return clusters;
 }
 
 // The code of a recovery that was not attempted.
@@ -290,8 +310,9 @@ asio::awaitable<OperationResult> Supervisor::dry_run(operations::Request request
 asio::awaitable<Supervisor::Readiness> Supervisor::readiness(std::optional<ClusterId> cluster, SettingsAge settings) {
   using Asker = Advisor::Asker;
   const auto asker = settings == SettingsAge::fresh ? Asker::fresh : cluster ? Asker::cluster : Asker::fleet;
-  return with_old_masters(Impl::with_advice(impl_, impl_->readiness_->readiness(std::move(cluster), settings), asker),
-                          impl_->active_, net::Tasks::Guest(impl_->parts_.tasks));
+  return with_old_masters(
+      Impl::with_advice(impl_, settled_readiness(*impl_->readiness_, std::move(cluster), settings), asker),
+      impl_->active_, net::Tasks::Guest(impl_->parts_.tasks));
 }
 
 asio::awaitable<Supervisor::Readiness> Supervisor::readiness_of_recovered_clusters() {

@@ -137,8 +137,10 @@ void Supervisor::Impl::complete_policy() {
 
 void Supervisor::Impl::prepare() {
   parts_.keeper = keeper_ = std::make_shared<RecordKeeper>(parts_, policy_, [this](const ClusterId& cluster) {
-    return active_->is_busy(cluster) || operations_->holds(cluster);
+    return active_->is_busy(cluster) || parts_.jobs->holds(cluster);
   });
+  parts_.records = {keeper_, &keeper_->records()};
+  parts_.notes = {keeper_, &keeper_->notes()};
   complete_policy();
   wake_ = [weak = weak_from_this()] {
     if (const auto self = weak.lock()) {
@@ -155,20 +157,18 @@ void Supervisor::Impl::prepare() {
   catch_exceptions(parts_.events.on_recovery_ended, "on_recovery_ended", parts_.tasks);
   catch_exceptions(parts_.events.on_repair, "on_repair", parts_.tasks);
   parts_.jobs = std::make_shared<JobList>(parts_);
-  parts_.repair_points = [this](const Cluster& cluster, const FleetView& view) {
-    return controller_->points(cluster, view);
-  };
-  parts_.amend = [this](InstanceKey server, auto change) {
-    return keeper_->amend(std::move(server), std::move(change));
-  };
   active_ = std::make_shared<ActiveRecoveries>(executor_, policy_, parts_, wake_);
   operations_ = std::make_shared<PlannedOperations>(executor_, active_);
-  readiness_ = std::make_unique<ReadinessService>(executor_, policy_, parts_);
   const auto is_busy = [this](const ClusterId& cluster) { return active_->is_in_flux(cluster); };
   markers_ = std::make_shared<MarkerInjection>(executor_, active_, is_busy);
   inspection_ = std::make_shared<MasterInspection>(executor_, active_->tools(), wake_);
-  auto reviews = std::make_shared<TermReviews>(parts_, policy_, keeper_, is_busy, wake_);
+  const auto is_recovering = [this](const ClusterId& cluster) {
+    return !active_->knows_history() || active_->is_busy(cluster);
+  };
+  auto reviews = std::make_shared<TermReviews>(parts_, policy_, keeper_, is_recovering, wake_);
   controller_ = std::make_shared<Controller>(active_, operations_, inspection_, std::move(reviews));
+  readiness_ =
+      std::make_unique<ReadinessService>(executor_, policy_, parts_, std::bind_front(&Controller::points, controller_));
   advisor_ = std::make_shared<Advisor>(active_, operations_);
   blocks_ = std::make_shared<RecoveryBlocks>(active_);
   drains_ = std::make_unique<Drains>(Drains{operations_, active_->tools()});
@@ -376,7 +376,7 @@ void Supervisor::Impl::consider(const Finding& finding) {
   const bool is_handled = finding.recovery == RecoveryKind::none || active_->is_busy(finding.cluster.id) ||
                           active_->is_replaced(finding.key) || considered_.contains(finding.key);
   // Stopped replicas and a read-only master are what a planned operation looks like.
-  const bool is_planned = !can_replace(finding) && operations_->holds(finding.cluster.id);
+  const bool is_planned = !can_replace(finding) && parts_.jobs->holds(finding.cluster.id);
   if (is_handled || is_planned || is_being_judged(finding)) {
     return;
   }

@@ -24,6 +24,13 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   for (const auto& holder : term.holders.replicas) {
     replicas.insert(holder.key);
   }
+  // An operation may wait long for a silent replica, which a failover must not have to wait for too.
+  const auto answers = [this](const InstanceKey& replica) {
+    return has_answered(parts_.discovery.observation(replica));
+  };
+  if (is_busy_(cluster) || (parts_.jobs->suspends_repairs(cluster) && std::ranges::all_of(replicas, answers))) {
+    return;
+  }
   std::size_t connected = 0;
   for (const auto index : replicas_on_any_channel(writer)) {
     replicas.insert(topology.node(index).key());
@@ -104,14 +111,21 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
                                       std::set<InstanceKey> replicas) {
   const auto begun = operations::Clock::now();
   const auto end_review = net::on_release([&] { self->not_before_[cluster] = begun + 900ms; });
-  auto& records = *self->parts_.records;
+  auto& records = self->keeper_->records();
+  const bool was_operated = self->parts_.jobs->suspends_repairs(cluster);
   const auto term = records[cluster].term();
   auto readings = co_await self->take_readings(term.writer, replicas);
   if (!readings || self->is_busy_(cluster) || records[cluster].term() != term) {
     co_return;
   }
+  // An operation stores a lower count before it changes the writer.
+  if ((was_operated || self->parts_.jobs->suspends_repairs(cluster)) &&
+      guaranteed_copies(readings->writer->semi_sync) != term.holders.wait_count) {
+    co_return;
+  }
   for (const auto& replica : replicas) {
-    if (self->parts_.jobs->changes(replica) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
+    const bool answers = self->has_answered(self->parts_.discovery.observation(replica));
+    if ((answers && self->parts_.jobs->changes(replica)) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
       readings->in_flux.push_back(replica);
     }
   }

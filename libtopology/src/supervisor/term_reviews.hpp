@@ -9,7 +9,7 @@ namespace topology::supervisor {
 // recovery::term::Review. Confined to one executor.
 class TermReviews : public std::enable_shared_from_this<TermReviews> {
  public:
-  using IsBusy = std::function<bool(const ClusterId&)>;
+  using IsBusy = std::function<bool(const ClusterId&)>;  // with a recovery
 
   // `on_reviewed` is called when there are new probes. Neither function may block.
   TermReviews(RecoveryParts& parts, const SupervisorPolicy& policy, std::shared_ptr<RecordKeeper> keeper,

@@ -1,7 +1,7 @@
 // One server at a time: wait for it, restore what a restart has taken, wait for replication, end the drain.
 #include <algorithm>
 
-#include "policy/fleet_evidence.hpp"
+#include "policy/absent_members.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
 #include "recovery/assessment.hpp"
@@ -32,7 +32,7 @@ class ServerUndrain {
           downtime->reason);
     }
     auto done = co_await await(&ServerUndrain::why_silent);
-    if (done && run_.view.note_on(key_).lost) {
+    if (done && run_.view.note_on(key_).lost && !(before_ && before_->was_stopped)) {
       done = co_await await_place();
     }
     if (done && is_replica()) {
@@ -48,7 +48,7 @@ class ServerUndrain {
     done = co_await run_.store(std::move(end));
     if (done) {
       const std::function<void(MemberNote&)> clear = [](MemberNote& note) { note.drain.reset(); };
-      done = co_await run_.drains.tools.parts.amend(key_, clear);
+      done = co_await run_.drains.tools.parts.keeper->amend(key_, clear);
     }
     co_return done;
   }
@@ -89,7 +89,7 @@ class ServerUndrain {
   }
 
   [[nodiscard]] Result<std::string> why_lost() const {
-    return run_.view.note_on(key_).lost
+    return is_stranded(key_, run_.view) || run_.view.note_on(key_).deposed
                ? format("{} has missed a failover and does not follow the new master yet; see relocate", key_)
                : "";
   }

@@ -34,7 +34,7 @@ std::string Supervisor::Impl::reason_to_stay_read_only(const Finding& finding) c
   if (kind_of(finding) != RecoveredKind::read_only_master) {
     return {};
   }
-  if (operations_->holds(finding.cluster.id)) {
+  if (parts_.jobs->holds(finding.cluster.id)) {
     return "a planned operation has not ended in its cluster";
   }
   if (active_->may_be_deposed(finding.key)) {

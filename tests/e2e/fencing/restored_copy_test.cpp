@@ -134,8 +134,10 @@ TEST_CASE("an old master that is restored from an earlier backup beside its own 
 
 TEST_CASE("file times tell a backup of the master's last moments from a crash") {
   const bool is_restored = GENERATE(true, false);
-  CAPTURE(is_restored);
+  const bool is_co_master = GENERATE(false, true);
+  CAPTURE(is_restored, is_co_master);
   Shop shop;
+  if (is_co_master) REQUIRE_THAT(shop.order("make-co-master", {1}), StartsWith(R"({"Code":"OK")"));
   shop[0].execute("GRANT SHOW VIEW ON mysql.help_category TO recovery");
   shop.await_inspection(0);
   shop.back_up(0, 0);
@@ -153,9 +155,10 @@ TEST_CASE("file times tell a backup of the master's last moments from a crash") 
 
 TEST_CASE("a restored master is recognized although the leader has failed with it") {
   Shop shop;
-  shop.back_up(2, 0);
-  shop[0].execute("UPDATE app.balance SET amount = amount + 10");
+  shop[0].execute("GRANT SHOW VIEW ON mysql.help_category TO recovery");
   shop.await_inspection(0);
+  shop.back_up(0, 0);
+  shop[0].execute("UPDATE app.balance SET amount = amount + 10");
   for (const std::size_t each : {1U, 2U}) REQUIRE(shop.catches_up(each, 0));
   shop.server().kill();
   shop[0].kill();

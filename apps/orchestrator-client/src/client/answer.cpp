@@ -145,7 +145,8 @@ std::string keys_where(const json::array& list, Condition condition) {
 }
 
 bool is_lost(const json::value& instance) {
-  return text_member(instance, "DowntimeReason") == "lost-in-recovery";
+  return text_member(instance, "DowntimeReason") == "lost-in-recovery" ||
+         (instance.is_object() && instance.get_object().contains("IsLostInRecovery"));
 }
 
 // Nothing from a server that does not know report=true, and sends the legacy Details.

@@ -24,7 +24,9 @@ Response downtimed(const Call& call, const RequestContext& context) {
       indexes.push_back(index);
     }
   }
-  return json_response(instances_json(*call.topology, indexes, call.view));
+  auto view = call.view;
+  view.is_lost = [&call](const topology::InstanceKey& key) { return call.services.recoveries.is_lost(key); };
+  return json_response(instances_json(*call.topology, indexes, view));
 }
 
 Response in_maintenance(const Call& call, const RequestContext&, const topology::InstanceKey& key) {

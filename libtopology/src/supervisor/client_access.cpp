@@ -1,5 +1,5 @@
 // A refusal counts once two readings have shown it, since a burst of connections ends by itself.
-#include "supervisor/observe/client_access.hpp"
+#include "supervisor/client_access.hpp"
 
 #include "control/control_statements.hpp"
 #include "core/format.hpp"

@@ -1,5 +1,5 @@
 // The store knows which server a recovery is about; its progress is only in memory.
-#include "supervisor/observe/running_work.hpp"
+#include "supervisor/running_work.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // Uses the session of the master inspection.
-#include "supervisor/observe/master_notes.hpp"
+#include "supervisor/master_notes.hpp"
 
 #include "core/server_start.hpp"
 #include "engine/restart_checks.hpp"
@@ -34,11 +34,11 @@ void MasterNotes::note_data_mark() {
   const auto topology = tools_.parts.discovery.topology();
   const auto index = topology->find(master_);
   // Before the records are loaded, a new note would hide the stored one.
-  if (!index || tools_.parts.records->empty()) {
+  if (!index || !tools_.parts.keeper->is_loaded()) {
     return;
   }
   const MemberNote empty{master_, topology->cluster_of(topology->node(*index)).id};
-  auto& noted = tools_.parts.notes->try_emplace(master_, empty).first->second.data_mark;
+  auto& noted = tools_.parts.keeper->notes().try_emplace(master_, empty).first->second.data_mark;
   if (!noted || !is_still_valid(*noted, *data_mark_) || ++unnoted_readings_ >= readings_per_note) {
     noted = data_mark_;
     unnoted_readings_ = 0;
@@ -50,7 +50,7 @@ MasterNotes::Task MasterNotes::store_data_mark() {
   next_data_mark_ = {};
   if (mark) {
     const std::function<void(MemberNote&)> change = [&](MemberNote& note) { note.data_mark = mark; };
-    [[maybe_unused]] const auto stored = co_await tools_.parts.amend(master_, change);
+    [[maybe_unused]] const auto stored = co_await tools_.parts.keeper->amend(master_, change);
   }
 }
 
@@ -75,7 +75,7 @@ MasterNotes::Task MasterNotes::check_flushing(mysql::ServerControl& control) {
     const std::function<void(MemberNote&)> change = [&](MemberNote& note) {
       note.unflushed_process = flushes ? std::nullopt : std::optional(state->started);
     };
-    [[maybe_unused]] const auto stored = co_await tools_.parts.amend(master_, change);
+    [[maybe_unused]] const auto stored = co_await tools_.parts.keeper->amend(master_, change);
   }
 }
 
