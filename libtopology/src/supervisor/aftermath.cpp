@@ -51,7 +51,9 @@ std::vector<Command> record_outcome(const RecoveryTools& tools, const Finding& f
   }
   for (const auto& server : lost) {
     note_lost(keeper.notes(), server, cluster, view);
-    if (operators_downtime(view, server) == nullptr) {
+    auto& loss = *keeper.notes()[server].lost;
+    loss.lacks_downtime = operators_downtime(view, server) != nullptr;
+    if (!loss.lacks_downtime) {
       commands.push_back(lost_downtime(server, view.now, tools.policy.lost_instances_downtime));
     }
   }

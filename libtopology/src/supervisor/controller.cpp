@@ -4,6 +4,7 @@
 #include "core/pause.hpp"
 #include "operations/refusal_kind.hpp"
 #include "policy/return_rules.hpp"
+#include "topology/problems.hpp"
 
 namespace topology::supervisor {
 
@@ -161,14 +162,16 @@ asio::awaitable<Result<void>> Controller::confirm(ClusterId cluster, Repair repa
   co_return saved;
 }
 
-// Each change is audited, and so is each new reason why there was none.
+// Each success is audited, and each failure that differs from the last one.
 void Controller::conclude(const ClusterInfo& cluster, const Repair& repair, const operations::Report& report) {
   const auto& server = repair.point.instance;
   const bool is_done = report.end == operations::End::done;
   const bool is_needless =
       !repair.operation && report.statements.empty() && report.error.refusal == info(Refusal::precondition).name;
   const bool is_new_error = attempts_.end(repair, is_done || is_needless ? "" : report.message, Clock::now());
-  if (repair.activity == Activity::replica_move &&
+  // One that is stopped may be movable once it runs.
+  if (const auto seen = tools_.parts.keeper->last_probe(server);
+      repair.activity == Activity::replica_move && seen && is_replicating(*seen) &&
       (report.error.code == Errc::unsupported || report.error.code == Errc::wrong_server)) {
     immovable_.insert(server);
   }
@@ -178,7 +181,7 @@ void Controller::conclude(const ClusterInfo& cluster, const Repair& repair, cons
     active_->deposed().read_again(server);
     request_round();
   }
-  if (report.statements.empty() && !is_new_error && !(is_done && !report.warnings.empty())) {
+  if (is_done ? report.statements.empty() && report.warnings.empty() : !is_new_error) {
     return;
   }
   const auto message = describe_outcome(repair, report);

@@ -258,7 +258,7 @@ bool Supervisor::is_lost(const InstanceKey& instance) const {
 
 bool Supervisor::is_out_of_service(const InstanceKey& instance) const {
   const auto& note = note_on(*impl_->parts_.notes, instance);
-  return note.drain || note.copies > 0;
+  return note.drain || note.copies > 0 || (note.lost && note.lost->lacks_downtime);
 }
 
 asio::awaitable<Result<TransactionSet>> Supervisor::acknowledge_errant(InstanceKey replica) {

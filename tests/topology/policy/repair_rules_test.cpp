@@ -6,6 +6,7 @@
 #include "policy/commit_watch.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/interrupted_replicas.hpp"
+#include "policy/stalled_master.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -117,6 +118,38 @@ TEST_CASE_METHOD(Protected, "Only a replica that orchestrator itself has left st
     annotations.downtimes[replica.key].ends_at = std::chrono::time_point_cast<Time::duration>(topology_test::now + 1h);
   }
   CHECK(started() == 0);
+}
+
+TEST_CASE_METHOD(Protected, "Without Durability wait, each new writer is recorded and none is refused") {
+  CHECK(record.change_weak_term(recovery::term::Open{.writer = key("db2"), .role = fleet["db1"].semi_sync}));
+  CHECK_FALSE(record.change_weak_term(recovery::term::Confirm{key("db2")}));
+  CHECK(record.last_writer() == key("db2"));
+  CHECK(record.holders.wait_count == 0);
+  CHECK(record.change_weak_term(recovery::term::Confirm{key("db1")}));  // an undo
+  CHECK(record.last_writer() == key("db1"));
+  CHECK(record.term_number == 2);
+}
+
+TEST_CASE_METHOD(Protected, "After a hold, a waiting master is released before it counts as stuck") {
+  policy.durability = [](const Cluster&) { return Durability::wait; };
+  FleetView view{std::make_shared<const Topology>(fleet.build()), std::make_shared<const Annotations>(),
+                 topology_test::now};
+  StalledMaster::Clock::time_point now;
+  StalledMaster master(now);
+  const auto is_stuck_after = [&](std::chrono::seconds time) {
+    master.follow(state_in(view), {}, now += time);
+    return master.is_stuck();
+  };
+  view.are_recoveries_disabled = true;
+  CHECK_FALSE(is_stuck_after(1s));
+  CHECK(is_stuck_after(10min));  // so that an operator can recover it
+  view.are_recoveries_disabled = false;
+  CHECK_FALSE(is_stuck_after(1s));
+  CHECK(master.due_release().value().replica == key("db2"));
+  master.note_release(now);
+  CHECK_FALSE(is_stuck_after(3s));
+  CHECK(master.due_release().value().replica == key("db3"));
+  CHECK(is_stuck_after(10min));
 }
 
 TEST_CASE_METHOD(Protected, "What a restart lowers comes back as far as replicas are ready") {
