@@ -6,7 +6,8 @@
 namespace orchestrator::client {
 
 TEST_CASE("status prints a cause once, with the worst level of its consequences") {
-  ClusterHealth health{.cluster = {.alias = "shop"}};
+  ClusterHealth health;
+  health.cluster.alias = "shop";
   health.problems = {
       {.level = ClusterHealth::Level::critical, .problem = "automatic failover is lost", .cause = 1},
       {.instance = topology::InstanceKey{"db2", 3306}, .problem = "it is unreachable", .remedy = "start it"}};
@@ -16,7 +17,8 @@ TEST_CASE("status prints a cause once, with the worst level of its consequences"
 
 TEST_CASE("status names what a hold delays, and how to end it") {
   const ClusterHealth::Hold pause{"pause", "paused", {.operation = "resume", .cluster = "shop"}};
-  ClusterHealth health{.cluster = {.alias = "shop"}};
+  ClusterHealth health;
+  health.cluster.alias = "shop";
   health.plan = {{{"rejoin", {"db1", 3306}}, "held", pause, "the rejoin is held"}};
   health.problems = {{.problem = "paused", .hold = pause}};
   const std::string hold = "warning: shop: paused\n  delays: automatic failover, rejoin db1:3306\n";
