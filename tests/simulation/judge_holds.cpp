@@ -41,7 +41,7 @@ void Judge::check_holds(const topology::supervisor::Command& command) {
     notes_[save->cluster_id] =
         save->text.empty() ? std::vector<MemberNote>() : decode_cluster_record(save->text).value().notes;
   } else if (const auto* const claim = std::get_if<ClaimRecovery>(&command)) {
-    if (!claim->forced && claim->recovery.epoch == 0 && claim->recovery.cluster_id == cluster_ &&
+    if (!claim->forced && claim->recovery.epoch == 0 && group_.pauses.contains(claim->recovery.cluster_id) &&
         world_.now - unpaused_at_ > 5s) {
       report_("ignored-hold", "a recovery begins during a pause");
     }

@@ -64,7 +64,7 @@ asio::awaitable<Result<RecoveryPlan>> as_hypothetical(asio::awaitable<Result<Rec
 
 bool Supervisor::Impl::is_untested(const InstanceKey& master) const {
   const auto view = parts_.view();
-  return monitor_.detector().sees(master) == VoterView::Word::master_lost && !monitor_.is_dead(master) &&
+  return monitor_.detector().sees(master) != VoterView::Word::master_answers && !monitor_.is_dead(master) &&
          hold_on(Activity::receiver_test, master, intent_at(master, view, policy_));
 }
 
@@ -271,7 +271,9 @@ asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::recover(InstanceKe
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): as the other requests
 asio::awaitable<Result<RecoveryPlan>> Supervisor::plan(InstanceKey failed, RecoveryOrder order) {
-  const bool is_presumed = !order.may_live && impl_->is_untested(failed);  // a dry run restarts no receiver
+  // A dry run restarts no receiver.
+  const bool is_presumed =
+      !order.may_live && impl_->monitor_.judgements().contains(failed) && impl_->is_untested(failed);
   auto failure = impl_->failure_at(failed, order.may_live || is_presumed);
   if (const auto allowed = failure ? impl_->check_no_other_writer(*failure, order) : Result<void>(); !allowed) {
     failure = as_canceled(allowed.error());

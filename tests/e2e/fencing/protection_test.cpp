@@ -97,6 +97,9 @@ TEST_CASE("drift is repaired, but not on a downtimed server nor against an opera
       [&] { return shop[0].query("SHOW STATUS LIKE 'Rpl_semi_sync_master_clients'").text("Value") == "1"; }, 30s));
   CHECK(shop.cluster().waits_for_replicas(0));
 
+  // In a server's first seconds, a lowered setting counts as lost in a restart.
+  const auto uptime = [&] { return std::stoi(shop[0].query("SHOW GLOBAL STATUS LIKE 'Uptime'").text("Value")); };
+  REQUIRE(support::wait_until([&] { return uptime() >= 4; }, 20s));
   REQUIRE_THAT(shop.order("begin-downtime", {2}, "/ann/tests/1h"), StartsWith(R"({"Code":"OK")"));
   shop[0].execute("SET GLOBAL rpl_semi_sync_master_enabled = 0");
   shop[2].execute("SET GLOBAL read_only = 0");

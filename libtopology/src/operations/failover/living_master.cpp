@@ -2,11 +2,13 @@
 #include "operations/failover/living_master.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <utility>
 
 #include "control/failed_commits.hpp"
 #include "control/privileges.hpp"
+#include "core/server_start.hpp"
 #include "topology/instance.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/refusal.hpp"
@@ -18,6 +20,22 @@ using std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
 namespace {
+
+constexpr std::string_view fenced_process_fact = "started";
+
+// The start of the process that an earlier leader has fenced. Release 0.5 does not journal it.
+std::optional<std::chrono::sys_seconds> find_fenced_process(std::span<const JournalEntry> journal) {
+  for (const auto& entry : journal) {
+    for (const auto& [name, value] : entry.facts) {
+      std::int64_t seconds = 0;
+      if (entry.step == Step::fence && name == fenced_process_fact &&
+          std::from_chars(value.data(), value.data() + value.size(), seconds).ec == std::errc()) {
+        return std::chrono::sys_seconds(std::chrono::seconds(seconds));
+      }
+    }
+  }
+  return std::nullopt;
+}
 
 bool has_just_answered(const MasterPings& pings) {
   constexpr std::chrono::milliseconds recent{1500};
@@ -104,6 +122,9 @@ asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()>
   }
   JournalEntry entry{
       .step = Step::fence, .instance = key_, .message = "setting read_only and ending its clients' sessions"};
+  if (before) {
+    entry.facts.emplace_back(fenced_process_fact, std::to_string(before->started.time_since_epoch().count()));
+  }
   const bool recorded = co_await context_.begin(std::move(entry));
   if (!recorded) {
     co_return false;
@@ -147,7 +168,9 @@ asio::awaitable<void> LivingMaster::reopen(std::vector<InstanceKey> writers) {
   }
   prepare_login();
   auto opened = co_await server_.read_or_retry();
-  if (opened && server_.has_restarted() && server_.state.read_only) {
+  const auto fenced = find_fenced_process(failure_.journal);
+  const bool has_restarted = server_.has_restarted() || (fenced && !is_same_start(*fenced, server_.state.started));
+  if (opened && has_restarted && server_.state.read_only) {
     context_.failed(Step::thaw, begun, key_, "is left read-only: it has restarted, and may have lost commits");
     co_return;
   }
