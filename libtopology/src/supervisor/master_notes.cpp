@@ -4,6 +4,7 @@
 #include "core/server_start.hpp"
 #include "engine/restart_checks.hpp"
 #include "engine/write_terms.hpp"
+#include "policy/absent_members.hpp"
 #include "recovery/durability_proof.hpp"
 
 namespace topology::supervisor {
@@ -31,14 +32,17 @@ MasterNotes::Task MasterNotes::read_data_mark(mysql::ServerControl& control, ste
 // fleet grows, so that any fleet causes at most about four changed records a second.
 void MasterNotes::note_data_mark() {
   constexpr int readings_per_note = 6;
-  const auto topology = tools_.parts.discovery.topology();
-  const auto index = topology->find(master_);
-  // Before the records are loaded, a new note would hide the stored one.
-  if (!index || !tools_.parts.keeper->is_loaded()) {
-    return;
+  auto& keeper = *tools_.parts.keeper;
+  if (!keeper.notes().contains(master_)) {  // a snapshot of the topology is too costly for each reading
+    const auto view = tools_.parts.view();
+    const auto* const node = view.find(master_);
+    // Before the records are loaded, a new note would hide the stored one.
+    if (node == nullptr || !keeper.is_loaded()) {
+      return;
+    }
+    file_note(keeper.notes(), master_, view.topology->cluster_of(*node).id);
   }
-  const MemberNote empty{master_, topology->cluster_of(topology->node(*index)).id};
-  auto& noted = tools_.parts.keeper->notes().try_emplace(master_, empty).first->second.data_mark;
+  auto& noted = keeper.notes().at(master_).data_mark;
   if (!noted || !is_still_valid(*noted, *data_mark_) || ++unnoted_readings_ >= readings_per_note) {
     noted = data_mark_;
     unnoted_readings_ = 0;
