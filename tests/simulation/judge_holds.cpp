@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "judge.hpp"
+#include "world/text.hpp"
 
 namespace simulation {
 
