@@ -64,20 +64,14 @@ void ResultSet::add_cell(Cell cell) {
   cells_.push_back(store(cell));
 }
 
-// Each probe asks for dozens of columns that only other versions have, so a miss compares little more than lengths.
 std::optional<std::size_t> ResultSet::find_column(std::string_view name, std::size_t start) const noexcept {
-  const auto has_name = [&](Piece column) {
-    return column.size == name.size() && (view(column) == name || equal_without_case(view(column), name));
-  };
-  const auto first = columns_.begin() + static_cast<std::ptrdiff_t>(start < columns_.size() ? start : 0);
-  auto found = std::find_if(first, columns_.end(), has_name);
-  if (found == columns_.end()) {
-    found = std::find_if(columns_.begin(), first, has_name);
-    if (found == first) {
-      return std::nullopt;
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    const std::size_t index = start + i < columns_.size() ? start + i : (start + i) % columns_.size();
+    if (equal_without_case(view(columns_[index]), name)) {
+      return index;
     }
   }
-  return static_cast<std::size_t>(found - columns_.begin());
+  return std::nullopt;
 }
 
 ResultSet as_utf8(ResultSet rows) {

@@ -405,10 +405,11 @@ asio::awaitable<void> DeposedMasterWatch::hold(ServerControl& control) {
   auto state = co_await control.read_state(deadline);
   while (state && may_watch()) {
     const auto name = master_.key.to_string();
-    has_left_ = has_left_ || std::ranges::none_of(state->channels, [](const ReplicationChannel& channel) {
-                  return is_started(channel.io_thread) && !channel.source.is_detached();
-                });
-    if (reading_.need == Need::detachment &&
+    const bool is_final = !context_->jobs->changes(master_.key);  // a detachment that fails is undone
+    has_left_ = has_left_ || (is_final && std::ranges::none_of(state->channels, [](const ReplicationChannel& channel) {
+                                return is_started(channel.io_thread) && !channel.source.is_detached();
+                              }));
+    if (is_final && reading_.need == Need::detachment &&
         std::ranges::any_of(state->channels, &InstanceKey::is_detached, &ReplicationChannel::source)) {
       auto message =
           std::exchange(reading_, {}).reason + ". It is detached; reattach-replica-master-host accepts the difference";

@@ -17,11 +17,20 @@ MasterNotes::Task MasterNotes::read_data_mark(mysql::ServerControl& control, ste
     co_return;
   }
   const auto deadline = steady_clock::now() + 2s;
-  const auto state = co_await control.read_state(deadline);
   auto mark = co_await operations::read_data_mark(control, deadline);
-  if (mark && state && !state->read_only) {
-    mark->process = state->started;
-    mark->has_source = !state->channels.empty();
+  // The session belongs to one process, and a new role would have changed gtid_slave_pos or the probed channels.
+  const auto probed = tools_.parts.keeper->last_probe(master_);
+  if (mark && data_mark_ && probed && !probed->read_only && probed->channels.empty() && !data_mark_->has_source &&
+      mark->slave_position == data_mark_->slave_position) {
+    mark->process = data_mark_->process;
+  } else if (mark) {
+    const auto state = co_await control.read_state(deadline);
+    if (state && !state->read_only) {
+      mark->process = state->started;
+      mark->has_source = !state->channels.empty();
+    }
+  }
+  if (mark && mark->process != std::chrono::sys_seconds()) {
     data_mark_ = std::move(*mark);
     note_data_mark();
   }
