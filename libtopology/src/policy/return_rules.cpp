@@ -81,8 +81,8 @@ std::optional<Repair> plan_return(const OldMaster& old, const ClusterState& stat
     return plan_rebuild(key, *old.divergence, state);
   }
   // A candidate that was lost while it was made writable rejoins only a master that takes writes again.
-  const bool has_master =
-      old.deposed.is_replaced || (state.master != nullptr && state.master->key() == old.deposed.successor);
+  const bool has_master = old.deposed.is_replaced || (state.view.topology->writable_master(state.cluster) &&
+                                                      state.intent.master == old.deposed.successor);
   if (old.reading.need != Need::rejoin || !state.intent.rejoins || !has_master || old.deposed.stays_stopped ||
       is_copy) {
     return std::nullopt;
@@ -114,7 +114,8 @@ std::vector<Repair> move_stranded_replicas(const ClusterState& state) {
   std::vector<Repair> repairs;
   for (const auto& key : state.readings.absent.stranded_replicas) {
     const auto* const master = new_source_of(key, state.view, state.policy);
-    if (master == nullptr || !master->observation->check.last_check_valid) {
+    // A failed probe does not count: a MariaDB master answers none while its commits wait for this replica.
+    if (master == nullptr) {
       continue;
     }
     auto request = operations::relocate(key, master->key());

@@ -132,6 +132,12 @@ TEST_CASE("Every order of returns, holds and releases ends with all members belo
   } while (std::ranges::next_permutation(events).found);
 }
 
+TEST_CASE_METHOD(AfterFailover, "A lost replica is also moved to a master whose probes hang while it waits") {
+  fleet.check("db2").last_check_valid = false;
+  fleet.check("db3").last_check_valid = true;
+  CHECK(run_round() == std::vector<std::string>{"db3"});
+}
+
 TEST_CASE_METHOD(AfterFailover, "A failed repair backs off, and the plan shows its error or its hold") {
   fleet.check("db3").last_check_valid = true;
   CHECK(only_action() == PlannedAction{{"relocate", key("db3"), key("db2")}});
