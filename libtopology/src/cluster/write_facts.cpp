@@ -1,4 +1,4 @@
-// Finds every fact, whoever asks. Which of them count is up to safety::may_take_writes().
+// Derives the same facts for all callers. safety::may_take_writes() selects those that apply.
 #include "cluster/write_facts.hpp"
 
 #include <algorithm>

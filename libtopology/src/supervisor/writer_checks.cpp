@@ -29,7 +29,7 @@ cluster::WriteFacts assess_by_probes(const InstanceKey& master, const std::optio
 
 }  // namespace
 
-// Nobody may write to two servers, not even on an operator's word.
+// These checks prevent a second writer, so they also apply to a manual recovery.
 std::string Supervisor::Impl::reason_to_stay_read_only(const Finding& finding) const {
   if (kind_of(finding) != RecoveredKind::read_only_master) {
     return {};

@@ -89,9 +89,9 @@ class Succession {
   [[nodiscard]] TransactionSet missing_from(const TransactionSet& set, const ReplicaSession& replica) const;
   [[nodiscard]] Done catch_up(ReplicaSession& source);
   [[nodiscard]] Done bring_up_to_date();
-  // False if the successor must be chosen again.
   [[nodiscard]] bool is_covered(const ReplicaSession& replica) const;
   [[nodiscard]] std::vector<const ReplicaSession*> find_remaining() const;
+  // False if the successor must be chosen again.
   [[nodiscard]] Done freeze_remaining(std::vector<const ReplicaSession*> remaining);
   // The successor is up to date. Afterwards it is chosen again.
   Task rescue();
