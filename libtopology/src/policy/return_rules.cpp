@@ -61,14 +61,22 @@ Repair plan_rebuild(const InstanceKey& server, const Divergence& divergence, con
   return repair;
 }
 
+// A rebuild removes the channel, and with it the delay and filters that an operator has set.
+bool may_rebuild_replica(const InstanceKey& replica, const FleetView& view) {
+  const auto* const node = view.find(replica);
+  if (node == nullptr || !node->observation->check.last_check_valid || !node->instance()->read_only) {
+    return false;
+  }
+  const auto* const channel = node->instance()->primary_channel();
+  return channel == nullptr || (is_stranded(replica, view) && channel->sql_delay.count() == 0 && !channel->has_filters);
+}
+
 // A replica that has returned below its old master has received that master's extra transactions, so the same verdict
 // covers it. It goes first, because a server with a replica is not rebuilt.
 std::optional<Repair> plan_replica_rebuild(const OldMaster& old, const ClusterState& state) {
   const auto& unacknowledged = old.divergence->unacknowledged;
   for (const auto& key : state.readings.absent.diverged_replicas) {
-    const auto* const node = state.view.find(key);
-    if (!unacknowledged || node == nullptr || !node->observation->check.last_check_valid ||
-        !node->instance()->read_only || (node->instance()->is_replica() && !is_stranded(key, state.view)) ||
+    if (!unacknowledged || !may_rebuild_replica(key, state.view) ||
         std::ranges::count(state.view.note_on(key).lost->old_masters, old.deposed.key) == 0) {
       continue;
     }

@@ -138,6 +138,27 @@ TEST_CASE_METHOD(AfterFailover, "A lost replica is also moved to a master whose 
   CHECK(run_round() == std::vector<std::string>{"db3"});
 }
 
+TEST_CASE_METHOD(AfterFailover, "A diverged lost replica is rebuilt only if it has no delay or filter to lose") {
+  policy.rebuilds = [](const Cluster&) { return true; };
+  policy.operations.save_directory = "saved";
+  divergence = Divergence{true, TransactionSet()};
+  fleet.check("db1").last_check_valid = fleet.check("db3").last_check_valid = true;
+  fleet["db3"].read_only = true;
+  const auto is_rebuilt = [&] {
+    auto present = state();
+    present.readings.absent.diverged_replicas = {key("db3")};
+    return return_old_masters(present).at(0).request().instance == key("db3");
+  };
+  CHECK(is_rebuilt());
+  SECTION("a delay") {
+    fleet["db3"].channels.front().sql_delay = 1h;
+  }
+  SECTION("a filter") {
+    fleet["db3"].channels.front().has_filters = true;
+  }
+  CHECK_FALSE(is_rebuilt());
+}
+
 TEST_CASE_METHOD(AfterFailover, "An old master and its stranded replica are no cluster, unless it takes writes") {
   const auto is_left_over = [&](const char* server) {
     probe();
