@@ -6,8 +6,7 @@
 
 namespace topology::supervisor {
 
-// MariaDB's yes_tx also counts the waits that KILL has ended. The fence changes neither of the counters used here
-// (tried on MariaDB 10.11 and MySQL 8.4).
+// The fence itself changes neither counter (tried on MariaDB 10.11, and on MySQL 8.4 and 9.7).
 boost::asio::awaitable<std::optional<std::uint64_t>> FenceEvidence::read_acknowledgements(mysql::Deadline deadline) {
   const std::string query =
       std::string("SHOW GLOBAL STATUS WHERE Variable_name IN ") +
@@ -38,6 +37,9 @@ boost::asio::awaitable<std::optional<TransactionSet>> FenceEvidence::find_comple
   }
   const auto acknowledgements = co_await read_acknowledgements(deadline);
   if (acknowledgements != acknowledgements_) {
+    co_return std::nullopt;
+  }
+  if (!committed_to_ && before.version.is_mariadb() && waits_indefinitely(before.semi_sync)) {
     co_return std::nullopt;
   }
   if (!committed_to_) {

@@ -59,4 +59,11 @@ TEST_CASE("A commit counts as reported if, and only if, a replica may have ackno
   CHECK(fence->has_interrupted_commits);
   CHECK_THROWS(commit.get());
   CHECK(earlier.contains(master.completed) == !acknowledges);
+
+  if (!is_mysql) {  // without the commit position, any of them may have been reported
+    topology::supervisor::FenceEvidence partial(*control);
+    REQUIRE(support::wait_until([&] { return sandbox::caught_up(cluster[1], cluster[0]); }, 20s));
+    loop.run(partial.begin(in(20s)));
+    CHECK_FALSE(earlier.contains(loop.run(partial.after_fence(before, *fence, in(20s))).completed));
+  }
 }
