@@ -66,7 +66,11 @@ double seconds_to_return(sandbox::Flavour flavour, Method method, int megabytes)
     throw std::runtime_error("the old master does not replicate:\n" + shop.server().log());
   }
   const std::chrono::duration<double> time = std::chrono::steady_clock::now() - begun;
-  const auto checksum = [&](std::size_t at) { return shop[at].query("CHECKSUM TABLE app.large").text("Checksum"); };
+  const auto checksum = [&](std::size_t at) {
+    sandbox::SqlConnection session(
+        {.host = shop[at].host(), .port = shop[at].port(), .account = sandbox::root_account(), .timeout = 600s});
+    return session.query("CHECKSUM TABLE app.large").text("Checksum");
+  };
   if (checksum(0) != checksum(1) || !std::filesystem::exists(directory.path() / "saved")) {
     throw std::runtime_error("the old master has not been rebuilt correctly:\n" + shop.server().log());
   }
