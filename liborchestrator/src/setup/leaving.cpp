@@ -1,4 +1,4 @@
-// The plan for leaving orchestrator. It undoes only what would harm a cluster that nobody supervises.
+// The plan for leaving orchestrator. It undoes only what would harm an unsupervised cluster.
 #include <algorithm>
 
 #include "setup/installation.hpp"

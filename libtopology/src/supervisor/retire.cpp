@@ -158,7 +158,7 @@ class ServerRetirement {
     return {};
   }
 
-  // Its data stays, but whoever retires a server is about to delete that.
+  // The data stays, but the operator is likely to delete it next.
   Done check_transactions() {
     const auto& topology = *run_.view.topology;
     const auto note = run_.view.note_on(key_);

@@ -4,6 +4,7 @@
 #include "engine/server.hpp"
 #include "half_transaction.hpp"
 #include "operated_cluster.hpp"
+#include "operations/rebuild/channel.hpp"
 #include "topology/recovery/fence.hpp"
 
 using namespace test;
@@ -270,6 +271,24 @@ class WaitingCommits {
 };
 
 }  // namespace
+
+TEST_CASE("A failed copy does not reconnect a replica with Current_Pos at its gtid_slave_pos") {
+  auto& cluster = arranged("-0");
+  for (const auto* statement : {"STOP SLAVE", "CHANGE MASTER TO MASTER_USE_GTID = current_pos"}) {
+    cluster[1].execute(statement);
+  }
+  topology::operations::Operation operation(cluster.loop.executor(), cluster.request("rebuild", 1, 0U),
+                                            cluster.snapshot(), cluster.options, {});
+  auto& replica = operation.server(cluster.key(1));
+  REQUIRE(cluster.loop.run(replica.read()));
+  const auto before = replica.state;
+  cluster[1].execute("RESET SLAVE ALL");
+  REQUIRE(cluster.loop.run(replica.read()));
+  topology::mysql::SourceChange planned;
+  planned.credentials = credentials_of(sandbox::replication_account());
+  CHECK_FALSE(cluster.loop.run(restore_channel(operation, replica, before, planned)));
+  CHECK(cluster.probe(1)->channels.empty());
+}
 
 TEST_CASE("A read that waiting commits block does not keep an operation from reconnecting") {
   auto& cluster = arranged("-0");

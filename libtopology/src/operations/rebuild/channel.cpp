@@ -90,6 +90,10 @@ Done restore_channel(Operation& operation, Server& server, const ServerState& be
       !channel.ignored_domain_ids.empty()) {
     co_return refusal("it had filters or an UNTIL condition");
   }
+  // A new channel starts at gtid_slave_pos, which may be older than the server's data.
+  if (channel.mariadb_using_gtid == "Current_Pos") {
+    co_return refusal("it used MASTER_USE_GTID = current_pos");
+  }
   auto source = planned;
   source.channel = channel.name;
   source.source = channel.source;
