@@ -58,4 +58,17 @@ boost::asio::awaitable<std::optional<TransactionSet>> find_committed(ServerContr
   co_return committed;
 }
 
+boost::asio::awaitable<std::optional<std::uint64_t>> read_acknowledgement_count(ServerControl& control,
+                                                                                Deadline deadline) {
+  const std::string query =
+      std::string("SHOW GLOBAL STATUS WHERE Variable_name IN ") +
+      (control.version().is_mariadb() ? "('Rpl_semi_sync_master_get_ack')"
+                                      : "('Rpl_semi_sync_master_yes_tx', 'Rpl_semi_sync_source_yes_tx')");
+  const auto rows = co_await control.select(query, query, deadline);
+  if (!rows) {
+    co_return std::nullopt;
+  }
+  co_return rows->empty() ? std::optional<std::uint64_t>(0) : rows->row(0).number<std::uint64_t>("Value");
+}
+
 }  // namespace topology::mysql

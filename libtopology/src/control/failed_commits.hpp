@@ -1,11 +1,15 @@
-// Tells which GTIDs of a MariaDB master belong to commits that succeeded.
+// Tells which GTIDs of a master belong to commits that succeeded.
 #pragma once
 
 #include "topology/mysql/server_control.hpp"
 
 namespace topology::mysql {
 
-// The end of the last completed commit in the binary log. Those that wait for a semi-sync replica come after it.
+// Rises when a replica acknowledges a commit. A fence does not change it (tried on MariaDB 10.11, MySQL 8.4 and 9.7).
+[[nodiscard]] boost::asio::awaitable<std::optional<std::uint64_t>> read_acknowledgement_count(ServerControl& control,
+                                                                                              Deadline deadline);
+
+// The end of the last completed commit in MariaDB's binary log. Those that wait for a semi-sync replica come after it.
 [[nodiscard]] boost::asio::awaitable<std::optional<BinlogCoordinates>> read_commit_position(ServerControl& control,
                                                                                             Deadline deadline);
 // Reads the binary log file. Nothing after an error, or if there are none.

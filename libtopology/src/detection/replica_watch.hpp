@@ -28,8 +28,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
 
   void start();
   void retire();
-  // The number by which the channel from the master is found when the replica has another name for it.
-  // Its @@server_id, its WatchedMaster::other_names, and how long this node takes to connect to it.
+  // The ID and the other names identify the channel from the master. `connect_time` is that of this node.
   void know_master(std::uint32_t server_id, const std::vector<InstanceKey>& other_names, Clock::duration connect_time);
 
   void begin_suspicion(Clock::time_point began);

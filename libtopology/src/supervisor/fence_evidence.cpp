@@ -6,21 +6,8 @@
 
 namespace topology::supervisor {
 
-// The fence itself changes neither counter (tried on MariaDB 10.11, and on MySQL 8.4 and 9.7).
-boost::asio::awaitable<std::optional<std::uint64_t>> FenceEvidence::read_acknowledgements(mysql::Deadline deadline) {
-  const std::string query =
-      std::string("SHOW GLOBAL STATUS WHERE Variable_name IN ") +
-      (control_.version().is_mariadb() ? "('Rpl_semi_sync_master_get_ack')"
-                                       : "('Rpl_semi_sync_master_yes_tx', 'Rpl_semi_sync_source_yes_tx')");
-  const auto rows = co_await control_.select(query, query, deadline);
-  if (!rows) {
-    co_return std::nullopt;
-  }
-  co_return rows->empty() ? std::optional<std::uint64_t>(0) : rows->row(0).number<std::uint64_t>("Value");
-}
-
 boost::asio::awaitable<void> FenceEvidence::begin(mysql::Deadline deadline) {
-  acknowledgements_ = co_await read_acknowledgements(deadline);
+  acknowledgements_ = co_await mysql::read_acknowledgement_count(control_, deadline);
 }
 
 boost::asio::awaitable<void> FenceEvidence::before_fence(const ServerState& state, mysql::Deadline deadline) {
@@ -35,7 +22,7 @@ boost::asio::awaitable<std::optional<TransactionSet>> FenceEvidence::find_comple
   if (!acknowledgements_) {
     co_return std::nullopt;
   }
-  const auto acknowledgements = co_await read_acknowledgements(deadline);
+  const auto acknowledgements = co_await mysql::read_acknowledgement_count(control_, deadline);
   if (acknowledgements != acknowledgements_) {
     co_return std::nullopt;
   }

@@ -23,7 +23,6 @@ class FenceEvidence {
                                                                  mysql::Deadline deadline);
 
  private:
-  boost::asio::awaitable<std::optional<std::uint64_t>> read_acknowledgements(mysql::Deadline deadline);
   boost::asio::awaitable<std::optional<TransactionSet>> find_completed(const ServerState& before,
                                                                        mysql::Deadline deadline);
 
