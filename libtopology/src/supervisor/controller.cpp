@@ -173,6 +173,11 @@ void Controller::conclude(const ClusterInfo& cluster, const Repair& repair, cons
   const bool is_needless =
       !repair.operation && report.statements.empty() && report.error.refusal == info(Refusal::precondition).name;
   const bool is_new_error = attempts_.end(repair, is_done || is_needless ? "" : report.message, Clock::now());
+  if (is_needless && repair.activity != Activity::release) {
+    tools_.parts.log.info({.cluster = cluster.alias, .instance = server.to_string()},
+                          "cluster {}: {}: {}; not repaired, because a new reading does not confirm it", cluster.alias,
+                          server, repair.point.problem);
+  }
   // One that is stopped may be movable once it runs.
   if (const auto seen = tools_.parts.keeper->last_probe(server);
       repair.activity == Activity::replica_move && seen && is_replicating(*seen) &&
