@@ -104,7 +104,7 @@ class Transition {
     // Without enough replicas, the log may end in commits that will never be acknowledged.
     const auto [connected, current] = count_clients(review, state);
     const bool commits = current >= holders_.wait_count;
-    const bool may_retire = commits && review.clients <= connected;
+    const bool are_clients_known = review.clients <= connected;
     for (const auto& holder : std::vector(holders_.replicas)) {
       const auto* const before = reading_of(holder.key, review.before);
       const auto* const after = reading_of(holder.key, review.after);
@@ -112,7 +112,9 @@ class Transition {
         continue;
       }
       const auto is_able = [&](const ServerState* each) { return each != nullptr && can_acknowledge(*each, writer); };
-      if (may_retire && !is_able(before) && !is_able(after)) {
+      // A new connection ends the replica's earlier session, so an unexplained client is another replica.
+      const bool is_no_client = are_clients_known || (before != nullptr && receives_from(*before, state));
+      if (commits && is_no_client && !is_able(before) && !is_able(after)) {
         retire(holder.key);
       } else if (before != nullptr) {
         list(*before, writer);

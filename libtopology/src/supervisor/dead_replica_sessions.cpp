@@ -16,8 +16,8 @@ using std::chrono::steady_clock;
 
 namespace {
 
-// An idle master does not notice the end of a receiver either.
-bool has_no_receiver(const Node& replica, const RecoveryTools& tools) {
+// A master that is idle or cut off does not notice that a receiver has stopped or moved either.
+bool has_no_receiver(const Node& replica, const Node& master, const RecoveryTools& tools) {
   const auto& check = replica.observation->check;
   const auto latest = tools.parts.discovery.observation(replica.key());
   if (latest && is_overdue(*latest, tools.policy.analysis.view.poll_interval, std::chrono::system_clock::now())) {
@@ -26,7 +26,11 @@ bool has_no_receiver(const Node& replica, const RecoveryTools& tools) {
   if (!check.last_check_valid) {
     return !proves_alive(check.error_number) && check.last_checked != SystemTime();
   }
-  return std::ranges::none_of(replica.instance()->channels, is_started, &ReplicationChannel::io_thread) &&
+  const auto may_receive = [&](const ReplicationChannel& channel) {
+    return is_started(channel.io_thread) &&
+           (channel.source == master.key() || channel.source_server_id == master.instance()->server_id);
+  };
+  return std::ranges::none_of(replica.instance()->channels, may_receive) &&
          !tools.parts.view().was_operated_since(replica.key(), check.last_attempted);
 }
 
@@ -49,7 +53,7 @@ std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const 
   std::vector<std::string> hosts;
   const auto is_absent = [&](const ReplicaProcess& holder) {
     const auto index = topology.find(holder.key);
-    return !index || has_no_receiver(topology.node(*index), tools);
+    return !index || has_no_receiver(topology.node(*index), master, tools);
   };
   if (std::ranges::none_of(record.holders.replicas, is_absent)) {
     return {};
