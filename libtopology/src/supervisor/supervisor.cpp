@@ -183,7 +183,7 @@ asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
   }
 }
 
-// Soon after a restart the picture shows whether the master takes writes. A recovery sees to the replicas itself.
+// The probe shows whether the master has restarted read-only.
 void Supervisor::Impl::master_returned(const InstanceKey& master) {
   parts_.discovery.discover_later(master);
   reconnect_replicas(master);
@@ -194,9 +194,9 @@ void Supervisor::Impl::reconnect_replicas(const InstanceKey& master) {
   const auto topology = watched_ ? watched_ : parts_.discovery.topology();
   const auto index = topology->find(master);
   const auto cluster = index ? topology->cluster_of(topology->node(*index)).id : ClusterId();
-  if (index && parts_.jobs->suspends_repairs(cluster)) {
+  if (index && (parts_.jobs->suspends_repairs(cluster) || active_->is_busy(cluster))) {
     postponed_reconnections_.insert(master);
-  } else if (index && !active_->is_busy(cluster) && !active_->is_replaced(master)) {
+  } else if (index && !active_->is_replaced(master)) {
     parts_.monitor.detector().reconnect_replicas(master);
   }
 }
@@ -251,7 +251,7 @@ void Supervisor::Impl::keep_up(const FleetView& view) {
   next_upkeep_ = begun + std::min<steady_clock::duration>(10 * (steady_clock::now() - begun), analysis_interval);
 }
 
-// Handles masters that came back during an operation, or while there was no leader.
+// Handles masters that came back during an operation or a recovery, or while there was no leader.
 void Supervisor::Impl::reconnect_all_replicas() {
   for (const auto& master : std::exchange(postponed_reconnections_, {})) {
     reconnect_replicas(master);
