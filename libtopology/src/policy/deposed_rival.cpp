@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "policy/deposed_master.hpp"
+#include "policy/overdue_probe.hpp"
 
 namespace topology::supervisor {
 
@@ -15,7 +16,7 @@ constexpr std::chrono::seconds longest_fencing{10};
 const Node* seen_since(const Topology& topology, const InstanceKey& key, SystemTime when) {
   const auto index = topology.find(key);
   const auto* node = index ? &topology.node(*index) : nullptr;
-  const bool is_seen = node != nullptr && node->instance() != nullptr && node->observation->check.is_seen_since(when);
+  const bool is_seen = node != nullptr && node->instance() != nullptr && is_probed_since(*node->observation, when);
   return is_seen ? node : nullptr;
 }
 

@@ -23,7 +23,7 @@ const Node* measured_node(const Topology& topology, const InstanceKey& key) {
 const Observation* current_probe(const FleetView& view, const Topology& topology, const InstanceKey& key) {
   const auto* const node = measured_node(topology, key);
   const auto* const seen = node == nullptr ? nullptr : node->observation.get();
-  return seen != nullptr && seen->check.last_check_valid && !view.was_operated_since(key, seen->check.last_seen)
+  return seen != nullptr && seen->check.last_check_valid && !view.was_operated_since(key, seen->check.last_attempted)
              ? seen
              : nullptr;
 }

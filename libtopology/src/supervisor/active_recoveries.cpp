@@ -8,6 +8,7 @@
 
 #include "core/cluster_identity.hpp"
 #include "core/pause.hpp"
+#include "policy/overdue_probe.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
 #include "supervisor/resumption.hpp"
@@ -165,7 +166,7 @@ void ActiveRecoveries::look_at_roles(const Topology& topology) {
   std::erase_if(promoted_, [&](const auto& promoted) {
     const auto index = topology.find(promoted.first);
     return index && topology.node(*index).instance() != nullptr &&
-           topology.node(*index).observation->check.is_seen_since(promoted.second);
+           is_probed_since(*topology.node(*index).observation, promoted.second);
   });
 }
 
@@ -404,7 +405,7 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
     }
   } else if (report.end == RecoveryEnd::unfinished) {
     knows_history_ = false;  // whoever leads now goes on, and that may be this node again
-  } else {
+  } else if (is_automatic || finding.facts.is_replaced_as_stuck) {  // a failed request must not delay a failover
     back_off(finding, report);
   }
   if (report.successful() && kind_of(finding) == RecoveredKind::intermediate_master) {

@@ -73,8 +73,8 @@ RecordUpdates::Task RecordUpdates::follow_master(const Cluster& cluster, const N
   }
   // A promotion removes the channel from the last probe, whether or not it could remove it from the server.
   record.has_former_source =
-      record.has_former_source &&
-      (master.instance()->is_replica() || view.was_operated_since(master.key(), master.observation->check.last_seen));
+      record.has_former_source && (master.instance()->is_replica() ||
+                                   view.was_operated_since(master.key(), master.observation->check.last_attempted));
   follow_members(record.members, cluster, topology);
   record = declared(std::move(record), tools_.policy.durability(cluster));
   const auto is_changing = [&](const InstanceKey& replica) {
