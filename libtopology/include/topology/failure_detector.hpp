@@ -128,6 +128,8 @@ class FailureDetector {
   // Asked before a receiver is restarted, and again until it agrees. Meanwhile the replica's connection proves nothing,
   // once another replica has confirmed the failure. Must not block or throw. Null allows all restarts.
   void restrict_restarts(MayRestartReceiver may_restart);
+  // Whether the statements that restart this replica's receiver are running.
+  [[nodiscard]] bool is_restarting(const InstanceKey& replica) const;
 
   // While the result lives, replicas that have confirmed the master's death go on doing so after they are moved. For a
   // recovery, which itself judges the moves that its hooks make.

@@ -3,6 +3,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <memory>
+#include <set>
 
 #include "discovery/places.hpp"
 #include "discovery/turnstile.hpp"
@@ -22,7 +23,8 @@ struct DetectionContext {
   // Nothing that a suspicion needs waits at these.
   Turnstile pings{executor, 8};
   Turnstile replica_checks{executor, 2};
-  MayRestartReceiver may_restart{};  // may be empty
+  MayRestartReceiver may_restart{};         // may be empty
+  std::multiset<InstanceKey> restarting{};  // replicas
   net::Tasks tasks{executor, {.on_failure = events.on_error}};
 };
 

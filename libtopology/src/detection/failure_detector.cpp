@@ -61,6 +61,7 @@ class FailureDetector::Impl {
     context_->settings = std::move(settings);
   }
 
+  [[nodiscard]] bool is_restarting(const InstanceKey& replica) const { return context_->restarting.contains(replica); }
   void restrict_restarts(MayRestartReceiver may_restart) { context_->may_restart = std::move(may_restart); }
 
   void stop() {
@@ -156,6 +157,10 @@ asio::awaitable<Result<mysql::ResultSet>> FailureDetector::query(InstanceKey mas
 
 void FailureDetector::reconfigure(DetectionPolicy policy, std::shared_ptr<const mysql::ProbeSettings> settings) {
   impl_->reconfigure(policy, std::move(settings));
+}
+
+bool FailureDetector::is_restarting(const InstanceKey& replica) const {
+  return impl_->is_restarting(replica);
 }
 
 void FailureDetector::restrict_restarts(MayRestartReceiver may_restart) {

@@ -267,6 +267,7 @@ asio::awaitable<void> ReplicaWatch::restart_receiver() {
       version_.has_uninterruptible_connect() && channel_ && channel_->io_thread == ThreadState::other;
   const auto deadline = began + (awaits_attempt ? longest_connection_attempt : restart_limit);
   restarting_ = true;
+  const auto entry = context_->restarting.insert(key_);
   // A host that freezes is silent after a second, whatever it was asked.
   session_->set_liveness_interval(
       std::chrono::ceil<std::chrono::milliseconds>(std::max<Clock::duration>(answer_limit / 2, 2 * connect_time_)));
@@ -279,6 +280,7 @@ asio::awaitable<void> ReplicaWatch::restart_receiver() {
   auto statements = restart.statements();
   const auto answer = co_await session_->query(std::move(statements), deadline);
   restarting_ = false;
+  context_->restarting.erase(entry);
   is_receiver_stuck_ = !answer && Clock::now() >= deadline;
   if (!answer || answer->failure) {
     const auto restore = restart.restore();
