@@ -252,6 +252,10 @@ std::optional<DrainedState> parse_drain_reason(std::string_view reason) {
   return drain_reason(state) == reason ? std::optional(state) : std::nullopt;
 }
 
+bool is_drain_reason(std::string_view reason) {
+  return parse_drain_reason(reason).has_value();
+}
+
 std::optional<DrainedState> drain_of(const InstanceKey& server, const FleetView& view) {
   const auto& stored = view.note_on(server).drain;
   const auto* const downtime = downtime_of(*view.annotations, server, view.now);

@@ -67,4 +67,7 @@ inline constexpr auto member_semi_sync_names = std::to_array<std::string_view>({
   return member_semi_sync_names.at(static_cast<std::size_t>(role));
 }
 
+// Whether a downtime with this reason was set by a drain.
+[[nodiscard]] bool is_drain_reason(std::string_view reason);
+
 }  // namespace topology::supervisor
