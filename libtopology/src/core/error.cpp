@@ -64,7 +64,7 @@ std::string Error::message() const {
   // These contexts are complete sentences.
   const bool is_refusal =
       code == Errc::invalid_argument || code == Errc::canceled || code == Errc::busy || code == Errc::unsafe;
-  return is_refusal ? context : context + ": " + code.message();
+  return is_refusal || context.ends_with(": " + code.message()) ? context : context + ": " + code.message();
 }
 
 std::ostream& operator<<(std::ostream& out, const Error& error) {

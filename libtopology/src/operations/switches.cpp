@@ -328,7 +328,9 @@ Done change_role(Operation& operation, Server& server) {
     co_await release_sources(operation, server, changes);
   }
   if (done && kind != Kind::semi_sync_replica) {  // the replicas' roles may be enabled next
-    std::ranges::transform(safety::still_commits(state, state.semi_sync.master_clients),
+    const auto possible =
+        term_of(operation, server) ? operation.options.write_terms->count_possible_ackers(server.key()) : 0;
+    std::ranges::transform(safety::still_commits(state, std::max(possible, state.semi_sync.master_clients)),
                            std::back_inserter(operation.report.warnings), &safety::Objection::reason);
   }
   if (done && kind == Kind::read_only) {

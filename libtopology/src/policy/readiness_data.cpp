@@ -80,7 +80,7 @@ class DataPoints {
     const bool has_replica = std::ranges::any_of(replicas_, is_connected);
     if (!answers_) {
       point.remedy = "start the servers that are down";
-    } else if (!role.master_enabled && has_replica) {
+    } else if (!role.master_enabled && (has_replica || std::ranges::any_of(replicas_, can_get_role))) {
       return with_action(std::move(point), {"enable-semi-sync-master", master_.key});
     } else if (!role.master_enabled) {
       point.remedy = "start or attach a semi-sync replica";
@@ -99,7 +99,15 @@ class DataPoints {
   }
 
   static bool is_connected(const recovery::Contender& replica) {
-    return replica.trouble.empty() && replica.state.semi_sync.replica_status &&
+    return is_receiving(replica) && replica.state.semi_sync.replica_status;
+  }
+
+  static bool can_get_role(const recovery::Contender& replica) {
+    return is_receiving(replica) && replica.state.semi_sync.available;
+  }
+
+  static bool is_receiving(const recovery::Contender& replica) {
+    return replica.trouble.empty() &&
            std::ranges::count(replica.state.channels, ThreadState::running, &ReplicationChannel::io_thread) > 0;
   }
 
