@@ -274,6 +274,30 @@ TEST_CASE("audit lines are found by text, instance and time") {
   CHECK(types("text=sho&until=200").empty());
 }
 
+TEST_CASE("a token reads the audit of its own clusters only") {
+  ApiFixture fixture;
+  const auto known = fixture.fleet.topology();
+  const auto& shop = known->cluster(known->find_cluster("shop").value());
+  fixture.operators.propose(
+      {state::RecordAudit{{.type = "own", .cluster_name = "old-master:3306", .cluster_id = shop.id}},
+       state::RecordAudit{{.type = "same-master", .cluster_name = shop.name, .cluster_id = "another"}},
+       state::RecordAudit{{.type = "no-cluster"}}});
+  REQUIRE(fixture.get("/api/tag/other1/3306/a/b").status == 200);
+  const auto created = fixture.get("/api/create-api-token?name=a&role=viewer&clusters=shop");
+  Sent reading{.method = http::Method::get};
+  reading.headers.add("Authorization", "Bearer " + value_of(created.body, "Details"));
+
+  const auto lines = boost::json::parse(send(fixture, "audit?cluster=shop", reading).body).as_array();
+  REQUIRE(lines.size() == 1);
+  CHECK(lines.front().at("AuditType") == "own");
+  CHECK(send(fixture, "audit?cluster=shop&instance=other1:3306", reading).body == "[]");
+  for (const std::string query : {"", "?cluster=", "?cluster=other1", "?cluster=unknown", "?instance=other1:3306"}) {
+    CAPTURE(query);
+    CHECK(send(fixture, "audit" + query, reading).status == 403);
+  }
+  CHECK_THAT(fixture.get("/api/audit?cluster=shop", reading.headers).body, Contains("Unauthorized"));
+}
+
 TEST_CASE("audit lines name the user") {
   ApiFixture fixture;
   fixture.authentication.method = http::AuthenticationMethod::proxy;

@@ -161,7 +161,7 @@ http::Handler with_checks(const std::shared_ptr<const ApiServices>& services, Re
 }
 
 http::Scope scope_of(std::string_view pattern, const http::Route& route) {
-  if (names_cluster(pattern)) {
+  if (names_cluster(pattern) || takes_cluster_in_query(route.pattern)) {
     return http::Scope::cluster;
   }
   // What clients ask to find the leader and to follow an operation.

@@ -76,8 +76,11 @@ bool covers_cluster(const Call& call, topology::ClusterIndex index, const std::s
 
 bool names_cluster(std::string_view pattern) {
   const auto has = [pattern](std::string_view part) { return pattern.find(part) != std::string_view::npos; };
-  return has(":host/") || has(":cluster") || has(":uid") || has(":recoveryId") || pattern == "audit-recovery/id/:id" ||
-         pattern == "cluster-pool-instances";  // in its query
+  return has(":host/") || has(":cluster") || has(":uid") || has(":recoveryId") || pattern == "audit-recovery/id/:id";
+}
+
+bool takes_cluster_in_query(std::string_view path) {
+  return path.ends_with("/api/cluster-pool-instances") || path.ends_with("/api/v3/audit");
 }
 
 http::Handler within_token_scope(std::shared_ptr<const ApiServices> services, http::Handler handler) {

@@ -24,7 +24,7 @@ struct AuditQuery {
   std::optional<Time> until{};
   std::string text{};  // part of the type, host, cluster name, message or actor
   std::optional<std::string> actor{};
-  std::optional<ClusterRecord> cluster{};  // lines with its name, or with its id if it has one
+  std::optional<ClusterRecord> cluster{};  // lines with its name or its id; an empty one matches nothing
 };
 
 struct DetectionQuery {

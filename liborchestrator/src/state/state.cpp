@@ -212,8 +212,8 @@ Result<std::vector<Audit>> State::audit(const AuditQuery& query) {
   conditions.any_contains({"type", "hostname", "cluster_name", "message", "actor"}, query.text);
   conditions.equal("actor", query.actor);
   if (query.cluster) {
-    conditions.add("(`cluster_name` = ? OR (`cluster_id` = ? AND `cluster_id` <> ''))", query.cluster->name,
-                   query.cluster->id);
+    conditions.add("((`cluster_name` = ? AND `cluster_name` <> '') OR (`cluster_id` = ? AND `cluster_id` <> ''))",
+                   query.cluster->name, query.cluster->id);
   }
   return guarded([&] { return conditions.newest_first<Audit>(store_, query.page); });
 }

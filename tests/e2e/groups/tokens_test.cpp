@@ -46,9 +46,11 @@ TEST_CASE("The alias and the token of a cluster cover what two failovers leave b
     REQUIRE(has_master(successor));
   }
   CHECK(e2e::occurrences(run({"which-lost-in-recovery"}), "\n") == 2);
-  for (const char* command : {"explain", "audit-recovery", "replication-analysis", "cluster-pool-instances"}) {
+  for (const char* command : {"explain", "audit", "audit-recovery", "replication-analysis", "cluster-pool-instances"}) {
     CHECK_NOTHROW(run({command}));
   }
+  const auto denied = server.client({"topology", "blog", "--token-file", file});
+  CHECK(denied.errors.ends_with("limited to known instances of the clusters shop\n"));
   for (const std::size_t former : {0U, 1U}) {
     run({"set-read-only", "-i", servers[former].endpoint()});
     run({"rejoin", "-i", servers[former].endpoint()});

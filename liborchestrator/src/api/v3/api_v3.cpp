@@ -155,6 +155,8 @@ topology::Result<state::AuditQuery> audit_query(const api::ApiServices& services
   }
   if (const auto& hint = api::query_value(context, "cluster"); !hint.empty()) {
     query.cluster = audited_cluster(services, hint);
+    // A cluster is named after its master, which may once have been the master of a cluster outside the token's scope.
+    if (!context.clusters.empty()) query.cluster->name.clear();
   }
   if (const auto& name = api::query_value(context, "instance"); !name.empty()) {
     const auto key = topology::parse_instance_key(name, services.settings()->default_port);
