@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string_view>
 
 #include "topology/text.hpp"
@@ -12,16 +13,29 @@ namespace {
 
 constexpr std::size_t longest_output = 500;  // bytes of it in a line of text
 
+// ssh ends its messages with CR LF, and a progress meter with CR alone.
+constexpr std::string_view line_ends = "\r\n";
+
+std::string joined_lines(std::string_view output) {
+  std::string text;
+  while (!output.empty()) {
+    const auto line = output.substr(0, output.find_first_of(line_ends));
+    if (!line.empty()) text.append(text.empty() ? "" : " | ").append(topology::log_text(line));
+    output.remove_prefix(std::min(line.size() + 1, output.size()));
+  }
+  return text;
+}
+
 std::string end_of_output(const HookResult& result) {
   std::string_view output = result.output;
-  while (output.ends_with('\n')) output.remove_suffix(1);
+  output = output.substr(0, output.find_last_not_of(line_ends) + 1);
   if (output.empty()) return {};
   auto left_out = result.output_left_out;
   if (output.size() > longest_output) {
     left_out += output.size() - longest_output;
     output.remove_prefix(output.size() - longest_output);
   }
-  const auto text = topology::log_text(output);
+  const auto text = joined_lines(output);
   return left_out == 0 ? ": " + text : fmt::format(": ({} bytes left out) {}", left_out, text);
 }
 

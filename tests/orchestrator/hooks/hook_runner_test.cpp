@@ -202,7 +202,11 @@ TEST_CASE("What a command does with its output breaks nothing") {
   SECTION("it writes what a terminal obeys") {
     const auto result = hooks.run_one("printf 'é\\033[2J\\nforged line\\377\\302\\233x'");
     CHECK(result.output == "é\x1b[2J\nforged line\xff\xc2\x9bx");
-    CHECK(result.to_string().ends_with(R"(: é\x1b[2J\nforged line\xff\xc2\x9bx)"));
+    CHECK(result.to_string().ends_with(R"(: é\x1b[2J | forged line\xff\xc2\x9bx)"));
+  }
+  SECTION("it ends its lines as ssh does") {
+    const auto result = hooks.run_one(R"(printf '\nConnection refused\r\nthe check has failed\r\n')");
+    CHECK(result.to_string().ends_with(" s: Connection refused | the check has failed"));
   }
 }
 
