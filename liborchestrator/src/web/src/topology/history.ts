@@ -56,9 +56,18 @@ export function treeInstanceOf(event: TopologyEvent): TreeInstance {
   return { Key: event.key, MasterKey: event.master, ReadOnly: event.isReadOnly, Problems: problems.filter((problem) => problem !== false) };
 }
 
-function changesOf(before: TopologyEvent | undefined, after: TopologyEvent | undefined): string[] {
-  if (!before) return ['joined the cluster'];
-  if (!after) return ['left the cluster'];
+const isMaster = (event: TopologyEvent): boolean => nameOf(event.master) === '';
+
+// An old master is outside the replication tree until it rejoins, but still belongs to the cluster.
+function departureOf(server: TopologyEvent, remaining: Members): string {
+  const successor = isMaster(server) && [...remaining.values()].find(isMaster);
+  return successor ? `was replaced as the master by ${nameOf(successor.key)}` : 'left the replication tree';
+}
+
+function changesOf(before: TopologyEvent | undefined, members: Members): string[] {
+  if (!before) return ['joined the replication tree'];
+  const after = members.get(nameOf(before.key));
+  if (!after) return [departureOf(before, members)];
   const [former, master] = [nameOf(before.master), nameOf(after.master)];
   const changes = [
     former !== master && (master ? `moved below ${master}` : `no longer replicates from ${former}`),
@@ -71,5 +80,5 @@ function changesOf(before: TopologyEvent | undefined, after: TopologyEvent | und
 
 export function differences(before: Members, after: Members): Difference[] {
   const names = [...new Set([...before.keys(), ...after.keys()])].sort(byName);
-  return names.map((name) => ({ name, text: changesOf(before.get(name), after.get(name)).join(', ') })).filter(({ text }) => text !== '');
+  return names.map((name) => ({ name, text: changesOf(before.get(name), after).join(', ') })).filter(({ text }) => text !== '');
 }

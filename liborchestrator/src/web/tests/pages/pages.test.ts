@@ -202,7 +202,7 @@ test('a dead master is seen, and its recovery until the certificate', async () =
 test('the history shows the cluster before and after, and its sliders go back in time', async () => {
   const page = await open(`/web/cluster/alias/${encodeURIComponent(alias)}`);
   await page.getByRole('link', { name: 'History' }).click();
-  await page.getByText(`${master.host}:${master.port} left the cluster`).waitFor();
+  await page.getByText(`${master.host}:${master.port} was replaced as the master by`).waitFor();
   await page.getByText(/no longer replicates from .*, became writable/).waitFor();
   const oldMasterIn = (side: string) => page.getByRole('tree', { name: side }).getByRole('treeitem', { name: `:${master.port}` });
   await oldMasterIn('From').waitFor();
@@ -212,7 +212,7 @@ test('the history shows the cluster before and after, and its sliders go back in
   await page.getByRole('slider', { name: 'From' }).press('Home');
   await page.getByText('Nothing between these two moments.').waitFor();
   await page.getByRole('slider', { name: 'From' }).press('End');
-  await page.getByText(`${master.host}:${master.port} left the cluster`).waitFor();
+  await page.getByText(`${master.host}:${master.port} was replaced as the master by`).waitFor();
   await page.close();
 }, 60_000);
 

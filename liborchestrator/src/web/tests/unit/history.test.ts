@@ -42,7 +42,14 @@ test('a comparison opens before the latest burst of changes', () => {
 
 test('differences name only what has changed', () => {
   expect(between(1, 1)).toEqual([]);
-  expect(between(0, 1)).toEqual(['b:3306 joined the cluster', 'c:3306 joined the cluster']);
+  expect(between(0, 1)).toEqual(['b:3306 joined the replication tree', 'c:3306 joined the replication tree']);
   expect(between(1, 100)).toEqual(['a:3306 became unreachable', 'c:3306 stopped replicating']);
-  expect(between(1, 102)).toEqual(['a:3306 left the cluster', 'b:3306 no longer replicates from a:3306, became writable', 'c:3306 moved below b:3306']);
+  expect(between(1, 102)).toEqual(['a:3306 was replaced as the master by b:3306', 'b:3306 no longer replicates from a:3306, became writable', 'c:3306 moved below b:3306']);
+});
+
+test('only a master with a successor was replaced', () => {
+  const withDeparture = (name: string) => membersAt([...failover.slice(0, 3), event(2, name, '', { isMember: false })], time(2));
+  for (const name of ['a', 'c']) {
+    expect(differences(membersAt(failover, time(1)), withDeparture(name))).toEqual([{ name: `${name}:3306`, text: 'left the replication tree' }]);
+  }
 });
