@@ -73,6 +73,16 @@ replace_node_with_group() {
   (cd orc1 && observe how-to/monitor.md doctor)
 }
 
+# The directory still has the single node's file, and the members' configuration has changed since then.
+prepare_fourth_node() {
+  local file=orc4/orchestrator.conf.json
+  sed '1a "raftnodeid": "first", "PostFailoverProcesses": ["echo paged"],' orc1/orchestrator.conf.json >member.json
+  orchestrator setup db1:3306 --alias shop --nodes orc1,orc2,orc3,orc4 --config member.json --apply >output
+  grep -q 'echo paged' $file
+  grep -q '"RaftAdvertise": "orc4:10008"' $file
+  if grep -i RaftNodeId $file || grep 'single node' output; then return 1; fi
+}
+
 do_routine_work() {
   local page=how-to/routine.md
   observe $page 'Check the clusters'
@@ -157,6 +167,7 @@ create_hosts
 create_cluster
 protect_cluster
 replace_node_with_group
+prepare_fourth_node
 do_routine_work
 break_replication
 lose_master_during_pause

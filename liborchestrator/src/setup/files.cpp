@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 #include <re2/re2.h>
 
+#include <array>
+#include <boost/algorithm/string/predicate.hpp>
 #include <boost/json.hpp>
 
 #include "configuration/address.hpp"
@@ -179,12 +181,33 @@ std::string without_passwords(json::object keys) {
   return text_of(keys);
 }
 
+// Null if the file is missing or is not JSON.
+json::value json_in(const fs::path& path) {
+  const auto text = content_of(path);
+  boost::system::error_code ignored;
+  return json::parse(text.substr(std::min(text.find('{'), text.size())), ignored);
+}
+
+// A further node must act as the members do, whose passwords, hooks and routing may have changed since the first run.
+// With a member's RaftNodeId, it would replace that member.
+json::object like_member(const json::object& member, const json::object& own) {
+  constexpr auto own_names = std::to_array<std::string_view>(
+      {"ListenAddress", "HTTPAdvertise", "RaftAdvertise", "RaftBind", "RaftNodeId", "RaftNodes", "RaftSSLValidNames"});
+  json::object keys;
+  for (const auto& each : member) {
+    const auto is_its_name = [&](std::string_view name) { return boost::iequals(name, std::string_view(each.key())); };
+    if (std::ranges::none_of(own_names, is_its_name)) keys.insert(each);
+  }
+  for (const auto name : own_names) {
+    if (own.contains(name)) keys[name] = own.at(name);
+  }
+  return keys;
+}
+
 // Each node of a group has a state of its own.
 json::object after_single_node(json::object keys, const fs::path& path, const Options& options,
                                const std::string& durability, std::string& carried) {
-  const auto text = content_of(path);
-  boost::system::error_code ignored;
-  const auto single = json::parse(text.substr(std::min(text.find('{'), text.size())), ignored);
+  const auto single = json_in(path);
   if (!single.is_object()) {
     return keys;
   }
@@ -211,7 +234,7 @@ json::object after_single_node(json::object keys, const fs::path& path, const Op
 void add_configuration(FilesPlan& plan, const fs::path& directory, const json::object& keys) {
   const auto path = directory / configuration_name;
   add_file(plan, path, [text = text_of(keys)] { return text; });
-  if (is_there(path) && content_of(path) != text_of(keys)) {
+  if (is_there(path) && json_in(path) != keys) {
     plan.kept.push_back(path.lexically_normal().string());
   }
 }
@@ -271,11 +294,16 @@ FilesPlan plan_files(const Cluster& cluster, const Options& options, const Enrol
   const auto single =
       found.configuration && !found.configuration->raft.enabled ? found.file : output / configuration_name;
   keys = after_single_node(keys, single.lexically_normal(), options, durability, plan.carried);
+  const bool extends_group = found.configuration && found.configuration->raft.enabled && is_there(output / "ca.key");
+  const auto member = extends_group ? json_in(found.file) : json::value();
+  if (extends_group && found.node) plan.carried.clear();  // the group has already replaced the single node
   add_file(plan, output / "ca.key", new_private_key);
   add_file(plan, output / "ca.pem", [output] { return authority_certificate(content_of(output / "ca.key")); });
   for (const auto& node : options.nodes) {
     const auto directory = output / node.host;
-    add_configuration(plan, directory, node_keys(keys, options, node, accounts));
+    const auto own = node_keys(keys, options, node, accounts);
+    const bool is_added = member.is_object() && !is_there(directory / configuration_name);
+    add_configuration(plan, directory, is_added ? like_member(member.get_object(), own) : own);
     add_file(plan, directory / "ca.pem", [output] { return content_of(output / "ca.pem"); });
     if (!options.ca_file.empty()) {
       add_file(plan, directory / servers_authority_name, [file = options.ca_file] { return content_of(file); });
