@@ -5,6 +5,15 @@
 namespace orchestrator::api::health_steps {
 namespace {
 
+// MySQL 8.4 still counts a replica that has shut down as a semi-sync client, so the analysis sees enough of them.
+bool waits_for_replicas(const topology::Finding& finding) {
+  const auto& facts = finding.facts;
+  return finding.code == Code::locked_semi_sync_master ||
+         (finding.code == Code::locked_semi_sync_master_hypothesis && facts.cannot_commit) ||
+         (finding.code == Code::master_cannot_commit && facts.is_blocked_by_semi_sync &&
+          facts.count_valid_replicas == 0);
+}
+
 class WriteAssessment {
  public:
   WriteAssessment(const topology::Topology& topology, const topology::Cluster& cluster, const HealthFacts& facts,
@@ -60,15 +69,14 @@ class WriteAssessment {
                                     {"start it or, if it runs, use attach-replica or reattach-replica"})
                        : add_outage(name, "its master is down", dead_master_remedy());
       verdict_.problems.back().analysis = Code::dead_master;
+    } else if (finding != nullptr && waits_for_replicas(*finding)) {
+      add_outage(topology::to_string(code), "its master waits for semi-sync replicas",
+                 make_remedy("start a semi-sync replica, or accept asynchronous commits: ",
+                             conditional(on_master("disable-semi-sync-master"))));
     } else if (code == Code::master_cannot_commit) {
       add_outage(
           topology::to_string(code), "its master cannot commit",
           make_remedy("check its disk and its semi-sync replicas, or run: ", stuck_master_action(finding->facts)));
-    } else if (code == Code::locked_semi_sync_master ||
-               (code == Code::locked_semi_sync_master_hypothesis && finding->facts.cannot_commit)) {
-      add_outage(topology::to_string(code), "its master waits for semi-sync replicas",
-                 make_remedy("start a semi-sync replica, or accept asynchronous commits: ",
-                             conditional(on_master("disable-semi-sync-master"))));
     } else if (!answers(master_)) {
       judge_unreadable_master();
     } else if (const auto* lost = find(Point::Kind::lost_history)) {

@@ -102,6 +102,11 @@ TEST_CASE("every write outage of a protected cluster is critical and has a remed
     semi_sync.master_wait_for_replica_count = 1;
     cluster.evidence.commit_stalls[key("db1")] = {.waits_for_replicas = true};
     remedy = "disable-semi-sync-master";
+    SECTION("is connected") {}
+    SECTION("runs, although the master still counts one") {
+      semi_sync.master_clients = 1;
+      cluster.fleet.check("db2").last_check_valid = false;
+    }
   }
   const auto verdict = cluster.verdict();
   CHECK_THAT(summary_of(verdict), Contains("critical; takes writes: no") && Contains("switch over: no"));
