@@ -12,7 +12,7 @@
 # On a host that also runs a node, that user is the service's, which cannot log in. Then use another account on all
 # hosts, with REBUILD_SSH='ssh -l ACCOUNT'.
 # root must be able to run mariadb there without typing a password, as on Debian. To test it all, run
-#   orchestrator-client rebuild REPLICA --dry-run
+#   orchestrator-client rebuild REPLICA --method copy --dry-run
 #
 # Settings on orchestrator's host, from the environment or /etc/default/orchestrator-rebuild:
 #   REBUILD_SSH      default: ssh

@@ -96,7 +96,9 @@ struct Screen {
   void add_clusters(std::vector<ClusterHealth> clusters) {
     constexpr std::size_t most_rows = 30;  // beyond which clusters without a warning are only counted
     if (clusters.empty()) {
-      problems += "warning: no cluster is known\n  -> orchestrator-client discover HOST:PORT\n";
+      problems +=
+          "warning: no cluster is known\n  -> orchestrator setup HOST:PORT --alias NAME, or, if the accounts are "
+          "configured, orchestrator-client discover HOST:PORT\n";
       level = std::max(level, warning);
       return;
     }
