@@ -49,12 +49,16 @@ TEST_CASE("The names of a running cluster are suggested, completed and listed as
   e2e::WatchedCluster shop;
   shop.start();
   const auto master = shop.servers[0].endpoint();
-  for (const char* command : {"audit", "audit-recovery", "recover", "switchover", "topology", "which-replicas"}) {
+  for (const char* command :
+       {"audit", "audit-recovery", "recover", "switchover", "topology", "undrain", "which-replicas"}) {
     CAPTURE(command);
     const auto run = shop.node.client({command, "shpo"});
     CHECK(run.exit_status == 1);
     CHECK_THAT(run.errors, EndsWith("Did you mean 'shop'?\n"));
   }
+  const auto refused = shop.node.client({"rejoin", master});
+  CHECK(refused.exit_status == 1);
+  CHECK_THAT(refused.errors, !Contains("Did you mean") && !Contains("lists the"));
   CHECK(shop.node.answer({"tags", master}).empty());
   CHECK(shop.node.answer({"-c", "which-replicas", "-i", "shpo"}).empty());
 

@@ -19,6 +19,7 @@ struct Failure {
   Speaker speaker = Speaker::client;
   bool is_output_json = false;  // for scripts; on a terminal it would bury the message
   int exit_status = 1;
+  bool may_be_unknown_name = false;  // ControlErrc::not_found, or a legacy error, which has no kind
 };
 
 [[noreturn]] inline void throw_exception_from_error(const Failure& failure, const boost::source_location&) {

@@ -370,6 +370,7 @@ Failure server_failure(const Command& command, const Options& options, const jso
       .message = message == nullptr ? std::string("error without a message") : one_line(raw_text_of(*message)),
       .speaker = Speaker::server};
   if (details != nullptr && !details->is_null()) failure.output = failure_output(command, options, envelope);
+  failure.may_be_unknown_name = details == nullptr || details->is_null();
   failure.is_output_json = failure.output.starts_with('{') || failure.output.starts_with("[{");
   return failure;
 }
@@ -464,7 +465,9 @@ Result<std::string> render(const Command& command, const Options& options, const
   try {
     if (is_error_envelope(value)) return server_failure(command, options, value);
     if (const json::value& title = member_or_null(value, "title"); !is_success && title.is_string()) {
-      return server_error(raw_text_of(title));
+      auto failure = server_error(raw_text_of(title));
+      failure.may_be_unknown_name = answer.status == 404;
+      return failure;
     }
     if (!is_success) return Failure{status_text(answer, options)};
     return lines_of(command, options, value);

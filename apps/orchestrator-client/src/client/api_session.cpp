@@ -61,7 +61,9 @@ Failure ApiSession::failure_of(const ControlError& error) const {
   if (answer_.status == 0) return Failure{escaped(error.message)};  // nothing was sent
   const auto checked = render({"", "", Effect::reads, "", Output::nothing, "", ""}, options_, answer_);
   if (!checked && checked.error().speaker == Speaker::server) {
-    return Failure{.message = checked.error().message, .speaker = Speaker::server};
+    return Failure{.message = checked.error().message,
+                   .speaker = Speaker::server,
+                   .may_be_unknown_name = error.code == ControlErrc::not_found || checked.error().may_be_unknown_name};
   }
   return cannot_access(asked_, checked || answer_.status == 200 ? escaped(error.message) : checked.error().message);
 }

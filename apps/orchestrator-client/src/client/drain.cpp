@@ -47,7 +47,8 @@ Failure drain_failure(const ApiSession& api, const ControlError& error, Directio
                              : error.is_outcome_unknown()
                                  ? "; the finished steps remain, and the command can be repeated"
                                  : "";
-  return Failure{api.failure_of(error).message + advice};
+  return Failure{.message = api.failure_of(error).message + advice,
+                 .may_be_unknown_name = error.code == ControlErrc::not_found};
 }
 
 std::string drain_lines(const Invocation& in, Direction direction) {

@@ -114,12 +114,14 @@ std::string alias_of_cluster(ApiSession& api, const std::string& name) {
   return servers.empty() || servers.front().cluster_alias.empty() ? name : servers.front().cluster_alias;
 }
 
-// The legacy API marks an unknown name only by its words.
-bool reports_unknown_name(const Failure& failure) {
-  constexpr std::array phrases{"Cannot read instance", "Unable to determine cluster name", "ForgetInstance()",
-                               "no known instance"};
-  return std::ranges::any_of(phrases,
-                             [&](const char* phrase) { return failure.message.find(phrase) != std::string::npos; });
+// The legacy lookups have one status for all errors, so the typed API rules out the causes other than the name.
+bool is_unknown(std::string_view lookup, std::string_view name, const Options& options) {
+  const auto answer = ask_about(lookup, name, options);
+  if (answer || !answer.error().may_be_unknown_name) return false;
+  ApiSession api(options, options.timeout, WithoutLeader::denying_node);
+  const auto servers = blocking(api.topology(name));
+  return servers ||
+         (servers.error().code != ControlErrc::access_denied && servers.error().code != ControlErrc::unavailable);
 }
 
 struct UnknownName {
@@ -128,16 +130,12 @@ struct UnknownName {
 };
 
 std::optional<UnknownName> find_unknown_name(const Command& command, const Options& options) {
-  const auto is_unknown = [&](const char* question, std::string_view name) {
-    const auto answer = ask_about(question, name, options);
-    return !answer && reports_unknown_name(answer.error());
-  };
   const bool takes_cluster = command.has("cluster}") || command.has("{/alias") || command.has("{audit}");
-  if (takes_cluster && !options.alias.empty() && is_unknown("which-cluster", options.alias))
+  if (takes_cluster && !options.alias.empty() && is_unknown("which-cluster", options.alias, options))
     return UnknownName{options.alias, true};
   for (const auto argument : server_arguments(command, options)) {
     for (const auto name : words_of(options.*argument, ", ")) {
-      if (!is_unknown("instance", name)) continue;
+      if (!is_unknown("instance", name, options)) continue;
       return UnknownName{std::string(name), accepts_alias(command, argument)};
     }
   }
@@ -201,7 +199,7 @@ Options with_names_resolved(const Command& command, Options options, const Warn&
 Result<std::string> with_unknown_name_reported(const Command& command, const Options& options,
                                                const Result<std::string>& result) {
   const bool is_empty = result && command.effect == Effect::reads && (result->empty() || *result == "[]\n");
-  if (result ? !is_empty : !reports_unknown_name(result.error())) return result;
+  if (result ? !is_empty : !result.error().may_be_unknown_name) return result;
   const auto unknown = find_unknown_name(command, options);
   if (!unknown) return result;
   const std::string kind = unknown->may_be_cluster ? "cluster or server" : "server";
