@@ -6,6 +6,7 @@
 #include "api/control/commands.hpp"
 #include "api/request_values.hpp"
 #include "shared/simple_duration.hpp"
+#include "topology/supervisor/members.hpp"
 
 namespace orchestrator::api::control {
 
@@ -43,8 +44,7 @@ Reply probe_failure(const Call& call, const topology::Error& error) {
 void add_forgetting(std::vector<state::Command>& commands, const Call& call, const topology::InstanceKey& key) {
   commands.push_back(audit_line(call, "forget", key, ""));
   const auto* const downtime = downtime_of(*call.view.annotations, key, call.view.now);
-  if (downtime != nullptr && (downtime->reason == "drain" || downtime->reason == "drain, writable" ||
-                              downtime->reason.starts_with("drain of a "))) {
+  if (downtime != nullptr && topology::supervisor::is_drain_reason(downtime->reason)) {
     commands.emplace_back(state::EndDowntime{key});
   }
 }
