@@ -58,7 +58,7 @@ make_portable_packages() (
   install -m 644 "$ROOT/LICENSE" "$tree/share/licenses/orchestrator"
   install -m 644 "$ROOT"/apps/orchestrator/systemd/{orchestrator.service,strict.conf,orchestrator.conf.json} "$tree/share/orchestrator"
   install "$source/integrate.sh" "$tree/integrate"
-  mkdir -p "$tree/share/doc/orchestrator"
+  install -D -m 644 -t "$tree/share/doc/orchestrator/examples" "$ROOT/apps/orchestrator/systemd/strict.conf"
   cp -r "$ROOT/docs" "$ROOT/CHANGELOG.md" "$tree/share/doc/orchestrator"
   rm -rf "$target"
   mkdir -p "$target"

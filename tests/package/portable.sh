@@ -105,6 +105,7 @@ inside dpkg --install /tmp/portable.deb
 [[ $(inside stat -c %G:%a /etc/orchestrator.conf.json) == orchestrator:640 ]]
 inside runuser -u orchestrator -- /usr/bin/orchestrator-client --version
 inside test -s /usr/share/man/man8/orchestrator.8 -a -s /usr/share/doc/orchestrator/docs/README.md
+inside test -s /usr/share/doc/orchestrator/examples/strict.conf
 fail_over bash
 echo '{}' >"$root/etc/orchestrator.conf.json"
 inside dpkg --install /tmp/portable.deb
