@@ -12,9 +12,13 @@ set -euo pipefail
 name=$2 server=$3 key=$4 port=${5:-53} ttl=${DNS_TTL:-1}
 ipv4=${ORC_MASTER_IPV4:-} ipv6=${ORC_MASTER_IPV6:-}
 [[ $ipv4$ipv6 =~ ^[0-9A-Fa-f.:]+$ ]] || { echo "$ORC_MASTER_HOST has no address" >&2 && exit 1; }
+[[ -r $key ]] || { echo "the user $(id -un) cannot read the key file $key" >&2 && exit 1; }
+
+# dig prints its errors to standard output.
+present=$(dig +short +norecurse +time=2 +tries=1 -p "$port" "@$server" "$name" TXT) ||
+  { echo "cannot query the name server $server${present:+: ${present%%$'\n'*}}" >&2 && exit 1; }
 
 # The prerequisite makes the update fail if another one has come between.
-present=$(dig +short +norecurse +time=2 +tries=1 -p "$port" "@$server" "$name" TXT)
 if [[ -z $present ]]; then
   prerequisite="nxrrset $name TXT"
 elif [[ $present =~ ^\"epoch=([0-9]+)\"$ ]] && ((BASH_REMATCH[1] <= ORC_EPOCH)); then

@@ -3,9 +3,9 @@
 #
 #   virtual-ip.sh ALIAS ADDRESS/PREFIX DEVICE HOST...
 #
-# List every server's host, as orchestrator names it. They share one network segment, and have ip, arping (iputils) and
+# List every server's host once, by name or address. They share one network segment, and have ip, arping (iputils) and
 # flock. VIP_REMOTE HOST COMMAND must run COMMAND as root there, and exit with 255 if it cannot reach the host; the
-# default is ssh. The address cannot be taken from a host that is unreachable: it is removed within a minute after the
+# default is ssh. The address cannot be taken from a host that is unreachable: it is removed within seconds after the
 # host returns, and until then clients on that side may still reach the old master.
 set -uo pipefail
 
@@ -43,26 +43,36 @@ remove_from() {
   return "$status"
 }
 
+# find_master HOST...: prints the host that has the master's name, or else the master's address.
+find_master() {
+  local host
+  for host; do
+    [[ $host != "$ORC_MASTER_HOST" ]] || { echo "$host" && return; }
+  done
+  for host; do
+    [[ $'\n'$(getent ahosts "$host") != *$'\n'"${ORC_MASTER_IPV4:-} "* ]] || { echo "$host" && return; }
+  done
+  return 1
+}
+
+# Nothing is removed unless the master is found, because it may be listed under a name that only ssh knows.
+master=$(find_master "${@:4}") ||
+  { echo "the master's host $ORC_MASTER_HOST is not listed; add it to the arguments of virtual-ip.sh" >&2 && exit 1; }
 declare -A removals
 refused=''
-master=''
 for host in "${@:4}"; do
-  if [[ $host == "$ORC_MASTER_HOST" ]]; then
-    master=$host
-  else
-    remove_from "$host" &
-    removals[$host]=$!
-  fi
+  [[ $host != "$master" ]] || continue
+  remove_from "$host" &
+  removals[$host]=$!
 done
-[[ -n $master ]] || { echo "the master's host $ORC_MASTER_HOST is not listed" >&2 && exit 1; }
 for host in "${!removals[@]}"; do
   wait "${removals[$host]}"
   case $? in
     0) ;;
     254) refused+=" $host" ;;
-    255) echo "$host is unreachable, and may still have $address" >&2 ;;
+    255) echo "$host is unreachable, and may still have $address" >&2 && echo 'repeat-after: 5' ;;
     *) echo "cannot remove $address from $host" >&2 && exit 1 ;;
   esac
 done
-on "$master" add || exit
+on "$master" add || { echo "cannot add or announce $address on $master" >&2 && exit 1; }
 [[ -z $refused ]] || { echo "cannot log in to$refused, which may still have $address" >&2 && exit 1; }

@@ -169,6 +169,28 @@ TEST_CASE("The virtual address reports a host that refuses the login, but not on
   CHECK(ran.exit_status == status);
   CHECK_THAT(ran.output, Contains("apply add"));
   CHECK_THAT(ran.errors, Contains("may still have"));
+  CHECK(e2e::contains(ran.output, "repeat-after: ") == (status == 0));
+}
+
+TEST_CASE("The virtual address finds the master by its address, and stays in place if the master is not listed") {
+  const sandbox::TemporaryDirectory directory;
+  const auto remote = (directory.path() / "remote").string();
+  std::ofstream(remote) << "echo $1 $(tail -n 1)\n";
+  const auto publish = [&](const std::string& address) {
+    return shell(e2e::example_hook("virtual-ip.sh") + " shop 192.0.2.100/24 eth0 127.0.0.11 localhost 2>&1",
+                 {{"VIP_REMOTE", "sh " + remote},
+                  {"ORC_CLUSTER_ALIAS", "shop"},
+                  {"ORC_MASTER_HOST", "db1.example.com"},
+                  {"ORC_MASTER_IPV4", address},
+                  {"ORC_EPOCH", "1"}});
+  };
+  const auto listed = publish("127.0.0.1");
+  CHECK(listed.exit_status == 0);
+  CHECK_THAT(listed.output,
+             Contains("127.0.0.11 apply del") && Contains("localhost apply add") && !Contains("localhost apply del"));
+  const auto unlisted = publish("127.0.0.2");
+  CHECK(unlisted.exit_status == 1);
+  CHECK_THAT(unlisted.output, Contains("is not listed") && !Contains("apply"));
 }
 
 TEST_CASE("A publishing command is retried, shown while it fails, and delays no recovery when it hangs") {
