@@ -190,7 +190,9 @@ void CommandTarget::finish(Job& job, const HookResult& result) {
              master.hostname, master.port);
   }
   job.backoff = result.succeeded() ? 0s : std::clamp(2 * job.backoff, 1s, longest_backoff);
-  job.due = Clock::now() + (result.succeeded() ? repeat_interval_of(result.output) : job.backoff);
+  // A command that fails for one proxy must still keep the others up to date.
+  const auto interval = repeat_interval_of(result.output);
+  job.due = Clock::now() + (result.succeeded() ? interval : std::min(interval, job.backoff));
   // Those that have overtaken this one run again after it.
   for (auto& later : jobs.subspan(job.command + 1)) {
     if (!was_done && result.succeeded() && !later.runner) {

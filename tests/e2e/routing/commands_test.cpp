@@ -222,6 +222,14 @@ TEST_CASE("A publishing command is retried, shown while it fails, and delays no 
   CHECK_FALSE(std::filesystem::exists(here + "/injected"));
 }
 
+// With the backoff alone, the eighth run would begin after a minute.
+TEST_CASE("A failing command is repeated as soon as it asks") {
+  e2e::WatchedCluster cluster({.servers = 2});
+  const auto runs = (cluster.directory.path() / "runs").string();
+  cluster.start({{"PublishMasterProcesses", e2e::one_command("echo >>" + runs + "; echo repeat-after: 1; false")}});
+  CHECK(support::wait_until([&] { return e2e::file_text(runs).size() >= 8; }, 50s));
+}
+
 TEST_CASE("A command that hangs holds up no other, and a new state has higher epochs") {
   e2e::WatchedCluster cluster({.servers = 2});
   const auto runs = (cluster.directory.path() / "runs").string();
