@@ -44,14 +44,14 @@ std::string command(const std::string& socket, const std::string& text) {
 }
 
 // Sessions with the old master are ended: it may only be frozen, and take their writes later. Answers as of
-// HAProxy 2.6.
+// HAProxy 2.6 and 3.0.
 void point_at(const std::string& socket, const std::string& master) {
   const auto answer = command(socket, "set server mysql/master addr " + master);
   if (answer.find("changed from") != std::string::npos) {
     command(socket, "shutdown sessions server mysql/master");
     command(socket, "enable server mysql/master");
     std::cout << "the master is " << master << std::endl;
-  } else if (!answer.starts_with("no need to change")) {
+  } else if (!answer.starts_with("no need to change") && !answer.starts_with("nothing changed")) {
     std::cerr << "HAProxy does not follow: " << answer << '\n';
   }
 }
