@@ -14,8 +14,8 @@ topology:
   user: orchestrator
   existingSecret: ""
 
-# The account with which an old master replicates after a takeover or rejoin; MariaDB needs it. It is used if the
-# Secret (key "password") is named.
+# The account with which an old master replicates after a switchover or rejoin. It is used if the Secret (key
+# "password") is named. MySQL can do without it if the topology account may read mysql.slave_master_info.
 replication:
   user: repl
   existingSecret: ""
