@@ -14,8 +14,7 @@ start_shop
 for directory in /var/lib /var/log /usr/local/bin; do mount -t tmpfs none "$directory"; done
 install "$ROOT/examples/hooks/donor.sh" "$build/bin/orchestrator" /usr/local/bin
 printf '%s\n' root:*:0:0::/root:/bin/sh {sshd:*:4240,mysql:*:4241,orchestrator:*:4242}:65534::/run/home:/bin/bash >/etc/passwd
-printf '%s\n' 'Defaults !fqdn, !pam_acct_mgmt, !pam_session' 'root ALL=(ALL) ALL' \
-  'orchestrator ALL=(mysql) NOPASSWD: /usr/local/bin/donor.sh' >/etc/sudoers
+printf '%s\n' 'Defaults !fqdn, !pam_acct_mgmt, !pam_session' 'root ALL=(ALL) ALL' "$(block NOPASSWD)" >/etc/sudoers
 chown -R mysql "$work/db1"
 mount --mkdir --bind "$work/db1" /var/lib/mysql
 install -d -m 700 -o orchestrator /run/home{,/.ssh}
