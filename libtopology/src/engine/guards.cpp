@@ -7,6 +7,7 @@
 #include "control/control_statements.hpp"
 #include "control/slave_position.hpp"
 #include "core/overloaded.hpp"
+#include "engine/waits.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::operations {
@@ -178,6 +179,22 @@ safety::Objections objections_to_deletion(const Server& replica, const mysql::Ch
   return safety::may_delete_relay_log(replica.state, *channel, holders);
 }
 
+// A receiver that is cut off shows no error until its net timeout expires. It stays behind `position`, and stands
+// still.
+boost::asio::awaitable<bool> is_cut_off(Operation& operation, Server& replica, ReplicationChannel seen,
+                                        BinlogCoordinates position) {
+  if (seen.read_coordinates >= position || replica.connect_options().model) {
+    co_return false;
+  }
+  const std::function<bool(const ServerState&)> has_received = [&seen](const ServerState& state) {
+    const auto* const now = state.channel(seen.name);
+    return now != nullptr && now->read_coordinates != seen.read_coordinates;
+  };
+  const auto deadline = Clock::now() + std::chrono::seconds(2);
+  const auto received = co_await await_state(operation, replica, has_received, deadline);
+  co_return !received || !*received;
+}
+
 }  // namespace
 
 cluster::Readings readings_of(Operation& operation, const Server& server) {
@@ -234,6 +251,7 @@ Done check_departure(Operation& operation, Server& replica, std::string channel)
       !replica.state.semi_sync.replica_status) {
     co_return Result<void>();
   }
+  const auto position = now->read_coordinates;
   auto& source = operation.source_of(*now);
   if (!source.is_read() && !source.has_failed()) {
     [[maybe_unused]] const auto read = co_await source.read();
@@ -250,8 +268,16 @@ Done check_departure(Operation& operation, Server& replica, std::string channel)
     return each != &replica && each->is_read() && !each->is_departing && link != nullptr &&
            link->io_thread == ThreadState::running && each->state.semi_sync.replica_status;
   };
+  std::vector<const Server*> receivers;
+  for (auto* each : others) {
+    if (stays(each) && receivers.size() < std::max(1U, source.state.semi_sync.master_wait_for_replica_count)) {
+      const auto link = *channel_from(operation, *each, source);
+      const bool is_lost = co_await is_cut_off(operation, *each, link, position);
+      receivers.insert(receivers.end(), is_lost ? 0 : 1, each);
+    }
+  }
   const auto left = others.empty() ? std::max(1U, source.state.semi_sync.master_clients) - 1
-                                   : static_cast<std::size_t>(std::ranges::count_if(others, stays));
+                                   : static_cast<std::size_t>(std::ranges::count_if(receivers, stays));
   const auto done = enforce(safety::still_commits(source.state, left), operation.request.overrides());
   replica.is_departing = done.has_value();
   co_return done ? done : explained(done.error(), "{} is needed as a semi-sync replica", replica.key());
