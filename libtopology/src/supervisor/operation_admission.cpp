@@ -33,10 +33,14 @@ Result<const PlannedOperations::Job*> PlannedOperations::find_blocker(const Job&
     const bool is_in_way = passes_interrupted ? is_running && (!other->is_revoked() || other->is_rebuild())
                                               : is_running || is_open_takeover;
     const auto& hook = other->hook;
-    // A copy may take hours, during which its donor and the master must keep semi-sync working.
-    const bool passes_rebuild =
-        other->is_rebuild() && !job.locks.exclusive.contains(other->request.instance) && keeps_cluster_running(job.row);
-    if (!is_in_way || passes_rebuild || !other->locks.conflicts_with(job.locks) ||
+    // Semi-sync must be kept working during a copy, which may take hours, and while a returning server tries to
+    // connect.
+    const bool is_return =
+        other->is_rebuild() ||
+        (job.automatic && other->automatic && other->automatic->is_on_replica && !keeps_cluster_running(other->row));
+    const bool passes_return =
+        is_return && !job.locks.exclusive.contains(other->request.instance) && keeps_cluster_running(job.row);
+    if (!is_in_way || passes_return || !other->locks.conflicts_with(job.locks) ||
         (hook && hook->admits(job.request, job.asked_at))) {
       continue;
     }
