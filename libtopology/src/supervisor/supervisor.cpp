@@ -185,6 +185,7 @@ asio::awaitable<void> Supervisor::Impl::run(std::shared_ptr<Impl> self) {
 
 // The probe shows whether the master has restarted read-only.
 void Supervisor::Impl::master_returned(const InstanceKey& master) {
+  keeper_->note_return(master);
   parts_.discovery.discover_later(master);
   reconnect_replicas(master);
 }
