@@ -213,7 +213,7 @@ class HealthAssessment {
              Level::critical,
              endpoint.is_known ? "endpoint-wrong" : "endpoint-unknown",
              {},
-             endpoint.store + ": " + endpoint.error,
+             endpoint.error.starts_with(endpoint.store) ? endpoint.error : endpoint.store + ": " + endpoint.error,
              endpoint.remedy.empty() ? see("kv-status") : Remedy{endpoint.remedy}});
       }
     }

@@ -208,7 +208,8 @@ class Assessment {
     std::string errors;
     for (const auto& store : facts_.stores) {
       if (!store.is_reachable) {
-        errors += (errors.empty() ? "" : "; ") + store.store + " (" + store.error + ")";
+        errors += (errors.empty() ? "" : "; ") +
+                  (store.error.starts_with(store.store) ? store.error : store.store + " (" + store.error + ")");
       }
     }
     if (!errors.empty()) {
