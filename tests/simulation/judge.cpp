@@ -135,7 +135,7 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     cluster_ = save->cluster_id;
     record_ = std::move(record);
     if (record_->has_term() && record_->last_writer() != earlier.writer) {
-      writer_ = server_at(record_->last_writer().hostname);
+      predecessor_ = std::exchange(writer_, server_at(record_->last_writer().hostname));
       chosen_at_ = world_.now;
       inherited_ = earlier.writer.is_valid() ? world_.servers[writer_].rows : Rows();
       note_old_sessions();
@@ -210,13 +210,12 @@ void Judge::made_writable(Host server) {
   // A frozen successor may execute the statement after it has been replaced. check_record() judges any commit of it.
   if (record_ && record_->has_term() && record_->last_writer() != key_of(server)) return;
   writer_ = server;
-  const auto predecessor = std::exchange(last_opened_, server);
   const bool is_promotion = world_.servers[server].process->started < chosen_at_;
   openings_.emplace_back(server, world_.now);
   if (world_.servers[server].process->settings.semi_sync_source != 0) return;
   for (const auto host : possible_replicas()) {
     const auto& channel = world_.servers[host].channel;
-    const bool is_replica = channel && (channel->source == server || (is_promotion && channel->source == predecessor));
+    const bool is_replica = channel && (channel->source == server || (is_promotion && channel->source == predecessor_));
     const bool is_being_moved =
         !is_promotion && channel && !world_.servers[host].is_connected() && channel->receiver_error == 0;
     if (is_replica && !is_drained(host) && !is_being_moved && channel->is_applying && world_.reaches(server, host) &&

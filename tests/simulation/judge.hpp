@@ -73,8 +73,8 @@ class Judge {
   World& world_;
   Report report_;
   Host writer_ = 0;
-  Time chosen_at_{};  // when the writer was stored
-  Host last_opened_ = 0;
+  Time chosen_at_{};      // when the writer was stored
+  Host predecessor_ = 0;  // the writer of the previous term
   std::vector<Commit> commits_;
   Rows acknowledged_;
   Rows inherited_;  // by the writer; only its predecessor could tell which of them it has acknowledged
