@@ -205,6 +205,8 @@ class Discovery {
   // faster than snapshots can be built.
   [[nodiscard]] std::shared_ptr<const Topology> topology();
   [[nodiscard]] std::shared_ptr<const Observation> observation(const InstanceKey& key) const;
+  // How long the instance's present probe has been running; zero if there is none.
+  [[nodiscard]] std::chrono::steady_clock::duration probe_duration(const InstanceKey& key) const;
 
   // Probes that ended within the last seconds, oldest first; at most retention seconds are kept.
   [[nodiscard]] std::vector<ProbeSample> samples(std::chrono::seconds last) const;

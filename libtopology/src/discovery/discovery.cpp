@@ -118,6 +118,12 @@ std::shared_ptr<const Topology> Discovery::topology() {
   return fleet_->topology();
 }
 
+std::chrono::steady_clock::duration Discovery::probe_duration(const InstanceKey& key) const {
+  const auto entry = fleet_->find(fleet_->resolved(key));
+  const auto now = std::chrono::steady_clock::now();
+  return now - (entry ? entry->probing_since.value_or(now) : now);
+}
+
 std::shared_ptr<const Observation> Discovery::observation(const InstanceKey& key) const {
   const auto entry = fleet_->find(fleet_->resolved(key));
   return entry ? entry->observation : nullptr;

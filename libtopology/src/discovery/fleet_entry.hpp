@@ -60,7 +60,7 @@ struct FleetEntry {
   bool probed = false;               // at least once since the start
   bool has_result = false;           // a probe has ended, and Discovery::settled() waits for no other
   bool defers_search = false;        // for listed replicas, until the names that they report have been probed
-  bool probing = false;
+  std::optional<std::chrono::steady_clock::time_point> probing_since;
   bool wanted_again = false;  // asked for while a probe was under way
   bool stopped = false;
 };

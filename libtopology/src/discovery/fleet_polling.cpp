@@ -131,9 +131,9 @@ asio::awaitable<void> Fleet::probe(FleetEntryPtr entry) {
     co_return;
   }
   entry->probed = true;
-  entry->probing = true;
+  entry->probing_since = steady_clock::now();
   const auto end_probe = net::on_release([&entry] {
-    entry->probing = false;
+    entry->probing_since.reset();
     entry->has_result = entry->has_result || !entry->wanted_again;
     entry->probe_ended.cancel();
   });

@@ -25,7 +25,7 @@ asio::awaitable<ObservationResult> Fleet::fresh_look(FleetEntryPtr entry) {
   if (stopped_) {
     co_return stopped_error();
   }
-  if (!entry->probing) {
+  if (!entry->probing_since) {
     probe_soon(*entry);
   }
   co_await wait_on(entry->probe_ended);

@@ -100,7 +100,7 @@ void Controller::begin_due_repairs(const ClusterState& state) {
       parts.discovery.note_successor(state.cluster.id, server);
     }
     // A MariaDB master answers no probe while its commits wait. On any other silent server the attempt would time out.
-    if (!attempts_.is_due(repair, state) || (is_silent(server) && server != state.intent.master) ||
+    if (!attempts_.is_due(repair, state) || (parts.is_silent(server, tools_.policy) && server != state.intent.master) ||
         parts.jobs->changes(server) || (repair.activity == Activity::rebuild && parts.jobs->has_rebuild())) {
       continue;
     }

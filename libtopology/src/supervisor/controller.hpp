@@ -61,7 +61,6 @@ class Controller : public std::enable_shared_from_this<Controller> {
   // controller_readings.cpp
   [[nodiscard]] ClusterState state_of(const Cluster& cluster, const FleetView& view, AbsentMembers absent = {}) const;
   [[nodiscard]] std::map<ClusterId, AbsentMembers> find_absent(const FleetView& view) const;
-  [[nodiscard]] bool is_silent(const InstanceKey& server) const;
   [[nodiscard]] std::optional<CommitStall> stall_of(const InstanceKey& master) const;
   void follow_stalls(const FleetView& view);
   void begin_due_comparisons(const ClusterState& state);

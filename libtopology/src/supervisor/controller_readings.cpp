@@ -1,6 +1,5 @@
 // Gathers what the rules need beyond the probes.
 #include "policy/absent_members.hpp"
-#include "policy/overdue_probe.hpp"
 #include "policy/return_rules.hpp"
 #include "supervisor/controller.hpp"
 #include "supervisor/final_verdict.hpp"
@@ -59,11 +58,6 @@ std::map<ClusterId, AbsentMembers> Controller::find_absent(const FleetView& view
   return absent;
 }
 
-bool Controller::is_silent(const InstanceKey& server) const {
-  const auto seen = tools_.parts.discovery.observation(server);
-  return seen && is_overdue(*seen, tools_.policy.analysis.view.poll_interval, std::chrono::system_clock::now());
-}
-
 std::optional<CommitStall> Controller::stall_of(const InstanceKey& master) const {
   const auto ping = tools_.parts.monitor.detector().last_seen(master);
   return !ping || ping->read_only
@@ -93,7 +87,7 @@ void Controller::follow_stalls(const FleetView& view) {
     }
     std::vector<InstanceKey> silent;
     for (const auto index : master.replicas) {
-      if (const auto& replica = view.topology->node(index).key(); is_silent(replica)) {
+      if (const auto& replica = view.topology->node(index).key(); tools_.parts.is_silent(replica, tools_.policy)) {
         silent.push_back(replica);
       }
     }

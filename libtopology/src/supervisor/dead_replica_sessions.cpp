@@ -5,7 +5,6 @@
 
 #include "core/error_numbers.hpp"
 #include "policy/holds.hpp"
-#include "policy/overdue_probe.hpp"
 #include "recovery/assessment.hpp"
 #include "supervisor/lease.hpp"
 
@@ -19,8 +18,7 @@ namespace {
 // A master that is idle or cut off does not notice that a receiver has stopped or moved either.
 bool has_no_receiver(const Node& replica, const Node& master, const RecoveryTools& tools) {
   const auto& check = replica.observation->check;
-  const auto latest = tools.parts.discovery.observation(replica.key());
-  if (latest && is_overdue(*latest, tools.policy.analysis.view.poll_interval, std::chrono::system_clock::now())) {
+  if (tools.parts.is_silent(replica.key(), tools.policy)) {
     return true;
   }
   if (!check.last_check_valid) {

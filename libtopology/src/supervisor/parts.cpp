@@ -1,7 +1,17 @@
-// Reads the global switch for all parts of a supervisor.
+// The readings that all parts of a supervisor share.
 #include "supervisor/parts.hpp"
 
+#include "policy/overdue_probe.hpp"
+
 namespace topology::supervisor {
+
+bool RecoveryParts::is_silent(const InstanceKey& server, const SupervisorPolicy& policy) const {
+  const auto seen = discovery.observation(server);
+  if (seen && seen->check.last_checked == SystemTime()) {
+    return discovery.probe_duration(server) > std::chrono::seconds(2);
+  }
+  return seen && is_overdue(*seen, policy.analysis.view.poll_interval, std::chrono::system_clock::now());
+}
 
 boost::asio::awaitable<GlobalRecoveries> RecoveryParts::read_global_switch() const {
   const auto disabled = co_await store.ask(std::mem_fn(&StoreView::recoveries_disabled));

@@ -26,6 +26,8 @@ struct RecoveryParts : SupervisorPorts {
     return {std::move(topology),     store.annotations(), std::chrono::system_clock::now(), records, operated_at, notes,
             *are_recoveries_disabled};
   }
+  // Its probe is late, but has not timed out yet. That includes the first probe after an election.
+  [[nodiscard]] bool is_silent(const InstanceKey& server, const SupervisorPolicy& policy) const;
   // Reads the global switch again. If it cannot be read, view() keeps its last value.
   [[nodiscard]] boost::asio::awaitable<GlobalRecoveries> read_global_switch() const;
 

@@ -8,7 +8,6 @@
 #include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
 #include "policy/contenders.hpp"
-#include "policy/overdue_probe.hpp"
 #include "supervisor/last_master.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "supervisor/takeover_record.hpp"
@@ -69,7 +68,7 @@ bool awaits_servers(const StoredOperation& operation, const RecoveryTools& tools
   const auto summary = operations::summarize(operation.journal);
   const auto is_unreachable = [&](const InstanceKey& server) {
     const auto seen = tools.parts.discovery.observation(server);
-    return seen && (is_overdue(*seen, tools.policy.analysis.view.poll_interval, std::chrono::system_clock::now()) ||
+    return seen && (tools.parts.is_silent(server, tools.policy) ||
                     (!seen->check.last_check_valid && seen->check.last_checked != SystemTime() &&
                      !seen->check.partial_success));
   };

@@ -72,7 +72,8 @@ TermReviews::Task TermReviews::read_replica(InstanceKey replica, std::vector<Ser
     const auto term = keeper_->find(replica);
     return term && term->find(replica) != nullptr;
   };
-  if (seen && (has_answered(seen) || (seen->check.last_checked == SystemTime() && is_listed()))) {
+  if (seen && !parts_.is_silent(replica, policy_) &&
+      (has_answered(seen) || (seen->check.last_checked == SystemTime() && is_listed()))) {
     seen = co_await parts_.discovery.inspect(replica);
   }
   if (has_answered(seen)) {
