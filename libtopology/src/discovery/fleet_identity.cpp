@@ -109,9 +109,14 @@ bool Fleet::unite_with_twin(const FleetEntryPtr& entry) {
     return false;
   }
   by_uuid_[uuid].insert(entry->key);
+  // After a restart, only a new probe can show that it is the same server.
+  for (const auto& name : by_uuid_[uuid]) {
+    if (const auto other = find(name); other && !other->observation->check.last_check_valid) {
+      probe_soon(*other);
+    }
+  }
   while (const auto twin = find_server(seen_server(*entry->observation), entry.get())) {
     if (!twin->observation->check.last_check_valid) {
-      probe_soon(*twin);
       return false;
     }
     if (merits_of(*entry, policy_.server_name_method) < merits_of(*twin, policy_.server_name_method)) {
