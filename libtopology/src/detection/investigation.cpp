@@ -18,7 +18,7 @@ constexpr milliseconds shortest_contact_limit{500};
 constexpr milliseconds longest_voters_timeout{1000};
 constexpr std::size_t kept_attempts = 8;
 // Each test ends a receiver of a living master for a moment.
-constexpr milliseconds longest_evidence_lifetime{60'000};
+constexpr milliseconds longest_evidence_lifetime{20'000};
 
 // Longer than the two timeouts of 5 s after which a server gives up a reverse DNS lookup, which precedes its greeting.
 constexpr milliseconds greeting_limit{15'000};
