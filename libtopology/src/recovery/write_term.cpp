@@ -125,6 +125,10 @@ class Transition {
         list(replica, writer);
       }
     }
+    if (review.clients > holders_.replicas.size()) {  // a retired replica may have connected again
+      const auto is_retired = [this](const ReplicaProcess& each) { return term_.find(each.key) == nullptr; };
+      std::ranges::copy_if(review.silent, std::back_inserter(holders_.replicas), is_retired);
+    }
     holders_.baseline = needs_log_ ? logged : holders_.baseline;
     return {};
   }

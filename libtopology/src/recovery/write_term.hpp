@@ -65,7 +65,8 @@ struct Review {
   std::uint32_t clients = 0;  // SemiSync::master_clients
   std::shared_ptr<const Instance> writer{};
   std::vector<ServerState> after{};
-  std::vector<InstanceKey> in_flux{};  // an operation is changing them, so they stay as they are listed
+  std::vector<InstanceKey> in_flux{};    // an operation is changing them, so they stay as they are listed
+  std::vector<ReplicaProcess> silent{};  // they did not answer, and last had the semi-sync role
 };
 
 // The writer's latest pings, the oldest first.

@@ -134,7 +134,11 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
     co_return;
   }
   for (const auto& replica : replicas) {
-    const bool answers = self->has_answered(self->parts_.discovery.observation(replica));
+    const auto seen = self->parts_.discovery.observation(replica);
+    const bool answers = self->has_answered(seen);
+    if (!answers && seen && seen->instance && seen->instance->semi_sync.replica_enabled) {
+      readings->silent.push_back({replica, seen->instance->started});
+    }
     const bool is_changing = was_recovering || self->active_->is_busy(cluster) || self->parts_.jobs->changes(replica);
     if ((answers && is_changing) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
       readings->in_flux.push_back(replica);

@@ -98,6 +98,25 @@ TEST_CASE_METHOD(ThreeInTerm, "An unread replica is retired only when the others
   CHECK(next(stored, review).value() == stored);
 }
 
+TEST_CASE_METHOD(ThreeInTerm, "A replica that is connected without the role is retired despite an unexplained client") {
+  auto plain = reading(3);
+  plain.semi_sync.replica_enabled = plain.semi_sync.replica_status = false;
+  const std::vector both{reading(2), plain};
+  const auto retired = next(stored, term::Review{both, 2, measured(1), both}).value();
+  CHECK(retired.find(db(3)) == nullptr);
+  CHECK(retired.holders.baseline == until(20));
+}
+
+TEST_CASE_METHOD(ThreeInTerm, "A silent replica is listed again only if the writer has more clients than are listed") {
+  const std::vector both{reading(2), reading(3)};
+  term::Review review{.before = both, .clients = 2, .writer = measured(1), .after = both, .silent = {{db(4)}}};
+  CHECK(next(stored, review).value() == stored);
+  review.clients = 3;
+  const auto extended = next(stored, review).value();
+  CHECK(extended.find(db(4)) != nullptr);
+  CHECK_FALSE(extended.holders.is_in_baseline(db(4)));
+}
+
 TEST_CASE_METHOD(ThreeInTerm, "Admitting a restarted replica does not excuse its former process") {
   const std::chrono::sys_seconds later{std::chrono::hours(1)};
   CHECK(next(stored, term::Admit{{db(2), later}}).value() == stored);
