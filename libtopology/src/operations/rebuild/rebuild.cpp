@@ -205,10 +205,11 @@ class Rebuild {
       report.message = format("RebuildProcesses would copy {} to {}{}", donor_.key(), server_.key(), losses);
     } else if (done) {
       done = co_await replace_data();
-      report.message =
-          format(&donor_ == &master_ ? operation_.row->done : "{} was rebuilt from {} and replicates from {}",
-                 server_.key(), donor_.key(), master_.key()) +
-          losses;
+      report.message = format(is_dry_run()          ? "{} would be rebuilt from {} and replicate from {}"
+                              : &donor_ == &master_ ? operation_.row->done
+                                                    : "{} was rebuilt from {} and replicates from {}",
+                              server_.key(), donor_.key(), master_.key()) +
+                       losses;
     }
     co_return done;
   }
