@@ -97,14 +97,16 @@ class RoleRules {
     return recovery::choose_ackers(std::move(possible), *master_.instance(), record_.wait_count.wanted + spares);
   }
 
-  // Enough of the chosen replicas are known to receive. The probes differ in age, so this may take a few rounds.
+  // Enough of the chosen replicas are listed and receive. The probes differ in age, so this may take a few rounds.
   // The write term must list it first: without its role, nothing else shows that it has acknowledged commits.
   [[nodiscard]] bool is_dispensable(const Node& replica, const std::vector<InstanceKey>& chosen) const {
     const auto recent = std::min(received(&replica), master_.instance()->self_coordinates);
+    const auto term = record_.term();
     const auto is_current = [&](const Node* each) {
-      return std::ranges::count(chosen, each->key()) > 0 && received(each) >= recent;
+      return std::ranges::count(chosen, each->key()) > 0 && term.find(each->key()) != nullptr &&
+             received(each) >= recent;
     };
-    return record_.term().find(replica.key()) != nullptr &&
+    return term.find(replica.key()) != nullptr &&
            std::cmp_greater_equal(std::ranges::count_if(replicas_, is_current), record_.wait_count.wanted);
   }
 
