@@ -175,10 +175,10 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<Bi
     next.coordinates = *coordinates;
   }
   // The program that began this recovery has moved it. Its relay log may hold the successor's acknowledged commits.
-  const bool is_moved =
-      names_source(source) &&
-      (coordinates || (is_resumed_ && is_started(channel()->io_thread) && before_.sql_thread == ThreadState::running));
-  auto step = is_moved ? mysql::Change(mysql::StartThreads{before_.channel}) : mysql::Change(std::move(next));
+  const bool is_moved = names_source(source) && (coordinates || (is_resumed_ && is_started(channel()->io_thread)));
+  const auto threads = coordinates || before_.sql_thread == ThreadState::running ? mysql::ReplicationThreads::both
+                                                                                 : mysql::ReplicationThreads::receiver;
+  auto step = is_moved ? mysql::Change(mysql::StartThreads{before_.channel, threads}) : mysql::Change(std::move(next));
   auto done = Result<void>();
   // MySQL would keep the applier running, with a condition that may name the old source's binary log.
   if (channel() != nullptr && channel()->has_until_condition) {
