@@ -80,4 +80,4 @@ add_library(orchestrator_api STATIC
   token_scope.cpp)
 orchestrator_configure_part(orchestrator_api)
 target_link_libraries(orchestrator_api PUBLIC orchestrator_health orchestrator_http orchestrator_json orchestrator_state topology::core
-  PRIVATE orchestrator_configuration orchestrator_logging Boost::json topology::mysql OpenSSL::Crypto)
+  PRIVATE orchestrator_configuration orchestrator_logging Boost::json topology::mysql topology::supervisor OpenSSL::Crypto)
