@@ -81,6 +81,10 @@ void MasterWatch::judge() {
     suspicion->cause = Suspicion::Cause::no_connection;
   }
   suspicion->judgement = judge_failure(seen);
+  // It has returned where only its replicas see it, so its next failure needs new tests.
+  if (is_received_from && suspicion->reported == FailureVerdict::only_for_us && keeps_confirmations_.expired()) {
+    suspicion->was_dead = suspicion->tried_after_return = false;
+  }
   const bool undecided = suspicion->judgement.verdict == FailureVerdict::wait;
   const auto pace = undecided ? suspicion->judgement.look_again : slow_pace;
   for (const auto& replica : replicas_) {
