@@ -67,7 +67,7 @@ std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const 
   for (const auto index : master.replicas) {
     if (const auto& replica = topology.node(index); !hosts.empty() && std::ranges::count(lost, replica.key()) == 0) {
       std::ranges::for_each(hosts_of(replica.key()), [&](const std::string& shared) { std::erase(hosts, shared); });
-      ackers += recovery::is_acknowledging(replica) ? 1 : 0;
+      ackers += recovery::is_acknowledging(replica) && !tools.parts.is_silent(replica.key(), tools.policy) ? 1 : 0;
     }
   }
   const auto& role = master.instance()->semi_sync;

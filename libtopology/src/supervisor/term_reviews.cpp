@@ -38,7 +38,7 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   std::size_t connected = 0;
   for (const auto index : replicas_on_any_channel(writer)) {
     replicas.insert(topology.node(index).key());
-    connected += recovery::is_acknowledging(topology.node(index)) ? 1 : 0;
+    connected += recovery::is_acknowledging(topology.node(index)) && answers(topology.node(index).key()) ? 1 : 0;
   }
   const auto ping = parts_.monitor.detector().last_seen(term.writer);
   const auto clients = (ping ? ping->semi_sync : writer.instance()->semi_sync).master_clients;
