@@ -150,12 +150,16 @@ void reset_gtids(ServerState& state, const ResetGtids& reset) {
 
 InstanceKey ServerModel::source_key(const ReplicationChannel& channel) const {
   if (!servers.contains(channel.source)) {
+    // Until a moved receiver connects, it shows the server id of its former source.
+    for (const auto& [key, server] : servers) {
+      if (channel.source.is_valid() && server.source_name == channel.source) {
+        return key;
+      }
+    }
     for (const auto& [key, server] : servers) {
       // A restart clears the source's server id, but MySQL keeps its UUID (seen on 8.4.2).
       const bool has_uuid = !channel.source_uuid.empty() && channel.source_uuid == server.state.server_uuid;
-      if (channel.source_server_id != 0
-              ? server.state.server_id == channel.source_server_id
-              : has_uuid || (channel.source.is_valid() && server.source_name == channel.source)) {
+      if (channel.source_server_id != 0 ? server.state.server_id == channel.source_server_id : has_uuid) {
         return key;
       }
     }

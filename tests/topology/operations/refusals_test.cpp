@@ -83,3 +83,14 @@ TEST_CASE("A master that was read before its replica has the replica's transacti
   CHECK(model.servers.at(db(0)).state.executed.to_string() == later);
   CHECK(model.servers.at(db(0)).log_position == replica.state.channels.front().read_coordinates);
 }
+
+TEST_CASE("A dry run finds the source of a moved replica by its full name, despite the former source's server id") {
+  const topology::InstanceKey successor{"db2", 3306};
+  topology::ReplicationChannel channel;
+  channel.source = {"db2.example.test", 3306};
+  channel.source_server_id = 1;
+  topology::mysql::ServerModel model;
+  model.servers[{"db1", 3306}].state.server_id = 1;
+  model.servers[successor].source_name = channel.source;
+  CHECK(model.source_key(channel) == successor);
+}
