@@ -37,7 +37,7 @@ bool runs_both_threads(const ServerState& replica) {
 // Other operations may leave a replica stopped on purpose.
 bool restarts_what_it_stops(const Operation& operation) {
   return operation.row == nullptr || operation.request.is_lost_replica || operation.row->kind == Kind::repair ||
-         operation.row->kind == Kind::takeover;
+         operation.row->kind == Kind::takeover || operation.row->kind == Kind::restart;
 }
 
 bool is_writer(const Operation& operation, const Server& server) {
