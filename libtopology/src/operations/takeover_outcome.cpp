@@ -206,14 +206,20 @@ Done conclude_takeover(Operation& operation, Server& master, std::optional<mysql
 // takes writes, the replica stays in any case: it may be ahead of the old master.
 Done check_way_back(Operation& operation, Server& replica) {
   auto& master = operation.server(operation.request.instance);
+  const bool is_open = operation.takeover && operation.takeover->is_open;
+  const auto follows = [&](const ReplicationChannel& now) {
+    const auto& source = operation.source_of(now);
+    return is_open && source.has_failed() ? is_started(now.io_thread) && is_started(now.sql_thread)
+                                          : now.is_replicating() && !source.is_lost();
+  };
   const auto returns = [&](const mysql::Change& change) {
     const auto* const back = std::get_if<mysql::SourceChange>(&change);
     const auto* const now = back == nullptr ? nullptr : replica.state.channel(back->channel);
-    return now != nullptr && now->is_replicating() && operation.options.resolve(back->source) == master.key() &&
-           &operation.source_of(*now) != &master && !operation.source_of(*now).is_lost();
+    return now != nullptr && operation.options.resolve(back->source) == master.key() &&
+           &operation.source_of(*now) != &master && follows(*now);
   };
   const bool is_moved = std::ranges::any_of(replica.journaled.pending, returns);
-  if (is_moved && operation.takeover && operation.takeover->is_open) {
+  if (is_moved && is_open) {
     operation.keep(replica);
   }
   if (operation.takeover || !is_moved) {
