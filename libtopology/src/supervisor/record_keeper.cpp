@@ -275,15 +275,15 @@ std::uint32_t RecordKeeper::count_possible_ackers(const InstanceKey& server) con
   if (!index || topology->node(*index).instance() == nullptr) {
     return 0;
   }
-  // A receiver is about to connect if it has no error, or if its source has just become reachable again.
+  // The replicas of a server that has been unreachable are about to connect again.
   const auto returned = returned_at_.find(server);
   const bool has_just_returned =
       parts_.monitor.is_dead(server) ||
       (returned != returned_at_.end() && operations::Clock::now() - returned->second < std::chrono::seconds(5));
   const auto will_receive = [&](const Instance& replica) {
     const auto& channel = *replica.primary_channel();
-    return is_started(channel.io_thread) && is_started(channel.sql_thread) &&
-           (channel.last_io_errno == 0 || has_just_returned);
+    return is_replicating(replica) ||
+           (has_just_returned && is_started(channel.io_thread) && is_started(channel.sql_thread));
   };
   std::vector<recovery::PossibleAcker> possible;
   for (const auto replica : topology->node(*index).replicas) {
