@@ -103,7 +103,8 @@ class DataPoints {
   }
 
   static bool can_get_role(const recovery::Contender& replica) {
-    return is_receiving(replica) && replica.state.semi_sync.available;
+    return is_receiving(replica) && replica.state.semi_sync.available &&
+           std::ranges::any_of(replica.state.channels, &ReplicationChannel::is_replicating);
   }
 
   static bool is_receiving(const recovery::Contender& replica) {

@@ -281,9 +281,9 @@ std::uint32_t RecordKeeper::count_possible_ackers(const InstanceKey& server) con
       parts_.monitor.is_dead(server) ||
       (returned != returned_at_.end() && operations::Clock::now() - returned->second < std::chrono::seconds(5));
   const auto will_receive = [&](const Instance& replica) {
-    const auto& channel = *replica.primary_channel();
-    return is_replicating(replica) ||
-           (has_just_returned && is_started(channel.io_thread) && is_started(channel.sql_thread));
+    const auto* const channel = replica.primary_channel();
+    return is_replicating(replica) || (has_just_returned && channel != nullptr && is_started(channel->io_thread) &&
+                                       is_started(channel->sql_thread));
   };
   std::vector<recovery::PossibleAcker> possible;
   for (const auto replica : topology->node(*index).replicas) {
