@@ -22,10 +22,17 @@ bool lacks_one_acker(const ServerState& source) {
 
 // With AFTER_SYNC a second waiting commit holds MariaDB's binary log, so nothing more can be logged. A receiver that
 // connects by file and position acknowledges all before that position (both tried on 10.11).
-Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationChannel channel) {
+Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationChannel channel, std::string logged) {
+  // The change deletes the relay log. A replica that is cut off could neither fetch that again nor acknowledge more.
+  auto done = co_await replica.read();
+  const auto waiting = TransactionSet::parse(Flavour::mariadb, logged);
+  const auto& state = replica.state;
+  if (!done || (waiting && !state.received.contains(*waiting) && !state.executed.contains(state.received))) {
+    co_return done ? refusal("{} has not received them", replica.key()) : done;
+  }
   const auto earlier = replica.journaled.pending;
   Changes changes{mysql::StopThreads{channel.name}};
-  auto done = co_await operation.apply(replica, changes);
+  done = co_await operation.apply(replica, changes);
   mysql::SourceChange same;
   same.channel = channel.name;
   same.source = channel.source;
@@ -98,7 +105,7 @@ Done release_stalled_commits(Operation& operation, Server& master, std::size_t a
   const auto* const channel = channel_from(operation, acker, master);
   const bool reconnects = role.wait_point == "AFTER_SYNC" && channel != nullptr &&
                           channel->mariadb_using_gtid == "Slave_Pos" && channel->is_replicating();
-  auto release = reconnects ? acknowledge_by_position(operation, acker, *channel)
+  auto release = reconnects ? acknowledge_by_position(operation, acker, *channel, *before)
                             : operation.attempt(master, mysql::RequestAcknowledgement(), Clock::now() + 3s);
   const auto done = co_await std::move(release);
   if (!done) {

@@ -216,6 +216,10 @@ std::vector<ReplicationChannel> decode_channels(const ResultSet& rows) {
     auto channel = decode_channel(row, ChannelRow(row, has_new_words));
     if (channel.name != "group_replication_applier" && channel.name != "group_replication_recovery") {
       std::erase(channel.retrieved_gtid_set, '\n');
+      // By file and position, Gtid_IO_Pos keeps its last value, even if the relay log is deleted (tried on 10.11).
+      if (channel.mariadb_using_gtid == "No" && channel.read_coordinates == channel.exec_coordinates) {
+        channel.retrieved_gtid_set.clear();
+      }
       channels.push_back(std::move(channel));
     }
   }

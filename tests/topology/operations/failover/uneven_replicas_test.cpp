@@ -106,6 +106,25 @@ TEST_CASE("A transaction that only the replica with the least applied has receiv
   CHECK(has_rows(servers[1], 11));
 }
 
+TEST_CASE("A relay log that a change to file and position has deleted does not count as received") {
+  if (is_mysql) return;  // which clears its retrieved set
+  Trio servers;
+  REQUIRE(servers.servers().wait_caught_up(servers.master(), 20s));
+  change_thread(servers[1], "STOP", "SQL_THREAD");
+  insert_and_send(servers, 5);
+  Recovery recovery;
+  auto failure = recovery.failure(servers.servers());
+  failure.replicas.back().rule = topology::PromotionRule::must_not;
+  servers.master().kill();
+  for (const auto* statement : {"STOP SLAVE", "CHANGE MASTER TO MASTER_USE_GTID = no", "START SLAVE"}) {
+    servers[1].execute(statement);
+  }
+  const auto report = recovery.recover(std::move(failure));
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(servers[1]));
+  CHECK(rows_of(servers[1]) == 5);
+}
+
 TEST_CASE("A write that only a reader has received reaches the new master, or an operator gives it up") {
   const bool reader_logs = GENERATE(true, false);
   Trio servers([&](sandbox::Layout& layout) {
