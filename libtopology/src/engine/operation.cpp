@@ -247,7 +247,7 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   }
   if (done) {
     const auto turn = co_await server.take_turn();
-    done = turn ? Result<void>() : Result<void>(turn.error());
+    done = turn ? check_process(*this, server, change) : Result<void>(turn.error());
     if (done && urgency_ == Urgency::recovery) {
       done = co_await check_journaled(server);
       deadline = deadline ? std::optional(*deadline + (Clock::now() - begun)) : std::nullopt;

@@ -114,6 +114,7 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
       journaled.started != std::chrono::sys_seconds() && started > journaled.started + tolerance;
   has_restarted_ = has_restarted_ || is_new_process;
   journaled.started = started;
+  latest_start_ = now->started;
   for (const auto session : journaled.sessions) {
     if (is_new_process || session == control.connection_id()) {
       continue;
@@ -173,7 +174,9 @@ Done Server::read_or_retry() {
 void Server::set_state(ServerState now) {
   is_read_ = true;
   has_failed_ = false;
+  latest_start_ = now.started;
   if (state.server_id == 0) {
+    checked_start_ = now.started;
     was_writable_ = !now.read_only;
     for (const auto& channel : now.channels) {
       first_receiver_errors_[channel.name] = channel.last_io_errno;
@@ -186,6 +189,10 @@ void Server::set_state(ServerState now) {
   if (journaled.started == std::chrono::sys_seconds()) {
     journaled.started = start_of(state, std::chrono::system_clock::now());
   }
+}
+
+bool Server::is_checked_process() const noexcept {
+  return is_same_start(checked_start_, latest_start_);
 }
 
 std::uint32_t Server::first_receiver_error(const std::string& channel) const {

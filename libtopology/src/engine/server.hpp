@@ -52,6 +52,9 @@ class Server {
     return topology::network_time(exchange, round_trip_);
   }
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
+  // The session is with the process that was first read, or for which a write term was stored since.
+  [[nodiscard]] bool is_checked_process() const noexcept;
+  void note_write_term() noexcept { checked_start_ = state.started; }
   [[nodiscard]] Done read();
   // The same, and once more if the session is lost.
   [[nodiscard]] Done read_or_retry();
@@ -151,6 +154,8 @@ class Server {
   Clock::duration round_trip_{};
   boost::asio::steady_timer turn_ended_;
   Clock::time_point silent_until_{};
+  std::chrono::sys_seconds checked_start_{};  // both by the server's clock
+  std::chrono::sys_seconds latest_start_{};
   // The id of a session that was lost during a read, or 0. It is killed but not waited for: on MariaDB, commits that
   // wait for a semi-sync replica block it even then (tried on 10.11), and the undo must bring that replica back.
   std::uint64_t reading_session_ = 0;

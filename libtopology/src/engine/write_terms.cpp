@@ -45,6 +45,19 @@ bool is_writer(const Operation& operation, const Server& server) {
   return term && term->writer == server.key();
 }
 
+// Until an old master is fenced, only the lack of acknowledgements keeps it from committing.
+Done check_old_master(Operation& operation, const Server& replica, Server& source) {
+  const auto deposed = operation.options.fenced.find(source.key());
+  if (deposed == operation.options.fenced.end() || !operation.options.write_terms->find(deposed->second)) {
+    co_return Result<void>();
+  }
+  const auto read = co_await source.read();
+  co_return read&& source.state.read_only
+      ? read
+      : operation.refuse(Refusal::second_writer, "{} would acknowledge commits of old master {}, which is not fenced",
+                         replica.key(), source.key());
+}
+
 }  // namespace
 
 InstanceKey known_name(const Operation& operation, const InstanceKey& source) {
@@ -63,6 +76,9 @@ Done change_term(Operation& operation, const Server& member, recovery::TermEvent
   const bool is_by_hand = operation.row != nullptr && operation.row->kind == Kind::read_only;
   if (member.connect_options().model || !operation.options.write_terms || (is_by_hand && !term_of(operation, member))) {
     co_return Result<void>();
+  }
+  if (const auto* const open = std::get_if<recovery::term::Open>(&event)) {
+    operation.server(open->writer).note_write_term();
   }
   auto done = co_await operation.check_lease();
   if (done) {
@@ -106,6 +122,15 @@ std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server
   return enlisted;
 }
 
+Result<void> check_process(const Operation& operation, const Server& server, const mysql::Change& change) {
+  const auto* const access = std::get_if<mysql::SetWriteAccess>(&change);
+  if (access == nullptr || access->access != mysql::WriteAccess::writable || server.is_checked_process() ||
+      !term_of(operation, server)) {
+    return {};
+  }
+  return refusal("{} is left read-only: it has restarted since it was checked", server.key());
+}
+
 void note_result(const Operation& operation, const Server& server) {
   if (!server.connect_options().model && runs_both_threads(server.state)) {
     operation.options.write_terms->end_interruption(server.key());
@@ -131,12 +156,15 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
       events.emplace_back(&server, recovery::term::LowerCount{role->enabled ? role->wait_for_replica_count : 0});
     }
   }
-  for (const auto& name : sources_acknowledged_after(change, server.state)) {
-    if (const auto& source = operation.server(known_name(operation, name)); is_writer(operation, source)) {
+  auto done = Result<void>();
+  const auto sources = sources_acknowledged_after(change, server.state);
+  for (const auto& name : sources) {
+    if (auto& source = operation.server(known_name(operation, name)); is_writer(operation, source)) {
       events.emplace_back(&source, recovery::term::Admit{{server.key(), server.state.started}});
+    } else if (!std::holds_alternative<mysql::SemiSyncReplica>(change)) {
+      done = co_await check_old_master(operation, server, source);
     }
   }
-  auto done = Result<void>();
   for (std::size_t at = 0; done && at < events.size(); ++at) {
     auto changing = change_term(operation, *events[at].first, std::move(events[at].second));
     done = co_await std::move(changing);

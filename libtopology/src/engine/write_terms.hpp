@@ -21,8 +21,8 @@ class WriteTerms {
   // meanwhile, a repair starts it. Both are stored in the background.
   virtual void begin_interruption(const ReplicaProcess& replica) = 0;
   virtual void end_interruption(const InstanceKey& replica) = 0;
-  // How many of the server's present replicas could acknowledge its commits, once they have the role.
-  [[nodiscard]] virtual std::uint32_t count_possible_ackers(const InstanceKey& server) const = 0;
+  // Those of the server's present replicas that could acknowledge its commits, once they have the role.
+  [[nodiscard]] virtual std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const = 0;
   // False for a replica that is drained, or whose semi-sync role an operator has disabled.
   [[nodiscard]] virtual bool may_enlist(const InstanceKey& replica) const = 0;
   // The start of the server's process that was last seen as a master without flushing each commit.
@@ -51,6 +51,8 @@ namespace operations {
 // Stores what the term must say before the change is made. With Options::write_terms, the engine asks it
 // before every change.
 [[nodiscard]] Done record_in_term(Operation& operation, Server& server, const mysql::Change& change);
+// Then this, with the session that will carry the change: a restart ends semi-sync, and may lose transactions.
+[[nodiscard]] Result<void> check_process(const Operation& operation, const Server& server, const mysql::Change& change);
 // And this after a change has been read back.
 void note_result(const Operation& operation, const Server& server);
 

@@ -329,9 +329,10 @@ Done change_role(Operation& operation, Server& server) {
   }
   if (done && kind != Kind::semi_sync_replica) {  // the replicas' roles may be enabled next
     const auto possible =
-        term_of(operation, server) ? operation.options.write_terms->count_possible_ackers(server.key()) : 0;
-    std::ranges::transform(safety::still_commits(state, std::max(possible, state.semi_sync.master_clients)),
-                           std::back_inserter(operation.report.warnings), &safety::Objection::reason);
+        term_of(operation, server) ? operation.options.write_terms->possible_ackers(server.key()).size() : 0;
+    std::ranges::transform(
+        safety::still_commits(state, std::max<std::size_t>(possible, state.semi_sync.master_clients)),
+        std::back_inserter(operation.report.warnings), &safety::Objection::reason);
   }
   if (done && kind == Kind::read_only) {
     const auto persisted = co_await operation.attempt(server, mysql::PersistRole());

@@ -269,32 +269,33 @@ void RecordKeeper::end_interruption(const InstanceKey& replica) {
   }
 }
 
-std::uint32_t RecordKeeper::count_possible_ackers(const InstanceKey& server) const {
-  const auto topology = parts_.discovery.topology();
-  const auto index = topology->find(server);
-  if (!index || topology->node(*index).instance() == nullptr) {
-    return 0;
+// A receiver is about to connect if an operation has just started it, or if its source has just returned.
+std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server) const {
+  constexpr std::chrono::seconds time_to_connect{5};
+  const auto view = parts_.view();
+  const auto* const source = view.find(server);
+  if (source == nullptr || source->instance() == nullptr) {
+    return {};
   }
-  // The replicas of a server that has been unreachable are about to connect again.
   const auto returned = returned_at_.find(server);
   const bool has_just_returned =
       parts_.monitor.is_dead(server) ||
-      (returned != returned_at_.end() && operations::Clock::now() - returned->second < std::chrono::seconds(5));
+      (returned != returned_at_.end() && operations::Clock::now() - returned->second < time_to_connect);
   const auto will_receive = [&](const Instance& replica) {
     const auto* const channel = replica.primary_channel();
-    return is_replicating(replica) || (has_just_returned && channel != nullptr && is_started(channel->io_thread) &&
-                                       is_started(channel->sql_thread));
+    const bool is_new = has_just_returned || view.was_operated_since(replica.key, view.now - time_to_connect);
+    return is_replicating(replica) ||
+           (is_new && channel != nullptr && is_started(channel->io_thread) && is_started(channel->sql_thread));
   };
   std::vector<recovery::PossibleAcker> possible;
-  for (const auto replica : topology->node(*index).replicas) {
-    const auto& node = topology->node(replica);
+  for (const auto replica : source->replicas) {
+    const auto& node = view.topology->node(replica);
     if (node.observation->check.last_check_valid && !node.is_co_master && will_receive(*node.instance()) &&
         may_enlist(node.key())) {
       possible.push_back({node.observation->instance});
     }
   }
-  return static_cast<std::uint32_t>(
-      recovery::choose_ackers(possible, *topology->node(*index).instance(), possible.size()).size());
+  return recovery::choose_ackers(possible, *source->instance(), possible.size());
 }
 
 bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const {

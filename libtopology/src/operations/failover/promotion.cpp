@@ -9,6 +9,7 @@
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/semi_sync.hpp"
+#include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
 #include "topology/instance.hpp"
 
@@ -130,6 +131,10 @@ asio::awaitable<Result<void>> Succession::prepare_promotion() {
   }
   if (options_.promotion == Promotion::chosen) {
     co_return done;
+  }
+  if (const auto missing = has_.subtracted(transactions_of(successor_->server()));
+      is_final() && !missing.empty() && !policy_.accept_any_loss) {
+    co_return make_error(Errc::query_failed, format("{} has not applied {}", successor_->key(), brief(missing)));
   }
   // Shows that the account may change read_only. On MySQL, the semi-sync variables need the same privilege.
   if (is_final() && promoted_.state.version.is_mariadb()) {
@@ -282,7 +287,12 @@ asio::awaitable<void> Succession::set_semi_sync(std::uint32_t ackers) {
   const bool is_serving = !promoted_.state.read_only && promoted_.state.semi_sync.master_status;
   ackers += is_serving ? own : std::min(own, promoted_.state.semi_sync.master_clients);
   if (ackers == 0 && is_final()) {  // commits wait until a repair has enabled their role
-    ackers = options_.write_terms->count_possible_ackers(successor_->key());
+    const auto may_follow = [this](const InstanceKey& key) {
+      const auto* const moved = replicas_.find(key);
+      return moved == nullptr || moved->is_following() || !moved->is_usable();
+    };
+    ackers = static_cast<std::uint32_t>(
+        std::ranges::count_if(options_.write_terms->possible_ackers(successor_->key()), may_follow));
   }
   if (has_lost_only_its_standby(lost_, promoted_.state)) {
     co_await keep_semi_sync(ackers);
