@@ -19,12 +19,14 @@ namespace {
 
 class DataPoints {
  public:
-  DataPoints(const Node& master, const recovery::MasterFailure& failure, const recovery::Choice& choice)
+  DataPoints(const Node& master, const recovery::MasterFailure& failure, const recovery::Choice& choice,
+             const MemberNotes& notes)
       : master_(*master.instance()),
         answers_(master.observation->check.last_check_valid),
         lost_(failure.lost),
         replicas_(failure.replicas),
-        choice_(choice) {}
+        choice_(choice),
+        notes_(notes) {}
 
   std::vector<ReadinessPoint> run() && {
     if (answers_ && master_.read_only && !master_.is_replica()) {
@@ -78,6 +80,10 @@ class DataPoints {
                          "a failover needs --accept-data-loss, because Durability is \"wait\" and " + doubt};
     const auto& role = master_.semi_sync;
     const bool has_replica = std::ranges::any_of(replicas_, is_connected);
+    const auto can_get_role = [this](const recovery::Contender& replica) {
+      return is_receiving(replica) && replica.state.semi_sync.available && !note_on(notes_, replica.state.key).drain &&
+             std::ranges::any_of(replica.state.channels, &ReplicationChannel::is_replicating);
+    };
     if (!answers_) {
       point.remedy = "start the servers that are down";
     } else if (!role.master_enabled && (has_replica || std::ranges::any_of(replicas_, can_get_role))) {
@@ -100,11 +106,6 @@ class DataPoints {
 
   static bool is_connected(const recovery::Contender& replica) {
     return is_receiving(replica) && replica.state.semi_sync.replica_status;
-  }
-
-  static bool can_get_role(const recovery::Contender& replica) {
-    return is_receiving(replica) && replica.state.semi_sync.available &&
-           std::ranges::any_of(replica.state.channels, &ReplicationChannel::is_replicating);
   }
 
   static bool is_receiving(const recovery::Contender& replica) {
@@ -170,14 +171,16 @@ class DataPoints {
   const recovery::LostMaster& lost_;
   const std::vector<recovery::Contender>& replicas_;
   const recovery::Choice& choice_;
+  const MemberNotes& notes_;
   std::vector<ReadinessPoint> points_;
 };
 
 }  // namespace
 
 std::vector<ReadinessPoint> judge_data(const Node& master, const recovery::MasterFailure& failure,
-                                       const recovery::Choice& choice) {
-  return master.instance() == nullptr ? std::vector<ReadinessPoint>() : DataPoints(master, failure, choice).run();
+                                       const recovery::Choice& choice, const MemberNotes& notes) {
+  return master.instance() == nullptr ? std::vector<ReadinessPoint>()
+                                      : DataPoints(master, failure, choice, notes).run();
 }
 
 }  // namespace topology::supervisor

@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "policy/member_note.hpp"
 #include "topology/recovery/master_recovery.hpp"
 #include "topology/supervisor/readiness.hpp"
 #include "topology/topology.hpp"
@@ -12,6 +13,6 @@ namespace topology::supervisor {
 // `failure` is the master's death as the latest probes show it, and `choice` its outcome apart from the proof of
 // durability. Pure.
 [[nodiscard]] std::vector<ReadinessPoint> judge_data(const Node& master, const recovery::MasterFailure& failure,
-                                                     const recovery::Choice& choice);
+                                                     const recovery::Choice& choice, const MemberNotes& notes);
 
 }  // namespace topology::supervisor

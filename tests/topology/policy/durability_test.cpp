@@ -4,6 +4,7 @@
 #include "policy/fleet_evidence.hpp"
 #include "policy/holder_relay_logs.hpp"
 #include "policy/planning.hpp"
+#include "policy/readiness_data.hpp"
 #include "policy/recovery_history.hpp"
 #include "policy/role_rules.hpp"
 #include "recovery/durability_proof.hpp"
@@ -203,6 +204,22 @@ TEST_CASE_METHOD(Declared, "There is no proof without semi-sync, or with an unkn
   poll();
   CHECK_THAT(fail_over(), Contains("semi-sync is not in effect"));
   CHECK_FALSE(record.wait_count.is_lowered());  // the operator's choice is not repaired
+}
+
+TEST_CASE_METHOD(Declared, "Readiness advises semi-sync only while a replica can get the role") {
+  for (const auto* name : {"db1", "db2", "db3"}) fleet[name].semi_sync = {.available = true};
+  poll();
+  MemberNotes notes;
+  const auto has_advice = [&] {
+    recovery::Choice choice;
+    choice.successor = key("db2");
+    const auto topology = fleet.build();
+    return judge_data(topology_test::node(topology, "db1"), lose_master(), choice, notes).at(0).action.has_value();
+  };
+  fleet["db3"].channels[0].sql_thread = ThreadState::stopped;
+  CHECK(has_advice());
+  notes[key("db2")].drain.emplace();
+  CHECK_FALSE(has_advice());
 }
 
 TEST_CASE_METHOD(Declared, "A successor needs the commits that have bypassed semi-sync") {
