@@ -190,7 +190,8 @@ boost::asio::awaitable<bool> is_cut_off(Operation& operation, Server& replica, R
     const auto* const now = state.channel(seen.name);
     return now != nullptr && now->read_coordinates != seen.read_coordinates;
   };
-  const auto deadline = Clock::now() + std::chrono::seconds(2);
+  const auto deadline =
+      Clock::now() + std::chrono::seconds(2) + time_between(replica, operation.source_of(seen), Exchange::answer);
   const auto received = co_await await_state(operation, replica, has_received, deadline);
   co_return !received || !*received;
 }

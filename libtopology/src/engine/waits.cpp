@@ -107,7 +107,7 @@ Done await_connection(Operation& operation, Server& replica, std::string channel
     auto& source = operation.source_of(*now);
     // A repair holds up the other repairs of its cluster, and a promotion holds up the failover of a lost successor.
     const bool is_brief = operation.row == nullptr || operation.takeover || operation.request.is_lost_replica
-                              ? source.has_failed()
+                              ? source.has_failed() || source.has_restarted()
                               : operation.row->kind == Kind::repair;
     const auto usual = operation.options.start_timeout;
     const auto timeout = is_brief ? std::min(usual, 2000ms) : may_await_search(operation, *now) ? 6 * usual : usual;

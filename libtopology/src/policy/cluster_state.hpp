@@ -46,6 +46,7 @@ struct Readings {
   bool is_in_flux = false;      // a recovery or an operation is running
   AbsentMembers absent{};
   std::optional<Release> release{};
+  std::vector<InstanceKey> silent_replicas{};  // whose probes are overdue; only while the master's commits wait
 };
 
 // Refers to the arguments of assess(), so it must not be kept across a suspension.
@@ -62,6 +63,9 @@ struct ClusterState {
   [[nodiscard]] bool is_in_service(const Node& server) const {
     return server.instance() != nullptr && server.observation->check.last_check_valid &&
            !server.matches(policy.analysis.ignore) && (&server == master || !view.note_on(server.key()).lost);
+  }
+  [[nodiscard]] bool is_silent(const Node& replica) const {
+    return std::ranges::count(readings.silent_replicas, replica.key()) > 0;
   }
   // An operator is working on it or on its master, so another server is preferred.
   [[nodiscard]] bool is_reserved(const Node& server) const {

@@ -71,16 +71,21 @@ class RoleRules {
   // A role that a restart has reset is restored despite a hold, as an option file would do.
   [[nodiscard]] bool is_essential(const Node& replica) const {
     const auto* const kept = record_.find_replica(replica.key());
-    return connected_ < record_.wait_count.actual || (kept != nullptr && kept->acknowledges.is_lowered());
+    return connected_ - stalled_ < record_.wait_count.actual || (kept != nullptr && kept->acknowledges.is_lowered());
   }
 
   // A receiver that is cut off shows no error until its net timeout expires. It lacks the commits that wait.
   // One whose applier is stopped cannot be restarted, which would show that.
   void leave_out_stalled_replicas() {
-    connected_ = static_cast<std::uint32_t>(
-        std::ranges::count_if(replicas_, [](const Node* each) { return recovery::is_acknowledging(*each); }));
+    const auto count_connected = [this] {
+      return static_cast<std::uint32_t>(
+          std::ranges::count_if(replicas_, [](const Node* each) { return recovery::is_acknowledging(*each); }));
+    };
+    std::erase_if(replicas_, [this](const Node* each) { return state_.is_silent(*each); });
+    connected_ = count_connected();
     const auto farthest = replicas_.empty() ? BinlogCoordinates() : received(std::ranges::max(replicas_, {}, received));
     std::erase_if(replicas_, [&](const Node* each) { return received(each) < farthest; });
+    stalled_ = connected_ - count_connected();
   }
 
   [[nodiscard]] std::vector<InstanceKey> choose() const {
@@ -194,6 +199,7 @@ class RoleRules {
   const Node& master_ = *state_.master;
   std::vector<const Node*> replicas_;  // that answer and replicate
   std::uint32_t connected_ = 0;        // with the semi-sync role
+  std::uint32_t stalled_ = 0;          // of those
   std::vector<Repair> repairs_;
 };
 

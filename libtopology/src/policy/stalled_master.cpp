@@ -36,13 +36,13 @@ std::vector<const Node*> ready_replicas(const Node& master, const FleetView& vie
 
 // Their receivers sleep until the next attempt to connect, by default for a minute. One without the semi-sync role gets
 // that only once it is connected.
-std::vector<InstanceKey> refused_replicas(const ClusterState& state, std::span<const InstanceKey> silent) {
+std::vector<InstanceKey> refused_replicas(const ClusterState& state) {
   std::vector<InstanceKey> refused;
   for (const auto index : state.view.find(state.intent.master)->replicas) {
     const auto& node = state.view.topology->node(index);
     const auto* const channel = node.observation->check.last_check_valid ? node.instance()->primary_channel() : nullptr;
     if (channel != nullptr && channel->io_thread == ThreadState::other && proves_alive(channel->last_io_errno) &&
-        is_started(channel->sql_thread) && std::ranges::count(silent, node.key()) == 0 &&
+        is_started(channel->sql_thread) && !state.is_silent(node) &&
         !hold_on(Activity::release, node.key(), state.intent)) {
       refused.push_back(node.key());
     }
@@ -52,7 +52,7 @@ std::vector<InstanceKey> refused_replicas(const ClusterState& state, std::span<c
 
 }  // namespace
 
-void StalledMaster::follow(const ClusterState& state, std::span<const InstanceKey> silent, Clock::time_point now) {
+void StalledMaster::follow(const ClusterState& state, Clock::time_point now) {
   const auto& intent = state.intent;
   const auto& master = *state.view.find(intent.master);
   const bool is_managed =
@@ -62,8 +62,7 @@ void StalledMaster::follow(const ClusterState& state, std::span<const InstanceKe
   // A master that may write alone is not replaced by replicas that cannot connect to it.
   const bool needs_connection = releases_ > 1 && intent.write_alone_after.count() > 0;
   std::erase_if(ready, [&](const Node* each) {
-    return std::ranges::count(silent, each->key()) > 0 ||
-           (needs_connection && !each->instance()->primary_channel()->is_replicating());
+    return state.is_silent(*each) || (needs_connection && !each->instance()->primary_channel()->is_replicating());
   });
   // A large transaction, or a replica that catches up, keeps the master waiting for a good reason.
   for (const auto* replica : ready) {
@@ -93,7 +92,7 @@ void StalledMaster::follow(const ClusterState& state, std::span<const InstanceKe
   due_ = is_due ? std::optional(Release{ready[releases_ % ready.size()]->key(), releases_}) : std::nullopt;
   may_make_room_ = is_managed && !is_cluster_held && !(is_due && are_all_held);
   const auto refused =
-      is_managed && is_short && now >= next_retry_ ? refused_replicas(state, silent) : std::vector<InstanceKey>();
+      is_managed && is_short && now >= next_retry_ ? refused_replicas(state) : std::vector<InstanceKey>();
   is_retry_due_ = !refused.empty();
   if (is_retry_due_) {
     due_ = Release{refused[retries_ % refused.size()], 0};
@@ -126,6 +125,13 @@ std::vector<Repair> repair_roles_by_ping(const ClusterState& state) {
   auto repairs = repair_roles(pinged);
   std::erase_if(repairs, [](const Repair& each) { return each.activity != Activity::essential_repair; });
   return repairs;
+}
+
+bool is_urgent(const Repair& repair, const ClusterState& state) {
+  constexpr std::chrono::seconds tolerated_wait{4};
+  const auto& ping = state.readings.ping;
+  return (repair.activity == Activity::essential_repair || repair.activity == Activity::release) && ping &&
+         ping->unacknowledged_for >= tolerated_wait + repair.delay && repair.is_planned() && !hold_on(repair, state);
 }
 
 // The first attempt leaves a connection alone that seems to work.

@@ -15,8 +15,8 @@ class StalledMaster {
 
   explicit StalledMaster(Clock::time_point now) : idle_since_(now) {}
 
-  // About once a second while its commits wait. The probes of the `silent` servers are overdue.
-  void follow(const ClusterState& state, std::span<const InstanceKey> silent, Clock::time_point now);
+  // About once a second while its commits wait.
+  void follow(const ClusterState& state, Clock::time_point now);
   // The release that was due has begun.
   void note_release(Clock::time_point now);
 
@@ -42,6 +42,9 @@ class StalledMaster {
 // The part of repair_roles() that lets commits complete, for a master that answers only pings. MariaDB answers no probe
 // while two commits wait, and a full server may refuse it.
 [[nodiscard]] std::vector<Repair> repair_roles_by_ping(const ClusterState& state);
+
+// Whether commits have waited so long for this repair that an operation must give way to it.
+[[nodiscard]] bool is_urgent(const Repair& repair, const ClusterState& state);
 
 // The rule for Readings::release.
 [[nodiscard]] std::vector<Repair> release_master(const ClusterState& state);

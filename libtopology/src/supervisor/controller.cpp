@@ -99,6 +99,9 @@ void Controller::begin_due_repairs(const ClusterState& state) {
         serving_master(topology, state.cluster) == nullptr) {
       parts.discovery.note_successor(state.cluster.id, server);
     }
+    if (state.readings.is_in_flux && is_urgent(repair, state) && attempts_.error_of(repair).empty()) {
+      parts.jobs->give_way_to(JobList::UrgentWork::repair, state.cluster.id, state.intent.master);
+    }
     // A MariaDB master answers no probe while its commits wait. On any other silent server the attempt would time out.
     if (!attempts_.is_due(repair, state) || (parts.is_silent(server, tools_.policy) && server != state.intent.master) ||
         parts.jobs->changes(server) || (repair.activity == Activity::rebuild && parts.jobs->has_rebuild())) {

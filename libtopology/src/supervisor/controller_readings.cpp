@@ -17,8 +17,16 @@ const Node& head_of(const Cluster& cluster, const Topology& topology) {
 }  // namespace
 
 ClusterState Controller::state_of(const Cluster& cluster, const FleetView& view, AbsentMembers absent) const {
-  const auto& master = head_of(cluster, *view.topology).key();
+  const auto& head = head_of(cluster, *view.topology);
+  const auto& master = head.key();
   const auto stalled = stalled_.find(master);
+  std::vector<InstanceKey> silent;
+  for (const auto index : head.replicas) {
+    if (const auto& replica = view.topology->node(index).key();
+        stalled != stalled_.end() && tools_.parts.is_silent(replica, tools_.policy)) {
+      silent.push_back(replica);
+    }
+  }
   return assess(
       cluster, view, tools_.policy,
       {.ping = view.record_of(cluster.id).has_term() ? tools_.parts.monitor.detector().last_seen(master) : std::nullopt,
@@ -26,7 +34,8 @@ ClusterState Controller::state_of(const Cluster& cluster, const FleetView& view,
        .may_be_deposed = active_->may_be_deposed(master),
        .is_in_flux = active_->is_in_flux(cluster.id),
        .absent = std::move(absent),
-       .release = stalled == stalled_.end() ? std::nullopt : stalled->second.due_release()});
+       .release = stalled == stalled_.end() ? std::nullopt : stalled->second.due_release(),
+       .silent_replicas = std::move(silent)});
 }
 
 // By the cluster of their successor. During a recovery, that may be a part that has split off.
@@ -85,18 +94,12 @@ void Controller::follow_stalls(const FleetView& view) {
     if (master.instance() == nullptr || !stall_of(master.key())) {
       continue;
     }
-    std::vector<InstanceKey> silent;
-    for (const auto index : master.replicas) {
-      if (const auto& replica = view.topology->node(index).key(); tools_.parts.is_silent(replica, tools_.policy)) {
-        silent.push_back(replica);
-      }
-    }
+    stalled_.insert(earlier.extract(master.key()));
+    auto& stalled = stalled_.try_emplace(master.key(), now).first->second;
     auto state = state_of(cluster, view);
     state.readings.is_in_flux =
         state.readings.is_in_flux || tools_.parts.jobs->holds(cluster.id);  // a release stops a receiver
-    stalled_.insert(earlier.extract(master.key()));
-    auto& stalled = stalled_.try_emplace(master.key(), now).first->second;
-    stalled.follow(state, silent, now);
+    stalled.follow(state, now);
     if (stalled.may_make_room()) {
       limit_of(master.key()).make_room(stalled.due_release() ? RoomFor::replicas : RoomFor::administrator);
     }

@@ -37,6 +37,13 @@ std::string reason_to_await_group(const Finding& finding, const RecoveryParts& p
              : "";
 }
 
+// No operation is the cause of that, and the master is recovered automatically.
+bool has_restarted_read_only(const Finding& finding, const RecoveryParts& parts) {
+  return kind_of(finding) == RecoveredKind::read_only_master && !parts.jobs->changes(finding.key) &&
+         read_only_patience(*parts.discovery.topology(), finding.key).count() == 0 && !*parts.are_recoveries_disabled &&
+         obstacles_to(finding, GlobalRecoveries::enabled).empty();
+}
+
 }  // namespace
 
 // The detector has the newer result, so it overrides a snapshot that shows the server as dead.
@@ -98,6 +105,9 @@ void Supervisor::Impl::consider(const Finding& finding) {
                           active_->is_replaced(finding.key) || considered_.contains(finding.key);
   // Stopped replicas and a read-only master are what a planned operation looks like.
   const bool is_planned = !can_replace(finding) && parts_.jobs->holds(finding.cluster.id);
+  if (is_planned && !is_handled && has_restarted_read_only(finding, parts_)) {
+    parts_.jobs->give_way_to(JobList::UrgentWork::recovery, finding.cluster.id, finding.key);
+  }
   if (is_handled || is_planned || is_being_judged(finding)) {
     return;
   }

@@ -1,6 +1,7 @@
 // A recovery waits only for an operation that has something to undo.
 #include "supervisor/job_list.hpp"
 
+#include "core/format.hpp"
 #include "core/pause.hpp"
 #include "supervisor/planned_job.hpp"
 
@@ -18,6 +19,10 @@ bool holds_cluster(const PlannedJob& job, const ClusterId& cluster) {
           (job.stage == PlannedJob::Stage::interrupted && job.is_takeover() && !job.awaits_servers));
 }
 
+bool suspends_repairs_of(const PlannedJob& job, const ClusterId& cluster) {
+  return holds_cluster(job, cluster) && !(job.automatic && job.automatic->is_on_replica);
+}
+
 }  // namespace
 
 bool JobList::holds(const ClusterId& cluster) const {
@@ -25,9 +30,7 @@ bool JobList::holds(const ClusterId& cluster) const {
 }
 
 bool JobList::suspends_repairs(const ClusterId& cluster) const {
-  return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
-    return holds_cluster(*job, cluster) && !(job->automatic && job->automatic->is_on_replica);
-  });
+  return std::ranges::any_of(jobs_, [&](const JobPtr& job) { return suspends_repairs_of(*job, cluster); });
 }
 
 bool JobList::has_rebuild() const {
@@ -91,6 +94,21 @@ asio::awaitable<void> JobList::await_probes(ClusterId cluster) {
       break;
     }
     co_await pause_for(1ms);
+  }
+}
+
+// An operation that may itself end the wait goes on. So does one in a hook, which a cancellation would not shorten.
+void JobList::give_way_to(UrgentWork work, const ClusterId& cluster, const InstanceKey& master) {
+  for (const auto& job : jobs_) {
+    const bool may_help = keeps_cluster_running(job->row) || job->row.kind == operations::Kind::rejoin ||
+                          job->request.destination == master || job->request.force;
+    const bool is_in_way =
+        suspends_repairs_of(*job, cluster) ? !may_help : work == UrgentWork::recovery && holds_cluster(*job, cluster);
+    if (job->stage == PlannedJob::Stage::running && is_in_way && !job->hook && !job->handle->is_committed &&
+        !job->handle->is_canceled && steady_clock::now() > job->asked_at + 3s) {
+      job->handle->is_canceled = true;
+      job->cancel_reason = format("{} cannot commit, so try again when that is repaired", master);
+    }
   }
 }
 

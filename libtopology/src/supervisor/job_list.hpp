@@ -31,6 +31,9 @@ class JobList {
 
   // The next recovery of the job's clusters first waits for a probe of the server.
   void note_change(const PlannedJob& job, const InstanceKey& server);
+  // Cancels the slow operations that hold up this work for a master that cannot commit.
+  enum class UrgentWork { repair, recovery };
+  void give_way_to(UrgentWork work, const ClusterId& cluster, const InstanceKey& master);
   // Both end operations, and return true if a takeover had to be finished instead.
   boost::asio::awaitable<bool> cancel(std::list<JobPtr> jobs);
   boost::asio::awaitable<bool> preempt(ClusterId cluster);

@@ -1,4 +1,5 @@
 // Decides when a planned operation may begin, and when it must give way.
+#include "core/cluster_identity.hpp"
 #include "core/pause.hpp"
 #include "engine/operation.hpp"
 #include "supervisor/planned_operations.hpp"
@@ -9,6 +10,36 @@ namespace asio = boost::asio;
 using namespace std::chrono_literals;
 using operations::refusal;
 using std::chrono::steady_clock;
+
+namespace {
+
+// Until its promotion has ended, the topology shows a successor as the head of a cluster that has split off.
+OperationLocks locks_with_origins(const operations::Request& request, const FleetView& view) {
+  auto locks = locks_of(request, *view.topology);
+  for (const auto& cluster : std::set(locks.clusters)) {
+    if (const ClusterId origin(origin_of(cluster)); locks.shared.contains(view.record_of(origin).last_writer())) {
+      locks.clusters.insert(origin);
+    }
+  }
+  return locks;
+}
+
+// Automatic work would supersede an operation that was interrupted on its server, which is therefore resumed first.
+bool awaits_undo(const PlannedJob& job, const std::list<JobList::JobPtr>& jobs) {
+  const auto found = std::ranges::find_if(jobs, [&](const auto& other) {
+    return other->stage == PlannedJob::Stage::interrupted && !other->is_takeover() &&
+           other->request.instance == job.request.instance;
+  });
+  if (!job.automatic || found == jobs.end() || steady_clock::now() > job.asked_at + 2s) {
+    return false;
+  }
+  if ((*found)->has_ended) {
+    (*found)->retry_at = {};
+  }
+  return true;
+}
+
+}  // namespace
 
 // Null when the job may begin. A hook is refused at once what it may not do, since its operation waits for it.
 Result<const PlannedOperations::Job*> PlannedOperations::find_blocker(const Job& job) const {
@@ -33,11 +64,10 @@ Result<const PlannedOperations::Job*> PlannedOperations::find_blocker(const Job&
     const bool is_in_way = passes_interrupted ? is_running && (!other->is_revoked() || other->is_rebuild())
                                               : is_running || is_open_takeover;
     const auto& hook = other->hook;
-    // Semi-sync must be kept working during a copy, which may take hours, and while a returning server tries to
-    // connect.
+    // Semi-sync must be kept working during a copy, which may take hours, and while a replica tries to connect.
     const bool is_return =
-        other->is_rebuild() ||
-        (job.automatic && other->automatic && other->automatic->is_on_replica && !keeps_cluster_running(other->row));
+        other->is_rebuild() || (job.automatic && other->automatic && other->automatic->is_on_replica &&
+                                (!keeps_cluster_running(other->row) || !job.automatic->is_on_replica));
     const bool passes_return =
         is_return && !job.locks.exclusive.contains(other->request.instance) && keeps_cluster_running(job.row);
     if (!is_in_way || passes_return || !other->locks.conflicts_with(job.locks) ||
@@ -68,7 +98,7 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
     if (!is_loaded_) {
       co_await resume_interrupted();
     }
-    job->locks = locks_of(request, *tools_.parts.discovery.topology());
+    job->locks = locks_with_origins(request, tools_.parts.view());
     if (is_stopped_ || !is_loaded_) {
       co_return Error{.code = Errc::busy,
                       .context = is_stopped_ ? "this node no longer leads" : "the state cannot be read",
@@ -84,10 +114,10 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
     if (!other) {
       co_return other.error();
     }
-    if (*other == nullptr) {
+    if (*other == nullptr && !awaits_undo(*job, jobs_)) {
       break;
     }
-    if (steady_clock::now() >= deadline) {
+    if (*other != nullptr && steady_clock::now() >= deadline) {
       co_return refusal((*other)->stage == Job::Stage::running ? Refusal::busy : Refusal::interrupted_takeover,
                         "{} of {} has not ended; try again later", (*other)->request.operation,
                         (*other)->request.instance);

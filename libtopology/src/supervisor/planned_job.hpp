@@ -58,6 +58,7 @@ struct PlannedJob {
   std::optional<RunningHook> hook;                // that it waits for
   std::list<std::weak_ptr<PlannedJob>> admitted;  // the operations that have begun on its servers during that hook
   bool is_outdated = false;                       // by such an operation, before its own first change
+  std::string cancel_reason;                      // if no recovery is the cause
   OperationResult result;
   bool awaits_servers = false;  // it is interrupted, and all that is left to do is on servers that do not answer
   bool supersedes = false;      // interrupted operations on its servers, from its first change on

@@ -81,6 +81,28 @@ bool awaits_servers(const StoredOperation& operation, const RecoveryTools& tools
   return true;
 }
 
+void unlock(PlannedJob& job) {
+  job.stage = job.stored.journal.empty() ? PlannedJob::Stage::waiting : PlannedJob::Stage::interrupted;
+  job.retry_at = steady_clock::time_point::max();
+}
+
+// A server that has gone silent delays the answer, but not the work on the rest of its cluster.
+asio::awaitable<void> unlock_after(asio::awaitable<void> probes, PlannedJob& job) {
+  asio::steady_timer limit(job.ended.get_executor(), 1500ms);
+  const auto probe = [&]() -> asio::awaitable<void> {
+    co_await std::move(probes);
+    limit.expires_at(steady_clock::time_point::min());
+  };
+  const auto release = [&]() -> asio::awaitable<void> {
+    co_await wait_on(limit);
+    unlock(job);
+  };
+  std::vector<asio::awaitable<void>> tasks;
+  tasks.push_back(probe());
+  tasks.push_back(release());
+  co_await recovery::run_all(std::move(tasks));
+}
+
 }  // namespace
 
 operations::Options PlannedOperations::options() const {
@@ -250,6 +272,9 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
     tools_.parts.log.warning({.instance = job.request.instance.to_string()}, "resumed {} of {}, now {}: {}",
                              job.request.operation, job.request.instance, to_string(report.end), report.message);
   }
+  if (!job.cancel_reason.empty() && report.end != operations::End::done) {
+    report.message += "; " + job.cancel_reason;
+  }
   co_await record_outcome(job);
   job.has_returned = true;
   note_time(std::chrono::system_clock::now());
@@ -262,11 +287,12 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
     co_await takeover->close_window(report, is_resumed);
     job.hook.reset();
   }
-  if (!job.handle->is_canceled) {
-    co_await refresh(job);
+  if (!job.handle->is_canceled || !job.cancel_reason.empty()) {
+    auto probes = refresh(job);
+    co_await unlock_after(std::move(probes), job);
+  } else {
+    unlock(job);
   }
-  job.stage = job.stored.journal.empty() ? Job::Stage::waiting : Job::Stage::interrupted;
-  job.retry_at = steady_clock::time_point::max();
   auto ran = Result<bool>(false);
   if (takeover && takeover->is_recorded()) {
     job.result.recovery_uid = job.uid;
@@ -401,7 +427,11 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
         std::ranges::any_of(jobs_, [&](const JobPtr& each) {
           return each->stage == Job::Stage::running && each->locks.conflicts_with(job->locks);
         });
-    if (std::ranges::any_of(*later, &Recovery::successful)) {
+    // The undo of a repair is still right after its master has merely been made writable again.
+    const auto supersedes = [&](const Recovery& each) {
+      return each.successful && (each.successor != each.key || job->row.kind != operations::Kind::repair);
+    };
+    if (std::ranges::any_of(*later, supersedes)) {
       co_await abandon(job, "its cluster has been recovered since");
     } else if (stored_now() > job->stored.begun_at + 1h && job->has_ended) {
       co_await abandon(job, "it could not be ended within an hour");

@@ -138,7 +138,7 @@ TEST_CASE_METHOD(Protected, "After a hold, a waiting master is released before i
   StalledMaster::Clock::time_point now;
   StalledMaster master(now);
   const auto is_stuck_after = [&](std::chrono::seconds time) {
-    master.follow(state_in(view), {}, now += time);
+    master.follow(state_in(view), now += time);
     return master.is_stuck();
   };
   view.are_recoveries_disabled = true;
@@ -166,14 +166,14 @@ TEST_CASE_METHOD(Protected, "The replicas that a waiting master has refused are 
   StalledMaster::Clock::time_point now;
   StalledMaster master(now);
   for (const auto* name : {"db2", "db3", "db2"}) {
-    master.follow(state_in(view), {}, now += 1min);
+    master.follow(state_in(view), now += 1min);
     CHECK(master.due_release().value().replica == key(name));
     CHECK(master.may_make_room());
     CHECK_FALSE(master.is_stuck());
     master.note_release(now);
   }
   view.are_recoveries_disabled = true;
-  master.follow(state_in(view), {}, now += 1min);
+  master.follow(state_in(view), now += 1min);
   CHECK_FALSE(master.due_release());
   CHECK_FALSE(master.may_make_room());
 }
@@ -194,6 +194,22 @@ TEST_CASE_METHOD(Protected, "Restarted replicas get their role while the waiting
   CHECK(plan(state).size() == 3);
   ping.at -= 1min;
   CHECK(plan(state).empty());
+}
+
+TEST_CASE_METHOD(Protected, "WriteAloneAfterSeconds does not wait until the probes of silent replicas time out") {
+  record.durability = Durability::wait;
+  FleetView view{std::make_shared<const Topology>(fleet.build()), std::make_shared<const Annotations>(),
+                 topology_test::now};
+  auto state = state_in(view);
+  state.intent.write_alone_after = 3s;
+  state.readings.ping.emplace().unacknowledged_for = 3s;
+  state.readings.ping->semi_sync = fleet["db1"].semi_sync;
+  CHECK(plan(state).empty());
+  state.readings.silent_replicas = {key("db2"), key("db3")};
+  const auto repairs = plan(state);
+  REQUIRE(repairs.size() == 1);
+  const auto lowering = repairs[0].changes(observed_state(fleet["db1"]));
+  CHECK(std::get<mysql::SemiSyncSource>(lowering.at(0)).wait_for_replica_count == 1);
 }
 
 TEST_CASE("A raised connection limit has a ceiling, and admits clients only along with replicas") {
