@@ -31,6 +31,7 @@ class Handover {
  private:
   using Task = boost::asio::awaitable<void>;
 
+  Result<void> check_successor();
   Task publish();
   Task release_old_master();
   Task settle_successor(bool replicates);
@@ -234,10 +235,17 @@ Handover::Task Handover::move_events() {
 }
 
 // Meanwhile a failover may have replaced the successor, which must then be neither published nor recorded.
-Done Handover::run() {
+Result<void> Handover::check_successor() {
   if (const auto term = term_of(operation_, new_); term && term->writer != new_.key() && term->writer != old_.key()) {
     operation_.keep_all();
-    co_return refusal("{} has been replaced by {} meanwhile", new_.key(), term->writer);
+    return refusal("{} has been replaced by {} meanwhile", new_.key(), term->writer);
+  }
+  return {};
+}
+
+Done Handover::run() {
+  if (const auto is_master = check_successor(); !is_master) {
+    co_return is_master;
   }
   auto& report = operation_.report;
   report.is_promoted = true;
@@ -246,12 +254,19 @@ Done Handover::run() {
   report.tls = plan_.tls;
   report.is_co_master = plan_.keeps_ring && !is_old_master_lost_;
   report.semi_sync_wait_count = plan_.wait_count;
-  co_await publish();
+  // After a crash its channel would start again. Under a write term it is removed without waiting for stores and hooks.
+  const bool forgets_early = !plan_.keeps_ring && term_of(operation_, new_);
+  std::vector<Task> first;
+  first.push_back(publish());
+  if (forgets_early) {
+    first.push_back(settle_successor(false));
+  }
+  co_await recovery::run_all(std::move(first));
   std::vector<Task> tasks;
   if (!is_old_master_lost_) {
     tasks.push_back(release_old_master());
   }
-  if (!plan_.keeps_ring) {
+  if (!plan_.keeps_ring && !forgets_early) {
     tasks.push_back(settle_successor(false));
   }
   for (const auto& key : plan_.siblings) {
@@ -273,7 +288,10 @@ Done Handover::run() {
   for (auto& replica : report.replicas) {
     replica.is_connected = recovery::receives_from(operation_.server(replica.key).state, new_.state);
   }
-  done = Result<void>();
+  done = check_successor();
+  if (!done) {
+    co_return done;
+  }
   const auto leads = co_await operation_.check_lease();
   if (operation_.ports.record && leads) {
     done = co_await operation_.ports.record(report);

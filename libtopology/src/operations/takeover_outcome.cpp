@@ -209,8 +209,9 @@ Done check_way_back(Operation& operation, Server& replica) {
   const bool is_open = operation.takeover && operation.takeover->is_open;
   const auto follows = [&](const ReplicationChannel& now) {
     const auto& source = operation.source_of(now);
-    return is_open && source.has_failed() ? is_started(now.io_thread) && is_started(now.sql_thread)
-                                          : now.is_replicating() && !source.is_lost();
+    const bool receives = is_open && source.has_failed() ? is_started(now.io_thread)
+                                                         : now.io_thread == ThreadState::running && !source.is_lost();
+    return receives && (is_started(now.sql_thread) || (is_open && now.uses_gtid()));
   };
   const auto returns = [&](const mysql::Change& change) {
     const auto* const back = std::get_if<mysql::SourceChange>(&change);

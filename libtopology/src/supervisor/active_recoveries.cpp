@@ -294,12 +294,6 @@ asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding findin
       origin != parts_.records->end() && origin->second.has_term() && origin->second.last_writer() == finding.key) {
     finding.cluster.id = origin->first;
   }
-  // Its replicas would be moved back to the old master.
-  if (kind_of(finding) == RecoveredKind::intermediate_master && is_new_master(finding.key)) {
-    co_return make_error(
-        Errc::canceled,
-        finding.key.to_string() + " has just been promoted and has not been probed since; repeat the command");
-  }
   if (reserved_.contains(finding.cluster.id)) {
     co_return make_error(Errc::canceled, "a takeover of cluster " + finding.cluster.alias + " is under way");
   }

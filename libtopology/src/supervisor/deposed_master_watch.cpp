@@ -252,8 +252,12 @@ asio::awaitable<void> DeposedMasterWatch::settle_certificate(ServerControl& cont
 
 asio::awaitable<bool> DeposedMasterWatch::is_master_again(const ServerState& state) {
   // A writer that was lost during its promotion returns with its former source.
+  const auto is_unfinished = [this](const ClusterRecord& record) {
+    return record.last_writer() != master_.key && (record.successor || record.has_former_source);
+  };
   if (const auto& terms = context_->policy.operations.write_terms;
-      state.read_only && may_watch() && terms && terms->find(master_.successor)) {
+      may_watch() && terms && terms->find(master_.successor) &&
+      (state.read_only || is_unfinished(context_->view().record_of(master_.cluster_id)))) {
     co_return false;
   }
   auto witnesses = master_.followers;

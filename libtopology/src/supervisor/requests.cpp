@@ -100,6 +100,10 @@ asio::awaitable<Result<recovery::RecoveryReport>> Supervisor::Impl::recover(std:
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
     [[maybe_unused]] const auto judgement = co_await self->monitor_.detector().investigate(failed, deadline);
   }
+  const bool has_records = co_await self->keeper_->load();
+  if (!has_records) {
+    co_return make_error(Errc::busy, "the records of the clusters cannot be read");
+  }
   auto finding = self->failure_at(failed, order.may_live);
   if (!finding) {
     co_return finding.error();

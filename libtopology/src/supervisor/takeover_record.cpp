@@ -1,6 +1,7 @@
 // The record is made at the end: until then the journal of the operation says what is left to do.
 #include "supervisor/takeover_record.hpp"
 
+#include "core/cluster_identity.hpp"
 #include "engine/operation_journal.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/recovery/journal.hpp"
@@ -24,8 +25,14 @@ Finding takeover_finding(const InstanceKey& master, const Topology& topology, co
   if (const auto* downtime = downtime_of(*view.annotations, master, view.now)) {
     finding.downtime.emplace().ends_at = downtime->ends_at;
   }
+  const auto saved = operations::decode_journal(operation_journal);
+  const auto* const plan = saved && saved->takeover ? &*saved->takeover : nullptr;
   if (const auto index = topology.find(master)) {
-    const auto& cluster = topology.cluster_of(topology.node(*index));
+    // Once the candidate has forgotten its source, the old master heads a cluster that has split off.
+    const auto& own = topology.cluster_of(topology.node(*index));
+    const auto candidate = plan == nullptr ? index : topology.find(plan->candidate);
+    const auto& other = topology.cluster_of(topology.node(candidate.value_or(*index)));
+    const auto& cluster = other.id == origin_of(own.id) ? other : own;
     finding.facts.is_co_master = topology.node(*index).is_co_master;
     finding.cluster = cluster_info(topology, cluster);
     finding.cluster.has_automated_master_recovery = policy.recovers_master(cluster);
@@ -35,8 +42,8 @@ Finding takeover_finding(const InstanceKey& master, const Topology& topology, co
     }
   }
   // Halfway through a takeover, any two servers may replicate from each other.
-  if (const auto saved = operations::decode_journal(operation_journal); saved && saved->takeover) {
-    finding.facts.is_co_master = saved->takeover->keeps_ring;
+  if (plan != nullptr) {
+    finding.facts.is_co_master = plan->keeps_ring;
   }
   return finding;
 }

@@ -175,7 +175,8 @@ ReplicaSession::Done ReplicaSession::follow(InstanceKey source, std::optional<Bi
     next.coordinates = *coordinates;
   }
   // The program that began this recovery has moved it. Its relay log may hold the successor's acknowledged commits.
-  const bool is_moved = names_source(source) && (coordinates || (is_resumed_ && is_started(channel()->io_thread)));
+  const bool is_moved =
+      names_source(source) && (coordinates || (is_resumed_ && (will_receive() || is_started(channel()->io_thread))));
   const auto threads = coordinates || before_.sql_thread == ThreadState::running ? mysql::ReplicationThreads::both
                                                                                  : mysql::ReplicationThreads::receiver;
   auto step = is_moved ? mysql::Change(mysql::StartThreads{before_.channel, threads}) : mysql::Change(std::move(next));
