@@ -38,7 +38,7 @@ BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded,
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
                        missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
-                       interrupted, limits_timeout))
+                       interrupted, limits_timeout, master_address))
 
 namespace {
 
@@ -151,7 +151,8 @@ ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor)
 
 // The old master is to acknowledge in place of the replica that was promoted.
 ClusterRecord inherited(ClusterRecord record, const InstanceKey& successor) {
-  entry_of(record.replicas, record.master) = {.key = record.master, .acknowledges = {.wanted = 1}};
+  entry_of(record.replicas, record.master) = {
+      .key = record.master, .acknowledges = {.wanted = 1}, .address = std::exchange(record.master_address, {})};
   if (std::exchange(record.successor, std::nullopt) != successor) {
     record.holders = {};
   }
@@ -197,6 +198,9 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
     follow_value(record.waits_after_sync, role.wait_point == "AFTER_SYNC" ? 1 : 0, process);
   }
   follow_replicas(record, topology, master, is_changing);
+  if (record.has_term() && !master.observation->address.empty()) {
+    record.master_address = master.observation->address;
+  }
   if (events != nullptr) {
     record.events = *events;
     std::erase_if(record.missing_events, [events](const auto& each) { return std::ranges::count(*events, each) > 0; });

@@ -55,7 +55,8 @@ struct ClusterRecord {
   bool has_former_source = false;  // the last writer's promotion could not remove its channel
   // Replicas whose threads orchestrator has stopped for a moment, and has not seen running since.
   std::vector<ReplicaProcess> interrupted{};
-  bool limits_timeout = false;  // `lose` has replaced `wait`, whose endless timeout the option files may still have
+  bool limits_timeout = false;   // `lose` has replaced `wait`, whose endless timeout the option files may still have
+  std::string master_address{};  // becomes its KeptReplica::address
 
   [[nodiscard]] bool waits_too_long() const noexcept { return limits_timeout && timeout_ms.actual > timeout_ms.wanted; }
 

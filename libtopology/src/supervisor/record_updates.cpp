@@ -20,8 +20,7 @@ RecordUpdates::Task RecordUpdates::follow(const Cluster& cluster, const FleetVie
   if (!active_->is_in_flux(cluster.id)) {
     co_await follow_master(cluster, *master, view);
   }
-  if (const auto& record = view.record_of(cluster.id);
-      record.has_term() && !record.successor && record.master == master->key()) {
+  if (const auto& record = view.record_of(cluster.id); record.has_term() && record.last_writer() == master->key()) {
     reviews_->consider(cluster.id, *view.topology, *master);
   }
 }

@@ -28,11 +28,11 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   for (const auto& holder : term.holders.replicas) {
     replicas.insert(holder.key);
   }
-  // An operation or recovery may wait long for a silent replica, which a failover must not have to wait for too.
   const auto answers = [this](const InstanceKey& replica) {
     return has_answered(parts_.discovery.observation(replica));
   };
-  if (may_change_writer(cluster) || (active_->is_in_flux(cluster) && std::ranges::all_of(replicas, answers))) {
+  // Operations do not suspend the reviews: one may take long, and the master may fail meanwhile.
+  if (may_change_writer(cluster)) {
     return;
   }
   std::size_t connected = 0;
@@ -119,6 +119,7 @@ boost::asio::awaitable<std::optional<recovery::term::Review>> TermReviews::take_
 TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, ClusterId cluster,
                                       std::set<InstanceKey> replicas) {
   const auto begun = operations::Clock::now();
+  const auto begun_at = std::chrono::system_clock::now();
   const auto end_review = net::on_release([&] { self->not_before_[cluster] = begun + 900ms; });
   auto& records = self->keeper_->records();
   const bool was_operated = self->parts_.jobs->suspends_repairs(cluster);
@@ -133,13 +134,15 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
       guaranteed_copies(readings->writer->semi_sync) != term.holders.wait_count) {
     co_return;
   }
+  const auto view = self->parts_.view();
   for (const auto& replica : replicas) {
     const auto seen = self->parts_.discovery.observation(replica);
     const bool answers = self->has_answered(seen);
     if (!answers && seen && seen->instance && seen->instance->semi_sync.replica_enabled) {
       readings->silent.push_back({replica, seen->instance->started});
     }
-    const bool is_changing = was_recovering || self->active_->is_busy(cluster) || self->parts_.jobs->changes(replica);
+    const bool is_changing = was_recovering || self->active_->is_busy(cluster) || self->parts_.jobs->changes(replica) ||
+                             view.was_operated_since(replica, begun_at);
     if ((answers && is_changing) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
       readings->in_flux.push_back(replica);
     }
