@@ -18,9 +18,13 @@ constexpr std::chrono::seconds first_pause{5};
 constexpr unsigned most_doublings = 6;
 
 // MariaDB lists no UUIDs, but replicas of one source have different ids.
-bool is_listed_as(const Instance& instance, const mysql::ListedReplica& listed) {
+bool has_ids_of(const Instance& instance, const mysql::ListedReplica& listed) {
   return instance.server_id == listed.server_id &&
-         (listed.server_uuid.empty() || listed.server_uuid == instance.server_uuid) && instance.is_replica();
+         (listed.server_uuid.empty() || listed.server_uuid == instance.server_uuid);
+}
+
+bool is_listed_as(const Instance& instance, const mysql::ListedReplica& listed) {
+  return has_ids_of(instance, listed) && instance.is_replica();
 }
 
 // Where the missing replicas may be: each host that receives the log, with each port that any of them reports, or the
@@ -81,6 +85,9 @@ std::shared_ptr<const Instance> Fleet::with_found_replicas(const FleetEntryPtr& 
         misnamed.push_back(resolved(listed.reported));
       }
       found.push_back(std::move(*key));
+    } else if (const auto named = find(resolved(listed.reported));
+               named && named != source && named->measured() && has_ids_of(*named->observation->instance, listed)) {
+      probe_soon(*named);  // it was last seen as a master; a search would give it a second name
     } else {
       missing.replicas.push_back(listed);
     }

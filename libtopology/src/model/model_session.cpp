@@ -85,7 +85,7 @@ ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boos
                                                                             ConnectOptions options, Deadline deadline) {
   auto model = std::move(options.model);
   const auto key = options.server;
-  auto source_name = options.source_name();
+  const auto source_name = options.source_name();
   std::unique_ptr<ControlBackend> real;
   if (const auto known = model->servers.find(key); known == model->servers.end() || known->second.is_real) {
     auto connected = co_await ControlSession::connect(std::move(executor), std::move(options), deadline);
@@ -99,7 +99,9 @@ ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boos
     }
   }
   auto& modeled = model->servers.at(key);
-  modeled.source_name = std::move(source_name);
+  if (std::exchange(modeled.source_name, source_name) != source_name && source_name != key) {
+    model->replicate();  // a receiver that has never connected finds it only by this name
+  }
   if (modeled.is_dead) {
     co_return make_error(Errc::connection_failed, key.to_string() + ": assumed to be dead");
   }
