@@ -41,6 +41,18 @@ void regard_as_master(Finding& finding) {
   }
 }
 
+// The writer is made writable again although no replica applies: it is new, commits alone, or has a receiver.
+bool needs_no_applier(const ClusterRecord& record, const FleetView& view) {
+  const auto* const writer = view.find(record.last_writer());
+  const auto receives = [&](NodeIndex replica) {
+    const auto& node = view.topology->node(replica);
+    return node.observation->check.last_check_valid &&
+           node.instance()->primary_channel()->io_thread == ThreadState::running;
+  };
+  return record.successor || (record.holders.wait_count == 0 && record.wait_count.wanted > 0) ||
+         (writer != nullptr && std::ranges::any_of(writer->replicas, receives));
+}
+
 // An observer must not prevent or interrupt a failover.
 template <class... Arguments>
 void catch_exceptions(std::function<void(Arguments...)>& event, const char* name, const net::Tasks& tasks) {
@@ -75,10 +87,10 @@ std::vector<Finding> Supervisor::Impl::findings(Healthy healthy) const {
   evidence.stale_coordinates = stale_coordinates_;
   controller_->add_evidence(evidence);
   evidence.successors = active_->deposed().successors(*now.topology);
-  for (const auto& cluster : now.topology->clusters()) {  // one that may write alone needs no replica either
+  for (const auto& cluster : now.topology->clusters()) {
     const auto& record = now.record_of(cluster.id);
-    if (record.has_term() && (record.successor || (record.holders.wait_count == 0 && record.wait_count.wanted > 0) ||
-                              policy_.analysis.settings_of(cluster).write_alone_after.count() > 0)) {
+    if (record.has_term() &&
+        (needs_no_applier(record, now) || policy_.analysis.settings_of(cluster).write_alone_after.count() > 0)) {
       evidence.successors.insert(record.last_writer());
     }
   }

@@ -73,7 +73,7 @@ LivingMaster::LivingMaster(const MasterFailure& failure, const RecoveryOptions& 
 }
 
 void LivingMaster::prepare_login() {
-  const bool lives = answers_pings_ || is_closed_;
+  const bool lives = (answers_pings_ || is_closed_) && !has_timed_out_;
   server_.login_timeout = std::max(options_.connect_timeout, lives ? slow_login_timeout : 0ms);
   server_.renew_session();
 }
@@ -91,6 +91,7 @@ asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()>
   const auto running = context_.show_running(Step::fence, key_, "closing it for writes");
   prepare_login();
   const auto control = co_await server_.take_turn();
+  has_timed_out_ = !control && control.error().code == Errc::timeout;
   if (!control && (is_from_server(control.error()) || control.error().code == Errc::tls_failed ||
                    (answers_pings_ && control.error().code == Errc::timeout))) {
     co_return tolerate(begun, control.error());

@@ -41,7 +41,8 @@ class LivingMaster {
   RecoveryContext& context_;
   operations::Server& server_;
   bool is_closed_;
-  bool answers_pings_;  // when the recovery began
+  bool answers_pings_;          // when the recovery began
+  bool has_timed_out_ = false;  // a second long wait for its login would delay its failover
   std::optional<EndedMaster> end_;
   std::optional<TransactionSet> committed_;  // when some commits are known to have failed
 };

@@ -97,6 +97,8 @@ class ReplicaSession {
   boost::asio::awaitable<void> stop_acknowledging();
   // Undoes all of this: source and threads are as they were, unless that would delete what is not applied yet.
   [[nodiscard]] Done thaw();
+  // For one that cannot be read, and that an earlier leader may have stopped. A repair starts it when it answers.
+  void thaw_later();
 
   // A wait that gives way returns after three seconds without progress, or in the last case also with it; is_stalled()
   // is then true. Called again, it goes on under the first call's RecoveryOptions::apply_timeout.

@@ -5,6 +5,7 @@
 
 #include "engine/guards.hpp"
 #include "engine/waits.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/failover/replica_session.hpp"
 #include "recovery/following.hpp"
 
@@ -108,6 +109,12 @@ ReplicaSession::Done ReplicaSession::thaw() {
     done = co_await operations::restart_other_receivers(context_.engine, server_, before_.channel);
   }
   co_return done;
+}
+
+void ReplicaSession::thaw_later() {
+  if (is_resumed_ && will_receive() && is_started(before_.sql_thread) && options_.write_terms) {
+    options_.write_terms->begin_interruption({key(), contender_.instance->started});
+  }
 }
 
 // An applier that has nothing whole left and does not stop waits for the rest of a transaction. It can commit nothing
