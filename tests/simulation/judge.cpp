@@ -50,20 +50,39 @@ std::vector<Host> Judge::possible_replicas() const {
   return found;
 }
 
+// No server reaches it, and the leader can see that on the writer and on each listed replica.
+bool Judge::is_writer_alone() const {
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    if (host != writer_ && (world_.reaches(writer_, host) || (!is_readable(host) && is_listed(host)))) return false;
+  }
+  return is_readable(writer_);
+}
+
+bool Judge::note_ackers() {
+  bool are_readable = true;
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    const auto& server = world_.servers[host];
+    const bool is_receiving = server.channel && server.channel->source == writer_ && server.channel->receiver;
+    // A receiver that the leader sees running acknowledges as soon as its link works again.
+    if (world_.servers[writer_].is_writable() && is_receiving && server.channel->receiver->is_semi_sync &&
+        (world_.reaches(writer_, host) || is_readable(host))) {
+      // The leader cannot see such a replica fail. It tests the session at intervals that double, up to a minute.
+      const auto unseen_for = is_readable(host) ? 0s : std::min<Time>(world_.now - readable_at_[host], 1min);
+      could_acknowledge_at_[{host, server.process->started}] = committing_time_ + unseen_for;
+      are_readable = are_readable && is_readable(host);
+    }
+  }
+  return are_readable;
+}
+
 void Judge::advance() {
   const auto& master = world_.servers[writer_];
   if (!group_.pauses.contains(cluster_)) unpaused_at_ = world_.now;
-  bool are_ackers_readable = true;
+  is_sole_survivor_ = is_sole_survivor_ && is_writer_alone();
+  const bool are_ackers_readable = note_ackers();
   for (Host host = 0; host < world_.servers.size(); ++host) {
-    const auto& server = world_.servers[host];
     if (!is_readable(host)) unreadable_at_[host] = world_.now;
-    const bool is_receiving = server.channel && server.channel->source == writer_ && server.channel->receiver;
-    // A receiver that the leader sees running acknowledges as soon as its link works again.
-    if (master.is_writable() && is_receiving && server.channel->receiver->is_semi_sync &&
-        (world_.reaches(writer_, host) || is_readable(host))) {
-      could_acknowledge_at_[{host, server.process->started}] = committing_time_;
-      are_ackers_readable = are_ackers_readable && is_readable(host);
-    }
+    if (is_readable(host) || !is_readable(writer_)) readable_at_[host] = world_.now;
   }
   for (auto& each : exceptions_) {  // a crash deletes the evidence
     if (!world_.servers[each.writer].process) each.noticed_at = Time::max();
@@ -139,6 +158,9 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
       chosen_at_ = world_.now;
       inherited_ = earlier.writer.is_valid() ? world_.servers[writer_].rows : Rows();
       note_old_sessions();
+      const auto follows = [this](const Server& each) { return each.channel && each.channel->source == writer_; };
+      is_sole_survivor_ =
+          !is_readable(predecessor_) && std::ranges::none_of(world_.servers, follows) && is_writer_alone();
     }
     if (record_->holders.wait_count < earlier.holders.wait_count) unprotected_at_ = committing_time_;
     for (Host host = 0; host < world_.servers.size(); ++host) {
@@ -287,7 +309,7 @@ std::string Judge::why_waiting() const {
            (!channel || channel->is_applying);
   };
   const bool may_write_alone = group_.configuration.recovery.clusters.front().write_alone_after > 0s;
-  return may_write_alone || std::ranges::any_of(possible_replicas(), can_acknowledge)
+  return may_write_alone || is_sole_survivor_ || std::ranges::any_of(possible_replicas(), can_acknowledge)
              ? ""
              : "no replica is left to acknowledge";
 }

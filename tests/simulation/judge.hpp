@@ -17,6 +17,8 @@ class Judge {
 
   // Call it with World::advance().
   void advance();
+  // Call it after each change, which a fault may follow within the same step. Returns whether the leader reaches them.
+  bool note_ackers();
   void committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas);
   void made_writable(Host server);
   // Returns the cluster's new record for people; "" if the commands have none.
@@ -65,6 +67,7 @@ class Judge {
   void report_loss(Host server, Rows missing, std::size_t new_row);
   [[nodiscard]] bool is_listed(Host replica) const;
   [[nodiscard]] bool is_readable(Host server) const;
+  [[nodiscard]] bool is_writer_alone() const;
   [[nodiscard]] bool has_restarted(Host server) const;
   [[nodiscard]] bool has_all_commits(Host server) const;
   [[nodiscard]] std::string why_not_replaced() const;
@@ -75,6 +78,8 @@ class Judge {
   Host writer_ = 0;
   Time chosen_at_{};      // when the writer was stored
   Host predecessor_ = 0;  // the writer of the previous term
+  // A failover has chosen the writer, which had no replica and has been alone since.
+  bool is_sole_survivor_ = false;
   std::vector<Commit> commits_;
   Rows acknowledged_;
   Rows inherited_;  // by the writer; only its predecessor could tell which of them it has acknowledged
@@ -89,6 +94,7 @@ class Judge {
   std::set<ProcessId> ever_listed_;
   std::vector<Exception> exceptions_;
   std::array<Time, most_servers> unreadable_at_{};
+  std::array<Time, most_servers> readable_at_{};  // or the writer was unreadable too
 
   // Advances only while a leader reaches a writer that commits, and the replicas that acknowledge. Until then it cannot
   // tell whether a lost replica has the only copy.
