@@ -47,8 +47,7 @@ bool is_writer(const Operation& operation, const Server& server) {
 
 // Until an old master is fenced, only the lack of acknowledgements keeps it from committing.
 Done check_old_master(Operation& operation, const Server& replica, Server& source) {
-  const auto deposed = operation.options.fenced.find(source.key());
-  if (deposed == operation.options.fenced.end() || !operation.options.write_terms->find(deposed->second)) {
+  if (!operation.options.write_terms->is_deposed(source.key())) {
     co_return Result<void>();
   }
   const auto read = co_await source.read();

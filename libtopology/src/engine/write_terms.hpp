@@ -23,6 +23,8 @@ class WriteTerms {
   virtual void end_interruption(const InstanceKey& replica) = 0;
   // Those of the server's present replicas that could acknowledge its commits, once they have the role.
   [[nodiscard]] virtual std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const = 0;
+  // An old master of a cluster with a term, until it has rejoined or an operator has made it writable.
+  [[nodiscard]] virtual bool is_deposed(const InstanceKey& server) const = 0;
   // False for a replica that is drained, or whose semi-sync role an operator has disabled.
   [[nodiscard]] virtual bool may_enlist(const InstanceKey& replica) const = 0;
   // The start of the server's process that was last seen as a master without flushing each commit.

@@ -36,7 +36,7 @@ Function function_of(Kind kind) {
       return {repair};
     case Kind::move:
     case Kind::repoint:
-      return {move_one};
+      return {.call = move_one, .check_undo = keep_below_writer};
     case Kind::move_replicas:
     case Kind::repoint_replicas:
       return {move_replicas, false};
@@ -177,8 +177,9 @@ RefusalKind kind_of_refusal(const Error& error) {
 Done perform(Operation& operation) {
   const auto& request = operation.request;
   auto& server = operation.server(request.instance);
-  const auto function = request.is_lost_replica && operation.row->kind == Kind::move ? Function{move_lost_replica}
-                                                                                     : function_of(operation.row->kind);
+  const auto function = request.is_lost_replica && operation.row->kind == Kind::move
+                            ? Function{.call = move_lost_replica, .check_undo = keep_below_writer}
+                            : function_of(operation.row->kind);
   operation.check_undo = function.check_undo;
   auto done = Result<void>();
   if (operation.row->kind != Kind::takeover) {  // that one logs in to the whole cluster at once
@@ -313,6 +314,7 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
   operation.load(std::move(*loaded));
   operation.check_undo = operation.row == nullptr ? nullptr : function_of(operation.row->kind).check_undo;
   Result<void> done = refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance);
+  operation.ports.handle->is_committed = operation.takeover.has_value();  // a failover must wait for its record
   co_await operation.read_peers();
   if (const auto is_ours = operation.yield_to_other_writer(); !is_ours) {
     done = is_ours;

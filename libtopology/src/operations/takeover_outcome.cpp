@@ -231,7 +231,6 @@ Done check_way_back(Operation& operation, Server& replica) {
 }
 
 Done resume_takeover(Operation& operation, Server& master) {
-  operation.ports.handle->is_committed = true;
   operation.report.successor = operation.takeover->candidate;
   const auto read = co_await master.read();
   if (!read) {

@@ -291,7 +291,7 @@ std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server
   for (const auto replica : source->replicas) {
     const auto& node = view.topology->node(replica);
     if (node.observation->check.last_check_valid && !node.is_co_master && will_receive(*node.instance()) &&
-        may_enlist(node.key())) {
+        may_enlist(node.key()) && !parts_.is_silent(node.key(), policy_)) {
       possible.push_back({node.observation->instance});
     }
   }
@@ -301,6 +301,11 @@ std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server
 bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const {
   const auto found = admitted_at_.find(replica);
   return found != admitted_at_.end() && found->second >= time;
+}
+
+bool RecordKeeper::is_deposed(const InstanceKey& server) const {
+  const auto& deposed = note_on(notes_, server).deposed;
+  return deposed && !deposed->is_settled && record_with_term(deposed->successor) != nullptr;
 }
 
 bool RecordKeeper::may_enlist(const InstanceKey& replica) const {

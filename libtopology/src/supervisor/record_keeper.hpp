@@ -41,6 +41,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   void begin_interruption(const ReplicaProcess& replica) override;
   void end_interruption(const InstanceKey& replica) override;
   [[nodiscard]] std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const override;
+  [[nodiscard]] bool is_deposed(const InstanceKey& server) const override;
   [[nodiscard]] bool may_enlist(const InstanceKey& replica) const override;
   [[nodiscard]] std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const override;
   [[nodiscard]] std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const override;
