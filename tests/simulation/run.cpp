@@ -179,6 +179,10 @@ class Run {
       if (faults_.has_operator_acted()) faults_.cause({"remedies"});
     }
     if (judge_.has_lost_commits() || judge_.possible_replicas().empty()) return;
+    if (judge_.is_held(judge_.writer())) {  // by a drain that was still running at the healing
+      faults_.end_holds();
+      advance_by(6s);
+    }
     faults_.cause({"kill", {"M"}});
     if (!commits_within(30s)) report("no-next-failover", "the master of the healed cluster is not replaced");
   }

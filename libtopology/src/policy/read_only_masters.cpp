@@ -41,8 +41,9 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   const bool has_restarted = lost.instance && (record.master != master.key || lost.instance->uptime < just_started ||
                                                !is_same_start(lost.instance->started, record.started));
   const auto own = settings_at(master.key, *view.topology, details.settings);
-  if (has_restarted && (own.restores_settings.value_or(details.settings.restores_settings) ||
-                        lost.durability != Durability::undeclared)) {
+  const bool was_alone = record.has_term() && record.wait_count.is_lowered();
+  if ((has_restarted || was_alone) && (own.restores_settings.value_or(details.settings.restores_settings) ||
+                                       lost.durability != Durability::undeclared)) {
     master.semi_sync = last_source_role(record);
   }
   if (lost.instance) {

@@ -143,7 +143,10 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
     }
     const bool is_changing = was_recovering || self->active_->is_busy(cluster) || self->parts_.jobs->changes(replica) ||
                              view.was_operated_since(replica, begun_at);
-    if ((answers && is_changing) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
+    const bool may_have_role =
+        answers && (seen->instance->semi_sync.replica_enabled || seen->instance->semi_sync.replica_status ||
+                    self->keeper_->was_admitted_since(replica, begun - 1min));
+    if ((may_have_role && is_changing) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
       readings->in_flux.push_back(replica);
     }
   }
