@@ -125,6 +125,8 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
     if (is_running && world_.is_mariadb() && own.channel && !world_.reaches(server, own.channel->source))
       judge_.note_relay_log_deletion(server);
     execute_on(server, "STOP REPLICA SQL_THREAD");
+  } else if (verb == "start-receiver") {
+    execute_on(server, "START REPLICA IO_THREAD");
   } else {
     return false;
   }

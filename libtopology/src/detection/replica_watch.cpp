@@ -148,6 +148,10 @@ std::optional<ReplicaWatch::Clock::duration> ReplicaWatch::reconnecting_for() co
 asio::awaitable<void> ReplicaWatch::run(std::shared_ptr<ReplicaWatch> self) {
   while (!self->retired_) {
     self->wanted_again_ = false;
+    if (self->reconnect_wanted_ && self->is_held()) {  // since it was wanted
+      self->reconnect_wanted_.reset();
+      self->reconnected_.reset();
+    }
     if (self->reconnect_wanted_ && self->session_) {
       co_await self->restart_receiver();
     }
@@ -303,7 +307,9 @@ asio::awaitable<void> ReplicaWatch::restart_receiver() {
 // Starts the receiver and restores the timeout; again at the next look until the server has done so.
 asio::awaitable<void> ReplicaWatch::finish_restart() {
   for (auto* const owed : std::array{&restore_owed_, &start_owed_}) {
-    if (owed->empty() || !session_) {
+    if (owed->empty() || !session_ ||
+        (owed == &start_owed_ && context_->may_restart &&
+         !context_->may_restart(master_, key_, RestartPurpose::reconnection))) {
       continue;
     }
     auto statement = *owed;

@@ -61,6 +61,12 @@ Done Operation::settle(Server& server) {
       done = co_await change(server, pending.front(), Repetition::again, std::nullopt);
     }
     outcome = outcome ? done : outcome;
+    if (auto* const start = std::get_if<mysql::StartThreads>(&pending.front());
+        start != nullptr && start->threads == mysql::ReplicationThreads::both && !done &&
+        done.error().refusal == info(Refusal::second_writer).name) {
+      start->threads = mysql::ReplicationThreads::applier;  // only its receiver is a danger
+      continue;
+    }
     if (!done && (is_left || is_retryable(done.error()))) {
       break;
     }

@@ -328,6 +328,8 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
   if (kind_of(finding) != RecoveredKind::read_only_master) {
     // Until it has ended nobody begins another one for the same server, whatever cluster the picture puts it into.
     self->recovering_.insert(finding.key);
+    auto replicas = replicas_of(finding, *self->parts_.discovery.topology());
+    co_await self->parts_.await_receiver_restarts(std::move(replicas));
   }
   if (kind_of(finding) == RecoveredKind::intermediate_master) {
     self->moving_replicas_.insert(finding.cluster.id);

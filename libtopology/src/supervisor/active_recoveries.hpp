@@ -50,6 +50,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   [[nodiscard]] bool is_replaced(const InstanceKey& instance) const {
     return recovering_.contains(instance) || deposed_masters_->is_rival(instance);
   }
+  [[nodiscard]] bool is_being_replaced(const InstanceKey& instance) const { return recovering_.contains(instance); }
   // It has been opened for writes, and the picture may still show it as a replica, or read-only.
   [[nodiscard]] bool is_new_master(const InstanceKey& instance) const { return promoted_.contains(instance); }
   // The picture may not yet show who follows the new master.

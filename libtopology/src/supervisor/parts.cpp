@@ -1,6 +1,7 @@
 // The readings that all parts of a supervisor share.
 #include "supervisor/parts.hpp"
 
+#include "core/pause.hpp"
 #include "policy/overdue_probe.hpp"
 
 namespace topology::supervisor {
@@ -11,6 +12,15 @@ bool RecoveryParts::is_silent(const InstanceKey& server, const SupervisorPolicy&
     return discovery.probe_duration(server) > std::chrono::seconds(2);
   }
   return seen && is_overdue(*seen, policy.analysis.view.poll_interval, std::chrono::system_clock::now());
+}
+
+boost::asio::awaitable<void> RecoveryParts::await_receiver_restarts(std::vector<InstanceKey> replicas) const {
+  using namespace std::chrono_literals;
+  const auto is_restarting = std::bind_front(&FailureDetector::is_restarting, &monitor.detector());
+  const auto deadline = std::chrono::steady_clock::now() + 5s;
+  while (std::ranges::any_of(replicas, is_restarting) && std::chrono::steady_clock::now() < deadline) {
+    co_await pause_for(2ms);
+  }
 }
 
 boost::asio::awaitable<GlobalRecoveries> RecoveryParts::read_global_switch() const {

@@ -185,12 +185,8 @@ asio::awaitable<bool> PlannedOperations::may_act(Job& job) {
       co_await abandon(other, std::move(reason));
     }
   }
-  // If a STOP came between the detector's STOP and START, MariaDB would delete the relay log unread.
-  const auto is_restarting = std::bind_front(&FailureDetector::is_restarting, &tools_.parts.monitor.detector());
-  const auto deadline = operations::Clock::now() + 3s;
-  while (std::ranges::any_of(job.locks.exclusive, is_restarting) && operations::Clock::now() < deadline) {
-    co_await pause_for(2ms);
-  }
+  std::vector<InstanceKey> servers(job.locks.exclusive.begin(), job.locks.exclusive.end());
+  co_await tools_.parts.await_receiver_restarts(std::move(servers));
   const bool allowed = co_await job.lease.may_act();
   co_return allowed;
 }

@@ -217,7 +217,8 @@ void Supervisor::Impl::reconnect_replicas(const InstanceKey& master) {
 // An operator's request overrides the holds on the cluster, but not one on the replica.
 bool Supervisor::Impl::may_restart_receiver(const InstanceKey& master, const InstanceKey& replica,
                                             RestartPurpose purpose) const {
-  if (!watched_) {  // the holds are not known yet
+  // At first the holds are not known. During a recovery, a restart could undo the freeze.
+  if (!watched_ || active_->is_being_replaced(master)) {
     return false;
   }
   const auto view = parts_.view(watched_);

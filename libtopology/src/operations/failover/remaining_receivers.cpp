@@ -2,8 +2,20 @@
 #include <algorithm>
 
 #include "operations/failover/succession.hpp"
+#include "recovery/durability_proof.hpp"
 
 namespace topology::recovery {
+
+namespace {
+
+// Since its freeze, by an operator or a former leader.
+bool has_been_started_again(const ReplicaSession& replica, const LostMaster& lost) {
+  const auto& contender = replica.contender();
+  return replica.is_usable() && replica.has_failed_to_freeze() && replica.is_applying() && contender.failure.empty() &&
+         may_reach(contender.state, lost);
+}
+
+}  // namespace
 
 bool Succession::is_covered(const ReplicaSession& replica) const {
   return replica.is_usable() && missing_from(replica.contender().state.received, replica).empty();
@@ -27,6 +39,12 @@ std::vector<const ReplicaSession*> Succession::find_remaining() const {
 // a commit beside the new one. The choice is void if one that it relied on has received more since, or no longer
 // answers.
 Succession::Done Succession::freeze_remaining(std::vector<const ReplicaSession*> remaining) {
+  for (const auto& replica : replicas_.all()) {
+    if (!master_lives_ && has_been_started_again(*replica, lost_)) {
+      co_await replica->stop_acknowledging();
+      co_return false;
+    }
+  }
   std::ranges::copy(find_remaining(), std::back_inserter(remaining));
   for (const auto& replica : replicas_.all()) {
     if (std::ranges::count(remaining, replica.get()) == 0) {

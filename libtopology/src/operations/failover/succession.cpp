@@ -434,6 +434,7 @@ asio::awaitable<bool> Succession::run() {
   }
   co_await apply_uncounted();
   while (is_dead_ && !context_.is_left()) {
+    const auto begun = steady_clock::now();
     const bool are_read = co_await read_slow_replicas();
     if (!are_read || refuse_for_unread_replica()) {
       break;
@@ -443,7 +444,6 @@ asio::awaitable<bool> Succession::run() {
     if (!chosen) {
       break;
     }
-    const auto begun = steady_clock::now();
     const auto rank = successor_->contender().second_choice;
     const bool ready = co_await bring_up_to_date();
     [[maybe_unused]] const auto accepted = co_await replicas_.await_account_check(*successor_);
