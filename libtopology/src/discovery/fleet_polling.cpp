@@ -192,6 +192,11 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
     now->check.error.clear();
     now->address = outcome.address;
     entry->failures = 0;
+    // After a stall, neither this reading nor its latency tells how the server is now.
+    if (before->check.last_check_valid &&
+        outcome.latency > 4 * before->check.latency + std::chrono::milliseconds(500)) {
+      probe_soon(*entry);
+    }
   } else {
     entry->error = outcome.instance.error();
     now->check.error = entry->error.message();

@@ -109,6 +109,9 @@ class Transition {
       const auto* const before = reading_of(holder.key, review.before);
       const auto* const after = reading_of(holder.key, review.after);
       if (std::ranges::count(review.in_flux, holder.key) > 0) {
+        if (before != nullptr && before->started > holder.started + start_tolerance) {
+          list(*before, writer);
+        }
         continue;
       }
       const auto is_able = [&](const ServerState* each) { return each != nullptr && can_acknowledge(*each, writer); };

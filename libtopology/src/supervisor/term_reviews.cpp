@@ -42,6 +42,12 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   }
   const auto ping = parts_.monitor.detector().last_seen(term.writer);
   const auto clients = (ping ? ping->semi_sync : writer.instance()->semi_sync).master_clients;
+  // One that cannot be a semi-sync client must not delay the review.
+  std::erase_if(replicas, [&](const InstanceKey& key) {
+    const auto seen = keeper_->last_probe(key);
+    return clients <= connected && term.find(key) == nullptr && seen && !seen->semi_sync.replica_enabled &&
+           !seen->semi_sync.replica_status;
+  });
   recovery::term::Review guess{.clients = clients, .writer = writer.observation->instance};
   for (const auto& key : replicas) {
     if (const auto seen = parts_.discovery.observation(key); has_answered(seen)) {
@@ -145,7 +151,8 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
                              view.was_operated_since(replica, begun_at);
     const bool may_have_role =
         answers && (seen->instance->semi_sync.replica_enabled || seen->instance->semi_sync.replica_status ||
-                    self->keeper_->was_admitted_since(replica, begun - 1min));
+                    self->keeper_->was_admitted_since(
+                        replica, begun - std::min<std::chrono::seconds>(1min, seen->instance->uptime + 1s)));
     if ((may_have_role && is_changing) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
       readings->in_flux.push_back(replica);
     }
