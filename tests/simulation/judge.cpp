@@ -193,7 +193,7 @@ void Judge::check_record(Host server, const std::vector<Host>& replicas) {
   };
   if (!replicas.empty() && std::ranges::all_of(replicas, is_retired)) {
     exceptions_.push_back({"retired-replica-reconnected", Rows().set(row), server, watched_time_ + time_to_notice});
-  } else if (listed == 0 && world_.options.has_role_in_option_file && !replicas.empty() &&
+  } else if ((listed == 0 || server != writer_) && world_.options.has_role_in_option_file && !replicas.empty() &&
              std::ranges::all_of(replicas, [this](Host each) { return has_restarted(each); })) {
     exceptions_.push_back({"role-in-option-file", Rows().set(row), server, watched_time_ + time_to_notice});
   }

@@ -45,18 +45,6 @@ bool is_writer(const Operation& operation, const Server& server) {
   return term && term->writer == server.key();
 }
 
-// Until an old master is fenced, only the lack of acknowledgements keeps it from committing.
-Done check_old_master(Operation& operation, const Server& replica, Server& source) {
-  if (!operation.options.write_terms->is_deposed(source.key())) {
-    co_return Result<void>();
-  }
-  const auto read = co_await source.read();
-  co_return read&& source.state.read_only
-      ? read
-      : operation.refuse(Refusal::second_writer, "{} would acknowledge commits of old master {}, which is not fenced",
-                         replica.key(), source.key());
-}
-
 }  // namespace
 
 InstanceKey known_name(const Operation& operation, const InstanceKey& source) {
@@ -121,6 +109,14 @@ std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server
   return enlisted;
 }
 
+boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server) {
+  if (!operation.options.write_terms || !operation.options.write_terms->is_deposed(server.key())) {
+    co_return false;
+  }
+  const auto read = co_await server.read();
+  co_return !read || !server.state.read_only;
+}
+
 Result<void> check_process(const Operation& operation, const Server& server, const mysql::Change& change) {
   const auto* const access = std::get_if<mysql::SetWriteAccess>(&change);
   if (access == nullptr || access->access != mysql::WriteAccess::writable || server.is_checked_process() ||
@@ -161,7 +157,12 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
     if (auto& source = operation.server(known_name(operation, name)); is_writer(operation, source)) {
       events.emplace_back(&source, recovery::term::Admit{{server.key(), server.state.started}});
     } else if (!std::holds_alternative<mysql::SemiSyncReplica>(change)) {
-      done = co_await check_old_master(operation, server, source);
+      const bool is_unfenced = co_await is_unfenced_old_master(operation, source);
+      if (is_unfenced) {
+        done = operation.refuse(Refusal::second_writer,
+                                "{} would acknowledge commits of old master {}, which is not fenced", server.key(),
+                                source.key());
+      }
     }
   }
   for (std::size_t at = 0; done && at < events.size(); ++at) {

@@ -50,6 +50,9 @@ namespace operations {
 [[nodiscard]] std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server& master,
                                                       const std::vector<Server*>& replicas, std::uint32_t wait_count);
 
+// Only the lack of acknowledgements keeps such a server from committing. Reads it, if it is an old master.
+[[nodiscard]] boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server);
+
 // Stores what the term must say before the change is made. With Options::write_terms, the engine asks it
 // before every change.
 [[nodiscard]] Done record_in_term(Operation& operation, Server& server, const mysql::Change& change);

@@ -313,6 +313,7 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
                       with_handle(std::move(ports)));
   operation.load(std::move(*loaded));
   operation.check_undo = operation.row == nullptr ? nullptr : function_of(operation.row->kind).check_undo;
+  operation.check_undo = operation.check_undo == nullptr ? keep_below_writer : operation.check_undo;
   Result<void> done = refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance);
   operation.ports.handle->is_committed = operation.takeover.has_value();  // a failover must wait for its record
   co_await operation.read_peers();

@@ -128,19 +128,18 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
   const auto begun_at = std::chrono::system_clock::now();
   const auto end_review = net::on_release([&] { self->not_before_[cluster] = begun + 900ms; });
   auto& records = self->keeper_->records();
-  const bool was_operated = self->parts_.jobs->suspends_repairs(cluster);
   const bool was_recovering = self->active_->is_busy(cluster);
   const auto term = records[cluster].term();
   auto readings = co_await self->take_readings(term.writer, replicas);
   if (!readings || self->may_change_writer(cluster) || records[cluster].term() != term) {
     co_return;
   }
+  const auto view = self->parts_.view();
   // An operation stores a lower count before it changes the writer.
-  if ((was_operated || self->parts_.jobs->suspends_repairs(cluster)) &&
+  if (view.was_operated_since(term.writer, begun_at) &&
       guaranteed_copies(readings->writer->semi_sync) != term.holders.wait_count) {
     co_return;
   }
-  const auto view = self->parts_.view();
   for (const auto& replica : replicas) {
     const auto seen = self->parts_.discovery.observation(replica);
     const bool answers = self->has_answered(seen);

@@ -270,11 +270,14 @@ asio::awaitable<void> ReplicaSessions::thaw() {
         other != nullptr && (replica->is_promoted_by_others() || replica->names_source(other->key()));
     if (replica->is_changed() && !is_taken_over) {
       tasks.push_back(thaw(*replica));
-    } else if (!replica->is_usable()) {
-      replica->thaw_later();
     }
   }
   co_await run_all(std::move(tasks));
+  for (const auto& replica : all_) {
+    if (!replica->server().is_read()) {
+      replica->thaw_later();
+    }
+  }
 }
 
 }  // namespace topology::recovery
