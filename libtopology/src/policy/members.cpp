@@ -233,7 +233,8 @@ void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& v
     note.copies = channel->is_replicating() ? 0 : note.copies;
     note.rewind = note.copies == 0 ? std::nullopt : note.rewind;
     note.data_mark = channel->is_replicating() && node.instance()->read_only ? std::nullopt : note.data_mark;
-    note.unflushed_process = channel->is_replicating() && !node.is_co_master ? std::nullopt : note.unflushed_process;
+    note.unflushed_process =
+        channel->is_replicating() && !node.is_co_master && !note.deposed ? std::nullopt : note.unflushed_process;
   }
 }
 

@@ -7,6 +7,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/pause.hpp"
+#include "core/server_start.hpp"
 #include "engine/write_terms.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/lost_downtime.hpp"
@@ -344,6 +345,14 @@ asio::awaitable<bool> DeposedMasterWatch::has_rejoined(const ServerState& state)
       !context_->jobs->changes(master_.key) && follows_its_cluster(state.channels);  // else it may be undone
   if (!follows || has_left_ || !master_.was_master || master_.is_demoted) {
     co_return follows;
+  }
+  // It had its channel when it failed, for example in a switchover, so no rejoin has checked it.
+  if (const auto unflushed = context_->keeper->unflushed_process(master_.key);
+      unflushed && !is_same_start(*unflushed, state.started)) {
+    set_reading(
+        {Need::detachment, master_.key.to_string() + " has failed while innodb_flush_log_at_trx_commit or sync_binlog "
+                                                     "was not 1, so it may lack acknowledged commits"});
+    co_return false;
   }
   RecoveryQuery query{.cluster_id = master_.cluster_id, .successor = master_.key, .stage = RecoveryStage::ended};
   query.page.size = 1;

@@ -46,8 +46,8 @@ bool needs_no_applier(const ClusterRecord& record, const FleetView& view) {
   const auto* const writer = view.find(record.last_writer());
   const auto receives = [&](NodeIndex replica) {
     const auto& node = view.topology->node(replica);
-    return node.observation->check.last_check_valid &&
-           node.instance()->primary_channel()->io_thread == ThreadState::running;
+    const auto* const channel = node.observation->check.last_check_valid ? node.instance()->primary_channel() : nullptr;
+    return channel != nullptr && is_started(channel->io_thread) && !is_started(channel->sql_thread);
   };
   return record.successor || (record.holders.wait_count == 0 && record.wait_count.wanted > 0) ||
          (writer != nullptr && std::ranges::any_of(writer->replicas, receives));
