@@ -319,6 +319,10 @@ Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling si
   if (done && !by_gtid) {
     Changes stop{mysql::StopThreads{sibling.channel.name}};
     done = co_await operation.apply(replica, std::move(stop));
+  } else if (done && !operation.takeover && replica.state.semi_sync.replica_status && term_of(operation, replica)) {
+    // The old master is still the writer, so its term must learn what the replica has acknowledged.
+    Changes stop{mysql::StopThreads{sibling.channel.name, mysql::ReplicationThreads::receiver}};
+    done = co_await operation.apply(replica, std::move(stop));
   }
   if (done) {
     auto change =
