@@ -37,13 +37,12 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   if (lost.durability == Durability::wait && record.last_writer() == master.key) {
     master.holders = record.holders;
   }
-  // The same process has the role that an operator has left it with.
+  // The same process has the role that an operator has left it with. A write term does not rely on a probe for that.
   const bool has_restarted = lost.instance && (record.master != master.key || lost.instance->uptime < just_started ||
                                                !is_same_start(lost.instance->started, record.started));
   const auto own = settings_at(master.key, *view.topology, details.settings);
-  const bool was_alone = record.has_term() && record.wait_count.is_lowered();
-  if ((has_restarted || was_alone) && (own.restores_settings.value_or(details.settings.restores_settings) ||
-                                       lost.durability != Durability::undeclared)) {
+  if ((has_restarted || record.has_term()) && (own.restores_settings.value_or(details.settings.restores_settings) ||
+                                               lost.durability != Durability::undeclared)) {
     master.semi_sync = last_source_role(record);
   }
   if (lost.instance) {

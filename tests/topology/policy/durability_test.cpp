@@ -207,7 +207,10 @@ TEST_CASE_METHOD(Declared, "There is no proof without semi-sync, or with an unkn
 }
 
 TEST_CASE_METHOD(Declared, "Readiness advises semi-sync only while a replica can get the role") {
-  for (const auto* name : {"db1", "db2", "db3"}) fleet[name].semi_sync = {.available = true};
+  for (const auto* name : {"db1", "db2", "db3"}) {
+    fleet[name].semi_sync = {};
+    fleet[name].semi_sync.available = true;
+  }
   poll();
   MemberNotes notes;
   const auto has_advice = [&] {

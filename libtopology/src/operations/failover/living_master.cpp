@@ -22,6 +22,14 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::string_view fenced_process_fact = "started";
+constexpr std::string_view read_only_fact = "was_read_only";
+
+// The first fence has only added super_read_only, so its undo must not make the server writable.
+bool was_read_only(std::span<const JournalEntry> journal) {
+  const auto fence = std::ranges::find(journal, Step::fence, &JournalEntry::step);
+  return fence != journal.end() &&
+         std::ranges::any_of(fence->facts, [](const auto& fact) { return fact.first == read_only_fact; });
+}
 
 // The start of the process that an earlier leader has fenced. Release 0.5 does not journal it.
 std::optional<std::chrono::sys_seconds> find_fenced_process(std::span<const JournalEntry> journal) {
@@ -65,7 +73,7 @@ LivingMaster::LivingMaster(const MasterFailure& failure, const RecoveryOptions& 
       options_(options),
       context_(context),
       server_(context.engine.server(key_)),
-      is_closed_(is_closed),
+      is_closed_(is_closed && !was_read_only(failure.journal)),
       answers_pings_(has_just_answered(failure.lost.pings)) {
   if (const auto& measured = failure.lost.instance; measured != nullptr && measured->server_id != 0) {
     server_.expect(identity_of(*measured));
@@ -126,6 +134,10 @@ asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()>
   if (before) {
     entry.facts.emplace_back(fenced_process_fact, std::to_string(before->started.time_since_epoch().count()));
   }
+  const bool is_read_only = before && before->read_only;
+  if (is_read_only) {
+    entry.facts.emplace_back(read_only_fact, "1");
+  }
   const bool recorded = co_await context_.begin(std::move(entry));
   if (!recorded) {
     co_return false;
@@ -135,7 +147,7 @@ asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()>
   if (!permitted) {
     co_return tolerate(begun, permitted.error());
   }
-  is_closed_ = true;  // also after an error: read-only may have come to it late
+  is_closed_ = is_closed_ || !is_read_only;  // also after an error: read-only may have come to it late
   const auto stalled_at = co_await mysql::find_stalled_position(**control, stall_deadline);
   auto connect = server_.connect_options();
   const auto fenced = co_await fence(**control, std::move(connect));
