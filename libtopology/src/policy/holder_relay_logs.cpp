@@ -90,10 +90,10 @@ void follow_relay_logs(ClusterRecord& record, const FleetView& view, const Judge
   for (const auto& key : servers_to_check(record.holders, topology, *master)) {
     const auto* const seen = current_probe(view, topology, key);
     if (seen != nullptr && (is_unreachable || record.holders.is_in_baseline(key))) {
-      const bool has_ended = judgement != nullptr && judgement->is_refused && !check.partial_success &&
-                             seen->check.last_attempted > check.last_checked;
+      const bool has_ended = is_unreachable && judgement != nullptr && judgement->is_refused &&
+                             !check.partial_success && seen->check.last_attempted > check.last_checked;
       record.observe(recovery::term::RelayLogRead{master->observation->instance, observed_state(*seen->instance),
-                                                  !is_unreachable, has_ended});
+                                                  check.last_check_valid, has_ended});
     }
   }
 }

@@ -11,6 +11,23 @@
 
 namespace topology::supervisor {
 
+namespace {
+
+// A restarted writer is made writable when a replica is back, and the probes of a dead one are far apart.
+void probe_missing_holders(const ClusterRecord& record, const FleetView& view, Discovery& discovery) {
+  const auto* const writer = record.has_term() ? view.find(record.last_writer()) : nullptr;
+  if (writer == nullptr || !writer->observation->check.last_check_valid || !writer->instance()->read_only) {
+    return;
+  }
+  for (const auto& holder : record.holders.replicas) {
+    if (const auto* const node = view.find(holder.key); node != nullptr && !node->observation->check.last_check_valid) {
+      discovery.discover_later(holder.key);
+    }
+  }
+}
+
+}  // namespace
+
 RecordUpdates::Task RecordUpdates::follow(const Cluster& cluster, const FleetView& view) {
   follow_notes(keeper_.notes(), cluster, view);
   const auto* const master = serving_master(*view.topology, cluster);
@@ -125,6 +142,7 @@ void RecordUpdates::check_holders(const FleetView& view) {
     distrust_first_probes(record, *earlier, view);
     if (!active_->is_in_flux(cluster)) {
       keep_id_with_writer(cluster, view);
+      probe_missing_holders(record, view, tools_.parts.discovery);
       follow_interrupted_replicas(record, view);
     }
     if (record.holders.wait_count == 0) {
