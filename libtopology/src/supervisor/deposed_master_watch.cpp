@@ -349,9 +349,9 @@ asio::awaitable<bool> DeposedMasterWatch::has_rejoined(const ServerState& state)
   // It had its channel when it failed, for example in a switchover, so no rejoin has checked it.
   if (const auto unflushed = context_->keeper->unflushed_process(master_.key);
       unflushed && !is_same_start(*unflushed, state.started)) {
-    set_reading(
-        {Need::detachment, master_.key.to_string() + " has failed while innodb_flush_log_at_trx_commit or sync_binlog "
-                                                     "was not 1, so it may lack acknowledged commits"});
+    const auto* const doubt =
+        " has failed while innodb_flush_log_at_trx_commit or sync_binlog was not 1, so it may lack commits";
+    set_reading({Need::detachment, master_.key.to_string() + doubt});
     co_return false;
   }
   RecoveryQuery query{.cluster_id = master_.cluster_id, .successor = master_.key, .stage = RecoveryStage::ended};
