@@ -137,9 +137,11 @@ class Scope {
           std::ranges::count(replicas, holder.key, [](const Contender& each) { return each.instance->key; }) > 0) {
         return false;
       }
-      // Just after a promotion, only a server that answers is known not to follow the successor.
+      // It may have been moved below the master since any earlier probe.
       const auto& node = topology_.node(*index);
-      if (record.successor ? !node.observation->check.last_check_valid : !node.master) {
+      const auto& check = node.observation->check;
+      if (!check.last_check_valid || check.last_attempted < details_.recovery_begun ||
+          !(record.successor || node.master)) {
         return false;
       }
       lost.moved_holders += node.master ? 1 : 0;

@@ -55,7 +55,8 @@ struct FailureDetails {
   const SupervisorPolicy& settings;
   // What the detector read last of the lost server; nothing when it never answered it.
   std::optional<MasterLastSeen> last_seen{};
-  MasterPings pings{};  // of the same detector, for the certificate
+  MasterPings pings{};          // of the same detector, for the certificate
+  SystemTime recovery_begun{};  // the epoch in a prediction
 };
 
 // Pure. Policy and uid are left to the caller, but for the co-master that must be promoted, if one must.

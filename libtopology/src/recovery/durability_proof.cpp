@@ -236,7 +236,7 @@ std::string doubt_about_holders(const LostMaster& lost, std::span<const Contende
   std::vector<std::string> doubts;
   for (const auto& holder : holders) {
     if (std::ranges::count(replicas, holder.key, [](const Contender& each) { return each.state.key; }) == 0) {
-      doubts.push_back(format("{} no longer replicates from {}", holder.key, lost.key));
+      doubts.push_back(format("{} cannot be read as a replica of {}", holder.key, lost.key));
     }
   }
   std::vector<std::string> unrecorded;

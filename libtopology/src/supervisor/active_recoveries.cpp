@@ -379,6 +379,13 @@ void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& re
     auto unread = report.epoch == 0 ? std::vector<InstanceKey>() : replicas_of(finding, *parts_.discovery.topology());
     std::erase_if(unread,
                   [&](const InstanceKey& each) { return answers(each) && std::ranges::count(silent, each) == 0; });
+    const auto view = parts_.view();
+    for (const auto& holder :
+         view.record_of(finding.cluster.id).holders.replicas) {  // some may not be known as replicas
+      if (report.epoch > 0 && (!answers(holder.key) || parts_.is_silent(holder.key, policy_))) {
+        unread.push_back(holder.key);
+      }
+    }
     if (report.end == RecoveryEnd::no_successor && finding.facts.reachability == Reachability::lost) {
       unread.push_back(finding.key);  // its next failure is a new one
     }

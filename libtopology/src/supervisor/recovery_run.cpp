@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "core/format.hpp"
-#include "net/wake_up.hpp"
 #include "policy/contenders.hpp"
 #include "policy/planning.hpp"
 #include "policy/read_only_masters.hpp"
 #include "recovery/donor.hpp"
+#include "supervisor/probe_group.hpp"
 #include "supervisor/recovery_hooks.hpp"
 #include "supervisor/recovery_terms.hpp"
 #include "supervisor/resumption.hpp"
@@ -176,50 +176,41 @@ void log_report(const Log& log, const Finding& finding, const RecoveryReport& re
 }
 
 // Probes the replicas of a failed server, so that a later attempt can tell if a hook has made one of them writable.
-class ReplicaProbes {
- public:
-  ReplicaProbes(RecoveryParts& parts, const Finding& finding)
-      : state_(std::make_shared<State>(parts.tasks.executor())) {
-    const auto silent = parts.monitor.detector().pings(finding.key).silent_replicas;
-    const auto topology = parts.discovery.topology();
-    const auto index = topology->find(finding.key);
-    for (const auto replica : index ? topology->node(*index).replicas : std::vector<NodeIndex>()) {
-      const auto& node = topology->node(replica);
-      if (node.observation->check.last_check_valid && std::ranges::count(silent, node.key()) == 0) {
-        ++state_->running;
-        parts.tasks.spawn("probing a replica", probe(parts.discovery, node.key(), state_));
-      } else {
-        parts.discovery.discover_later(node.key());
-      }
+ProbeGroup probe_replicas(RecoveryParts& parts, const Finding& finding) {
+  ProbeGroup probes(parts, std::chrono::seconds(5));
+  const auto silent = parts.monitor.detector().pings(finding.key).silent_replicas;
+  const auto topology = parts.discovery.topology();
+  const auto index = topology->find(finding.key);
+  for (const auto replica : index ? topology->node(*index).replicas : std::vector<NodeIndex>()) {
+    const auto& node = topology->node(replica);
+    if (node.observation->check.last_check_valid && std::ranges::count(silent, node.key()) == 0) {
+      probes.add(node.key());
+    } else {
+      parts.discovery.discover_later(node.key());
     }
   }
+  return probes;
+}
 
-  // A replica that hangs must not hold up the recovery for long.
-  asio::awaitable<void> wait() const {
-    while (state_->running > 0 && Clock::now() < state_->deadline) {
-      co_await state_->ended.wait_until(state_->deadline);
+// The write term lists a replica before any probe shows it below the writer.
+ProbeGroup probe_moved_holders(RecoveryParts& parts, const Finding& finding) {
+  ProbeGroup probes(parts, std::chrono::seconds(2));
+  const auto view = parts.view();
+  const auto& record = view.record_of(finding.cluster.id);
+  if (kind_of(finding) != RecoveredKind::master || record.last_writer() != finding.key) {
+    return probes;
+  }
+  for (const auto& holder : record.holders.replicas) {
+    const auto* const node = view.find(holder.key);
+    if (node != nullptr && node->master != view.topology->find(finding.key)) {
+      probes.add(holder.key);
     }
   }
-
- private:
-  struct State {
-    explicit State(const asio::any_io_executor& executor) : ended(executor) {}
-    net::WakeUp ended;
-    std::size_t running = 0;
-    Clock::time_point deadline = Clock::now() + std::chrono::seconds(5);
-  };
-
-  static asio::awaitable<void> probe(Discovery& discovery, InstanceKey key, std::shared_ptr<State> state) {
-    [[maybe_unused]] const auto seen = co_await discovery.inspect(std::move(key));
-    --state->running;
-    state->ended.wake();
-  }
-
-  std::shared_ptr<State> state_;
-};
+  return probes;
+}
 
 // Starts the commands only when the probes have ended.
-asio::awaitable<HookOutcome> run_after_probes(ReplicaProbes probes, HookPort port, HookMoment moment, HookValues values,
+asio::awaitable<HookOutcome> run_after_probes(ProbeGroup probes, HookPort port, HookMoment moment, HookValues values,
                                               HookPort::Show show) {
   if (moment <= HookMoment::pre_failover) {
     co_await probes.wait();
@@ -229,7 +220,7 @@ asio::awaitable<HookOutcome> run_after_probes(ReplicaProbes probes, HookPort por
 }
 
 HookTerms with_probes(HookTerms terms, RecoveryParts& parts, const Finding& finding) {
-  terms.port.run = std::bind_front(run_after_probes, ReplicaProbes(parts, finding), terms.port);
+  terms.port.run = std::bind_front(run_after_probes, probe_replicas(parts, finding), terms.port);
   return terms;
 }
 
@@ -301,9 +292,12 @@ asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDe
 }
 
 asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding finding, RecoveryRun run) {
+  const auto begun = std::chrono::system_clock::now();
+  const auto probes = probe_moved_holders(tools.parts, finding);
+  co_await probes.wait();
   const auto view = tools.parts.view();
   const FailureDetails details{finding, tools.policy, tools.parts.monitor.detector().last_seen(finding.key),
-                               tools.parts.monitor.detector().pings(finding.key)};
+                               tools.parts.monitor.detector().pings(finding.key), begun};
   StoredJournal journal(tools.parts.store, journal_terms(finding, run, tools));
   StorePublication publication(tools.parts, finding.cluster.alias);
   const auto uid = journal.recovery().uid;
