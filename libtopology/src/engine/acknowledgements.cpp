@@ -36,12 +36,13 @@ Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationC
   mysql::SourceChange same;
   same.channel = channel.name;
   same.source = channel.source;
-  same.threads = mysql::ThreadsAfterChange::receiver;
+  same.threads = mysql::ThreadsAfterChange::none;
   if (const auto* stopped = replica.state.channel(channel.name); done && stopped != nullptr) {
     auto by_position = same;
     by_position.positioning = mysql::Positioning::coordinates;
     by_position.coordinates = stopped->exec_coordinates;
-    changes.assign(1, by_position);
+    // The start is a change of its own, so that an undo begins with a stop too.
+    changes = {by_position, mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver}};
     done = co_await operation.apply(replica, changes);
   }
   if (done) {

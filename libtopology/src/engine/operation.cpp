@@ -237,6 +237,10 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   if (is_comparable && is_current && is_in_effect(change, server.state) == true) {
     co_return Result<void>();
   }
+  report_state(server);
+  if (urgency_ == Urgency::planned) {
+    co_await cover_relay_log(*this, server, change);
+  }
   auto done = Result<void>();
   if (urgency_ == Urgency::planned || std::holds_alternative<mysql::StartThreads>(change)) {
     done = co_await check_relay_log(*this, server, change);
@@ -258,7 +262,6 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
     if (!done) {
       co_return done;
     }
-    report_state(server);
     done = co_await send(server, **turn, change, deadline);
   }
   const bool is_silent = !done && done.error().code == Errc::timeout && urgency_ == Urgency::recovery;

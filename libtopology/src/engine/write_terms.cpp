@@ -132,6 +132,22 @@ void note_result(const Operation& operation, const Server& server) {
   }
 }
 
+boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& replica, const mysql::Change& change) {
+  const auto* const channel = discarded_relay_log(change, replica.state);
+  if (channel == nullptr || channel->mariadb_using_gtid != "No" || is_started(channel->io_thread)) {
+    co_return;
+  }
+  auto& source = operation.server(known_name(operation, channel->source));
+  if (!is_writer(operation, source)) {
+    co_return;
+  }
+  const auto read = co_await source.read();
+  if (read && !source.state.read_only) {
+    recovery::TermEvent event = recovery::term::Discard{replica.key(), recovery::logged_by(source.state)};
+    [[maybe_unused]] const auto stored = co_await change_term(operation, source, std::move(event));
+  }
+}
+
 Done record_in_term(Operation& operation, Server& server, const mysql::Change& change) {
   const bool stops =
       std::holds_alternative<mysql::StopThreads>(change) || std::holds_alternative<mysql::SourceChange>(change);

@@ -53,6 +53,10 @@ namespace operations {
 // Only the lack of acknowledgements keeps such a server from committing. Reads it, if it is an old master.
 [[nodiscard]] boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server);
 
+// MariaDB shows no GTIDs of what it has received by file and position. Before the change deletes such a relay log,
+// the writer's log takes its place in the term. If that fails, a failover waits until the next review.
+[[nodiscard]] boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& replica,
+                                                           const mysql::Change& change);
 // Stores what the term must say before the change is made. With Options::write_terms, the engine asks it
 // before every change.
 [[nodiscard]] Done record_in_term(Operation& operation, Server& server, const mysql::Change& change);

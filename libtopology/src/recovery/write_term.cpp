@@ -161,6 +161,14 @@ class Transition {
     return {};
   }
 
+  Result<void> operator()(const term::Discard& discard) {
+    if (term_.find(discard.replica) != nullptr && !holders_.is_in_baseline(discard.replica)) {
+      holders_.baseline = holders_.baseline.united(discard.logged);
+      holders_.in_baseline.push_back(discard.replica);
+    }
+    return {};
+  }
+
   Result<void> operator()(const term::Restarted& restart) {
     if (term_.find(restart.replica.key) != nullptr && restart.logged.contains(holders_.baseline)) {
       list(restart.replica, {term_.writer, restart.writer, {}});

@@ -83,6 +83,12 @@ struct RelayLogRead {
   bool has_writer_ended = false;  // before the reading: it is judged dead, and its port refuses connections
 };
 
+// The relay log of a stopped replica is about to be deleted, and does not show which transactions it holds.
+struct Discard {
+  InstanceKey replica{};
+  TransactionSet logged{};  // by the writer, read after the stop
+};
+
 // A listed replica has restarted, and the writer answers only pings, so there can be no Review.
 struct Restarted {
   std::shared_ptr<const Instance> writer{};
@@ -97,7 +103,7 @@ struct RaiseBaseline {
 }  // namespace term
 
 using TermEvent = std::variant<term::Open, term::Return, term::Confirm, term::Admit, term::LowerCount, term::Review,
-                               term::Pinged, term::RelayLogRead, term::Restarted, term::RaiseBaseline>;
+                               term::Pinged, term::RelayLogRead, term::Discard, term::Restarted, term::RaiseBaseline>;
 
 // Pure. Errors: Refusal::data_loss, for Open and Confirm only.
 [[nodiscard]] Result<WriteTerm> next(WriteTerm term, const TermEvent& event);
