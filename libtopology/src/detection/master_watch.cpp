@@ -44,6 +44,9 @@ void MasterWatch::retire() {
 void MasterWatch::update(WatchedMaster master) {
   if (master.is_intermediate != master_.is_intermediate) {
     history_.forget_lost_commits();
+    if (master.is_intermediate) {  // its last writable ping says nothing about its next time as a master
+      history_.forget_earlier_pings();
+    }
   }
   if (master != master_ || replicas_.size() > master.replicas.size()) {
     master_ = std::move(master);

@@ -20,6 +20,8 @@ class PingHistory {
   // What one ping showed and the next did not. Kept beyond the ten seconds, until another server answers.
   [[nodiscard]] const TransactionSet& lost_commits() const noexcept { return lost_commits_; }
   void forget_lost_commits() { lost_commits_ = {}; }
+  // Keeps only the latest.
+  void forget_earlier_pings() { pings_.erase(pings_.begin(), pings_.end() - (pings_.empty() ? 0 : 1)); }
 
  private:
   void compare_with_previous(const MasterLastSeen& ping);
