@@ -37,7 +37,8 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   if (lost.durability == Durability::wait && record.last_writer() == master.key) {
     master.holders = record.holders;
   }
-  // The same process has the role that an operator has left it with. A write term does not rely on a probe for that.
+  // The same process has the role that an operator has left it with. Not so under a write term: an interrupted
+  // fence also leaves a server read-only with semi-sync off.
   const bool has_restarted = lost.instance && (record.master != master.key || lost.instance->uptime < just_started ||
                                                !is_same_start(lost.instance->started, record.started));
   const auto own = settings_at(master.key, *view.topology, details.settings);

@@ -1,8 +1,10 @@
 // The readings that all parts of a supervisor share.
 #include "supervisor/parts.hpp"
 
+#include "core/network_time.hpp"
 #include "core/pause.hpp"
 #include "policy/overdue_probe.hpp"
+#include "supervisor/record_keeper.hpp"
 
 namespace topology::supervisor {
 
@@ -17,7 +19,10 @@ bool RecoveryParts::is_silent(const InstanceKey& server, const SupervisorPolicy&
 boost::asio::awaitable<void> RecoveryParts::await_receiver_restarts(std::vector<InstanceKey> replicas) const {
   using namespace std::chrono_literals;
   const auto is_restarting = std::bind_front(&FailureDetector::is_restarting, &monitor.detector());
-  const auto deadline = std::chrono::steady_clock::now() + 5s;
+  // Under a write term, a START after the freeze would let the old master commit again.
+  const auto has_term = [&](const InstanceKey& replica) { return is_restarting(replica) && keeper->find(replica); };
+  const auto deadline = std::chrono::steady_clock::now() + 5s +
+                        (std::ranges::any_of(replicas, has_term) ? longest_connection_attempt : 0s);
   while (std::ranges::any_of(replicas, is_restarting) && std::chrono::steady_clock::now() < deadline) {
     co_await pause_for(2ms);
   }
