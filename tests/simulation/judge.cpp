@@ -12,8 +12,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr Time time_to_notice = 5s;
-
 Rows received_rows(const Server& server) {
   auto rows = server.rows;
   if (server.channel) {
@@ -59,6 +57,7 @@ bool Judge::is_writer_alone() const {
 }
 
 bool Judge::note_ackers() {
+  note_unread_ackers();
   bool are_readable = true;
   for (Host host = 0; host < world_.servers.size(); ++host) {
     const auto& server = world_.servers[host];
@@ -79,6 +78,7 @@ void Judge::advance() {
   const auto& master = world_.servers[writer_];
   if (!group_.pauses.contains(cluster_)) unpaused_at_ = world_.now;
   is_sole_survivor_ = is_sole_survivor_ && is_writer_alone();
+  check_old_masters();
   const bool are_ackers_readable = note_ackers();
   for (Host host = 0; host < world_.servers.size(); ++host) {
     if (!is_readable(host)) unreadable_at_[host] = world_.now;
@@ -154,6 +154,7 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     cluster_ = save->cluster_id;
     record_ = std::move(record);
     if (record_->has_term() && record_->last_writer() != earlier.writer) {
+      check_proof();
       predecessor_ = std::exchange(writer_, server_at(record_->last_writer().hostname));
       chosen_at_ = world_.now;
       inherited_ = earlier.writer.is_valid() ? world_.servers[writer_].rows : Rows();
@@ -163,11 +164,13 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
           !is_readable(predecessor_) && std::ranges::none_of(world_.servers, follows) && is_writer_alone();
     }
     if (record_->holders.wait_count < earlier.holders.wait_count) unprotected_at_ = committing_time_;
+    listed_by_[writer_].latest.clear();
     for (Host host = 0; host < world_.servers.size(); ++host) {
       if (!is_listed(host)) continue;
+      listed_by_[writer_].latest.insert(host);
       const auto& process = world_.servers[host].process;
       const ProcessId id{host, process ? process->started : Time::min()};
-      ever_listed_.insert(id);
+      listed_by_[writer_].ever.insert(id);
       // The statement that admits it may take effect even if its answer is lost.
       if (earlier.writer != record_->last_writer() || earlier.find(key_of(host)) == nullptr)
         could_acknowledge_at_[id] = committing_time_;
@@ -181,30 +184,6 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     for (const auto& each : record_->interrupted) text += "; interrupted " + each.key.to_string();
   }
   return text;
-}
-
-void Judge::check_record(Host server, const std::vector<Host>& replicas) {
-  if (!record_) return;
-  const auto listed = std::ranges::count_if(replicas, [this](Host each) { return is_listed(each); });
-  const auto row = commits_.back().transaction.row;
-  const auto is_retired = [&](Host each) {
-    const auto& process = world_.servers[each].process;
-    return process && ever_listed_.contains({each, process->started}) && !is_listed(each);
-  };
-  if (!replicas.empty() && std::ranges::all_of(replicas, is_retired)) {
-    exceptions_.push_back({"retired-replica-reconnected", Rows().set(row), server, watched_time_ + time_to_notice});
-  } else if ((listed == 0 || server != writer_) && world_.options.has_role_in_option_file && !replicas.empty() &&
-             std::ranges::all_of(replicas, [this](Host each) { return has_restarted(each); })) {
-    exceptions_.push_back({"role-in-option-file", Rows().set(row), server, watched_time_ + time_to_notice});
-  }
-  if (std::ranges::any_of(exceptions_, [&](const Exception& each) { return each.rows.test(row); })) return;
-  if (record_->last_writer() != key_of(server)) {
-    report_("unrecorded-writer",
-            fmt::format("{} commits, and the record names {}", name_of(server), record_->last_writer().to_string()));
-  } else if (listed < record_->holders.wait_count &&
-             !covers(world_.options.vendor, record_->holders.baseline.to_string(), commits_.back().transaction)) {
-    report_("unrecorded-holder", fmt::format("no listed replica has acknowledged a commit of {}", name_of(server)));
-  }
 }
 
 void Judge::report_loss(Host server, Rows missing, std::size_t new_row) {

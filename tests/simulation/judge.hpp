@@ -47,6 +47,8 @@ class Judge {
   [[nodiscard]] std::vector<Host> possible_replicas() const;
 
  private:
+  static constexpr Time time_to_notice = std::chrono::seconds(5);
+
   using ProcessId = std::pair<Host, Time>;  // with its start
 
   struct Commit {
@@ -63,6 +65,11 @@ class Judge {
 
   void check_holds(const topology::supervisor::Command& command);
   void note_old_sessions();
+  void note_unread_ackers();
+  void check_proof();
+  void check_old_masters();
+  // The documented limit by which an unlisted replica acknowledges; "" if there is none.
+  [[nodiscard]] std::string limit_for(Host replica, Host writer) const;
   void check_record(Host server, const std::vector<Host>& replicas);
   void report_loss(Host server, Rows missing, std::size_t new_row);
   [[nodiscard]] bool is_listed(Host replica) const;
@@ -91,7 +98,13 @@ class Judge {
   std::map<topology::ClusterId, std::vector<topology::supervisor::MemberNote>> notes_;
   std::map<Host, Time> downtimed_at_;  // by an operator
   Time unpaused_at_{};
-  std::set<ProcessId> ever_listed_;
+  struct Listing {
+    std::set<ProcessId> ever;
+    std::set<Host> latest;
+  };
+  std::array<Listing, most_servers> listed_by_{};  // in the terms of each server
+  // They were acknowledging, and no leader could read them or the writer since.
+  std::set<ProcessId> unread_ackers_;
   std::vector<Exception> exceptions_;
   std::array<Time, most_servers> unreadable_at_{};
   std::array<Time, most_servers> readable_at_{};  // or the writer was unreadable too

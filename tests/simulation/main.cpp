@@ -16,8 +16,8 @@ namespace simulation {
 namespace {
 
 constexpr auto finding_names = std::to_array<std::string_view>(
-    {"lost-commit", "unrecorded-writer", "unrecorded-holder", "no-semi-sync", "false-lossless", "needless-wait",
-     "not-healed", "no-next-failover", "not-simulated", "crash"});
+    {"lost-commit", "unrecorded-writer", "unrecorded-holder", "unproved-failover", "unrevoked-writer", "no-semi-sync",
+     "false-lossless", "needless-wait", "not-healed", "no-next-failover", "ignored-hold", "not-simulated", "crash"});
 
 struct Options {
   std::string replayed;
@@ -27,6 +27,11 @@ struct Options {
   std::int64_t count = 1000;
   std::int64_t jobs = 2 * std::int64_t{std::max(1U, std::thread::hardware_concurrency())};
   bool shrinks = false;
+  bool draws_bursts = false;
+
+  [[nodiscard]] Schedule schedule_of(std::uint32_t seed) const {
+    return draws_bursts ? random_burst(seed) : random_schedule(seed);
+  }
 
   [[nodiscard]] bool counts(const std::string& finding) const {
     return only.empty() ? !finding.starts_with("exception:") : std::ranges::count(split(only, ','), finding) > 0;
@@ -40,7 +45,7 @@ Schedule shrunk(const Schedule& schedule, const std::string& finding) {
 bool replay(const Options& options) {
   const auto& text = options.replayed;
   const bool is_seed = text.find_first_not_of("0123456789") == std::string::npos;
-  auto schedule = is_seed ? random_schedule(parse_schedule("seed=" + text).seed) : parse_schedule(text);
+  auto schedule = is_seed ? options.schedule_of(parse_schedule("seed=" + text).seed) : parse_schedule(text);
   const auto is_counted = [&](const auto& finding) { return options.counts(finding.first); };
   if (options.shrinks) {
     const auto findings = run(schedule).findings;
@@ -59,7 +64,7 @@ bool search(const Options& options) {
   std::map<std::string, std::size_t> counts;
   std::size_t failed = 0;
   const auto schedule_at = [&](std::int64_t at) {
-    return random_schedule(static_cast<std::uint32_t>(options.first + at));
+    return options.schedule_of(static_cast<std::uint32_t>(options.first + at));
   };
   std::deque<ChildRun> running;
   for (std::int64_t done = 0; done < options.count; ++done) {
@@ -125,6 +130,7 @@ int run_program(int count, char** arguments) {
   add("count", po::value(&options.count)->value_name("N"), "how many schedules to run (1000)");
   add("jobs", po::value(&options.jobs)->value_name("N"), "how many to run at a time (two for each processor)");
   add("only", po::value(&options.only)->value_name("NAME,..."), "only these findings are failures");
+  add("bursts", po::bool_switch(&options.draws_bursts), "crowd the faults into one operation or recovery");
   add("shrink", po::bool_switch(&options.shrinks), "simplify each failing schedule");
   add("check", po::value(&options.file)->value_name("FILE"),
       "compare each schedule of a file with its listed findings");

@@ -95,6 +95,14 @@ constexpr auto kinds_of_fault = std::to_array<std::string_view>({"kill X",
                                                                  "drain R / kill R & start R / undrain R",
                                                                  "remedies"});
 
+// What a burst interrupts, and with what.
+constexpr auto long_actions = std::to_array<std::string_view>(
+    {"switchover M R", "switchover M R", "kill M", "isolate M", "freeze M", "force-master-failover M",
+     "kill M & start M", "relocate A B", "drain X", "cut M A & cut M B", "kill R & start R", "restart-replica R"});
+constexpr auto interruptions =
+    std::to_array<std::string_view>({"kill M", "isolate M", "isolate X", "freeze X", "power X", "kill X & start X",
+                                     "cut X L", "cut M R", "election", "freeze L", "heal & start-all"});
+
 std::int64_t number_within(std::string_view text, std::int64_t least, std::int64_t most) {
   const auto number = leading_number(text);
   if (std::to_string(number) != text || number < least || number > most) {
@@ -176,6 +184,22 @@ std::string random_trigger(Dice& dice) {
       "+{}", dice.below(kind == 6 ? 120'000 : dice.one_of(std::array<std::size_t, 4>{300, 1500, 7000, 15'000})));
 }
 
+std::string short_trigger(Dice& dice) {
+  const auto kind = dice.below(5);
+  return kind < 2   ? fmt::format("#{}", 1 + dice.below(16))
+         : kind < 4 ? fmt::format("@{}", 1 + dice.below(14))
+                    : fmt::format("+{}", dice.below(dice.one_of(std::array<std::size_t, 2>{300, 3000})));
+}
+
+void add_events(Schedule& schedule, std::string_view kind, Dice& dice, std::string (*trigger)(Dice&)) {
+  const auto servers = std::string_view("MABCD").substr(0, schedule.world.servers);
+  std::string text(kind);
+  std::ranges::replace(text, 'X', dice.one_of(servers));
+  std::ranges::replace(text, 'R', dice.one_of(servers.substr(1)));
+  for (const auto actions : split(text, '/'))
+    schedule.events.push_back(parse_event(fmt::format("{} {}", trigger(dice), actions)));
+}
+
 std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
   std::vector<Schedule> simpler;
   const auto remove = [](auto& list, std::size_t at) { list.erase(list.begin() + static_cast<std::ptrdiff_t>(at)); };
@@ -234,17 +258,25 @@ Schedule random_schedule(std::uint32_t seed) {
   schedule.pace = Time(dice.one_of(std::array{50, 100, 500}));
   std::vector<std::string_view> kinds{"kill M", "start X"};
   for (auto count = 2 + dice.below(4); count > 0; --count) kinds.push_back(dice.one_of(kinds_of_fault));
-  const auto servers = std::string_view("MABCD").substr(0, schedule.world.servers);
-  for (auto count = 2 + dice.below(6); count > 0; --count) {
-    std::string kind(dice.one_of(kinds));
-    std::ranges::replace(kind, 'X', dice.one_of(servers));
-    std::ranges::replace(kind, 'R', dice.one_of(servers.substr(1)));
-    for (const auto actions : split(kind, '/'))
-      schedule.events.push_back(parse_event(fmt::format("{} {}", random_trigger(dice), actions)));
-  }
+  for (auto count = 2 + dice.below(6); count > 0; --count)
+    add_events(schedule, dice.one_of(kinds), dice, random_trigger);
   schedule.world.has_role_in_option_file = dice.below(5) == 0;
   schedule.write_alone_after = std::chrono::seconds(dice.below(schedule.world.servers == 2 ? 2 : 10) == 0 ? 3 : 0);
   schedule.world.uses_full_names = dice.below(2) == 0;
+  return schedule;
+}
+
+Schedule random_burst(std::uint32_t seed) {
+  Dice dice(~seed);
+  auto schedule = random_schedule(seed);
+  schedule.events.clear();
+  if (dice.below(2) == 0) add_events(schedule, dice.one_of(kinds_of_fault), dice, short_trigger);
+  add_events(schedule, dice.one_of(long_actions), dice, short_trigger);
+  schedule.events.front().trigger = Event::Trigger::delay;  // an idle cluster has nothing to count
+  for (auto count = 2 + dice.below(3); count > 0; --count) {
+    add_events(schedule, dice.below(4) == 0 ? dice.one_of(kinds_of_fault) : dice.one_of(interruptions), dice,
+               short_trigger);
+  }
   return schedule;
 }
 

@@ -33,6 +33,8 @@ struct Schedule {
 
 // The same seed gives the same schedule on every machine.
 [[nodiscard]] Schedule random_schedule(std::uint32_t seed);
+// The same cluster, with two to four faults in the course of one operation or recovery.
+[[nodiscard]] Schedule random_burst(std::uint32_t seed);
 
 // Removes events, actions and servers, and rounds delays, for as long as the result still fails.
 [[nodiscard]] Schedule shrink(Schedule schedule, const std::function<bool(const Schedule&)>& fails);

@@ -1,0 +1,76 @@
+// Compares the stored write term with the servers. A violation is found even if no commit happens to be lost by it.
+#include <fmt/format.h>
+
+#include "judge.hpp"
+#include "world/text.hpp"
+
+namespace simulation {
+
+void Judge::note_unread_ackers() {
+  std::erase_if(unread_ackers_, [this](const ProcessId& each) {
+    const auto& [host, started] = each;
+    return is_readable(writer_) || (is_readable(host) && world_.servers[host].process->started == started);
+  });
+  for (const auto host : listed_by_[writer_].latest) {
+    const auto& server = world_.servers[host];
+    if (world_.servers[writer_].is_writable() && world_.reaches(writer_, host) && server.is_connected() &&
+        server.channel->source == writer_ && server.channel->receiver->is_semi_sync) {
+      unread_ackers_.emplace(host, server.process->started);
+    }
+  }
+}
+
+void Judge::check_proof() {
+  note_unread_ackers();
+  for (const auto& [host, started] : std::exchange(unread_ackers_, {})) {
+    report_("unproved-failover", fmt::format("{} is replaced, and nobody has read what {} has acknowledged",
+                                             name_of(writer_), name_of(host)));
+  }
+}
+
+void Judge::check_old_masters() {
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    const auto& channel = world_.servers[host].channel;
+    if (!record_ || !channel || !channel->receiver || !channel->receiver->is_semi_sync || channel->source == writer_ ||
+        channel->source_name.starts_with("//"))
+      continue;
+    const auto& source = world_.servers[channel->source].process;
+    if (source && source->settings.read_only == 0 && limit_for(host, channel->source).empty()) {
+      report_("unrevoked-writer",
+              fmt::format("{} would acknowledge commits of old master {}", name_of(host), name_of(channel->source)));
+    }
+  }
+}
+
+std::string Judge::limit_for(Host replica, Host writer) const {
+  const auto& process = world_.servers[replica].process;
+  const auto& listed = listed_by_[writer];
+  const bool is_latest = listed.latest.contains(replica);
+  if (process && listed.ever.contains({replica, process->started}) && !is_latest) return "retired-replica-reconnected";
+  const bool has_role_from_file = world_.options.has_role_in_option_file && has_restarted(replica);
+  return has_role_from_file && (!is_latest || writer != writer_) ? "role-in-option-file" : "";
+}
+
+void Judge::check_record(Host server, const std::vector<Host>& replicas) {
+  if (!record_) return;
+  const auto& transaction = commits_.back().transaction;
+  const auto is_excused = [&](Host each) { return !limit_for(each, server).empty(); };
+  if (!replicas.empty() && std::ranges::all_of(replicas, is_excused)) {
+    exceptions_.push_back(
+        {limit_for(replicas.front(), server), Rows().set(transaction.row), server, watched_time_ + time_to_notice});
+  }
+  if (std::ranges::any_of(exceptions_, [&](const Exception& each) { return each.rows.test(transaction.row); })) return;
+  const auto is_unknown = [&](Host each) { return !is_listed(each) && !is_excused(each); };
+  const auto listed = std::ranges::count_if(replicas, [this](Host each) { return is_listed(each); });
+  const auto& holders = record_->holders;
+  if (record_->last_writer() != key_of(server)) {
+    report_("unrecorded-writer",
+            fmt::format("{} commits, and the record names {}", name_of(server), record_->last_writer().to_string()));
+  } else if ((listed < holders.wait_count || (holders.wait_count > 0 && std::ranges::any_of(replicas, is_unknown))) &&
+             !covers(world_.options.vendor, holders.baseline.to_string(), transaction)) {
+    report_("unrecorded-holder",
+            fmt::format("the record does not name the replicas that acknowledge for {}", name_of(server)));
+  }
+}
+
+}  // namespace simulation
