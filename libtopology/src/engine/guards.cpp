@@ -334,7 +334,8 @@ Done guard(Operation& operation, Server& server, mysql::Change change) {
     co_return done ? check_writer(operation, server) : done;
   }
   // A takeover has asked all this before its point of no return. A lost replica follows by the rules of its failover.
-  if (operation.takeover || (operation.request.is_lost_replica && operation.row->kind == Kind::move)) {
+  const auto kind = operation.row->kind;
+  if (operation.takeover || (operation.request.is_lost_replica && (kind == Kind::move || kind == Kind::repair))) {
     co_return done;
   }
   server.applies_until = server.applies_until || std::holds_alternative<mysql::ApplyUntil>(change);

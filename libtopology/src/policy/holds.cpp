@@ -22,7 +22,7 @@ constexpr auto hold_table = [] {
       {recovery,         true,  true,  server,  server,     none,   "Replace a failed server, or make a master writable"},
       {receiver_test,    true,  true,  none,    server,     none,   "Restart a receiver to test a silent master"},
       {reconnection,     false, false, none,    server,     none,   "Restart a receiver that waits to retry, when its master is back"},
-      {quarantine,       true,  false, none,    server,     none,   "Detach an old co-master that has diverged, or end its semi-sync source role"},
+      {quarantine,       true,  false, none,    server,     none,   "Detach an old co-master that has diverged, or end its semi-sync source role; under `wait`, stop the semi-sync receivers of an unfenced old master"},
       {essential_repair, false, false, none,    none,       none,   "Under `wait`, restore a semi-sync replica's role, or let a master write alone"},
       {completion,       true,  true,  server,  server,     server, "Complete what an interrupted recovery or operation has left"},
       {release,          true,  true,  master,  both,       none,   "Reconnect a replica whose master waits, raise that master's `max_connections`, or end a dead replica's session"},

@@ -34,8 +34,8 @@ std::vector<Repair> plan(const ClusterState& state) {
   if (repairs.empty() && state.master != nullptr) {
     apply(repair_settings, repair_roles);
   }
-  apply(start_interrupted_replicas, release_master, move_stranded_replicas, move_up_indirect_replica,
-        return_old_masters);
+  apply(start_interrupted_replicas, release_master, stop_stranded_ackers, move_stranded_replicas,
+        move_up_indirect_replica, return_old_masters);
   std::ranges::stable_sort(repairs, std::less(), &Repair::activity);
   return repairs;
 }

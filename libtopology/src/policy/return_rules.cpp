@@ -126,6 +126,18 @@ std::optional<Repair> plan_return(const OldMaster& old, const ClusterState& stat
   return repair;
 }
 
+// For an Instance or a ServerState.
+mysql::Changes stops_of_acknowledging(const auto& replica, const InstanceKey& source) {
+  mysql::Changes stops;
+  for (const auto& channel : replica.channels) {
+    if (channel.source == source && is_started(channel.io_thread) &&
+        (replica.semi_sync.replica_enabled || replica.semi_sync.replica_status)) {
+      stops.emplace_back(mysql::StopThreads{channel.name, mysql::ReplicationThreads::receiver});
+    }
+  }
+  return stops;
+}
+
 }  // namespace
 
 const Node* new_source_of(const InstanceKey& replica, const FleetView& view, const SupervisorPolicy& policy) {
@@ -140,6 +152,34 @@ const Node* new_source_of(const InstanceKey& replica, const FleetView& view, con
       writable && !view.note_on(topology.node(*writable).key()).deposed ? topology.node(*writable) : *successor;
   const bool is_there = master.key() == replica || view.find(replica)->master == topology.find(master.key());
   return !is_there && intent_of(cluster, view, policy).rejoins ? &master : nullptr;
+}
+
+std::vector<Repair> stop_stranded_ackers(const ClusterState& state) {
+  const auto& view = state.view;
+  std::vector<Repair> repairs;
+  for (const auto& key : state.readings.absent.stranded_replicas) {
+    const auto& replica = *view.find(key);
+    if (!replica.master) {
+      continue;
+    }
+    const auto& source = view.topology->node(*replica.master);
+    const auto& deposed = view.note_on(source.key()).deposed;
+    const bool is_fenced = source.observation->check.last_check_valid && source.instance()->read_only;
+    if (!deposed || is_fenced || !view.record_of(deposed->cluster_id).has_term() ||
+        stops_of_acknowledging(*replica.instance(), source.key()).empty()) {
+      continue;
+    }
+    operations::Request request("repair", key);
+    request.is_lost_replica = true;  // MariaDB keeps the relay log until the next start, which is checked
+    auto& repair = repairs.emplace_back(
+        repair_by(std::move(request), Activity::quarantine,
+                  format("it could acknowledge commits of old master {}, which is not fenced", source.key())));
+    repair.changes = [master = source.key()](const ServerState& now) { return stops_of_acknowledging(now, master); };
+    if (const auto& identity = view.note_on(key).lost->identity) {
+      repair.identities.emplace(key, *identity);
+    }
+  }
+  return repairs;
 }
 
 std::vector<Repair> move_stranded_replicas(const ClusterState& state) {

@@ -15,7 +15,7 @@ namespace {
 
 std::string describe_outcome(const Repair& repair, const operations::Report& report) {
   const bool is_done = report.end == operations::End::done;
-  if (repair.operation) {
+  if (repair.operation && !repair.changes) {
     return is_done ? report.message : format("{}: {}", repair.point.problem, report.message);
   }
   std::vector<std::string> statements;

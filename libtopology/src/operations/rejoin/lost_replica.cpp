@@ -131,27 +131,8 @@ Done keep_below_writer(Operation& operation, Server& replica) {
   co_return Result<void>();
 }
 
-// One that cannot be moved must not acknowledge for its old master meanwhile. With a stopped applier, MariaDB would
-// lose the relay log.
 Done move_lost_replica(Operation& operation, Server& replica) {
-  auto& master = operation.server(*operation.request.destination);
-  const auto done = co_await recovery::follow_new_master(operation, replica, master);
-  const auto state = replica.state;
-  if (done || !replica.is_read() || !replica.journaled.pending.empty() || !state.semi_sync.replica_enabled) {
-    co_return done;
-  }
-  for (const auto& channel : state.channels) {
-    if (!is_started(channel.io_thread) || (state.version.is_mariadb() && !is_started(channel.sql_thread))) {
-      continue;
-    }
-    auto& source = operation.source_of(channel);
-    const bool is_unfenced = co_await is_unfenced_old_master(operation, source);
-    if (is_unfenced) {
-      Changes stop{mysql::StopThreads{channel.name, mysql::ReplicationThreads::receiver}};
-      [[maybe_unused]] const auto stopped = co_await operation.commit(replica, std::move(stop));
-    }
-  }
-  co_return done;
+  return recovery::follow_new_master(operation, replica, operation.server(*operation.request.destination));
 }
 
 }  // namespace topology::operations
