@@ -45,6 +45,26 @@ bool is_writer(const Operation& operation, const Server& server) {
   return term && term->writer == server.key();
 }
 
+// Only the lack of acknowledgements keeps such a server from committing. Reads it, if it is an old master.
+boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server) {
+  if (!operation.options.write_terms || !operation.options.write_terms->is_deposed(server.key())) {
+    co_return false;
+  }
+  const auto read = co_await server.read();
+  co_return !read || !server.state.read_only;
+}
+
+// Disabling semi-sync completes the commits that wait.
+Result<void> check_release(const Operation& operation, const Server& server, const mysql::Change& change) {
+  const auto* const role = std::get_if<mysql::SemiSyncSource>(&change);
+  if (role == nullptr || role->enabled || server.state.read_only || !server.state.semi_sync.master_enabled ||
+      is_writer(operation, server) || !operation.options.write_terms->is_deposed(server.key())) {
+    return {};
+  }
+  return operation.refuse(Refusal::second_writer, "old master {} is not fenced, and would commit without semi-sync",
+                          server.key());
+}
+
 }  // namespace
 
 InstanceKey known_name(const Operation& operation, const InstanceKey& source) {
@@ -109,14 +129,6 @@ std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server
   return enlisted;
 }
 
-boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server) {
-  if (!operation.options.write_terms || !operation.options.write_terms->is_deposed(server.key())) {
-    co_return false;
-  }
-  const auto read = co_await server.read();
-  co_return !read || !server.state.read_only;
-}
-
 Result<void> check_process(const Operation& operation, const Server& server, const mysql::Change& change) {
   const auto* const access = std::get_if<mysql::SetWriteAccess>(&change);
   if (access == nullptr || access->access != mysql::WriteAccess::writable || server.is_checked_process() ||
@@ -167,7 +179,7 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
       events.emplace_back(&server, recovery::term::LowerCount{role->enabled ? role->wait_for_replica_count : 0});
     }
   }
-  auto done = Result<void>();
+  auto done = check_release(operation, server, change);
   const auto sources = sources_acknowledged_after(change, server.state);
   for (const auto& name : sources) {
     if (auto& source = operation.server(known_name(operation, name)); is_writer(operation, source)) {

@@ -50,9 +50,6 @@ namespace operations {
 [[nodiscard]] std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server& master,
                                                       const std::vector<Server*>& replicas, std::uint32_t wait_count);
 
-// Only the lack of acknowledgements keeps such a server from committing. Reads it, if it is an old master.
-[[nodiscard]] boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server);
-
 // MariaDB shows no GTIDs of what it has received by file and position. Before the change deletes such a relay log,
 // the writer's log takes its place in the term. If that fails, a failover waits until the next review.
 [[nodiscard]] boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& replica,
