@@ -62,7 +62,11 @@ MasterNotes::Task MasterNotes::store_data_mark() {
   const auto mark = std::exchange(data_mark_, std::nullopt);
   next_data_mark_ = {};
   if (mark) {
-    const std::function<void(MemberNote&)> change = [&](MemberNote& note) { note.data_mark = mark; };
+    const std::function<void(MemberNote&)> change = [&](MemberNote& note) {
+      if (!note.data_mark || is_still_valid(*note.data_mark, *mark)) {  // else an operation has given it a source since
+        note.data_mark = mark;
+      }
+    };
     [[maybe_unused]] const auto stored = co_await tools_.parts.keeper->amend(master_, change);
   }
 }

@@ -2,6 +2,7 @@
 #include "supervisor/record_keeper.hpp"
 
 #include "core/pause.hpp"
+#include "core/server_start.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
@@ -164,18 +165,28 @@ std::optional<recovery::WriteTerm> RecordKeeper::find(const InstanceKey& member)
   return found == nullptr ? std::nullopt : std::optional(found->second.term());
 }
 
-// The replicas that a successor already has acknowledge without being moved.
+// The replicas that a successor already has acknowledge without being moved. Those that do not answer are left out if
+// the others explain all its clients.
 void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
   const auto topology = parts_.discovery.topology();
   const auto index = topology->find(open.writer);
-  for (const auto replica : index ? topology->node(*index).replicas : std::vector<NodeIndex>()) {
+  if (!index || !open.instance) {
+    return;
+  }
+  std::vector<ServerState> unreachable;
+  for (const auto replica : topology->node(*index).replicas) {
     const auto& node = topology->node(replica);
     const auto& check = node.observation->check;
     const bool may_run = check.last_check_valid || check.last_checked == SystemTime();
-    if (may_run && node.key() != open.revoked &&
-        std::ranges::count(open.replicas, node.key(), &ServerState::key) == 0) {
-      open.replicas.push_back(recovery::observed_state(*node.instance()));
+    if (node.key() != open.revoked && std::ranges::count(open.replicas, node.key(), &ServerState::key) == 0) {
+      (may_run ? open.replicas : unreachable).push_back(recovery::observed_state(*node.instance()));
     }
+  }
+  const auto is_client = [writer = recovery::observed_state(*open.instance)](const ServerState& replica) {
+    return replica.semi_sync.replica_status && recovery::receives_from(replica, writer);
+  };
+  if (std::ranges::count_if(open.replicas, is_client) < open.role.master_clients) {
+    std::ranges::move(unreachable, std::back_inserter(open.replicas));
   }
 }
 
@@ -227,10 +238,12 @@ void RecordKeeper::note_servers(const std::shared_ptr<const Topology>& topology,
                                 std::span<const ServerState* const> servers) {
   std::set<ClusterId> changed;
   for (const auto* server : servers) {
-    // It may be promoted again before any probe has seen it as a replica.
+    // Its gtid_slave_pos has changed, and it may be the master again before any probe has seen it as a replica.
     if (const auto note = notes_.find(server->key); note != notes_.end() && note->second.data_mark &&
                                                     !note->second.data_mark->has_source && !server->channels.empty()) {
-      note->second.data_mark.reset();
+      auto& mark = note->second.data_mark;
+      mark->has_source = true;
+      mark = is_same_start(mark->process, server->started) ? mark : std::nullopt;
       changed.insert(note->second.cluster);
       file_notes();
     }
@@ -269,7 +282,8 @@ void RecordKeeper::end_interruption(const InstanceKey& replica) {
   }
 }
 
-// A receiver is about to connect if an operation has just started it, or if its source has just returned.
+// A receiver is about to connect if an operation has just started it, its source has just returned, or a repair will
+// start it.
 std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server) const {
   constexpr std::chrono::seconds time_to_connect{5};
   const auto view = parts_.view();
@@ -284,7 +298,10 @@ std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server
   const auto will_receive = [&](const Instance& replica) {
     const auto* const channel = replica.primary_channel();
     const bool is_new = has_just_returned || view.was_operated_since(replica.key, view.now - time_to_connect);
-    return is_replicating(replica) ||
+    const auto* const found = record_with_term(replica.key);
+    const bool is_to_be_started =
+        found != nullptr && std::ranges::count(found->second.interrupted, replica.key, &ReplicaProcess::key) > 0;
+    return is_replicating(replica) || is_to_be_started ||
            (is_new && channel != nullptr && is_started(channel->io_thread) && is_started(channel->sql_thread));
   };
   std::vector<recovery::PossibleAcker> possible;

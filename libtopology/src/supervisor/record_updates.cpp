@@ -13,17 +13,18 @@ namespace topology::supervisor {
 
 namespace {
 
-// A restarted writer is made writable when a replica is back, and the probes of a dead one are far apart.
+// The probes of a dead server are far apart.
 void probe_missing_holders(const ClusterRecord& record, const FleetView& view, Discovery& discovery) {
-  const auto* const writer = record.has_term() ? view.find(record.last_writer()) : nullptr;
-  if (writer == nullptr || !writer->observation->check.last_check_valid || !writer->instance()->read_only) {
-    return;
-  }
   for (const auto& holder : record.holders.replicas) {
     if (const auto* const node = view.find(holder.key); node != nullptr && !node->observation->check.last_check_valid) {
       discovery.discover_later(holder.key);
     }
   }
+}
+
+bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
+  const auto* const writer = record.has_term() ? view.find(record.last_writer()) : nullptr;
+  return writer != nullptr && writer->observation->check.last_check_valid && writer->instance()->read_only;
 }
 
 }  // namespace
@@ -142,8 +143,10 @@ void RecordUpdates::check_holders(const FleetView& view) {
     distrust_first_probes(record, *earlier, view);
     if (!active_->is_in_flux(cluster)) {
       keep_id_with_writer(cluster, view);
-      probe_missing_holders(record, view, tools_.parts.discovery);
       follow_interrupted_replicas(record, view);
+    }
+    if (active_->is_busy(cluster) || has_read_only_writer(record, view)) {  // either may need a replica that is back
+      probe_missing_holders(record, view, tools_.parts.discovery);
     }
     if (record.holders.wait_count == 0) {
       continue;

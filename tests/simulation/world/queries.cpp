@@ -261,6 +261,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SELECT ID", "LOCK WAIT", no_rows},
     {"SELECT ID", "'Waiting for commit lock'", no_rows},
     {"SELECT ID", "INFO LIKE", no_rows},
+    {"SELECT ID", "COMMAND = 'Slave_SQL'", no_rows},  // asked only to end a half-received transaction
     {"SHOW OPEN TABLES", "", no_rows},
     {"XA ", "", no_rows},
     {"SHOW PROCESSLIST", "", no_rows},

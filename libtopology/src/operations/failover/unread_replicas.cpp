@@ -4,17 +4,25 @@
 #include <utility>
 #include <vector>
 
+#include "core/server_start.hpp"
 #include "engine/run_all.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/failover/succession.hpp"
 #include "recovery/following.hpp"
 #include "topology/instance.hpp"
 
 namespace topology::recovery {
 
-// It answers the detector, whose connection is older, and has not been waited for yet.
+// It answers the detector, whose connection is older, and has not been waited for yet. Under a write term the same goes
+// for one that has started during the recovery: without it, the successor might open without semi-sync.
 bool Succession::is_slow(const ReplicaSession& replica) const {
-  return replica.is_unread(ReplicaSession::Unread::silent) && context_.is_answering(replica.key()) &&
-         std::ranges::count(waited_for_, replica.key()) == 0;
+  if (replica.is_usable() || std::ranges::count(waited_for_, replica.key()) > 0) {
+    return false;
+  }
+  const auto& terms = options_.write_terms;
+  const auto probed = terms && terms->find(lost_.key) ? terms->last_probe(replica.key()) : nullptr;
+  return (probed && !is_same_start(probed->started, replica.contender().instance->started)) ||
+         (replica.is_unread(ReplicaSession::Unread::silent) && context_.is_answering(replica.key()));
 }
 
 boost::asio::awaitable<void> Succession::read_slow_replica(ReplicaSession& replica) {
@@ -24,7 +32,7 @@ boost::asio::awaitable<void> Succession::read_slow_replica(ReplicaSession& repli
   if (!replica.is_usable() || replica.other_source()) {
     co_return;
   }
-  JournalEntry entry{.step = Step::save_evidence, .instance = replica.key(), .message = "its login was slow"};
+  JournalEntry entry{.step = Step::save_evidence, .instance = replica.key(), .message = "it has answered late"};
   replica.add_evidence(entry);
   std::vector<operations::Server*> servers{&replica.server()};
   const bool recorded = co_await context_.begin(std::move(entry), std::move(servers));
