@@ -55,11 +55,12 @@ Result<const PlannedOperations::Job*> PlannedOperations::find_blocker(const Job&
   }
   // What a recovery has cut short cannot end before the recovery does.
   const bool passes_interrupted = is_within_recovery && !makes_writable(job.row);
+  const bool is_healing =
+      job.automatic || job.row.kind == operations::Kind::repair || job.row.kind == operations::Kind::rejoin;
   for (const auto& other : jobs_) {
     const bool is_open_takeover = other->stage == Job::Stage::interrupted && other->is_takeover() &&
                                   !job.request.allows(Refusal::interrupted_takeover) &&
-                                  job.row.kind != operations::Kind::start &&
-                                  !(other->awaits_servers && job.row.kind == operations::Kind::repair);
+                                  job.row.kind != operations::Kind::start && !(other->awaits_servers && is_healing);
     const bool is_running = other->stage == Job::Stage::running;
     const bool is_in_way = passes_interrupted ? is_running && (!other->is_revoked() || other->is_rebuild())
                                               : is_running || is_open_takeover;
