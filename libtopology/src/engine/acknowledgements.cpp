@@ -91,9 +91,12 @@ Done release_stalled_commits(Operation& operation, Server& master, std::size_t a
   const auto begun = Clock::now();
   master.read_ahead({.query = question});
   const auto before = co_await read_progress(master);
+  if (!before) {
+    co_return Result<void>();
+  }
   while (Clock::now() < begun + 200ms + time_between(master, acker, Exchange::answer)) {
     const auto waiting = co_await master.ask(&mysql::ServerControl::select, question, question);
-    if (!waiting || waiting->empty() || !before) {
+    if (!waiting || waiting->empty()) {
       co_return Result<void>();
     }
     co_await pause_for(5ms);
