@@ -142,6 +142,12 @@ JournalEntry MasterRecovery::evidence() const {
 }
 
 asio::awaitable<bool> MasterRecovery::prepare() {
+  for (const auto& replica : replicas_.all()) {  // a stored term is never undone
+    if (has_stored_writer() && replica->is_usable() && replica->other_source() &&
+        replica->key() != interrupted_.promoted.back()) {
+      replica->exclude("its source was changed outside this recovery");
+    }
+  }
   if (replicas_.refuse_interference() || replicas_.yield_to_other_master()) {
     co_return false;
   }
