@@ -81,6 +81,16 @@ bool awaits_servers(const StoredOperation& operation, const RecoveryTools& tools
   return true;
 }
 
+// A command that was meant to end an outage must not add a second writer after it.
+Result<void> check_same_term(const InstanceKey& server, const recovery::WriteTerm& asked_in, const WriteTerms& terms) {
+  const auto now = terms.find(server);
+  if (!now || now->number == asked_in.number || now->writer == server) {
+    return {};
+  }
+  return refusal(Refusal::busy, "{} has been made writable while this command waited; check the cluster with status",
+                 now->writer);
+}
+
 void unlock(PlannedJob& job) {
   job.stage = job.stored.journal.empty() ? PlannedJob::Stage::waiting : PlannedJob::Stage::interrupted;
   job.retry_at = steady_clock::time_point::max();
@@ -333,11 +343,16 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
   auto allowed = Result<void>();
   std::vector<std::string> warnings;
   if (job->stage == Job::Stage::waiting) {
+    const auto& terms = *self->tools_.parts.keeper;
+    const auto term = terms.find(job->request.instance);
     warnings = co_await await_discovery(self->tools_.parts.discovery, job->request);
     co_await probe_if_unreachable(self->tools_.parts.discovery, job->request.instance);
     allowed = co_await self->check(job->request, options);
     if (allowed) {
       allowed = co_await self->lock(job);
+    }
+    if (allowed && term && makes_writable(job->row)) {
+      allowed = check_same_term(job->request.instance, *term, terms);
     }
     if (allowed && job->automatic) {
       allowed = co_await job->automatic->confirm();
