@@ -42,12 +42,14 @@ void regard_as_master(Finding& finding) {
 }
 
 // The writer is made writable again although no replica applies: it is new, commits alone, or has a receiver.
+// If that cannot connect, a replica below it may, and is moved up once commits wait.
 bool needs_no_applier(const ClusterRecord& record, const FleetView& view) {
   const auto* const writer = view.find(record.last_writer());
   const auto receives = [&](NodeIndex replica) {
     const auto& node = view.topology->node(replica);
     const auto* const channel = node.observation->check.last_check_valid ? node.instance()->primary_channel() : nullptr;
-    return channel != nullptr && is_started(channel->io_thread) && !is_started(channel->sql_thread);
+    return channel != nullptr && is_started(channel->io_thread) &&
+           (!is_started(channel->sql_thread) || !node.replicas.empty());
   };
   return record.successor || (record.holders.wait_count == 0 && record.wait_count.wanted > 0) ||
          (writer != nullptr && std::ranges::any_of(writer->replicas, receives));
