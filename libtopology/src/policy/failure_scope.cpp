@@ -140,8 +140,9 @@ class Scope {
       // It may have been moved below the master since any earlier probe.
       const auto& node = topology_.node(*index);
       const auto& check = node.observation->check;
-      if (!check.last_check_valid || check.last_attempted < details_.recovery_begun ||
-          !(record.successor || node.master)) {
+      const bool has_left = details_.departed.contains(holder.key) ||
+                            (check.last_check_valid && check.last_attempted >= details_.probed_since);
+      if (!has_left || !(record.successor || node.master)) {
         return false;
       }
       lost.moved_holders += node.master ? 1 : 0;

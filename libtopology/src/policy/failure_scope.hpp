@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "policy/cluster_record.hpp"
@@ -55,8 +56,10 @@ struct FailureDetails {
   const SupervisorPolicy& settings;
   // What the detector read last of the lost server; nothing when it never answered it.
   std::optional<MasterLastSeen> last_seen{};
-  MasterPings pings{};          // of the same detector, for the certificate
-  SystemTime recovery_begun{};  // the epoch in a prediction
+  MasterPings pings{};  // of the same detector, for the certificate
+  // A listed replica is known to have left the master by a probe since this time, or if it is one of `departed`.
+  SystemTime probed_since{};
+  std::set<InstanceKey> departed{};
 };
 
 // Pure. Policy and uid are left to the caller, but for the co-master that must be promoted, if one must.
