@@ -235,6 +235,21 @@ RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent 
   co_return saved ? saved : make_error(Errc::busy, "the write term cannot be stored: " + saved.error().message());
 }
 
+// If the replica fails before its next probe, the next term must still know whose replica it is.
+void RecordKeeper::note_move(const ServerState& replica) const {
+  const auto seen = last_probe(replica.key);
+  if (!seen || seen->channels.size() != 1 || replica.channels.size() != 1) {
+    return;
+  }
+  const auto source = last_probe(replica.channels.front().source);
+  if (source && source != last_probe(seen->channels.front().source) && is_started(replica.channels.front().io_thread)) {
+    parts_.discovery.amend(replica.key, [&](Instance& instance) {
+      instance.channels = replica.channels;
+      instance.channels.front().source = source->key;
+    });
+  }
+}
+
 void RecordKeeper::note_servers(const std::shared_ptr<const Topology>& topology,
                                 std::span<const ServerState* const> servers) {
   std::set<ClusterId> changed;
@@ -253,6 +268,7 @@ void RecordKeeper::note_servers(const std::shared_ptr<const Topology>& topology,
     if (found == records_.end() || !found->second.has_term()) {
       continue;
     }
+    note_move(*server);
     auto& record = found->second;
     const auto is_from_other = [&](const ReplicationChannel& channel) {
       const auto source = last_probe(channel.source);

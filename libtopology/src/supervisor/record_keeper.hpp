@@ -55,6 +55,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   // Also null unless it has Durability::wait.
   [[nodiscard]] const ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
   [[nodiscard]] Done store_writer(ClusterId cluster, recovery::TermEvent event);
+  void note_move(const ServerState& replica) const;
   void add_own_replicas(recovery::term::Open& open) const;
   void file_notes();
   [[nodiscard]] Done write(ClusterRecords records);
