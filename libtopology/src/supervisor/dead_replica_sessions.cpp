@@ -32,11 +32,10 @@ bool has_no_receiver(const Node& replica, const Node& master, const RecoveryTool
          !tools.parts.view().was_operated_since(replica.key(), check.last_attempted);
 }
 
-bool is_connecting(const Node& replica, const RecoveryTools& tools) {
+bool is_connecting(const Node& replica) {
   const auto& check = replica.observation->check;
   const auto* const channel = check.last_check_valid ? replica.instance()->primary_channel() : nullptr;
-  return channel != nullptr && channel->io_thread == ThreadState::other &&
-         !tools.parts.view().was_operated_since(replica.key(), check.last_attempted);
+  return channel != nullptr && channel->io_thread == ThreadState::other;
 }
 
 // The names and addresses of the listed replicas that the master only seems to have, if it can commit without them.
@@ -58,7 +57,7 @@ std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const 
   }
   // The old session of a receiver that is trying to connect cannot be told from an absent replica's by their number.
   for (const auto& holder : record.holders.replicas) {
-    if (is_absent(holder) || is_connecting(topology.node(*topology.find(holder.key)), tools)) {
+    if (is_absent(holder) || is_connecting(topology.node(*topology.find(holder.key)))) {
       lost.push_back(holder.key);
       std::ranges::remove_copy(hosts_of(holder.key), std::back_inserter(hosts), std::string());
     }
