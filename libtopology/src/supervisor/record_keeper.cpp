@@ -307,6 +307,11 @@ void RecordKeeper::end_interruption(const InstanceKey& replica) {
   }
 }
 
+bool RecordKeeper::is_interrupted(const InstanceKey& replica) const {
+  const auto* const found = record_with_term(replica);
+  return found != nullptr && std::ranges::count(found->second.interrupted, replica, &ReplicaProcess::key) > 0;
+}
+
 // A receiver is about to connect if an operation has just started it, its source has just returned, or a repair will
 // start it.
 std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server) const {
@@ -323,10 +328,7 @@ std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server
   const auto will_receive = [&](const Instance& replica) {
     const auto* const channel = replica.primary_channel();
     const bool is_new = has_just_returned || view.was_operated_since(replica.key, view.now - time_to_connect);
-    const auto* const found = record_with_term(replica.key);
-    const bool is_to_be_started =
-        found != nullptr && std::ranges::count(found->second.interrupted, replica.key, &ReplicaProcess::key) > 0;
-    return is_replicating(replica) || is_to_be_started ||
+    return is_replicating(replica) || is_interrupted(replica.key) ||
            (is_new && channel != nullptr && is_started(channel->io_thread) && is_started(channel->sql_thread));
   };
   std::vector<recovery::PossibleAcker> possible;

@@ -223,6 +223,10 @@ bool Supervisor::Impl::may_restart_receiver(const InstanceKey& master, const Ins
   if (!watched_ || active_->is_being_replaced(master)) {
     return false;
   }
+  // Likewise for an operation that is stopping it.
+  if (parts_.jobs->changes(replica) && parts_.keeper->is_interrupted(replica)) {
+    return false;
+  }
   const auto view = parts_.view(watched_);
   const auto activity = purpose == RestartPurpose::test ? Activity::receiver_test : Activity::reconnection;
   const auto hold = hold_on(activity, replica, intent_at(master, view, policy_));
