@@ -311,7 +311,9 @@ asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding findin
 
 asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> self, std::shared_ptr<Waiter> waiter,
                                             Finding finding, RecoveryRun recovery) {
+  self->keeping_writer_.insert(finding.cluster.id);
   const bool was_taken_over = co_await self->parts_.jobs->preempt(finding.cluster.id);
+  self->keeping_writer_.erase(finding.cluster.id);
   if (was_taken_over && !recovery.unfinished) {
     self->busy_.erase(finding.cluster.id);
     self->pace_.outdated(paced(finding), steady_clock::now());
@@ -332,10 +334,13 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
     co_await self->parts_.await_receiver_restarts(std::move(replicas));
   }
   if (kind_of(finding) == RecoveredKind::intermediate_master) {
-    self->moving_replicas_.insert(finding.cluster.id);
+    self->keeping_writer_.insert(finding.cluster.id);
   }
   bool is_noted = false;
-  recovery.on_deposed = [self](const std::vector<DeposedMaster>& servers) { self->deposed_masters_->add(servers); };
+  recovery.on_deposed = [self, &finding](const std::vector<DeposedMaster>& servers) {
+    self->deposed_masters_->add(servers);
+    self->follow_new_term(finding);
+  };
   recovery.on_claim_ended = [self, finding, is_automatic, &is_noted](const RecoveryReport& report) {
     is_noted = true;
     self->ended(finding, report, is_automatic);
@@ -353,6 +358,15 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
   if (waiter) {
     waiter->report = std::move(report);
     waiter->ended.cancel();
+  }
+}
+
+// The rest of the failover may wait for a silent replica, which a review can retire meanwhile.
+void ActiveRecoveries::follow_new_term(const Finding& finding) {
+  const auto term = parts_.keeper->find(finding.key);
+  if (term && recovering_.contains(finding.key) && deposed_masters_->successor_of(finding.key) == term->writer) {
+    note_successor(finding.cluster.id, term->writer);
+    keeping_writer_.insert(finding.cluster.id);
   }
 }
 
@@ -403,7 +417,7 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
     note_successor(finding.cluster.id, *report.successor);
   }
   recovering_.erase(finding.key);
-  moving_replicas_.erase(finding.cluster.id);
+  keeping_writer_.erase(finding.cluster.id);
   if (report.successful()) {
     probe_participants(parts_.discovery, report);
     latest_success_ = steady_clock::now();

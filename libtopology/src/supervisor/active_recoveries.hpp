@@ -35,8 +35,8 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
     return is_recovering(cluster) || reserved_.contains(cluster);
   }
   [[nodiscard]] bool is_recovering(const ClusterId& cluster) const { return busy_.contains(cluster); }
-  // Its recovery is that of an intermediate master, and leaves the writer alone.
-  [[nodiscard]] bool only_moves_replicas(const ClusterId& cluster) const { return moving_replicas_.contains(cluster); }
+  // Its recovery is that of an intermediate master, still waits for operations, or has made its successor writable.
+  [[nodiscard]] bool keeps_writer(const ClusterId& cluster) const { return keeping_writer_.contains(cluster); }
   // The probes may show a change that has not ended, so nothing is recorded or repaired there.
   [[nodiscard]] bool is_in_flux(const ClusterId& cluster) const {
     return !knows_history_ || is_busy(cluster) || parts_.jobs->suspends_repairs(cluster);
@@ -102,6 +102,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
   void ended(const Finding& finding, const recovery::RecoveryReport& report, bool is_automatic);
   [[nodiscard]] bool answers(const InstanceKey& server) const;
+  void follow_new_term(const Finding& finding);
   void back_off(const Finding& finding, const recovery::RecoveryReport& report);
   [[nodiscard]] RecoveryPace::Evidence evidence_for(const Finding& finding) const;
 
@@ -113,7 +114,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   LiveSteps live_steps_;
   std::shared_ptr<DeposedMasters> deposed_masters_;
   RecoveryPace pace_;
-  std::set<ClusterId> moving_replicas_;
+  std::set<ClusterId> keeping_writer_;
   std::set<std::string> busy_;                 // clusters, by id
   std::map<ClusterId, std::string> reserved_;  // with the uid of the takeover
   std::map<ClusterId, RunningHook> running_hooks_;

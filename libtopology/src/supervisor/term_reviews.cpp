@@ -18,7 +18,7 @@ bool TermReviews::has_answered(const std::shared_ptr<const Observation>& seen) c
 }
 
 bool TermReviews::may_change_writer(const ClusterId& cluster) const {
-  return !active_->knows_history() || (active_->is_busy(cluster) && !active_->only_moves_replicas(cluster));
+  return !active_->knows_history() || (active_->is_busy(cluster) && !active_->keeps_writer(cluster));
 }
 
 void TermReviews::consider(const ClusterId& cluster, const Topology& topology, const Node& writer) {
@@ -135,8 +135,9 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
     co_return;
   }
   const auto view = self->parts_.view();
-  // An operation stores a lower count before it changes the writer.
-  if (view.was_operated_since(term.writer, begun_at) &&
+  const bool is_recovering = was_recovering || self->active_->is_busy(cluster);
+  // An operation or recovery stores a lower count before it changes the writer.
+  if ((is_recovering || view.was_operated_since(term.writer, begun_at)) &&
       guaranteed_copies(readings->writer->semi_sync) != term.holders.wait_count) {
     co_return;
   }
@@ -146,12 +147,13 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
     if (!answers && seen && seen->instance && seen->instance->semi_sync.replica_enabled) {
       readings->silent.push_back({replica, seen->instance->started});
     }
-    const bool is_changing = was_recovering || self->active_->is_busy(cluster) || self->parts_.jobs->changes(replica) ||
-                             view.was_operated_since(replica, begun_at);
+    const bool is_changing =
+        is_recovering || self->parts_.jobs->changes(replica) || view.was_operated_since(replica, begun_at);
     const bool may_have_role =
-        answers && (seen->instance->semi_sync.replica_enabled || seen->instance->semi_sync.replica_status ||
-                    self->keeper_->was_admitted_since(
-                        replica, begun - std::min<std::chrono::seconds>(1min, seen->instance->uptime + 1s)));
+        answers &&
+        (is_recovering || seen->instance->semi_sync.replica_enabled || seen->instance->semi_sync.replica_status ||
+         self->keeper_->was_admitted_since(replica,
+                                           begun - std::min<std::chrono::seconds>(1min, seen->instance->uptime + 1s)));
     if ((may_have_role && is_changing) || self->keeper_->was_admitted_since(replica, begun - 1s)) {
       readings->in_flux.push_back(replica);
     }
