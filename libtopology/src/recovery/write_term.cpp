@@ -145,6 +145,11 @@ class Transition {
   }
 
   Result<void> operator()(const term::RelayLogRead& read) {
+    if (const LostMaster source{term_.writer, read.writer, {}};
+        term_.find(read.replica.key) == nullptr && read.writer && read.replica.semi_sync.replica_status &&
+        receives_from(read.replica, observed_state(*read.writer)) && has_relay_log(read.replica, source)) {
+      list(read.replica, source);  // a retired replica has connected again, and may be moved before the next review
+    }
     LostMaster writer{.key = term_.writer, .instance = read.writer, .last_seen = {}, .holders = holders_};
     if (!read.writer_answers) {
       note_relay_log(writer, read.replica);
