@@ -8,21 +8,44 @@
 
 namespace topology::supervisor {
 
-std::vector<Repair> move_up_indirect_replica(const ClusterState& state) {
+namespace {
+
+bool waits_for_replicas(const Node& master, const ClusterState& state) {
   constexpr std::chrono::seconds time_for_direct_replicas{6};
+  if (master.replicas.empty()) {  // the detector does not ping it
+    return state.record.holders.wait_count > 0 && master.instance() != nullptr && !master.instance()->read_only;
+  }
   const auto& ping = state.readings.ping;
+  return ping && !ping->read_only && ping->unacknowledged_for >= time_for_direct_replicas &&
+         unacknowledged_commits(*ping, state.view.now, state.policy.detection.ping_interval);
+}
+
+// With the replicas of an intermediate master that a failover has lost.
+std::vector<NodeIndex> members_and_orphans(const ClusterState& state) {
+  auto members = state.cluster.members;
+  for (const auto& key : state.record.members) {
+    const auto* const node = state.view.find(key);
+    if (node != nullptr && state.view.note_on(key).lost &&
+        state.view.topology->cluster_of(*node).id != state.cluster.id) {
+      std::ranges::copy(node->replicas, std::back_inserter(members));
+    }
+  }
+  return members;
+}
+
+}  // namespace
+
+std::vector<Repair> move_up_indirect_replica(const ClusterState& state) {
   const auto& record = state.record;
-  if (!ping || ping->read_only || ping->unacknowledged_for < time_for_direct_replicas ||
-      !unacknowledged_commits(*ping, state.view.now, state.policy.detection.ping_interval) ||
-      record.last_writer() != state.intent.master ||
+  // Not state.master: MariaDB answers no probe while its commits wait.
+  const auto& master = *state.view.find(state.intent.master);
+  if (record.last_writer() != master.key() || !waits_for_replicas(master, state) ||
       !state.policy.analysis.recovers_intermediate_master(state.cluster)) {
     return {};
   }
-  // Not state.master: MariaDB answers no probe while its commits wait.
-  const auto& master = *state.view.find(state.intent.master);
   std::size_t receiving = 0;
   std::vector<recovery::PossibleAcker> indirect;
-  for (const auto index : state.cluster.members) {
+  for (const auto index : members_and_orphans(state)) {
     const auto& node = state.view.topology->node(index);
     if (&node == &master || !node.master || !state.is_in_service(node) || record.excludes(node.key()) ||
         state.view.note_on(node.key()).drain) {
