@@ -33,17 +33,22 @@ std::optional<recovery::DataMark> last_data_mark(const Operation& operation, con
   return terms && server.state.version.is_mariadb() ? terms->data_mark(server.key()) : std::nullopt;
 }
 
+boost::asio::awaitable<Result<recovery::DataMark>> read_present_mark(const Operation& operation, Server& server) {
+  const auto turn = co_await server.take_turn();
+  if (!turn) {
+    co_return turn.error();
+  }
+  const auto deadline = Clock::now() + operation.options.statement_timeout;
+  auto mark = co_await read_data_mark(**turn, deadline);
+  co_return mark;
+}
+
 boost::asio::awaitable<std::string> describe_restore(Operation& operation, Server& server) {
   const auto last = last_data_mark(operation, server);
   if (!last || has_run_since_it_was_master(operation, server)) {
     co_return std::string();
   }
-  const auto turn = co_await server.take_turn();
-  auto now = turn ? Result<recovery::DataMark>() : turn.error();
-  if (turn) {
-    const auto deadline = Clock::now() + operation.options.statement_timeout;
-    now = co_await read_data_mark(**turn, deadline);
-  }
+  auto now = co_await read_present_mark(operation, server);
   if (!now) {
     co_return format("has restarted, and its data cannot be checked ({})", text_of(now.error()));
   }
@@ -84,6 +89,17 @@ boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerC
 bool has_run_since_it_was_master(const Operation& operation, const Server& server) {
   const auto last = last_data_mark(operation, server);
   return last && is_same_start(last->process, server.state.started);
+}
+
+boost::asio::awaitable<bool> has_own_files(const Operation& operation, Server& server, const Server& successor) {
+  const auto own = last_data_mark(operation, server);
+  const auto other = last_data_mark(operation, successor);
+  if (!own || !own->has_source || !other || own->file_written == 0 || other->file_written == 0 ||
+      own->file_written == other->file_written) {
+    co_return false;
+  }
+  const auto now = co_await read_present_mark(operation, server);
+  co_return now.has_value() && now->file_written == own->file_written;
 }
 
 boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server) {

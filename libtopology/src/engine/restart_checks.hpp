@@ -13,6 +13,11 @@ namespace topology::operations {
 // The server's present process has been seen as a master.
 [[nodiscard]] bool has_run_since_it_was_master(const Operation& operation, const Server& server);
 
+// For a former master that was given a source, so that gtid_slave_pos no longer tells it from a copy of its successor.
+// True if its file times are unchanged, and are not those of the successor.
+[[nodiscard]] boost::asio::awaitable<bool> has_own_files(const Operation& operation, Server& server,
+                                                         const Server& successor);
+
 // Why the tables and the binary log of a former master may disagree; "" if they do not.
 [[nodiscard]] boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server);
 

@@ -232,7 +232,9 @@ void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& v
     // A rebuild removes the source first, so either the copy has brought one, or an operator has attached it.
     note.copies = channel->is_replicating() ? 0 : note.copies;
     note.rewind = note.copies == 0 ? std::nullopt : note.rewind;
-    note.data_mark = channel->is_replicating() && node.instance()->read_only ? std::nullopt : note.data_mark;
+    const bool is_writer = view.record_of(cluster.id).last_writer() == node.key();  // its switchover may be undone
+    note.data_mark =
+        !is_writer && channel->is_replicating() && node.instance()->read_only ? std::nullopt : note.data_mark;
     note.unflushed_process =
         channel->is_replicating() && !node.is_co_master && !note.deposed ? std::nullopt : note.unflushed_process;
   }

@@ -175,6 +175,11 @@ Reply long_writes(const Call& call) {
   return reply;
 }
 
+// No server is a snapshot of another.
+Reply file_times(const Call& call) {
+  return one_row({{"has_tables", "1"}, {"created", "1"}, {"written", to_string(1 + call.host)}});
+}
+
 Reply one_session(const Call& call) {
   const auto id = static_cast<std::uint64_t>(leading_number(after(call.text, "ID = ")));
   return call.process.sessions.contains(id) ? one_row({{"ID", to_string(id)}}) : Reply();
@@ -238,6 +243,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SHOW BINLOG EVENTS", " FROM 4 ", no_rows},
     {"SHOW BINLOG EVENTS", "", last_log_event},
     {"SELECT BINLOG_GTID_POS", "", logged_before},
+    {"SELECT ", "help_category", file_times},
     {"SELECT ", " AS has_tables", no_rows},
     {"SELECT ID, USER", "'unauthenticated user'", client_sessions},
     {"SELECT ID, USER", "FOR UPDATE", long_writes},

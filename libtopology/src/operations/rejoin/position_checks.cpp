@@ -71,6 +71,9 @@ Done check_position(const Operation& operation, Server& server, const Server& so
                   (is_old_master && positions.server.empty());
   if (!is_known && is_old_master && judged == at_promotion) {
     is_known = co_await is_idle_master(operation, server, positions.server);
+    if (!is_known) {
+      is_known = co_await has_own_files(operation, server, source);
+    }
   }
   auto done = Result<void>();
   if (!is_known) {
