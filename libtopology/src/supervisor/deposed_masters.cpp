@@ -103,6 +103,11 @@ asio::awaitable<bool> DeposedMasters::load() {
 }
 
 void DeposedMasters::start_watches() {
+  for (const auto& watch : watches_) {
+    if (watch->is_over() && !context_->stopped) {  // the end of its recovery may have noted it again
+      watch->end_note();
+    }
+  }
   std::erase_if(watches_, [](const Watch& watch) { return watch->is_finished(); });
   std::size_t rank = 0;
   for (const auto& watch : watches_) {
