@@ -194,6 +194,10 @@ std::vector<Repair> move_stranded_replicas(const ClusterState& state) {
     request.is_lost_replica = true;
     auto& repair = repairs.emplace_back(repair_by(std::move(request), Activity::replica_move,
                                                   format("cannot move lost replica {} to {}", key, master->key())));
+    if (state.record.has_term() && state.record.successor == master->key() &&
+        master->observation->check.last_check_valid) {
+      repair.backoff = {1s, 1s};  // a successor that was lost is back, and is about to be made writable
+    }
     const auto& loss = *state.view.note_on(key).lost;
     if (loss.identity) {
       repair.identities.emplace(key, *loss.identity);

@@ -225,7 +225,8 @@ RecordUpdates::Task RecordUpdates::follow_losses(const FleetView& view,
                                                  const std::function<bool(const InstanceKey&)>& awaits_move) {
   auto commands = follow_lost_downtimes(keeper_.notes(), view, tools_.policy.lost_instances_downtime);
   for (const auto& key : found_again(view, std::bind_front(&ActiveRecoveries::is_replaced, active_))) {
-    if (awaits_move(key)) {
+    // A running recovery may be replacing the master that it follows.
+    if (awaits_move(key) || active_->is_busy(view.note_on(key).lost->cluster)) {
       continue;
     }
     std::erase_if(commands, [&](const Command& each) {
