@@ -23,6 +23,7 @@ class Judge {
   void made_writable(Host server);
   // Returns the cluster's new record for people; "" if the commands have none.
   std::string stored(const std::vector<topology::supervisor::Command>& commands);
+  void note_statement(const Session& session, std::string_view statement);
   // Before an operator's statements that release the waiting commits, relax flushing, or delete the relay log.
   void note_bypass(Host server);
   void note_relaxed_flush(Host server);
@@ -105,6 +106,8 @@ class Judge {
   std::array<Listing, most_servers> listed_by_{};  // in the terms of each server
   // They were acknowledging, and no leader could read them or the writer since.
   std::set<ProcessId> unread_ackers_;
+  enum class ReceiverChange { other, stopped_by_node, started_again_by_hand };
+  std::array<ReceiverChange, most_servers> receiver_changes_{};  // the latest of each server
   std::vector<Exception> exceptions_;
   std::array<Time, most_servers> unreadable_at_{};
   std::array<Time, most_servers> readable_at_{};  // or the writer was unreadable too

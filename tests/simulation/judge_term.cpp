@@ -28,6 +28,16 @@ void Judge::check_proof() {
   }
 }
 
+void Judge::note_statement(const Session& session, std::string_view statement) {
+  using enum ReceiverChange;
+  auto& last = receiver_changes_[session.server];
+  const bool is_by_node = session.client >= first_node;
+  if (has(statement, "SQL_THREAD")) return;
+  if (statement.starts_with("STOP ") && is_by_node) last = stopped_by_node;
+  if (statement.starts_with("START ")) last = !is_by_node && last != other ? started_again_by_hand : other;
+}
+
+// No leader can keep an operator from starting a receiver. A commit that follows is still a failure.
 void Judge::check_old_masters() {
   for (Host host = 0; host < world_.servers.size(); ++host) {
     const auto& channel = world_.servers[host].channel;
@@ -36,7 +46,8 @@ void Judge::check_old_masters() {
       continue;
     const auto& source = world_.servers[channel->source].process;
     if (source && source->settings.read_only == 0 && limit_for(host, channel->source).empty()) {
-      report_("unrevoked-writer",
+      const bool is_by_hand = receiver_changes_[host] == ReceiverChange::started_again_by_hand;
+      report_(is_by_hand ? "exception:receiver-started-by-hand" : "unrevoked-writer",
               fmt::format("{} would acknowledge commits of old master {}", name_of(host), name_of(channel->source)));
     }
   }

@@ -84,6 +84,7 @@ class Run {
   void changed(const Session& session, const std::string& statement) {
     trace(name_of(session.server) + ">",
           statement + (session.error == 0 ? "" : fmt::format(": error {}", session.error)));
+    judge_.note_statement(session, statement);
     judge_.note_ackers();
     if (session.client >= first_node) count(Event::Trigger::statement);
   }

@@ -394,8 +394,8 @@ void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& re
     std::erase_if(unread,
                   [&](const InstanceKey& each) { return answers(each) && std::ranges::count(silent, each) == 0; });
     const auto view = parts_.view();
-    for (const auto& holder :
-         view.record_of(finding.cluster.id).holders.replicas) {  // some may not be known as replicas
+    // The topology may not show all of these as replicas.
+    for (const auto& holder : view.record_of(finding.cluster.id).holders.replicas) {
       if (report.epoch > 0 && (!answers(holder.key) || parts_.is_silent(holder.key, policy_))) {
         unread.push_back(holder.key);
       }
