@@ -38,7 +38,17 @@ Done enable_replica_role(Operation& operation, Server& replica) {
   }
   mysql::Change role = mysql::SemiSyncReplica{true, channel.name};
   auto done = co_await operation.attempt(replica, std::move(role));
-  if (done && channel.is_replicating()) {
+  if (!done || !channel.is_replicating()) {
+    co_return done;
+  }
+  // A replica that is cut off must not prolong the outage.
+  const std::function<bool(const ServerState&)> has_ended_attempt = [](const ServerState& state) {
+    return std::ranges::count(state.channels, ThreadState::other, &ReplicationChannel::io_thread) == 0;
+  };
+  const auto deadline =
+      Clock::now() + std::chrono::seconds(2) + time_between(replica, operation.source_of(channel), Exchange::receiver);
+  const auto ended = co_await await_state(operation, replica, has_ended_attempt, deadline);
+  if (ended && *ended) {
     done = co_await verify_receiving(operation, replica, channel.name);
   }
   co_return done;
