@@ -23,8 +23,8 @@ void Judge::note_unread_ackers() {
 void Judge::check_proof() {
   note_unread_ackers();
   for (const auto& [host, started] : std::exchange(unread_ackers_, {})) {
-    report_("unproved-failover", fmt::format("{} is replaced, and nobody has read what {} has acknowledged",
-                                             name_of(writer_), name_of(host)));
+    report_("unproved-failover",
+            fmt::format("{} is replaced without a reading of semi-sync replica {}", name_of(writer_), name_of(host)));
   }
 }
 

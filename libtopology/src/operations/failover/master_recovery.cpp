@@ -142,9 +142,10 @@ JournalEntry MasterRecovery::evidence() const {
 }
 
 asio::awaitable<bool> MasterRecovery::prepare() {
-  for (const auto& replica : replicas_.all()) {  // a stored term is never undone
+  // A moved replica does not undo a stored term. A writable one may have been promoted by hand, and ends the recovery.
+  for (const auto& replica : replicas_.all()) {
     if (has_stored_writer() && replica->is_usable() && replica->other_source() &&
-        replica->key() != interrupted_.promoted.back()) {
+        replica->contender().state.read_only && replica->key() != interrupted_.promoted.back()) {
       replica->exclude("its source was changed outside this recovery");
     }
   }
