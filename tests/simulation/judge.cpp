@@ -68,6 +68,9 @@ bool Judge::note_ackers() {
       // The leader cannot see such a replica fail. It tests the session at intervals that double, up to a minute.
       const auto unseen_for = is_readable(host) ? 0s : std::min<Time>(world_.now - readable_at_[host], 1min);
       could_acknowledge_at_[{host, server.process->started}] = committing_time_ + unseen_for;
+      // No leader has read this process, so a later one could not be told from it.
+      if (readable_at_[host] < server.process->started && !is_readable(host) && is_listed(host))
+        could_acknowledge_at_[{host, Time::min()}] = committing_time_;
       are_readable = are_readable && is_readable(host);
     }
   }

@@ -333,7 +333,7 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
     auto replicas = replicas_of(finding, *self->parts_.discovery.topology());
     co_await self->parts_.await_receiver_restarts(std::move(replicas));
   }
-  if (kind_of(finding) == RecoveredKind::intermediate_master) {
+  if (kind_of(finding) == RecoveredKind::intermediate_master || (!is_automatic && recovery.order.may_live)) {
     self->keeping_writer_.insert(finding.cluster.id);
   }
   bool is_noted = false;

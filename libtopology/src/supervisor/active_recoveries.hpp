@@ -35,7 +35,8 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
     return is_recovering(cluster) || reserved_.contains(cluster);
   }
   [[nodiscard]] bool is_recovering(const ClusterId& cluster) const { return busy_.contains(cluster); }
-  // Its recovery is that of an intermediate master, still waits for operations, or has made its successor writable.
+  // The writer may commit during its recovery, which is forced or that of an intermediate master, still waits for
+  // operations, or has made its successor writable.
   [[nodiscard]] bool keeps_writer(const ClusterId& cluster) const { return keeping_writer_.contains(cluster); }
   // The probes may show a change that has not ended, so nothing is recorded or repaired there.
   [[nodiscard]] bool is_in_flux(const ClusterId& cluster) const {

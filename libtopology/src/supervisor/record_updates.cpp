@@ -32,10 +32,15 @@ bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
 RecordUpdates::Task RecordUpdates::follow(const Cluster& cluster, const FleetView& view) {
   follow_notes(keeper_.notes(), cluster, view);
   const auto* const master = serving_master(*view.topology, cluster);
-  if (master == nullptr || active_->is_new_master(master->key()) || active_->may_be_deposed(master->key())) {
+  if (master == nullptr || active_->is_new_master(master->key())) {
     co_return;
   }
-  if (!active_->is_in_flux(cluster.id)) {
+  if (active_->may_be_deposed(master->key())) {
+    // A forced failover may take long to reach its fence, and the master may fail first.
+    if (!active_->is_being_replaced(master->key()) || !active_->keeps_writer(cluster.id)) {
+      co_return;
+    }
+  } else if (!active_->is_in_flux(cluster.id)) {
     co_await follow_master(cluster, *master, view);
   }
   if (const auto& record = view.record_of(cluster.id); record.has_term() && record.last_writer() == master->key()) {
