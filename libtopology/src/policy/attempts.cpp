@@ -54,7 +54,7 @@ bool Attempts::is_due(const Repair& repair, const ClusterState& state) {
   const auto backoff =
       std::min(repair.backoff.first * (1 << std::clamp(history.count - 1, 0, 16)), repair.backoff.longest);
   return round_ >= history.found_at + repair.delay && (history.count == 0 || round_ >= history.ended_at + backoff) &&
-         !state.readings.is_in_flux && !must_queue(repair, state.cluster.id);
+         (!state.readings.is_in_flux || repair.runs_beside_operations) && !must_queue(repair, state.cluster.id);
 }
 
 void Attempts::begin(const Repair& repair, const ClusterId& cluster) {

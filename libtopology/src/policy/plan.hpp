@@ -24,7 +24,8 @@ struct Repair {
   bool is_automatic = true;                        // else only the `repair` command makes it
   std::chrono::seconds delay{0};                   // for which the finding must last first
   Backoff backoff{};
-  bool lowers_role = false;  // see KeptValue::is_being_lowered
+  bool lowers_role = false;             // see KeptValue::is_being_lowered
+  bool runs_beside_operations = false;  // on other servers of the cluster
 
   [[nodiscard]] bool is_planned() const noexcept { return is_automatic && (changes || operation); }
   // Readiness lists the point. Health knows the other findings from the members and the analysis.

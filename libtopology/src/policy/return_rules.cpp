@@ -174,6 +174,7 @@ std::vector<Repair> stop_stranded_ackers(const ClusterState& state) {
     auto& repair = repairs.emplace_back(
         repair_by(std::move(request), Activity::quarantine,
                   format("it could acknowledge commits of old master {}, which is not fenced", source.key())));
+    repair.runs_beside_operations = true;
     repair.changes = [master = source.key()](const ServerState& now) { return stops_of_acknowledging(now, master); };
     if (const auto& identity = view.note_on(key).lost->identity) {
       repair.identities.emplace(key, *identity);

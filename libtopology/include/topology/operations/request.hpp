@@ -47,7 +47,8 @@ struct Request {
   std::optional<InstanceKey> donor;
   // Of a rebuild: transactions that it may destroy without accept_data_loss, once it has saved them.
   std::optional<TransactionSet> unacknowledged;
-  // Of a relocate, which Supervisor fills in: the rules of recovery::repoint_lost_replica() apply instead.
+  // Of a relocate or repair, which Supervisor fills in: the rules of a failover apply instead. See
+  // recovery::repoint_lost_replica().
   bool is_lost_replica = false;
 
   [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }
