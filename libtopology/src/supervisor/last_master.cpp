@@ -58,12 +58,18 @@ std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& memb
   finding.key = record.has_settings() ? record.last_writer()
                                       : active.deposed().successor_of(record.master).value_or(record.master);
   const auto& detector = tools.parts.monitor.detector();
-  const auto recently = view.now - 2 * tools.policy.analysis.view.poll_interval;
-  auto failure = master_failure(view, {finding, tools.policy, detector.last_seen(finding.key),
-                                       detector.pings(finding.key), recently, tools.parts.keeper->departed(cluster)});
+  // No probe shows where a listed replica is now, so the operation reads all of them.
+  auto failure =
+      master_failure(view, {finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key),
+                            SystemTime::max(), tools.parts.keeper->departed(cluster)});
   operations::LastMaster last{std::move(failure.lost)};
   for (const auto& replica : failure.replicas) {
     last.replicas.push_back(replica.instance->key);
+  }
+  for (const auto& holder : last.master.holders.replicas) {
+    if (std::ranges::count(last.replicas, holder.key) == 0) {
+      last.replicas.push_back(holder.key);
+    }
   }
   for (const auto& key : record.members) {
     const auto index = view.topology->find(key);
