@@ -140,6 +140,7 @@ Result<void> check_process(const Operation& operation, const Server& server, con
 
 void note_result(const Operation& operation, const Server& server) {
   if (!server.connect_options().model && runs_both_threads(server.state)) {
+    operation.ports.handle->stopped_replicas.erase(server.key());
     operation.options.write_terms->end_interruption(server.key());
   }
 }
@@ -163,6 +164,9 @@ boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& repli
 Done record_in_term(Operation& operation, Server& server, const mysql::Change& change) {
   const bool stops =
       std::holds_alternative<mysql::StopThreads>(change) || std::holds_alternative<mysql::SourceChange>(change);
+  if (stops) {
+    operation.ports.handle->stopped_replicas.insert(server.key());
+  }
   if (stops && !server.connect_options().model && restarts_what_it_stops(operation) &&
       runs_both_threads(server.state)) {
     operation.options.write_terms->begin_interruption({server.key(), server.state.started});

@@ -43,6 +43,13 @@ bool JobList::changes(const InstanceKey& server) const {
   });
 }
 
+bool JobList::stops(const InstanceKey& replica) const {
+  return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
+    return job->stage == PlannedJob::Stage::running && !job->is_revoked() &&
+           job->handle->stopped_replicas.contains(replica);
+  });
+}
+
 // By server, not by cluster: once the candidate has forgotten its source, the old master heads a cluster of its own.
 std::optional<InstanceKey> JobList::pending_successor(const InstanceKey& master) const {
   for (const auto& job : jobs_) {

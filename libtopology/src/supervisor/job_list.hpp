@@ -25,6 +25,8 @@ class JobList {
   [[nodiscard]] bool suspends_repairs(const ClusterId& cluster) const;
   // An operation that runs has the server to itself.
   [[nodiscard]] bool changes(const InstanceKey& server) const;
+  // An operation that runs is stopping the replica's threads, or relies on them being stopped.
+  [[nodiscard]] bool stops(const InstanceKey& replica) const;
   [[nodiscard]] bool has_rebuild() const;
   // The server that a takeover which has not ended may have made writable in the place of this one.
   [[nodiscard]] std::optional<InstanceKey> pending_successor(const InstanceKey& master) const;

@@ -19,11 +19,17 @@ bool RecoveryParts::is_silent(const InstanceKey& server, const SupervisorPolicy&
 boost::asio::awaitable<void> RecoveryParts::await_receiver_restarts(std::vector<InstanceKey> replicas) const {
   using namespace std::chrono_literals;
   const auto is_restarting = std::bind_front(&FailureDetector::is_restarting, &monitor.detector());
-  // Under a write term, a START after the freeze would let the old master commit again.
-  const auto has_term = [&](const InstanceKey& replica) { return is_restarting(replica) && keeper->find(replica); };
-  const auto deadline = std::chrono::steady_clock::now() + 5s +
-                        (std::ranges::any_of(replicas, has_term) ? longest_connection_attempt : 0s);
-  while (std::ranges::any_of(replicas, is_restarting) && std::chrono::steady_clock::now() < deadline) {
+  // A START after the freeze would let the old master commit again.
+  const auto could_acknowledge = [&](const InstanceKey& replica) {
+    const auto term = is_restarting(replica) ? keeper->find(replica) : std::nullopt;
+    const auto seen = keeper->last_probe(replica);
+    return term && (term->find(replica) != nullptr || !seen || seen->semi_sync.replica_enabled);
+  };
+  const auto begun = std::chrono::steady_clock::now();
+  const auto limit = [&] {
+    return 5s + (std::ranges::any_of(replicas, could_acknowledge) ? longest_connection_attempt : 0s);
+  };
+  while (std::ranges::any_of(replicas, is_restarting) && std::chrono::steady_clock::now() < begun + limit()) {
     co_await pause_for(2ms);
   }
 }

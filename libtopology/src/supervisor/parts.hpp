@@ -28,8 +28,8 @@ struct RecoveryParts : SupervisorPorts {
   }
   // Its probe is late, but has not timed out yet. That includes the first probe after an election.
   [[nodiscard]] bool is_silent(const InstanceKey& server, const SupervisorPolicy& policy) const;
-  // For a few seconds, or under a write term until they end. The detector's START would undo a STOP that is sent
-  // meanwhile, and on MariaDB could delete the relay log.
+  // For a few seconds, or until they end on the semi-sync replicas of a write term. The detector's START would undo a
+  // STOP that is sent meanwhile, and on MariaDB could delete the relay log.
   [[nodiscard]] boost::asio::awaitable<void> await_receiver_restarts(std::vector<InstanceKey> replicas) const;
   // Reads the global switch again. If it cannot be read, view() keeps its last value.
   [[nodiscard]] boost::asio::awaitable<GlobalRecoveries> read_global_switch() const;

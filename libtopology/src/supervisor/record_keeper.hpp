@@ -34,7 +34,6 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
   void note_servers(const std::shared_ptr<const Topology>& topology, std::span<const ServerState* const> servers);
   void note_return(const InstanceKey& source) { returned_at_[source] = operations::Clock::now(); }
-  [[nodiscard]] bool is_interrupted(const InstanceKey& replica) const;
   // The listed replicas that an operation has read with another source in this term, and has not admitted since.
   [[nodiscard]] std::set<InstanceKey> departed(const ClusterId& cluster) const;
   [[nodiscard]] bool was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const;
@@ -55,6 +54,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] const ClusterRecords::value_type* record_with_writer(const InstanceKey& member) const;
   // Also null unless it has Durability::wait.
   [[nodiscard]] const ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
+  [[nodiscard]] bool is_interrupted(const InstanceKey& replica) const;
   [[nodiscard]] Done store_writer(ClusterId cluster, recovery::TermEvent event);
   void note_move(const ServerState& replica) const;
   void add_own_replicas(recovery::term::Open& open) const;

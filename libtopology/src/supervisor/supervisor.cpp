@@ -224,7 +224,7 @@ bool Supervisor::Impl::may_restart_receiver(const InstanceKey& master, const Ins
     return false;
   }
   // Likewise for an operation that is stopping it.
-  if (parts_.jobs->changes(replica) && parts_.keeper->is_interrupted(replica)) {
+  if (parts_.jobs->stops(replica)) {
     return false;
   }
   const auto view = parts_.view(watched_);
@@ -293,6 +293,11 @@ void Supervisor::Impl::look_at_findings(const Topology& topology) {
   std::erase_if(open, [this](const Finding& finding) { return !active_->reason_not_to_replace(finding.key).empty(); });
   parts_.events.on_analyzed(open, lasted);
   stale_coordinates_ = update_stale_coordinates(stale_coordinates_, found, std::chrono::system_clock::now());
+  for (auto& finding : found) {  // this changes the code under which a finding is remembered
+    if (active_->is_new_master(finding.key)) {
+      regard_as_master(finding);
+    }
+  }
   const auto is_over = [&](const InstanceKey& key, std::optional<AnalysisCode> code) {
     return std::ranges::none_of(
         found, [&](const Finding& finding) { return finding.key == key && (!code || finding.code == *code); });
@@ -301,10 +306,7 @@ void Supervisor::Impl::look_at_findings(const Topology& topology) {
   std::erase_if(waiting_, [&](const InstanceKey& key) { return is_over(key, std::nullopt); });
   std::erase_if(lasting_, [&](const auto& known) { return is_over(known.first.first, known.first.second); });
   const auto awaiting_probes = clusters_awaiting_probes(topology, parts_.monitor.judgements());
-  for (auto& finding : found) {
-    if (active_->is_new_master(finding.key)) {
-      regard_as_master(finding);
-    }
+  for (const auto& finding : found) {
     if (!awaiting_probes.contains(finding.cluster.id)) {
       consider(finding);
     }

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -85,6 +86,7 @@ struct Handle {
   bool is_canceled = false;                   // it undoes its changes as soon as it can, unless it is committed
   bool is_committed = false;                  // a takeover has passed its point of no return
   std::vector<recovery::StepReport> steps{};  // so far
+  std::set<InstanceKey> stopped_replicas{};   // from just before it stops or moves one, until both threads run again
 };
 
 // Each may be empty.
