@@ -43,4 +43,11 @@ CopyPosition judge_position(const ServerState& server, const ServerState& source
   return worst;
 }
 
+bool is_only_later_writer(const ServerState& source, const ServerState& server) {
+  return std::ranges::all_of(gtids_of(source.binlog_state), [&](const MariadbGtid& gtid) {
+    return gtid.server_id == source.server_id ||
+           gtid.sequence <= server.binlog_state.domain(gtid.domain).value_or(MariadbGtid()).sequence;
+  });
+}
+
 }  // namespace topology::recovery

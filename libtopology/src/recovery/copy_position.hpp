@@ -27,4 +27,7 @@ enum class CopyPosition {
 [[nodiscard]] CopyPosition judge_position(const ServerState& server, const ServerState& source,
                                           const SlavePositions& positions);
 
+// All that the source has beyond the server's binary log is its own, so no other master came between them. Pure.
+[[nodiscard]] bool is_only_later_writer(const ServerState& source, const ServerState& server);
+
 }  // namespace topology::recovery

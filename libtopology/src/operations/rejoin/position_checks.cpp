@@ -71,7 +71,8 @@ Done check_position(const Operation& operation, Server& server, const Server& so
                   (is_old_master && positions.server.empty());
   if (!is_known && is_old_master && judged == at_promotion) {
     is_known = co_await is_idle_master(operation, server, positions.server);
-    if (!is_known) {
+    // A snapshot of a master in between could have the same file times.
+    if (!is_known && recovery::is_only_later_writer(source.state, server.state)) {
       is_known = co_await has_own_files(operation, server, source);
     }
   }

@@ -49,3 +49,19 @@ TEST_CASE("a position counts only if the server cannot have later transactions")
   const topology::recovery::SlavePositions positions{parsed(each.slave_position), parsed(each.source_slave_position)};
   CHECK(topology::recovery::judge_position(server, source, positions) == each.expected);
 }
+
+TEST_CASE("a master between an old master and its source is seen in the source's binary log") {
+  const auto is_only_writer = [](const char* source_logged) {
+    topology::ServerState server;
+    server.server_id = 1;
+    server.binlog_state = MariadbGtidPosition::parse("0-1-10").value();
+    topology::ServerState source;
+    source.server_id = 2;
+    source.binlog_state = MariadbGtidPosition::parse(source_logged).value();
+    return topology::recovery::is_only_later_writer(source, server);
+  };
+  CHECK(is_only_writer("0-1-10,0-2-20"));
+  CHECK(is_only_writer("0-3-4,0-1-10,2-2-5"));
+  CHECK_FALSE(is_only_writer("0-1-10,0-3-15,0-2-20"));
+  CHECK_FALSE(is_only_writer("0-1-10,3-3-1"));
+}
