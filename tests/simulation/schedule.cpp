@@ -85,6 +85,7 @@ constexpr auto kinds_of_fault = std::to_array<std::string_view>({"kill X",
                                                                  "recover M",
                                                                  "set-writeable X",
                                                                  "relocate A B",
+                                                                 "relocate A B / relocate A X",
                                                                  "stop-replica R / start-replica R",
                                                                  "restart-replica R",
                                                                  "pause",
@@ -98,7 +99,8 @@ constexpr auto kinds_of_fault = std::to_array<std::string_view>({"kill X",
 // What a burst interrupts, and with what.
 constexpr auto long_actions = std::to_array<std::string_view>(
     {"switchover M R", "switchover M R", "kill M", "isolate M", "freeze M", "force-master-failover M",
-     "kill M & start M", "relocate A B", "drain X", "cut M A & cut M B", "kill R & start R", "restart-replica R"});
+     "kill M & start M", "relocate A B", "relocate A B / relocate A X", "drain X", "cut M A & cut M B",
+     "kill R & start R", "restart-replica R"});
 constexpr auto interruptions =
     std::to_array<std::string_view>({"kill M", "isolate M", "isolate X", "freeze X", "power X", "kill X & start X",
                                      "cut X L", "cut M R", "election", "freeze L", "heal & start-all"});

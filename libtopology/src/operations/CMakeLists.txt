@@ -17,7 +17,7 @@ target_sources(topology_recovery PRIVATE
   takeover_handover.cpp
   takeover_hooks.cpp
   takeover_outcome.cpp
-  takeover_preparation.cpp)
+  takeover_preparation.cpp way_back.cpp)
 orchestrator_add_headers(topology recovery operations/request.hpp operations/run.hpp recovery/pseudo_gtid.hpp)
 add_subdirectory(failover)
 add_subdirectory(rejoin)

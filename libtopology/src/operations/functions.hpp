@@ -12,7 +12,7 @@ Done take_over(Operation& operation, Server& master);
 Done resume_takeover(Operation& operation, Server& master);
 // See Operation::check_undo.
 Done check_way_back(Operation& operation, Server& replica);
-Done keep_below_writer(Operation& operation, Server& replica);
+Done keep_completed_move(Operation& operation, Server& replica);
 Done move_lost_replica(Operation& operation, Server& replica);
 Done rejoin(Operation& operation, Server& old_master);
 Done rebuild(Operation& operation, Server& server);

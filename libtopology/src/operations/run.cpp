@@ -36,14 +36,14 @@ Function function_of(Kind kind) {
       return {repair};
     case Kind::move:
     case Kind::repoint:
-      return {.call = move_one, .check_undo = keep_below_writer};
+      return {.call = move_one, .check_undo = keep_completed_move};
     case Kind::move_replicas:
     case Kind::repoint_replicas:
-      return {move_replicas, false};
+      return {move_replicas, false, keep_completed_move};
     case Kind::move_up:
-      return {move_up};
+      return {.call = move_up, .check_undo = keep_completed_move};
     case Kind::move_up_replicas:
-      return {move_up_replicas, false};
+      return {move_up_replicas, false, keep_completed_move};
     case Kind::regroup:
     case Kind::best_replica:
       return {regroup, false};
@@ -178,7 +178,7 @@ Done perform(Operation& operation) {
   const auto& request = operation.request;
   auto& server = operation.server(request.instance);
   const auto function = request.is_lost_replica && operation.row->kind == Kind::move
-                            ? Function{.call = move_lost_replica, .check_undo = keep_below_writer}
+                            ? Function{.call = move_lost_replica, .check_undo = keep_completed_move}
                             : function_of(operation.row->kind);
   operation.check_undo = function.check_undo;
   auto done = Result<void>();
@@ -313,7 +313,7 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
                       with_handle(std::move(ports)));
   operation.load(std::move(*loaded));
   operation.check_undo = operation.row == nullptr ? nullptr : function_of(operation.row->kind).check_undo;
-  operation.check_undo = operation.check_undo == nullptr ? keep_below_writer : operation.check_undo;
+  operation.check_undo = operation.check_undo == nullptr ? keep_completed_move : operation.check_undo;
   Result<void> done = refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance);
   operation.ports.handle->is_committed = operation.takeover.has_value();  // a failover must wait for its record
   co_await operation.read_peers();

@@ -202,35 +202,6 @@ Done conclude_takeover(Operation& operation, Server& master, std::optional<mysql
   co_return done;
 }
 
-// A replica that has been moved below the candidate stays there while the old master does not answer: a failover needs
-// it as a semi-sync replica, and would not find it below either server while it is on its way. Once the candidate
-// takes writes, the replica stays in any case: it may be ahead of the old master.
-Done check_way_back(Operation& operation, Server& replica) {
-  auto& master = operation.server(operation.request.instance);
-  const bool is_open = operation.takeover && operation.takeover->is_open;
-  const auto follows = [&](const ReplicationChannel& now) {
-    const auto& source = operation.source_of(now);
-    const bool receives = is_open && source.has_failed() ? is_started(now.io_thread)
-                                                         : now.io_thread == ThreadState::running && !source.is_lost();
-    return receives && (is_started(now.sql_thread) || (is_open && now.uses_gtid()));
-  };
-  const auto returns = [&](const mysql::Change& change) {
-    const auto* const back = std::get_if<mysql::SourceChange>(&change);
-    const auto* const now = back == nullptr ? nullptr : replica.state.channel(back->channel);
-    return now != nullptr && operation.options.resolve(back->source) == master.key() &&
-           &operation.source_of(*now) != &master && follows(*now);
-  };
-  const bool is_moved = std::ranges::any_of(replica.journaled.pending, returns);
-  if (is_moved && is_open) {
-    operation.keep(replica);
-  }
-  if (operation.takeover || !is_moved) {
-    co_return Result<void>();
-  }
-  const auto read = co_await master.read();
-  co_return read ? read : refusal("{} is not moved back while {} does not answer", replica.key(), master.key());
-}
-
 Done resume_takeover(Operation& operation, Server& master) {
   operation.report.successor = operation.takeover->candidate;
   const auto read = co_await master.read();

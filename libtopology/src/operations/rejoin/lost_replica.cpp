@@ -112,25 +112,6 @@ boost::asio::awaitable<Result<void>> repoint_lost_replica(LostReplica replica, R
 
 namespace topology::operations {
 
-// The writer's commits may depend on the replica by now, and an old master is no place to return to.
-Done keep_below_writer(Operation& operation, Server& replica) {
-  const auto stays = [&](const mysql::Change& change) {
-    const auto* const back = std::get_if<mysql::SourceChange>(&change);
-    const auto* const now = back == nullptr ? nullptr : replica.state.channel(back->channel);
-    if (now == nullptr || now->source == back->source || !is_started(now->io_thread) || !is_started(now->sql_thread)) {
-      return false;
-    }
-    const auto& source = operation.source_of(*now);
-    const auto term = term_of(operation, source);
-    return term && term->writer == source.key() &&
-           (now->is_replicating() || operation.options.write_terms->is_deposed(known_name(operation, back->source)));
-  };
-  if (std::ranges::any_of(replica.journaled.pending, stays)) {
-    operation.keep(replica);
-  }
-  co_return Result<void>();
-}
-
 Done move_lost_replica(Operation& operation, Server& replica) {
   return recovery::follow_new_master(operation, replica, operation.server(*operation.request.destination));
 }
