@@ -34,10 +34,14 @@ bool runs_both_threads(const ServerState& replica) {
          is_started(replica.channels.front().sql_thread) && !replica.channels.front().has_until_condition;
 }
 
-// Other operations may leave a replica stopped on purpose.
-bool restarts_what_it_stops(const Operation& operation) {
-  return operation.row == nullptr || operation.request.is_lost_replica || operation.row->kind == Kind::repair ||
-         operation.row->kind == Kind::takeover || operation.row->kind == Kind::restart;
+// Other operations may leave a replica stopped on purpose. Without GTIDs, a move may need it to stay at its position.
+bool restarts_what_it_stops(const Operation& operation, const ReplicationChannel& channel) {
+  if (operation.row == nullptr || operation.request.is_lost_replica) {
+    return true;
+  }
+  const auto kind = operation.row->kind;
+  return kind == Kind::repair || kind == Kind::takeover || kind == Kind::restart ||
+         ((kind == Kind::move || kind == Kind::move_replicas) && channel.uses_gtid());
 }
 
 bool is_writer(const Operation& operation, const Server& server) {
@@ -167,8 +171,8 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
   if (stops) {
     operation.ports.handle->stopped_replicas.insert(server.key());
   }
-  if (stops && !server.connect_options().model && restarts_what_it_stops(operation) &&
-      runs_both_threads(server.state)) {
+  if (stops && !server.connect_options().model && runs_both_threads(server.state) &&
+      restarts_what_it_stops(operation, server.state.channels.front())) {
     operation.options.write_terms->begin_interruption({server.key(), server.state.started});
   }
   std::vector<std::pair<const Server*, recovery::TermEvent>> events;

@@ -155,6 +155,7 @@ asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
     if (!choice.source) {
       report_.lost.push_back(replica->key());
       context_.failed(Step::choose, begun, replica->key(), choice.refusal);
+      replica->thaw_later();
       continue;
     }
     context_.done(Step::choose, begun, replica->key(), "goes to " + choice.source->to_string());
@@ -377,6 +378,8 @@ asio::awaitable<RecoveryReport> IntermediateMasterRecovery::run() {
   if (goes_on) {
     co_await move_all();
     sum_up();
+  } else if (interrupted_.has_begun && report_.end == RecoveryEnd::no_successor) {
+    co_await replicas_.thaw();
   }
   if (auto* const successor = find_source(report_.successor); successor != nullptr && successor->is_usable()) {
     const auto position = co_await successor->log_position();
