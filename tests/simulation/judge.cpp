@@ -162,6 +162,7 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
       chosen_at_ = world_.now;
       inherited_ = earlier.writer.is_valid() ? world_.servers[writer_].rows : Rows();
       note_old_sessions();
+      note_retired_at_opening();
       const auto follows = [this](const Server& each) { return each.channel && each.channel->source == writer_; };
       is_sole_survivor_ =
           !is_readable(predecessor_) && std::ranges::none_of(world_.servers, follows) && is_writer_alone();
@@ -217,6 +218,9 @@ void Judge::made_writable(Host server) {
   const bool is_promotion = world_.servers[server].process->started < chosen_at_;
   openings_.emplace_back(server, world_.now);
   if (world_.servers[server].process->settings.semi_sync_source != 0) return;
+  // The undo of a switchover lets a sole survivor continue as it was.
+  const std::pair opening{record_ ? record_->term_number : 0, world_.servers[server].process->started};
+  if (std::exchange(opened_alone_, opening) == opening && record_ && record_->holders.wait_count == 0) return;
   for (const auto host : possible_replicas()) {
     const auto& channel = world_.servers[host].channel;
     const bool is_replica = channel && (channel->source == server || (is_promotion && channel->source == predecessor_));

@@ -66,6 +66,7 @@ class Judge {
 
   void check_holds(const topology::supervisor::Command& command);
   void note_old_sessions();
+  void note_retired_at_opening();
   void note_unread_ackers();
   void check_proof();
   void check_old_masters();
@@ -93,6 +94,7 @@ class Judge {
   Rows inherited_;  // by the writer; only its predecessor could tell which of them it has acknowledged
   bool has_lost_commits_ = false;
   std::vector<std::pair<Host, Time>> openings_;
+  std::optional<std::pair<std::uint64_t, Time>> opened_alone_;  // the last such term, and the start of its process
   topology::ClusterId cluster_;
   std::optional<topology::supervisor::ClusterRecord> record_;
   std::map<std::string, topology::supervisor::Recovery> recoveries_;  // by uid

@@ -28,6 +28,19 @@ void Judge::check_proof() {
   }
 }
 
+// A new term need not list a silent replica that has no session on its writer: a review would retire it at once.
+void Judge::note_retired_at_opening() {
+  const auto& writer = world_.servers[writer_].process;
+  for (Host host = 0; writer && host < world_.servers.size(); ++host) {
+    const auto& server = world_.servers[host];
+    const auto is_own = [host](const auto& dump) { return dump.replica == host; };
+    if (!is_readable(host) && server.process && server.channel && server.channel->source == writer_ &&
+        server.channel->receiver && std::ranges::none_of(writer->dumps, is_own)) {
+      listed_by_[writer_].ever.emplace(host, server.process->started);
+    }
+  }
+}
+
 void Judge::note_statement(const Session& session, std::string_view statement) {
   using enum ReceiverChange;
   auto& last = receiver_changes_[session.server];

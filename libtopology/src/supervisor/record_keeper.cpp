@@ -185,8 +185,16 @@ void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
   const auto is_client = [writer = recovery::observed_state(*open.instance)](const ServerState& replica) {
     return replica.semi_sync.replica_status && recovery::receives_from(replica, writer);
   };
-  if (std::ranges::count_if(open.replicas, is_client) < open.role.master_clients) {
+  const auto has_unexplained_client = [&] {
+    return std::ranges::count_if(open.replicas, is_client) < open.role.master_clients;
+  };
+  if (has_unexplained_client()) {
     std::ranges::move(unreachable, std::back_inserter(open.replicas));
+  }
+  // An interrupted takeover may have attached the old master since its last probe.
+  if (const auto old = last_probe(open.revoked);
+      old && has_unexplained_client() && (!open.is_forced || parts_.monitor.is_dead(open.revoked))) {
+    open.replicas.emplace_back(recovery::observed_state(*old)).semi_sync.replica_enabled = true;
   }
 }
 
