@@ -17,6 +17,10 @@ namespace {
 using namespace std::chrono_literals;
 using Milliseconds = std::chrono::duration<double, std::milli>;
 
+constexpr const char* usage =
+    "usage: takeover_bench [--runs N] [--mariadb | --mysql] [--wait [--server PROGRAM] | --busy | --lagging]\n"
+    "         [--round-trip MS]";
+
 // Without checks, a journal or publication.
 double bare_statements(e2e::SupervisedCluster& shop, std::size_t master, std::size_t candidate) {
   const bool is_mysql = shop[master].flavour() == sandbox::Flavour::mysql;
@@ -30,9 +34,9 @@ double bare_statements(e2e::SupervisedCluster& shop, std::size_t master, std::si
   return Milliseconds(std::chrono::steady_clock::now() - begun).count();
 }
 
-void measure(sandbox::Flavour flavour, sandbox::SemiSync semi_sync, std::size_t runs,
-             const e2e::Settings& durability = {}) {
-  e2e::SupervisedCluster shop({.flavour = flavour, .semi_sync = semi_sync}, durability);
+void measure(const e2e::ClusterPlan& plan, std::size_t runs, const e2e::Settings& durability = {},
+             const std::string& program = "") {
+  e2e::SupervisedCluster shop(plan, durability, e2e::SupervisedCluster::Nodes::one, {}, program);
   if (!durability.empty()) await_durability(shop.server(), "shop");
   std::vector<double> gaps;
   std::vector<double> commands;
@@ -55,8 +59,8 @@ void measure(sandbox::Flavour flavour, sandbox::SemiSync semi_sync, std::size_t 
   std::printf(
       "%s, %s, %zu takeovers: median %.0f ms, 90 %% %.0f ms, worst %.0f ms; the bare statements %.1f ms; the whole "
       "command %.0f ms\n",
-      flavour == sandbox::Flavour::mysql ? "MySQL" : "MariaDB",
-      semi_sync == sandbox::SemiSync::on ? "wait count 1" : "asynchronous", runs, gaps[runs / 2],
+      plan.flavour == sandbox::Flavour::mysql ? "MySQL" : "MariaDB",
+      plan.semi_sync == sandbox::SemiSync::on ? "wait count 1" : "asynchronous", runs, gaps[runs / 2],
       gaps[(runs - 1) * 9 / 10], gaps.back(), bare_statements(shop, runs % 3, (runs + 1) % 3), commands[runs / 2]);
 }
 
@@ -124,6 +128,8 @@ int main(int argc, char* argv[]) {
     std::size_t runs = 30;
     bool declares_wait = false;
     auto load = Load::light;
+    std::string program;
+    std::vector flavours{sandbox::Flavour::mariadb, sandbox::Flavour::mysql};
     std::optional<sandbox::PacketDelay> delay;
     for (int at = 1; at < argc; ++at) {
       const std::string_view word = argv[at];
@@ -133,20 +139,26 @@ int main(int argc, char* argv[]) {
         load = word == "--busy" ? Load::busy : Load::lagging;
       } else if (word == "--wait") {
         declares_wait = true;
+      } else if (word == "--mariadb" || word == "--mysql") {
+        flavours = {word == "--mysql" ? sandbox::Flavour::mysql : sandbox::Flavour::mariadb};
+      } else if (word == "--server" && at + 1 < argc) {
+        program = argv[++at];
       } else if (word == "--round-trip" && at + 1 < argc && !delay) {
         delay.emplace(std::chrono::milliseconds(std::stoul(argv[++at])));
       } else {
-        throw std::invalid_argument("usage: takeover_bench [--runs N] [--wait | --busy | --lagging] [--round-trip MS]");
+        throw std::invalid_argument(usage);
       }
     }
-    for (const auto flavour : {sandbox::Flavour::mariadb, sandbox::Flavour::mysql}) {
+    if (!program.empty() && (!declares_wait || load != Load::light)) throw std::invalid_argument(usage);
+    for (const auto flavour : flavours) {
       if (declares_wait || load != Load::light) {
-        load == Load::light ? measure(flavour, sandbox::SemiSync::on, runs, wait_durability())
-                            : measure_busy(flavour, load, runs);
+        load == Load::light
+            ? measure({.flavour = flavour, .semi_sync = sandbox::SemiSync::on}, runs, wait_durability(), program)
+            : measure_busy(flavour, load, runs);
         continue;
       }
       for (const auto semi_sync : {sandbox::SemiSync::off, sandbox::SemiSync::on}) {
-        measure(flavour, semi_sync, runs);
+        measure({.flavour = flavour, .semi_sync = semi_sync}, runs);
         // At a distance, semi-sync commits hold their locks so long that the gap would be that between transactions.
         if (!delay) measure_with_conflicts(flavour, semi_sync, runs);
       }

@@ -290,11 +290,11 @@ Done Takeover::confirm_closed() {
   co_return done;
 }
 
-// The confirmation is repeated if the step has taken longer.
+// The confirmation is repeated if the step has taken longer, which is always so beside a nearby master.
 Done Takeover::confirm_closed_during(Done last_step) {
   std::vector<Done> parts;
   parts.push_back(std::move(last_step));
-  if (!setup_.is_master_lost) {
+  if (!setup_.is_master_lost && master_.round_trip() >= 1ms) {
     parts.push_back(confirm_closed());
   }
   auto done = co_await all_of(std::move(parts));

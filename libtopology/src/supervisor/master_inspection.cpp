@@ -121,6 +121,7 @@ void MasterInspection::stop() {
 
 // A session that hung may linger on the server, so the next one comes only after a while.
 MasterInspection::Task MasterInspection::run(std::shared_ptr<MasterInspection> self, std::shared_ptr<Master> master) {
+  co_await master->pause(30ms);  // the first commit of a successor waits for its replicas to log in
   while (!master->is_retired) {
     const auto& options = self->tools_.policy.operations;
     auto connect = options.connect_options(master->key);

@@ -17,14 +17,16 @@ class SupervisedCluster {
   enum class Nodes { one, three };
 
   explicit SupervisedCluster(const ClusterPlan& plan, Settings settings = {}, Nodes nodes = Nodes::one,
-                             const std::vector<std::string>& launcher = {}) {
+                             const std::vector<std::string>& launcher = {}, const std::string& program = "") {
     clusters_.emplace_back(network_, plan);
     const auto account = sandbox::replication_account();
     settings.emplace("ReplicationCredentialsQuery",
                      quoted("SELECT '" + account.name + "', '" + account.password + "'"));
     settings.merge(recovery_settings(consul, clusters_));
     if (nodes == Nodes::one) {
-      single_.emplace(settings).start(launcher);
+      single_.emplace(settings);
+      if (!program.empty()) single_->use_program(program);
+      single_->start(launcher);
     } else {
       group_.emplace(3, settings).start(launcher);
     }
