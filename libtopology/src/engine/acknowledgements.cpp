@@ -20,6 +20,17 @@ bool lacks_one_acker(const ServerState& source) {
   return waits_for_replicas(source) && role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count);
 }
 
+// What is not applied within a moment is fetched again, and until then only the master may have it.
+Done apply_briefly(Operation& operation, Server& replica, std::string channel) {
+  Changes stop{mysql::StopThreads{std::move(channel), mysql::ReplicationThreads::receiver}};
+  const auto done = co_await operation.apply(replica, std::move(stop));
+  if (done && !replica.state.executed.contains(replica.state.received)) {
+    Target received(replica.state.received);
+    [[maybe_unused]] const auto applied = co_await poll_applied(operation, replica, std::move(received), 500ms);
+  }
+  co_return done;
+}
+
 // With AFTER_SYNC a second waiting commit holds MariaDB's binary log, so nothing more can be logged. A receiver that
 // connects by file and position acknowledges all before that position (both tried on 10.11).
 Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationChannel channel, std::string logged) {
@@ -31,8 +42,13 @@ Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationC
     co_return done ? refusal("{} has not received them", replica.key()) : done;
   }
   const auto earlier = replica.journaled.pending;
+  if (!waiting || !state.executed.contains(*waiting)) {
+    done = co_await apply_briefly(operation, replica, channel.name);
+  }
   Changes changes{mysql::StopThreads{channel.name}};
-  done = co_await operation.apply(replica, changes);
+  if (done) {
+    done = co_await operation.apply(replica, changes);
+  }
   mysql::SourceChange same;
   same.channel = channel.name;
   same.source = channel.source;

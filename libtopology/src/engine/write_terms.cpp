@@ -49,6 +49,15 @@ bool is_writer(const Operation& operation, const Server& server) {
   return term && term->writer == server.key();
 }
 
+bool is_listed(const Operation& operation, const Server& replica) {
+  const auto term = term_of(operation, replica);
+  return term && term->find(replica.key()) != nullptr;
+}
+
+bool clears_relay_log(const mysql::Change& change) {
+  return std::holds_alternative<mysql::SourceChange>(change) || std::holds_alternative<mysql::ForgetSource>(change);
+}
+
 // Only the lack of acknowledgements keeps such a server from committing. Reads it, if it is an old master.
 boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server) {
   if (!operation.options.write_terms || !operation.options.write_terms->is_deposed(server.key())) {
@@ -186,6 +195,10 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
     if ((!role->enabled || role->wait_for_replica_count > 0) && is_writer(operation, server)) {
       events.emplace_back(&server, recovery::term::LowerCount{role->enabled ? role->wait_for_replica_count : 0});
     }
+  }
+  // What the relay log held has been noted in the background. A recovery has stored it with its journal or its term.
+  if (operation.row != nullptr && clears_relay_log(change) && is_listed(operation, server)) {
+    events.emplace_back(&server, recovery::term::RaiseBaseline());
   }
   auto done = check_release(operation, server, change);
   const auto sources = sources_acknowledged_after(change, server.state);

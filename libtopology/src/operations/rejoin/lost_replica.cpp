@@ -36,7 +36,11 @@ Result<ReplicationChannel> movable_channel(operations::Operation& operation, con
     return refusal("has " + count_of(replica.channels.size(), "source"));
   }
   const auto& channel = replica.channels.front();
-  if (!channel.auto_position && !channel.uses_mariadb_gtid()) {
+  // An interrupted repair may have left a MariaDB replica at file and position. A failover moves that by GTID too,
+  // since gtid_slave_pos is kept up to date. Only its relay log is not counted.
+  const bool has_gtid_position = replica.version.is_mariadb() && !replica.executed.empty() &&
+                                 !is_started(channel.io_thread) && channel.read_coordinates == channel.exec_coordinates;
+  if (!channel.uses_gtid() && !has_gtid_position) {
     return refusal("does not replicate by GTID");
   }
   if (channel.source.is_detached() || channel.sql_thread != ThreadState::running) {
