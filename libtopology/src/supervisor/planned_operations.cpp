@@ -209,15 +209,23 @@ asio::awaitable<Result<void>> PlannedOperations::save(Job& job, std::string jour
       job.stored.last_recovery = latest->empty() ? 0 : latest->front().id;
     }
   }
+  auto commands = Result<std::vector<Command>>();
+  if (journal.empty()) {
+    commands = co_await commands_to_end_journal(tools_.parts.store, job.uid);
+  }
+  if (!commands) {
+    co_return commands.error();
+  }
   if (job.lease.is_lost()) {
     co_return refusal("this node no longer leads, or a failover has begun");
   }
   auto next = job.stored;
   next.journal = std::move(journal);
-  std::vector<Command> commands;
-  commands.emplace_back(SaveJournal{job.uid, next.journal.empty() ? "" : stored::to_text(next)});
+  if (!next.journal.empty()) {
+    commands->emplace_back(SaveJournal{job.uid, stored::to_text(next)});
+  }
   const auto sent = steady_clock::now();
-  const auto answers = co_await tools_.parts.store.apply(std::move(commands));
+  const auto answers = co_await tools_.parts.store.apply(std::move(*commands));
   if (answers || !next.journal.empty()) {  // a failed attempt may have been stored
     job.stored = std::move(next);
   }
@@ -385,9 +393,12 @@ PlannedOperations::Task PlannedOperations::abandon(JobPtr job, std::string reaso
   tools_.parts.log.warning({.instance = job->request.instance.to_string()},
                            "the interrupted {} of {} is left as it is: {}", job->request.operation,
                            job->request.instance, reason);
-  std::vector<Command> commands;
-  commands.emplace_back(SaveJournal{job->uid, ""});
-  const auto deleted = co_await tools_.parts.store.apply(std::move(commands));
+  auto commands = co_await commands_to_end_journal(tools_.parts.store, job->uid);
+  if (!commands) {
+    is_loaded_ = false;
+    co_return;
+  }
+  const auto deleted = co_await tools_.parts.store.apply(std::move(*commands));
   is_loaded_ = is_loaded_ && deleted.has_value();
 }
 

@@ -76,6 +76,23 @@ TransactionSet handed_over_in(const std::string& operation_journal) {
 
 }  // namespace
 
+asio::awaitable<Result<std::vector<Command>>> commands_to_end_journal(OperationStore& store, std::string uid) {
+  const auto question = [uid](StoreView& view) { return view.recoveries({.uid = uid}); };
+  auto found = co_await store.ask(question);
+  if (!found) {
+    co_return found.error();
+  }
+  std::vector<Command> commands;
+  if (!found->empty() && found->front().is_running()) {
+    auto& recovery = found->front();
+    recovery.ended_at = stored_now();
+    recovery.errors.emplace_back("the takeover was interrupted, and has been undone or abandoned");
+    commands.emplace_back(UpdateRecovery{std::move(recovery)});
+  }
+  commands.emplace_back(SaveJournal{std::move(uid), ""});
+  co_return commands;
+}
+
 TakeoverRecord::TakeoverRecord(ActiveRecoveries& active, const operations::Request& request, const std::string& uid,
                                const std::string& operation_journal)
     : active_(active),

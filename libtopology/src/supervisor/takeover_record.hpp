@@ -50,4 +50,9 @@ class TakeoverRecord {
   enum class Window { unknown, open, closed } window_ = Window::unknown;
 };
 
+// Deletes the journal of an operation. An interrupted takeover may have begun its record, which is ended too: it would
+// block every failover of its cluster.
+[[nodiscard]] boost::asio::awaitable<Result<std::vector<Command>>> commands_to_end_journal(OperationStore& store,
+                                                                                           std::string uid);
+
 }  // namespace topology::supervisor
