@@ -69,6 +69,7 @@ class Judge {
   void note_retired_at_opening();
   void note_unread_ackers();
   void check_proof();
+  void check_lease(const Session& session, std::string_view statement);
   void check_old_masters();
   // The documented limit by which an unlisted replica acknowledges; "" if there is none.
   [[nodiscard]] std::string limit_for(Host replica, Host writer) const;

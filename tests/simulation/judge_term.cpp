@@ -41,7 +41,20 @@ void Judge::note_retired_at_opening() {
   }
 }
 
+// A lease lasts 120 ms and one write to the store. Without one, a node may end the sessions that it has listed, and
+// restore the semi-sync role that its fence has suspended.
+void Judge::check_lease(const Session& session, std::string_view statement) {
+  const bool is_exempt = statement.starts_with("KILL ") || statement.ends_with("_source_enabled = 1") ||
+                         statement.ends_with("_master_enabled = 1");
+  if (session.client >= first_node && session.client != group_.last_leader() && !is_exempt &&
+      session.sent_at > group_.elected_at() + std::chrono::milliseconds(500)) {
+    report_("no-lease",
+            fmt::format("deposed {} sends {} to {}", name_of(session.client), statement, name_of(session.server)));
+  }
+}
+
 void Judge::note_statement(const Session& session, std::string_view statement) {
+  check_lease(session, statement);
   using enum ReceiverChange;
   auto& last = receiver_changes_[session.server];
   const bool is_by_node = session.client >= first_node;

@@ -15,9 +15,10 @@
 namespace simulation {
 namespace {
 
-constexpr auto finding_names = std::to_array<std::string_view>(
-    {"lost-commit", "unrecorded-writer", "unrecorded-holder", "unproved-failover", "unrevoked-writer", "no-semi-sync",
-     "false-lossless", "needless-wait", "not-healed", "no-next-failover", "ignored-hold", "not-simulated", "crash"});
+constexpr auto finding_names =
+    std::to_array<std::string_view>({"lost-commit", "unrecorded-writer", "unrecorded-holder", "unproved-failover",
+                                     "unrevoked-writer", "no-lease", "no-semi-sync", "false-lossless", "needless-wait",
+                                     "not-healed", "no-next-failover", "ignored-hold", "not-simulated", "crash"});
 
 struct Options {
   std::string replayed;

@@ -32,6 +32,7 @@ enum class ReplicaReconnect { when_in_doubt, never };
 // The two occasions above.
 enum class RestartPurpose { test, reconnection };
 using MayRestartReceiver = std::function<bool(const InstanceKey& master, const InstanceKey& replica, RestartPurpose)>;
+using CheckRestartLease = std::function<boost::asio::awaitable<bool>()>;
 
 struct DetectionPolicy {
   std::chrono::milliseconds ping_interval{250};  // MasterPingIntervalMilliseconds
@@ -128,6 +129,9 @@ class FailureDetector {
   // Asked before a receiver is restarted, and again until it agrees. Meanwhile the replica's connection proves nothing,
   // once another replica has confirmed the failure. Must not block or throw. Null allows all restarts.
   void restrict_restarts(MayRestartReceiver may_restart);
+  // Awaited just before the statements of each restart, which false prevents. For a leader, which may have been deposed
+  // without knowing it. Must not throw. Null asks nobody.
+  void require_lease(CheckRestartLease check_lease);
   // Whether the statements that restart this replica's receiver are running.
   [[nodiscard]] bool is_restarting(const InstanceKey& replica) const;
 

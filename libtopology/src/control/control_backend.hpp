@@ -72,6 +72,8 @@ class ControlBackend {
   ConnectedServer server;
   std::chrono::steady_clock::duration round_trip{};
   decltype(ConnectOptions::on_statement) on_statement;
+  std::function<boost::asio::awaitable<bool>()> renew_lease;  // see ServerControl::hold_lease()
+  std::chrono::steady_clock::time_point lease_confirmed_at;
   // The sessions that the last call of end_clients() has listed and not ended. Nothing if it could not list them.
   std::optional<std::vector<std::uint64_t>> surviving_sessions;
 };

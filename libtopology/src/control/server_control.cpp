@@ -25,6 +25,19 @@ ControlStatements statements_of(const ReadAhead& questions, const ConnectedServe
   return statements;
 }
 
+asio::awaitable<Result<void>> confirm_lease(ControlBackend& backend) {
+  constexpr std::chrono::milliseconds lifetime{100};
+  const auto renew = backend.renew_lease;
+  if (renew && std::chrono::steady_clock::now() - backend.lease_confirmed_at > lifetime) {
+    const bool is_valid = co_await renew();
+    if (!is_valid) {
+      co_return make_error(Errc::canceled, "this program may no longer change " + backend.server.key.to_string());
+    }
+    backend.lease_confirmed_at = std::chrono::steady_clock::now();
+  }
+  co_return Result<void>();
+}
+
 asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change change, ControlStatements questions,
                                            Deadline deadline) {
   if (std::holds_alternative<EndClientSessions>(change)) {
@@ -34,6 +47,10 @@ asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change chang
   auto statements = co_await statements_for(backend, change, deadline);
   if (!statements || statements->empty()) {
     co_return statements ? Result<void>() : Result<void>(statements.error());
+  }
+  const auto allowed = co_await confirm_lease(backend);
+  if (!allowed) {
+    co_return allowed;
   }
   for (const auto& statement : *statements) {
     if (statement.purpose == Purpose::change) {
@@ -80,6 +97,13 @@ void ServerControl::set_liveness_interval(std::chrono::milliseconds interval) no
 }
 std::chrono::steady_clock::duration ServerControl::round_trip() const noexcept {
   return backend_->round_trip;
+}
+void ServerControl::hold_lease(std::function<asio::awaitable<bool>()> renew) {
+  backend_->renew_lease = std::move(renew);
+  backend_->lease_confirmed_at = std::chrono::steady_clock::now();
+}
+asio::awaitable<Result<void>> ServerControl::check_lease() {
+  return confirm_lease(*backend_);
 }
 void ServerControl::read_ahead(const ReadAhead& questions) {
   backend_->read_ahead(statements_of(questions, backend_->server));

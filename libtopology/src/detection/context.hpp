@@ -24,6 +24,7 @@ struct DetectionContext {
   Turnstile pings{executor, 8};
   Turnstile replica_checks{executor, 2};
   MayRestartReceiver may_restart{};         // may be empty
+  CheckRestartLease check_lease{};          // likewise
   std::multiset<InstanceKey> restarting{};  // replicas
   net::Tasks tasks{executor, {.on_failure = events.on_error}};
 };

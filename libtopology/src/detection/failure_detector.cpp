@@ -63,6 +63,7 @@ class FailureDetector::Impl {
 
   [[nodiscard]] bool is_restarting(const InstanceKey& replica) const { return context_->restarting.contains(replica); }
   void restrict_restarts(MayRestartReceiver may_restart) { context_->may_restart = std::move(may_restart); }
+  void require_lease(CheckRestartLease check_lease) { context_->check_lease = std::move(check_lease); }
 
   void stop() {
     stopped_ = true;
@@ -165,6 +166,10 @@ bool FailureDetector::is_restarting(const InstanceKey& replica) const {
 
 void FailureDetector::restrict_restarts(MayRestartReceiver may_restart) {
   impl_->restrict_restarts(std::move(may_restart));
+}
+
+void FailureDetector::require_lease(CheckRestartLease check_lease) {
+  impl_->require_lease(std::move(check_lease));
 }
 
 void FailureDetector::stop() {

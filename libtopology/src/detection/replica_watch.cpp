@@ -261,17 +261,51 @@ void ReplicaWatch::take(const std::vector<ReplicationChannel>& channels, Clock::
   }
 }
 
+// The START of a deposed leader would undo the freeze of its successor's failover.
+asio::awaitable<bool> ReplicaWatch::has_lease() const {
+  bool is_valid = true;
+  if (const auto check = context_->check_lease) {
+    is_valid = co_await check();
+  }
+  co_return is_valid && context_->policy.replica_reconnect == ReplicaReconnect::when_in_doubt;
+}
+
+// An operator or an earlier leader may have stopped or moved the replica since it was last read.
+asio::awaitable<bool> ReplicaWatch::confirm_restart() {
+  if (!session_ || !channel_) {
+    co_return false;
+  }
+  std::string statement(mysql::dialect_for(version_).channels);
+  const auto deadline = Clock::now() + answer_limit;
+  const auto answer = co_await session_->query(std::move(statement), deadline);
+  if (!answer || answer->failure || answer->results.empty()) {
+    fell_silent();
+    co_return false;
+  }
+  const auto is_unchanged = [this](const ReplicationChannel& now) {
+    return now.name == channel_->name && now.source == channel_->source && can_restart_receiver(version_, now);
+  };
+  if (std::ranges::none_of(mysql::decode_channels(answer->results.front()), is_unchanged)) {
+    co_return false;
+  }
+  const bool may_act = co_await has_lease();
+  co_return may_act&& session_;
+}
+
 // All statements go in one round trip, so that the server finishes them even if this process stops.
 asio::awaitable<void> ReplicaWatch::restart_receiver() {
   const auto how = std::exchange(reconnect_wanted_, std::nullopt).value_or(Reconnect{});
   ReceiverRestart restart(version_, channel_ ? channel_->name : "", how);
-  const auto began = Clock::now();
+  auto began = Clock::now();
   // A STOP that was given up would still take effect, in the middle of the recovery.
   const bool awaits_attempt =
       version_.has_uninterruptible_connect() && channel_ && channel_->io_thread == ThreadState::other;
-  const auto deadline = began + (awaits_attempt ? longest_connection_attempt : restart_limit);
+  auto deadline = began + (awaits_attempt ? longest_connection_attempt : restart_limit);
   restarting_ = true;
-  const auto entry = context_->restarting.insert(key_);
+  auto end_restart = net::on_release([this, entry = context_->restarting.insert(key_)] {
+    restarting_ = false;
+    context_->restarting.erase(entry);
+  });
   // A host that freezes is silent after a second, whatever it was asked.
   session_->set_liveness_interval(
       std::chrono::ceil<std::chrono::milliseconds>(std::max<Clock::duration>(answer_limit / 2, 2 * connect_time_)));
@@ -281,10 +315,19 @@ asio::awaitable<void> ReplicaWatch::restart_receiver() {
       restart.take_timeouts(*timeouts);
     }
   }
+  const auto asked = Clock::now();
+  const bool may_act = co_await confirm_restart();
+  if (!may_act) {
+    session_.reset();
+    reconnected_.reset();
+    co_return;
+  }
+  const auto confirmation_time = Clock::now() - asked;
+  began += confirmation_time;
+  deadline += confirmation_time;
   auto statements = restart.statements();
   const auto answer = co_await session_->query(std::move(statements), deadline);
-  restarting_ = false;
-  context_->restarting.erase(entry);
+  end_restart.reset();
   is_receiver_stuck_ = !answer && Clock::now() >= deadline;
   if (!answer || answer->failure) {
     const auto restore = restart.restore();
@@ -307,6 +350,10 @@ asio::awaitable<void> ReplicaWatch::restart_receiver() {
 // Starts the receiver and restores the timeout; again at the next look until the server has done so.
 asio::awaitable<void> ReplicaWatch::finish_restart() {
   for (auto* const owed : std::array{&restore_owed_, &start_owed_}) {
+    if (owed == &start_owed_ && !owed->empty() && session_) {
+      const bool may_act = co_await has_lease();
+      start_owed_ = may_act ? start_owed_ : "";
+    }
     if (owed->empty() || !session_ ||
         (owed == &start_owed_ && context_->may_restart &&
          !context_->may_restart(master_, key_, RestartPurpose::reconnection))) {

@@ -67,6 +67,8 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   boost::asio::awaitable<void> look();
   boost::asio::awaitable<void> connect();
   boost::asio::awaitable<void> restart_receiver();
+  [[nodiscard]] boost::asio::awaitable<bool> has_lease() const;
+  [[nodiscard]] boost::asio::awaitable<bool> confirm_restart();
   boost::asio::awaitable<void> finish_restart();
   void take(const std::vector<ReplicationChannel>& channels, Clock::time_point asked);
   void look_now();

@@ -159,13 +159,18 @@ Result<void> Operation::check_canceled() const {
   return {};
 }
 
-Done Operation::check_lease() {
+boost::asio::awaitable<bool> Operation::has_lease() {
   if (!is_left && ports.may_act) {
     const bool allowed = co_await ports.may_act();
     is_left = is_left || !allowed;
   }
-  co_return is_left ? Result<void>(make_error(Errc::canceled, "this program may no longer change the cluster"))
-                    : Result<void>();
+  co_return !is_left;
+}
+
+Done Operation::check_lease() {
+  const bool is_valid = co_await has_lease();
+  co_return is_valid ? Result<void>()
+                     : Result<void>(make_error(Errc::canceled, "this program may no longer change the cluster"));
 }
 
 // A recovery has asked the same rules in its choice.
@@ -196,6 +201,7 @@ Done Operation::send(Server& server, mysql::ServerControl& control, mysql::Chang
   }
   has_changed_ = true;
   server.touched.add(change);
+  control.hold_lease([this] { return has_lease(); });
   if (std::holds_alternative<mysql::LockCommits>(change)) {
     const mysql::ReadAhead final_position{.log_position = true, .state = true};
     return apply_despite_lock_waits(server, *server.lock_session(), std::move(change), final_position, limit);
@@ -379,12 +385,13 @@ Done Operation::attempt(Server& server, mysql::Change change, std::optional<Cloc
 }
 
 Done Operation::fence(Server& server) {
-  const auto allowed = co_await check_lease();
   const auto turn = co_await server.take_turn();
+  const auto allowed = co_await check_lease();
   if (!allowed || !turn) {
     co_return allowed ? turn.error() : allowed.error();
   }
   has_changed_ = has_committed_ = true;
+  (*turn)->hold_lease([this] { return has_lease(); });
   auto connect = server.connect_options();
   const auto fenced = co_await recovery::fence(**turn, std::move(connect));
   co_return fenced ? Result<void>() : Result<void>(fenced.error());

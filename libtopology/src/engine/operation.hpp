@@ -119,6 +119,7 @@ class Operation {
   bool is_left = false;  // nothing more is changed or undone here: the journal says how to go on
 
  private:
+  [[nodiscard]] boost::asio::awaitable<bool> has_lease();
   enum class Repetition { first, again };
   [[nodiscard]] Done change(Server& server, mysql::Change change, Repetition repetition,
                             std::optional<Clock::time_point> deadline);

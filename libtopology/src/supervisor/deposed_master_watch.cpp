@@ -14,6 +14,7 @@
 #include "supervisor/crash_evidence.hpp"
 #include "supervisor/fence_evidence.hpp"
 #include "supervisor/job_list.hpp"
+#include "supervisor/lease.hpp"
 #include "supervisor/refusal_check.hpp"
 #include "supervisor/rejoin_options.hpp"
 #include "topology/operations/run.hpp"
@@ -206,7 +207,9 @@ asio::awaitable<bool> DeposedMasterWatch::close(ServerControl& control) {
   if (!may_change()) {
     co_return false;
   }
-  const bool leads = co_await context_->store.still_leads();
+  const auto lease = std::make_shared<Lease>(context_->store);
+  const bool leads = co_await lease->may_act();
+  control.hold_lease([lease] { return lease->may_act(); });
   const bool restored = co_await is_master_again(*state);
   if (!leads || !may_change()) {
     co_return false;

@@ -18,8 +18,12 @@ class Lease {
   boost::asio::awaitable<bool> may_act() {
     // No other node is elected so soon after a majority has agreed; a node that was frozen sees that more has passed.
     constexpr std::chrono::milliseconds lifetime{20};
-    const auto asked = Clock::now();
-    if (!is_lost_ && asked - confirmed_ > lifetime) {
+    // An answer that is older may have arrived while this process was suspended.
+    constexpr std::chrono::milliseconds election_timeout{500};
+    for (int attempt = 0;
+         attempt < 2 && !is_lost_ && Clock::now() - confirmed_ > (attempt == 0 ? lifetime : election_timeout);
+         ++attempt) {
+      const auto asked = Clock::now();
       const bool leads = co_await store_.still_leads();
       is_lost_ = is_lost_ || !leads;
       confirm(asked);

@@ -163,6 +163,7 @@ void Supervisor::Impl::prepare() {
 void Supervisor::Impl::start() {
   started_ = true;
   parts_.monitor.detector().restrict_restarts(std::bind_front(&Impl::may_restart_receiver, this));
+  parts_.monitor.detector().require_lease([this] { return check_lease(shared_from_this()); });
   parts_.monitor.lead({wake_, [this](const InstanceKey& master) { master_returned(master); }});
   active_->start();
   readiness_->start();
@@ -231,6 +232,13 @@ bool Supervisor::Impl::may_restart_receiver(const InstanceKey& master, const Ins
   const auto activity = purpose == RestartPurpose::test ? Activity::receiver_test : Activity::reconnection;
   const auto hold = hold_on(activity, replica, intent_at(master, view, policy_));
   return !hold || (tested_on_request_.contains(master) && !is_on_server(hold));
+}
+
+asio::awaitable<bool> Supervisor::Impl::check_lease(std::shared_ptr<Impl> self) {
+  const net::Tasks::Guest guest(self->parts_.tasks);
+  Lease lease(self->parts_.store);
+  const bool may_act = co_await lease.may_act();
+  co_return may_act && !self->stopped_;
 }
 
 void Supervisor::Impl::look() {
@@ -344,6 +352,7 @@ void Supervisor::Impl::stop_loops() {
   if (started_) {
     parts_.monitor.follow();
     parts_.monitor.detector().restrict_restarts(nullptr);
+    parts_.monitor.detector().require_lease(nullptr);
   }
   active_->stop();
 }

@@ -71,6 +71,7 @@ class Supervisor::Impl : public std::enable_shared_from_this<Impl> {
   [[nodiscard]] bool is_being_judged(const Finding& finding);
   [[nodiscard]] bool may_begin(const Finding& finding);
 
+  static boost::asio::awaitable<bool> check_lease(std::shared_ptr<Impl> self);
   [[nodiscard]] bool may_restart_receiver(const InstanceKey& master, const InstanceKey& replica,
                                           RestartPurpose purpose) const;
   // The master does not answer, and a hold keeps the detector from testing its replicas.

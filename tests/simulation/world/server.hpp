@@ -72,6 +72,7 @@ struct Session {
   std::deque<std::string> statements{};
   bool have_arrived = false;
   Time since{};  // when they were sent; after their arrival, when the first of them began
+  Time sent_at{};
   std::vector<Table> results{};
   unsigned error = 0;
   Time lock_timeout{std::chrono::hours(1)};

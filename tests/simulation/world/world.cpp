@@ -134,7 +134,7 @@ std::shared_ptr<Session> World::connect(Host client, Host server) {
 void World::send(Session& session, std::string_view statements) const {
   for (const auto each : split(statements, ';')) session.statements.emplace_back(each);
   session.have_arrived = false;
-  session.since = now;
+  session.since = session.sent_at = now;
   session.results.clear();
   session.error = 0;
 }

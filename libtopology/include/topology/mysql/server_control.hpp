@@ -6,6 +6,7 @@
 #include <chrono>
 #include <concepts>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -79,6 +80,12 @@ class ServerControl {
   [[nodiscard]] bool is_alive() const noexcept;
   // Ends calls before their deadline when the host has gone silent: see Session::set_liveness_interval().
   void set_liveness_interval(std::chrono::milliseconds interval) noexcept;
+  // For a caller that has just confirmed its right to change the server. A change may begin with queries, and the
+  // process may be suspended. So `renew` is awaited before any change that is sent more than 100 ms after the last
+  // confirmation. If it returns false, the change fails with Errc::canceled. Null ends these checks.
+  void hold_lease(std::function<boost::asio::awaitable<bool>()> renew);
+  // The same check, for changes that go through another session. May be called during any other call.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> check_lease();
   // The time of its quickest exchange with the server.
   [[nodiscard]] std::chrono::steady_clock::duration round_trip() const noexcept;
   // For the next call that only reads.

@@ -142,6 +142,11 @@ asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()>
   if (!recorded) {
     co_return false;
   }
+  const bool has_lease = co_await context_.may_act();
+  if (!has_lease) {
+    co_return false;
+  }
+  (*control)->hold_lease([&context = context_] { return context.may_act(); });
   const auto stall_deadline = steady_clock::now() + options_.statement_timeout;
   const auto permitted = co_await check_privilege(**control, stall_deadline);
   if (!permitted) {

@@ -38,6 +38,10 @@ class Fencing {
     steady_clock::duration timeout =
         options_.statement_timeout + network_time(Exchange::receiver, control_.round_trip());
     for (bool is_repeated = false;; is_repeated = true) {
+      const auto allowed = co_await control_.check_lease();  // no session may be ended before read_only is sent
+      if (!allowed) {
+        co_return allowed;
+      }
       const auto begun = steady_clock::now();
       read_only_.reset();
       were_ended_in_time_ = false;
@@ -76,6 +80,11 @@ class Fencing {
 
   // Without the privilege to end sessions, read_only is still better than nothing.
   asio::awaitable<void> end_sessions() {
+    const auto allowed = co_await control_.check_lease();
+    if (!allowed) {
+      report.trouble = allowed.error().message();
+      co_return;
+    }
     auto& session = has_helper() ? *helper_ : control_;
     const auto end = deadline();
     const auto ended = co_await session.end_client_sessions(end);
@@ -107,13 +116,14 @@ class Fencing {
       end = deadline();
       busy = co_await helper_->busy_surviving_sessions(end);
     }
-    were_ended_in_time_ = !read_only_ && steady_clock::now() < pending_until;
+    const auto allowed = co_await control_.check_lease();
+    were_ended_in_time_ = allowed && !read_only_ && steady_clock::now() < pending_until;
     if (is_semi_sync_source && were_ended_in_time_ && busy && busy->empty()) {
       co_await suspend_semi_sync();
     }
   }
 
-  // Until the statement has ended.
+  // Until the statement has ended. That may have failed, so semi-sync is restored even without a lease.
   asio::awaitable<void> suspend_semi_sync() {
     mysql::SemiSyncSource role;
     auto end = deadline();
