@@ -86,6 +86,9 @@ void MasterWatch::follow_replicas() {
     replicas_.back()->start();
     if (suspicion_) {
       replicas_.back()->begin_suspicion(suspicion_->began);
+      if (suspicion_->was_dead) {
+        replicas_.back()->note_missed_verdict();
+      }
     }
   }
   const auto server_id = master_.server_id == 0 && last_seen_ ? last_seen_->server_id : master_.server_id;

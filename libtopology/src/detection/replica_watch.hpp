@@ -46,8 +46,9 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   void reconnect_if_waiting();
   // A recovery has begun: its threads are no longer touched.
   void leave_alone() noexcept;
-  // It was silent then, or abstained, so its connection to the master is untested.
+  // It was silent or unknown then, or abstained, so its connection to the master is untested.
   [[nodiscard]] bool has_missed_verdict() const noexcept { return has_missed_verdict_; }
+  void note_missed_verdict() noexcept { has_missed_verdict_ = true; }
   // It was told to, and its attempt may still succeed.
   [[nodiscard]] bool is_reconnecting() const noexcept;
   // For how long it has been connecting anew; nothing when it was not told to.
