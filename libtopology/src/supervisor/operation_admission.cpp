@@ -3,6 +3,7 @@
 #include "core/pause.hpp"
 #include "engine/operation.hpp"
 #include "supervisor/planned_operations.hpp"
+#include "supervisor/record_keeper.hpp"
 
 namespace topology::supervisor {
 
@@ -95,6 +96,7 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
   const auto& request = job->request;
   // A client that sends its request and closes the connection at once is served if that needs no wait.
   bool has_waited = steady_clock::now() > job->asked_at + 500ms;
+  bool has_awaited_takeover = false;
   for (const auto deadline = steady_clock::now() + 30s; job->row.changes_servers(); has_waited = true) {
     if (!is_loaded_) {
       co_await resume_interrupted();
@@ -123,7 +125,17 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
                         "{} of {} has not ended; try again later", (*other)->request.operation,
                         (*other)->request.instance);
     }
+    has_awaited_takeover = has_awaited_takeover || (*other != nullptr && (*other)->is_takeover());
     co_await pause_for(5ms);
+  }
+  // An undo makes the old master writable within the same write term.
+  if (has_awaited_takeover && makes_writable(job->row)) {
+    if (const auto term = tools_.parts.keeper->find(request.instance); term && term->writer != request.instance) {
+      co_return refusal(
+          Refusal::busy,
+          "{} is the master after the takeover that this command waited for; check the cluster with status",
+          term->writer);
+    }
   }
   for (const auto& other : jobs_) {
     if (other->hook && other->locks.conflicts_with(job->locks)) {
