@@ -54,12 +54,14 @@ Changes take_restart(Server& replica) {
   return restart;
 }
 
-// A lost candidate that is the writer has acknowledged nothing only if the listed processes have nothing of it.
+// A lost candidate that is the writer has acknowledged nothing only if the listed processes have nothing of it. The
+// undo takes away only the replicas that the takeover has given it; any other could acknowledge later.
 bool can_replicas_testify(Operation& operation, const Server& candidate) {
   const auto term = term_of(operation, candidate);
   const auto is_intact = [&](const ReplicaProcess& listed) {
     const auto& replica = operation.server(listed.key);
-    return replica.is_read() && is_same_start(listed.started, replica.state.started);
+    return replica.is_read() && is_same_start(listed.started, replica.state.started) &&
+           !replica.journaled.pending.empty();
   };
   return !term || term->writer != candidate.key() ||
          (term->holders.wait_count > 0 && std::ranges::all_of(term->holders.replicas, is_intact));
