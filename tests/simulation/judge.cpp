@@ -143,6 +143,7 @@ void Judge::note_old_sessions() {
 }
 
 std::string Judge::stored(const std::vector<topology::supervisor::Command>& commands) {
+  note_unread_ackers();  // a new leader may have read a replica within one step
   std::string text;
   for (const auto& command : commands) {
     check_holds(command);

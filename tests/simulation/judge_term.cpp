@@ -35,7 +35,7 @@ void Judge::note_retired_at_opening() {
     const auto& server = world_.servers[host];
     const auto is_own = [host](const auto& dump) { return dump.replica == host; };
     if (!is_readable(host) && server.process && server.channel && server.channel->source == writer_ &&
-        server.channel->receiver && std::ranges::none_of(writer->dumps, is_own)) {
+        std::ranges::none_of(writer->dumps, is_own)) {
       listed_by_[writer_].ever.emplace(host, server.process->started);
     }
   }
