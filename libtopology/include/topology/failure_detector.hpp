@@ -129,8 +129,8 @@ class FailureDetector {
   // Asked before a receiver is restarted, and again until it agrees. Meanwhile the replica's connection proves nothing,
   // once another replica has confirmed the failure. Must not block or throw. Null allows all restarts.
   void restrict_restarts(MayRestartReceiver may_restart);
-  // Awaited just before the statements of each restart, which false prevents. For a leader, which may have been deposed
-  // without knowing it. Must not throw. Null asks nobody.
+  // Awaited before each restart of a receiver; a result of false cancels the restart. Must not throw. Null removes the
+  // check. From the first call on, ReplicaReconnect::never also cancels the restarts that were already requested.
   void require_lease(CheckRestartLease check_lease);
   // Whether the statements that restart this replica's receiver are running.
   [[nodiscard]] bool is_restarting(const InstanceKey& replica) const;

@@ -25,6 +25,7 @@ struct DetectionContext {
   Turnstile replica_checks{executor, 2};
   MayRestartReceiver may_restart{};         // may be empty
   CheckRestartLease check_lease{};          // likewise
+  bool has_required_lease = false;          // at any time, so this node may be a former leader
   std::multiset<InstanceKey> restarting{};  // replicas
   net::Tasks tasks{executor, {.on_failure = events.on_error}};
 };

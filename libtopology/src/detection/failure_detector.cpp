@@ -63,7 +63,10 @@ class FailureDetector::Impl {
 
   [[nodiscard]] bool is_restarting(const InstanceKey& replica) const { return context_->restarting.contains(replica); }
   void restrict_restarts(MayRestartReceiver may_restart) { context_->may_restart = std::move(may_restart); }
-  void require_lease(CheckRestartLease check_lease) { context_->check_lease = std::move(check_lease); }
+  void require_lease(CheckRestartLease check_lease) {
+    context_->check_lease = std::move(check_lease);
+    context_->has_required_lease = true;
+  }
 
   void stop() {
     stopped_ = true;

@@ -267,7 +267,9 @@ asio::awaitable<bool> ReplicaWatch::has_lease() const {
   if (const auto check = context_->check_lease) {
     is_valid = co_await check();
   }
-  co_return is_valid && context_->policy.replica_reconnect == ReplicaReconnect::when_in_doubt;
+  const bool is_follower =
+      context_->has_required_lease && context_->policy.replica_reconnect == ReplicaReconnect::never;
+  co_return is_valid && !is_follower;
 }
 
 // An operator or an earlier leader may have stopped or moved the replica since it was last read.
@@ -289,7 +291,7 @@ asio::awaitable<bool> ReplicaWatch::confirm_restart() {
     co_return false;
   }
   const bool may_act = co_await has_lease();
-  co_return may_act&& session_;
+  co_return may_act && !is_held() && session_ != nullptr;  // a recovery may have begun meanwhile
 }
 
 // All statements go in one round trip, so that the server finishes them even if this process stops.
