@@ -52,6 +52,22 @@ std::vector<InstanceKey> refused_replicas(const ClusterState& state) {
 
 }  // namespace
 
+// A large transaction, or a replica that catches up, keeps the master waiting for a good reason, unless enough other
+// replicas are ahead. What a replica fetches again after a release is no progress.
+bool StalledMaster::note_progress(std::span<const Node* const> replicas, std::uint32_t wait_count) {
+  const auto position_of = [](const Node* each) { return each->instance()->primary_channel()->read_coordinates; };
+  bool is_receiving = false;
+  for (const auto* replica : replicas) {
+    const auto position = position_of(replica);
+    auto& farthest = received_[replica->key()];
+    const auto ahead =
+        std::ranges::count_if(replicas, [&](const Node* other) { return position < position_of(other); });
+    is_receiving = is_receiving || (farthest < position && ahead < wait_count);
+    farthest = farthest.empty() ? position : std::max(farthest, position);  // empty coordinates are unordered
+  }
+  return is_receiving;
+}
+
 void StalledMaster::follow(const ClusterState& state, Clock::time_point now) {
   const auto& intent = state.intent;
   const auto& master = *state.view.find(intent.master);
@@ -64,14 +80,9 @@ void StalledMaster::follow(const ClusterState& state, Clock::time_point now) {
   std::erase_if(ready, [&](const Node* each) {
     return state.is_silent(*each) || (needs_connection && !each->instance()->primary_channel()->is_replicating());
   });
-  // A large transaction, or a replica that catches up, keeps the master waiting for a good reason.
-  for (const auto* replica : ready) {
-    if (const auto& received = replica->instance()->primary_channel()->read_coordinates; received_ < received) {
-      received_ = received;
-      idle_since_ = now;
-    }
-  }
-  const bool is_short = ready.size() < std::max(1U, master.instance()->semi_sync.master_wait_for_replica_count);
+  const auto needed = std::max(1U, master.instance()->semi_sync.master_wait_for_replica_count);
+  idle_since_ = note_progress(ready, needed) ? now : idle_since_;
+  const bool is_short = ready.size() < needed;
   idle_since_ = is_short && !state.readings.is_in_flux ? now : idle_since_;
   const auto idle_for = now - idle_since_ - state.policy.analysis.view.poll_interval;
 

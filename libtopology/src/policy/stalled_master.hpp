@@ -26,7 +26,9 @@ class StalledMaster {
   [[nodiscard]] bool may_make_room() const noexcept { return may_make_room_; }
 
  private:
-  BinlogCoordinates received_;  // the farthest of any ready replica
+  [[nodiscard]] bool note_progress(std::span<const Node* const> replicas, std::uint32_t wait_count);
+
+  std::map<InstanceKey, BinlogCoordinates> received_;  // the farthest that each ready replica has been
   Clock::time_point idle_since_;
   Clock::time_point next_release_;
   Clock::time_point next_retry_;  // of a refused replica
