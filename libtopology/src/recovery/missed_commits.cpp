@@ -29,10 +29,12 @@ std::string compare_with_replicas(const Contender& server, const LostMaster& las
     const auto received = history->part_of(holder->state.received, *holder);
     auto missed = has.contains(received) ? "" : brief(received.subtracted(has));
     const auto* const other = direct_channel(*holder, last);
-    if (missed.empty() && own != nullptr && other != nullptr &&
-        (received.empty() || has_uncounted_relay_log(holder->state, last)) &&
-        (applies ? own->read_coordinates : own->exec_coordinates) < other->read_coordinates) {
-      missed = "up to " + other->read_coordinates.to_string();
+    if (missed.empty() && own != nullptr && other != nullptr) {
+      // A replica that has not connected yet has empty coordinates, which are unordered.
+      const auto order = (applies ? own->read_coordinates : own->exec_coordinates) <=> other->read_coordinates;
+      const bool lacks =
+          has_uncounted_relay_log(holder->state, last) ? !std::is_gteq(order) : received.empty() && std::is_lt(order);
+      missed = lacks ? "up to " + other->read_coordinates.to_string() : "";
     }
     if (!missed.empty()) {
       return holder->state.key == server.state.key

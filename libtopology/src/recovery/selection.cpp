@@ -72,10 +72,16 @@ struct Discarded {
 
 Discarded find_discarded(const Selection& selection, const Candidates& candidates, const LostMaster& lost) {
   const auto& successor = *selection.successor;
-  const auto& reached = selection.source == nullptr ? successor.received_log
-                                                    : std::max(successor.received_log, selection.source->received_log);
+  // Empty coordinates are unordered. A replica that follows by GTID has them until it connects.
+  auto own = successor.received_log;
+  if (selection.source != nullptr && (own.empty() || own < selection.source->received_log)) {
+    own = selection.source->received_log;
+  }
   Discarded most;
   for (const auto& holder : candidates.all) {
+    const auto& state = holder.contender->state;
+    const auto& reached =
+        own.empty() && has_uncounted_relay_log(state, lost) ? source_channel(state, lost)->exec_coordinates : own;
     const bool has_longer_log = holder.has_uncounted && reached < holder.received_log;
     const auto count =
         std::max<std::uint64_t>(count_missing(holder.received, selection.result), has_longer_log ? 1 : 0);

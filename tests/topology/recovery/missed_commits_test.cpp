@@ -72,6 +72,24 @@ TEST_CASE("Replicas without GTIDs are compared by position") {
   CHECK_THAT(missed(cluster), Contains("db4:3306") && Contains("up to binlog.000001:1000"));
 }
 
+TEST_CASE("A replica that has not connected yet lacks a relay log that only its position describes") {
+  Replicas cluster(Flavour::mariadb);
+  cluster.master_had("0-1-7").add(2, "0-1-7", [](Contender& replica) {
+    auto& channel = replica.state.channels.front();
+    channel.read_coordinates = channel.exec_coordinates = {"", 4};
+  });
+  cluster.add(3, "0-1-7", [](Contender& replica) {
+    auto& channel = replica.state.channels.front();
+    channel.mariadb_using_gtid = "No";
+    channel.sql_thread = ThreadState::stopped;
+    channel.last_sql_errno = 1062;
+    channel.exec_coordinates = {"binlog.000001", 900};
+    channel.read_coordinates = {"binlog.000001", 1000};
+  });
+  CHECK_THAT(missed(cluster), Contains("up to binlog.000001:1000"));
+  CHECK_THAT(cluster.choose().refusal, Contains("lacks what db3:3306 received after binlog.000001:900"));
+}
+
 TEST_CASE("Under wait, a replica needs the proof of a failover") {
   auto cluster = waiting_cluster();
   REQUIRE(missed(cluster).empty());
