@@ -21,6 +21,7 @@ class WriteTerms {
   // meanwhile, a repair starts it. Both are stored in the background.
   virtual void begin_interruption(const ReplicaProcess& replica) = 0;
   virtual void end_interruption(const InstanceKey& replica) = 0;
+  [[nodiscard]] virtual bool is_interrupted(const InstanceKey& replica) const = 0;
   // Those of the server's present replicas that could acknowledge its commits, once they have the role.
   [[nodiscard]] virtual std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const = 0;
   // An old master of a cluster with a term, until it has rejoined or an operator has made it writable.

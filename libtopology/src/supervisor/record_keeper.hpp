@@ -42,6 +42,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
   void begin_interruption(const ReplicaProcess& replica) override;
   void end_interruption(const InstanceKey& replica) override;
+  [[nodiscard]] bool is_interrupted(const InstanceKey& replica) const override;
   [[nodiscard]] std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const override;
   [[nodiscard]] bool is_deposed(const InstanceKey& server) const override;
   [[nodiscard]] bool may_enlist(const InstanceKey& replica) const override;
@@ -54,7 +55,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] const ClusterRecords::value_type* record_with_writer(const InstanceKey& member) const;
   // Also null unless it has Durability::wait.
   [[nodiscard]] const ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
-  [[nodiscard]] bool is_interrupted(const InstanceKey& replica) const;
+
   [[nodiscard]] Done store_writer(ClusterId cluster, recovery::TermEvent event);
   void note_move(const ServerState& replica) const;
   void add_own_replicas(recovery::term::Open& open) const;

@@ -26,6 +26,17 @@ ServerState with_relay_logs_applied(ServerState replica) {
   return replica;
 }
 
+// An interrupted repair may leave a MariaDB replica at file and position, with a gtid_slave_pos that is up to date.
+// That of a restored copy need not be, so the replica's own binary log must confirm it.
+bool was_left_at_position(const operations::Operation& operation, const ServerState& replica) {
+  const auto& terms = operation.options.write_terms;
+  const auto& channel = replica.channels.front();
+  const TransactionSet logged(replica.binlog_state.united({}));
+  return replica.version.is_mariadb() && terms && terms->is_interrupted(replica.key) &&
+         !is_started(channel.io_thread) && channel.read_coordinates == channel.exec_coordinates && !logged.empty() &&
+         logged.contains(replica.executed) && replica.executed.contains(logged);
+}
+
 // The replica's only channel, if it may be pointed at the master.
 Result<ReplicationChannel> movable_channel(operations::Operation& operation, const ServerState& replica,
                                            const ServerState& master) {
@@ -36,11 +47,7 @@ Result<ReplicationChannel> movable_channel(operations::Operation& operation, con
     return refusal("has " + count_of(replica.channels.size(), "source"));
   }
   const auto& channel = replica.channels.front();
-  // An interrupted repair may have left a MariaDB replica at file and position. A failover moves that by GTID too,
-  // since gtid_slave_pos is kept up to date. Only its relay log is not counted.
-  const bool has_gtid_position = replica.version.is_mariadb() && !replica.executed.empty() &&
-                                 !is_started(channel.io_thread) && channel.read_coordinates == channel.exec_coordinates;
-  if (!channel.uses_gtid() && !has_gtid_position) {
+  if (!channel.uses_gtid() && !was_left_at_position(operation, replica)) {
     return refusal("does not replicate by GTID");
   }
   if (channel.source.is_detached() || channel.sql_thread != ThreadState::running) {

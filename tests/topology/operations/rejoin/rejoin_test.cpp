@@ -335,6 +335,19 @@ TEST_CASE("a lost replica follows the new master, unless its relay logs have wha
     REQUIRE(repoint());
     CHECK(support::wait_until([&] { return rows_of(cluster.sibling()) == rows_of(cluster.new_master()); }, 20s));
   }
+#ifndef TEST_WITH_MYSQL
+  SECTION("an operator has set it up by file and position, and its gtid_slave_pos is outdated") {
+    const auto applied = lost.state().executed.to_string();
+    cluster.sibling().execute("STOP SLAVE");
+    cluster.sibling().execute("CHANGE MASTER TO MASTER_USE_GTID = no");
+    cluster.sibling().execute("RESET MASTER");
+    cluster.sibling().execute("SET GLOBAL gtid_slave_pos = '" + applied.substr(0, applied.rfind('-')) + "-1'");
+    cluster.sibling().execute("START SLAVE SQL_THREAD");
+    const auto moved = repoint();
+    REQUIRE_FALSE(moved);
+    CHECK_THAT(moved.error().message(), Catch::Contains("does not replicate by GTID"));
+  }
+#endif
   SECTION("the new master rejects its account") {
     cluster.old_master().kill();
     cluster.new_master().execute("ALTER USER '" + sandbox::replication_account().name + "' IDENTIFIED BY 'another'");
