@@ -54,8 +54,10 @@ bool is_listed(const Operation& operation, const Server& replica) {
   return term && term->find(replica.key()) != nullptr;
 }
 
-bool clears_relay_log(const mysql::Change& change) {
-  return std::holds_alternative<mysql::SourceChange>(change) || std::holds_alternative<mysql::ForgetSource>(change);
+// Unlike discarded_relay_log(), also if it is applied: the replica then no longer shows what it has received.
+bool clears_relay_log(const mysql::Change& change, const ServerState& replica) {
+  return std::holds_alternative<mysql::SourceChange>(change) || std::holds_alternative<mysql::ForgetSource>(change) ||
+         discarded_relay_log(change, replica) != nullptr;
 }
 
 // Only the lack of acknowledgements keeps such a server from committing. Reads it, if it is an old master.
@@ -197,7 +199,7 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
     }
   }
   // What the relay log held has been noted in the background. A recovery has stored it with its journal or its term.
-  if (operation.row != nullptr && clears_relay_log(change) && is_listed(operation, server)) {
+  if (operation.row != nullptr && clears_relay_log(change, server.state) && is_listed(operation, server)) {
     events.emplace_back(&server, recovery::term::RaiseBaseline());
   }
   auto done = check_release(operation, server, change);
