@@ -1,6 +1,7 @@
 // What only a supervisor knows about a request: maintenance, the fence list and the rules for promotion.
 #include "engine/operation.hpp"
 #include "policy/own_settings.hpp"
+#include "policy/recovery_history.hpp"
 #include "supervisor/final_verdict.hpp"
 #include "supervisor/planned_operations.hpp"
 #include "supervisor/rejoin_options.hpp"
@@ -112,15 +113,33 @@ asio::awaitable<Result<void>> prepare_rebuild(OperationStore& store, const Fleet
   co_return done;
 }
 
-asio::awaitable<std::optional<BinlogCoordinates>> find_promotion(OperationStore& store, InstanceKey server) {
-  const auto question = [server](StoreView& view) { return view.recoveries({.successor = server}); };
-  const auto promotions = co_await store.ask(question);
-  for (std::size_t at = 0; promotions && at < promotions->size(); ++at) {
-    if (const auto start = parse_binlog_coordinates((*promotions)[at].successor_coordinates)) {
-      co_return *start;
+// MariaDB only. Empty for a reopening or a switchover.
+TransactionSet received_by_successor(std::span<const recovery::JournalEntry> journal, const InstanceKey& successor) {
+  std::string received;
+  for (const auto& entry : journal) {
+    for (const auto& [name, value] : entry.facts) {
+      if (entry.step == recovery::Step::promote && entry.instance == successor && name == "received") {
+        received = value;
+      }
     }
   }
-  co_return std::nullopt;
+  const auto parsed = TransactionSet::parse(Flavour::mariadb, received);
+  return parsed ? *parsed : TransactionSet();
+}
+
+// A recovery that another node has finished lacks the coordinates, but its journal has the transactions.
+asio::awaitable<void> recall_promotion(OperationStore& store, InstanceKey server, operations::Options& options) {
+  const auto question = [server](StoreView& view) { return view.recoveries({.successor = server}); };
+  const auto promotions = co_await store.ask(question);
+  for (std::size_t at = 0; promotions && at < promotions->size() && options.promoted_with.empty(); ++at) {
+    if (const auto start = parse_binlog_coordinates((*promotions)[at].successor_coordinates)) {
+      options.promoted_at = *start;
+      co_return;
+    }
+    const auto read_steps = [uid = (*promotions)[at].uid](StoreView& view) { return view.steps(uid); };
+    const auto steps = co_await store.ask(read_steps);
+    options.promoted_with = steps ? received_by_successor(journal_of(*steps), server) : TransactionSet();
+  }
 }
 
 }  // namespace
@@ -182,7 +201,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   if (request.accept_data_loss) {
     co_return refusal("a server cannot rejoin with transactions that its master lacks; nothing was done");
   }
-  options.promoted_at = co_await find_promotion(tools_.parts.store, request.instance);
+  co_await recall_promotion(tools_.parts.store, request.instance, options);
   auto rejoin = rejoin_request(*view.topology, *found);
   request.destination = rejoin.new_master;
   request.siblings = std::move(rejoin.siblings);

@@ -79,6 +79,8 @@ struct Options : recovery::RejoinOptions {
   std::optional<RewindProgress> rewind{};  // what that one last gave to Ports::record_rewind
   Decompress decompress{};                 // without it, compressed transactions are not rewound
   bool is_new_server = false;              // neither a replica nor an old master, so it must be empty
+  // For rejoin, instead of `promoted_at`: the transactions that a MariaDB old master had at that time.
+  TransactionSet promoted_with{};
 };
 
 // Shared between an operation and whoever started it, on one executor.

@@ -23,7 +23,8 @@ boost::asio::awaitable<bool> is_idle_master(const Operation& operation, Server& 
   const bool names_itself = std::ranges::count(gtids_of(position), server.state.server_id, &MariadbGtid::server_id) > 0;
   const auto& promoted_at = operation.options.promoted_at;
   if (!names_itself || !promoted_at) {
-    co_return !names_itself;
+    co_return !names_itself ||
+        recovery::mariadb_position(operation.options.promoted_with).contains(server.state.binlog_state);
   }
   const auto question =
       format("SELECT BINLOG_GTID_POS({}, {})", mysql::quoted(promoted_at->file), promoted_at->position);
