@@ -71,18 +71,32 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   }
 }
 
-// A server whose probe has failed or is overdue is not waited for; consider() has it probed again.
+TermReviews::Task TermReviews::probe(std::shared_ptr<TermReviews> self, InstanceKey server) {
+  [[maybe_unused]] const auto seen = co_await self->parts_.discovery.inspect(std::move(server));
+}
+
+// A server is waited for only until its probe has failed or is overdue; consider() has it probed again.
+
 TermReviews::Task TermReviews::read_replica(InstanceKey replica, std::vector<ServerState>& readings) {
   auto seen = parts_.discovery.observation(replica);
   const auto is_listed = [&] {
     const auto term = keeper_->find(replica);
     return term && term->find(replica) != nullptr;
   };
-  if (seen && !parts_.is_silent(replica, policy_) &&
-      (has_answered(seen) || (seen->check.last_checked == SystemTime() && is_listed()))) {
-    seen = co_await parts_.discovery.inspect(replica);
+  if (!seen || parts_.is_silent(replica, policy_) ||
+      !(has_answered(seen) || (seen->check.last_checked == SystemTime() && is_listed()))) {
+    co_return;
   }
-  if (has_answered(seen)) {
+  const auto ended = std::make_shared<boost::asio::steady_timer>(parts_.tasks.executor());
+  auto running = net::on_release([ended] { ended->cancel(); });
+  const std::weak_ptr<const void> is_running = running;
+  parts_.tasks.spawn("probe for a review", probe(shared_from_this(), replica), std::move(running));
+  while (!is_running.expired() && !parts_.is_silent(replica, policy_)) {
+    ended->expires_after(100ms);
+    co_await wait_on(*ended);
+  }
+  seen = parts_.discovery.observation(replica);
+  if (is_running.expired() && has_answered(seen)) {
     readings.push_back(recovery::observed_state(*seen->instance));
   }
 }
@@ -126,12 +140,21 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
                                       std::set<InstanceKey> replicas) {
   const auto begun = operations::Clock::now();
   const auto begun_at = std::chrono::system_clock::now();
-  const auto end_review = net::on_release([&] { self->not_before_[cluster] = begun + 900ms; });
+  auto interval = 900ms;
+  const auto end_review = net::on_release([&] { self->not_before_[cluster] = begun + interval; });
   auto& records = self->keeper_->records();
   const bool was_recovering = self->active_->is_busy(cluster);
   const auto term = records[cluster].term();
   auto readings = co_await self->take_readings(term.writer, replicas);
-  if (!readings || self->may_change_writer(cluster) || records[cluster].term() != term) {
+  if (!readings || self->may_change_writer(cluster)) {
+    co_return;
+  }
+  // The next round repeats a review that a change has overtaken.
+  if (records[cluster].term() != term || readings->writer->semi_sync.master_clients < readings->clients) {
+    interval = 0ms;
+    self->on_reviewed_();
+  }
+  if (records[cluster].term() != term) {
     co_return;
   }
   const auto view = self->parts_.view();
