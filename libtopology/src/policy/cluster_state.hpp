@@ -46,7 +46,7 @@ struct Readings {
   bool is_in_flux = false;      // a recovery or an operation is running
   AbsentMembers absent{};
   std::optional<Release> release{};
-  std::vector<InstanceKey> silent_replicas{};  // whose probes are overdue; only while the master's commits wait
+  std::vector<InstanceKey> silent_replicas{};  // whose probes are overdue; under a write term, or while commits wait
 };
 
 // Refers to the arguments of assess(), so it must not be kept across a suspension.

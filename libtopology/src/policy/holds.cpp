@@ -21,7 +21,7 @@ constexpr auto hold_table = [] {
       {fence,            true,  false, none,    none,       none,   "Make an old master read-only"},
       {recovery,         true,  true,  server,  server,     none,   "Replace a failed server, or make a master writable"},
       {receiver_test,    true,  true,  none,    server,     none,   "Restart a receiver to test a silent master"},
-      {reconnection,     false, false, none,    server,     none,   "Restart a receiver that waits to retry, when its master is back"},
+      {reconnection,     false, false, none,    server,     none,   "Restart a receiver that waits to retry, when its master is back or commits without it"},
       {quarantine,       true,  false, none,    server,     none,   "Detach an old co-master that has diverged, or end its semi-sync source role; under `wait`, stop the semi-sync receivers of an unfenced old master"},
       {essential_repair, false, false, none,    none,       none,   "Under `wait`, restore a semi-sync replica's role, or let a master write alone"},
       {completion,       true,  true,  server,  server,     server, "Complete what an interrupted recovery or operation has left"},

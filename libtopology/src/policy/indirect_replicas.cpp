@@ -20,12 +20,13 @@ bool waits_for_replicas(const Node& master, const ClusterState& state) {
          unacknowledged_commits(*ping, state.view.now, state.policy.detection.ping_interval);
 }
 
-// With the replicas of an intermediate master that a failover has lost.
+// With the replicas of an intermediate master that a failover has lost, and of an old master that went silent during
+// its switchover.
 std::vector<NodeIndex> members_and_orphans(const ClusterState& state) {
   auto members = state.cluster.members;
   for (const auto& key : state.record.members) {
     const auto* const node = state.view.find(key);
-    if (node != nullptr && state.view.note_on(key).lost &&
+    if (node != nullptr && (state.view.note_on(key).lost || state.view.note_on(key).deposed) &&
         state.view.topology->cluster_of(*node).id != state.cluster.id) {
       std::ranges::copy(node->replicas, std::back_inserter(members));
     }

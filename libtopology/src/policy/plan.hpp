@@ -29,7 +29,9 @@ struct Repair {
 
   [[nodiscard]] bool is_planned() const noexcept { return is_automatic && (changes || operation); }
   // Readiness lists the point. Health knows the other findings from the members and the analysis.
-  [[nodiscard]] bool is_readiness_point() const noexcept { return !operation && activity != Activity::release; }
+  [[nodiscard]] bool is_readiness_point() const noexcept {
+    return !operation && activity != Activity::release && activity != Activity::reconnection;
+  }
   [[nodiscard]] operations::Request request() const;
 };
 

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "core/error_numbers.hpp"
 #include "core/format.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/ackers.hpp"
@@ -35,8 +36,9 @@ class RoleRules {
     const auto chosen = choose();
     const auto is_chosen = [&](const Node* each) { return std::ranges::count(chosen, each->key()) > 0; };
     const bool are_ready =
-        chosen.size() >= record_.wait_count.wanted &&
-        std::ranges::all_of(replicas_, [&](const Node* each) { return !is_chosen(each) || has_role(*each); });
+        chosen.size() >= record_.wait_count.wanted && std::ranges::all_of(replicas_, [&](const Node* each) {
+          return !is_chosen(each) || (has_role(*each) && !state_.is_silent(*each));
+        });
     for (const auto* replica : replicas_) {
       if (is_chosen(replica) && !has_role(*replica)) {
         enable_role(*replica);
@@ -49,6 +51,11 @@ class RoleRules {
     }
     if (ping && chosen.size() < record_.wait_count.actual) {
       write_alone(*ping);
+    }
+    if (record_.wait_count.is_lowered() && chosen.size() < record_.wait_count.wanted) {
+      for (const auto index : master_.replicas) {
+        reconnect(view_.topology->node(index));
+      }
     }
     return std::move(repairs_);
   }
@@ -162,6 +169,31 @@ class RoleRules {
     repair.is_automatic = state_.is_in_service(replica);
     repair.changes = [stalls](const ServerState& state) {
       return stalls(state) ? mysql::Changes{mysql::SemiSyncSource()} : mysql::Changes();
+    };
+  }
+
+  // After a failed attempt to connect, a receiver sleeps, by default for a minute. Commits lack its copy meanwhile.
+  void reconnect(const Node& replica) {
+    const auto sleeps = [](const ReplicationChannel& channel) {
+      return channel.io_thread == ThreadState::other && channel.sql_thread == ThreadState::running &&
+             channel.last_io_errno != 0 && !proves_alive(channel.last_io_errno);
+    };
+    const auto& seen = *replica.instance()->primary_channel();
+    if (!replica.observation->check.last_check_valid || !sleeps(seen) || record_.excludes(replica.key()) ||
+        replica.matches(policy_.analysis.ignore)) {
+      return;
+    }
+    auto& repair = add(Kind::not_receiving, replica, "it is needed as a semi-sync replica, and waits to reconnect",
+                       "restart-replica");
+    repair.activity = Activity::reconnection;
+    repair.delay = std::chrono::seconds(2);
+    repair.backoff.first = std::chrono::seconds(10);
+    repair.changes = [seen, sleeps](const ServerState& state) {
+      constexpr auto receiver = mysql::ReplicationThreads::receiver;
+      const auto* const channel = state.channel(seen.name);
+      return channel != nullptr && channel->source == seen.source && sleeps(*channel)
+                 ? mysql::Changes{mysql::StopThreads{seen.name, receiver}, mysql::StartThreads{seen.name, receiver}}
+                 : mysql::Changes();
     };
   }
 

@@ -20,22 +20,22 @@ ClusterState Controller::state_of(const Cluster& cluster, const FleetView& view,
   const auto& head = head_of(cluster, *view.topology);
   const auto& master = head.key();
   const auto stalled = stalled_.find(master);
+  const bool has_term = view.record_of(cluster.id).has_term();
   std::vector<InstanceKey> silent;
   for (const auto index : head.replicas) {
     if (const auto& replica = view.topology->node(index).key();
-        stalled != stalled_.end() && tools_.parts.is_silent(replica, tools_.policy)) {
+        (has_term || stalled != stalled_.end()) && tools_.parts.is_silent(replica, tools_.policy)) {
       silent.push_back(replica);
     }
   }
-  return assess(
-      cluster, view, tools_.policy,
-      {.ping = view.record_of(cluster.id).has_term() ? tools_.parts.monitor.detector().last_seen(master) : std::nullopt,
-       .are_events_read = inspection_->events_of(master) != nullptr,
-       .may_be_deposed = active_->may_be_deposed(master),
-       .is_in_flux = active_->is_in_flux(cluster.id),
-       .absent = std::move(absent),
-       .release = stalled == stalled_.end() ? std::nullopt : stalled->second.due_release(),
-       .silent_replicas = std::move(silent)});
+  return assess(cluster, view, tools_.policy,
+                {.ping = has_term ? tools_.parts.monitor.detector().last_seen(master) : std::nullopt,
+                 .are_events_read = inspection_->events_of(master) != nullptr,
+                 .may_be_deposed = active_->may_be_deposed(master),
+                 .is_in_flux = active_->is_in_flux(cluster.id),
+                 .absent = std::move(absent),
+                 .release = stalled == stalled_.end() ? std::nullopt : stalled->second.due_release(),
+                 .silent_replicas = std::move(silent)});
 }
 
 // By the cluster of their successor. During a recovery, that may be a part that has split off.

@@ -13,12 +13,17 @@ namespace topology::supervisor {
 
 namespace {
 
-// The probes of a dead server are far apart.
-void probe_missing_holders(const ClusterRecord& record, const FleetView& view, Discovery& discovery) {
-  for (const auto& holder : record.holders.replicas) {
-    if (const auto* const node = view.find(holder.key); node != nullptr && !node->observation->check.last_check_valid) {
-      discovery.discover_later(holder.key);
+// The probes of a dead server are far apart. A sole survivor lists no replica, and any member may become one.
+void probe_missing_ackers(const ClusterRecord& record, const FleetView& view, Discovery& discovery) {
+  const auto probe = [&](const InstanceKey& server) {
+    if (const auto* const node = view.find(server); node != nullptr && !node->observation->check.last_check_valid) {
+      discovery.discover_later(server);
     }
+  };
+  if (record.has_term() && record.holders.wait_count == 0) {
+    std::ranges::for_each(record.members, probe);
+  } else {
+    std::ranges::for_each(record.holders.replicas, probe, &ReplicaProcess::key);
   }
 }
 
@@ -151,7 +156,7 @@ void RecordUpdates::check_holders(const FleetView& view) {
       follow_interrupted_replicas(record, view);
     }
     if (active_->is_busy(cluster) || has_read_only_writer(record, view)) {  // either may need a replica that is back
-      probe_missing_holders(record, view, tools_.parts.discovery);
+      probe_missing_ackers(record, view, tools_.parts.discovery);
     }
     if (record.holders.wait_count == 0) {
       continue;

@@ -153,6 +153,43 @@ TEST_CASE_METHOD(Protected, "After a hold, a waiting master is released before i
   CHECK(is_stuck_after(10min));
 }
 
+TEST_CASE_METHOD(Protected, "A master is not stuck while a replica that it needs is receiving") {
+  policy.durability = [](const Cluster&) { return Durability::wait; };
+  const auto position_of = [&](const char* name) -> auto& { return fleet[name].channels[0].read_coordinates; };
+  position_of("db2") = {"binlog.000002", 9000};
+  position_of("db3") = {"binlog.000002", 1000};
+  position_of("db4") = {"binlog.000001", 1000};
+  StalledMaster::Clock::time_point now;
+  StalledMaster master(now);
+  master.note_release(now);
+  const auto is_stuck_despite = [&](const char* receiving) {
+    for (int second = 0; second < 30; ++second) {
+      position_of(receiving).position += 100;
+      FleetView view{std::make_shared<const Topology>(fleet.build()), std::make_shared<const Annotations>(),
+                     topology_test::now};
+      master.follow(state_in(view), now += 1s);
+    }
+    CHECK(master.due_release().has_value() == master.is_stuck());
+    return master.is_stuck();
+  };
+  CHECK_FALSE(is_stuck_despite("db2"));
+  CHECK_FALSE(is_stuck_despite("db3"));
+  CHECK(is_stuck_despite("db4"));  // the other two would suffice
+}
+
+TEST_CASE_METHOD(Protected, "A master that has lowered its wait count gets the replicas that wait to reconnect") {
+  record.durability = Durability::wait;
+  for (const auto* name : {"db3", "db4"}) {
+    fleet[name].channels[0].io_thread = ThreadState::other;
+    fleet[name].channels[0].last_io_errno = 2003;
+  }
+  fleet["db4"].channels[0].sql_thread = ThreadState::stopped;  // a restart could delete its relay log
+  CHECK(repairs().empty());
+  record.wait_count.is_being_lowered = true;
+  wait_for(1);
+  CHECK(repairs() == Texts{"db3 not-receiving 2", "db1 semi-sync-lowered 0"});
+}
+
 TEST_CASE_METHOD(Protected, "The replicas that a waiting master has refused are retried, and it is never stuck") {
   policy.durability = [](const Cluster&) { return Durability::wait; };
   for (const auto* name : {"db2", "db3", "db4"}) {
