@@ -143,6 +143,18 @@ Reply last_log_event(const Call& call) {
   return transactions == 0 ? Reply{.error = 1220} : one_row({{"Event_type", "Xid"}, {"End_log_pos", to_string(size)}});
 }
 
+// From the applier's position. Each transaction is whole, and only its first and last events are shown.
+Reply relay_log_events(const Call& call) {
+  Table table{{"Pos", "Event_type", "Server_id", "End_log_pos", "Info"}};
+  for (const auto& entry : call.server.channel ? call.server.channel->relay_log : std::deque<RelayEntry>()) {
+    const auto origin = to_string(entry.transaction.origin + 1);
+    const auto commit = entry.end.offset - 31;
+    table.rows.push_back({to_string(commit - 42), "Gtid", origin, to_string(commit), "BEGIN"});
+    table.rows.push_back({to_string(commit), "Xid", origin, to_string(entry.end.offset), "COMMIT"});
+  }
+  return {std::move(table)};
+}
+
 Reply replica_hosts(const Call& call) {
   Table table{{"Server_Id", "Host", "Port"}};
   for (const auto& dump : call.process.dumps)
@@ -242,6 +254,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SHOW BINLOG EVENTS", "' LIMIT 1, 1", logged_before},
     {"SHOW BINLOG EVENTS", " FROM 4 ", no_rows},
     {"SHOW BINLOG EVENTS", "", last_log_event},
+    {"SHOW RELAYLOG EVENTS", "", relay_log_events},
     {"SELECT BINLOG_GTID_POS", "", logged_before},
     {"SELECT ", "help_category", file_times},
     {"SELECT ", " AS has_tables", no_rows},

@@ -83,6 +83,7 @@ class ServerControl {
   // For a caller that has just confirmed its right to change the server. A change may begin with queries, and the
   // process may be suspended. So `renew` is awaited before any change that is sent more than 100 ms after the last
   // confirmation. If it returns false, the change fails with Errc::canceled. Null ends these checks.
+  // Ending client sessions and taking the global read lock are not checked.
   void hold_lease(std::function<boost::asio::awaitable<bool>()> renew);
   // The same check, for changes that go through another session. May be called during any other call.
   [[nodiscard]] boost::asio::awaitable<Result<void>> check_lease();

@@ -394,7 +394,8 @@ asio::awaitable<void> MasterRecovery::hand_over() {
     co_await succession_.match_semi_sync_to_followers();
     co_await save_channel_options();
   }
-  if (!succession_.successor().applier_lingers()) {  // its session may be busy for a minute
+  // With a lingering applier, its session may be busy for a minute.
+  if (!report_.has_lost_successor && !succession_.successor().applier_lingers()) {
     co_await succession_.report_connections();
   }
   std::ranges::sort(report_.followers);

@@ -153,6 +153,9 @@ asio::awaitable<Result<void>> Succession::prepare_promotion() {
   if (start_.empty()) {
     start_ = co_await successor_->log_position();
   }
+  if (is_writer() && is_final() && !successor_->server().is_connected()) {  // each further step would have to time out
+    co_return make_error(Errc::connection_lost, successor_->key().to_string());
+  }
   report_.successor_coordinates = start_.empty() ? "" : start_.to_string();
   done = co_await store_term(std::move(ackers));
   co_return done;
