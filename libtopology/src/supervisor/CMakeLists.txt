@@ -12,6 +12,7 @@ target_sources(topology_supervisor PRIVATE
   controller_views.cpp
   crash_evidence.cpp
   dead_replica_sessions.cpp
+  deposed_master_admission.cpp
   deposed_master_watch.cpp
   deposed_masters.cpp
   drain.cpp
