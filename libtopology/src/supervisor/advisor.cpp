@@ -140,7 +140,14 @@ asio::awaitable<Advisor::Advice> Advisor::advise(MemberStatus member, InstanceKe
   Advice advice{{member.remedy, member.actions}};
   bool needs_copy = may_need_copy(member, tools_.parts.view());
   if (const auto request = way_back(member, master)) {
-    const auto report = co_await operations_->predict(*request);
+    auto report = co_await operations_->predict(*request);
+    // An ordinary move would bring along what the replica has received from an old master.
+    if (request->operation == "relocate") {
+      auto comparison = *request;
+      comparison.is_lost_replica = true;
+      const auto compared = co_await operations_->predict(std::move(comparison));
+      report.lines = compared.lines;
+    }
     advice.extra = join(report.lines, ", ");
     needs_copy = !report.lines.empty() || report.error.refusal == info(Refusal::purged_logs).name;
     advice.remedy = needs_copy ? Remedy() : advice_for(*request, report);

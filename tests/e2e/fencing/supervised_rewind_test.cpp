@@ -81,6 +81,7 @@ TEST_CASE("a lost replica that gets the unacknowledged commit of its old master 
     return shop[at].query("SELECT IFNULL(GROUP_CONCAT(number ORDER BY number), '') FROM app.written").scalar();
   };
   e2e::await("the extra row", [&] { return rows(2) == "1,2"; });
+  e2e::await_status(shop, "orchestrator-client rebuild " + shop[2].endpoint());  // a move would bring the row along
   REQUIRE(shop.server().client({"resume", "shop"}).exit_status == 0);
   shop[1].execute("INSERT INTO app.written VALUES (3)");
   const bool is_whole = support::wait_until([&] { return rows(0) == "1,3" && rows(2) == "1,3"; },

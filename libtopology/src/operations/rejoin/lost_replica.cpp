@@ -63,6 +63,7 @@ Result<ReplicationChannel> movable_channel(operations::Operation& operation, con
   const auto extra = find_extra_transactions(complete, master);
   if (!extra.empty()) {
     operation.report.extra_transactions = extra.count;
+    operation.report.lines = extra.ranges;
     return make_error(Errc::unsupported, list_extra(replica, master, extra));
   }
   return channel;
