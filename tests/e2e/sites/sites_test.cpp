@@ -81,6 +81,8 @@ TEST_CASE("A group of an earlier release fails over without loss at each step of
   INFO("EARLIER_PROGRAM must name the orchestrator program of release 0.5 or later");
   REQUIRE(std::filesystem::is_regular_file(earlier));
   const auto upgrade = [](Rounds& rounds, Deployment& sites) {
+    // As the upgrade notes say. Without it, MySQL servers are no longer rebuilt.
+    sites.sql(0, "GRANT SHOW VIEW ON " + sites.pick("mysql.help_category", "*.*") + " TO guard");
     rounds.play(named_faults("crash"));
     for (const auto site : all_sites) {
       sites.upgrade_node(site);
