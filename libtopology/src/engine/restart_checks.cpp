@@ -19,7 +19,7 @@ boost::asio::awaitable<bool> was_shut_down(Server& server) {
     const std::string name(files->row(at).text("Log_name"));
     const auto size = files->row(at).number<std::uint64_t>("File_size").value_or(stop_event_bytes);
     const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, name);
-    if (!before || !before->contains(recovery::logged_by(server.state)) || at == 0) {
+    if (!before || !before->united(server.state.purged).contains(recovery::logged_by(server.state)) || at == 0) {
       const mysql::LogRange end{{name, size - stop_event_bytes}, "", 1};
       const auto last = co_await server.ask(&mysql::ServerControl::read_log_events, end);
       co_return last && !last->empty() && last->front().type == "Stop";

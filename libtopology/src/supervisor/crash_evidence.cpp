@@ -53,7 +53,7 @@ boost::asio::awaitable<std::optional<TransactionSet>> find_crashed_log(mysql::Se
     const auto file = files->row(files->size() - back);
     const std::string name(file.text("Log_name"));
     const auto before = co_await server.read_logged_before(name, deadline);
-    if (before && before->contains(recovery::logged_by(state))) {
+    if (before && before->united(state.purged).contains(recovery::logged_by(state))) {
       continue;
     }
     if (!before || back == 1) {
@@ -62,7 +62,7 @@ boost::asio::awaitable<std::optional<TransactionSet>> find_crashed_log(mysql::Se
     const BinlogCoordinates end{name, file.number<std::uint64_t>("File_size").value_or(0)};
     const bool has_crashed = co_await ends_with_commit(server, end, login, deadline);
     if (has_crashed) {
-      co_return *before;
+      co_return before->united(state.purged);
     }
     break;
   }

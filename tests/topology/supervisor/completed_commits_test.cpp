@@ -51,6 +51,9 @@ TEST_CASE("a crash is told from a shutdown and a rotation, wherever the last com
         .run(topology::supervisor::find_crashed_log(*control, state, control_options(server), Controlled::soon()))
         .has_value();
   };
+  if (layout.flavour == sandbox::Flavour::mysql) {  // as after a rebuild
+    server.execute("SET GLOBAL gtid_purged = '+00000000-0000-0000-0000-000000000009:1-5'");
+  }
   CHECK(seems_crashed_after([&] { server.kill(); }));
   CHECK_FALSE(seems_crashed_after([&] { server.stop(); }));
   CHECK_FALSE(seems_crashed_after([&] { server.execute("FLUSH BINARY LOGS"); }));

@@ -183,7 +183,8 @@ class ServerControl {
   // Those that the account may read.
   [[nodiscard]] boost::asio::awaitable<Result<ChannelOptions>> read_channel_options(std::string channel,
                                                                                     Deadline deadline);
-  // The transactions that were logged before this binary log began.
+  // The transactions that were logged before this binary log began. MySQL leaves out what was added to gtid_purged,
+  // as by a rebuild (tried on 8.4).
   [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> read_logged_before(std::string file, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<EventCatalog>> read_event_catalog(Deadline deadline);
   // Whether a client has prepared an XA transaction since the server started.

@@ -36,7 +36,7 @@ boost::asio::awaitable<Result<std::string>> find_last_log(Server& source, Transa
     if (!before) {
       co_return before.error();
     }
-    if (!before->contains(transactions)) {
+    if (!before->united(source.state.purged).contains(transactions)) {
       co_return file;
     }
   }
