@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "control/control_statements.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/accounts.hpp"
 #include "recovery/following.hpp"
 
@@ -253,8 +254,11 @@ void ReplicaSession::remember_state() {
   before_.io_thread = now == nullptr ? ThreadState::none : now->io_thread;
   before_.sql_thread = now == nullptr ? ThreadState::none : now->sql_thread;
   before_.tls = now == nullptr ? std::nullopt : std::optional(now->tls);
-  // Nobody chose to stop a receiver that has given up, as that of MySQL 8.4 does after ten attempts.
-  if (before_.io_thread == ThreadState::stopped && now->last_io_errno != 0) {
+  // Nobody chose to stop a receiver that has given up, as that of MySQL 8.4 does after ten attempts. Nor one that an
+  // interrupted operation was about to start.
+  const bool is_interrupted = is_from_lost && is_started(before_.sql_thread) && options_.write_terms &&
+                              options_.write_terms->is_interrupted(key());
+  if (before_.io_thread == ThreadState::stopped && (now->last_io_errno != 0 || is_interrupted)) {
     before_.io_thread = ThreadState::other;
   }
   before_.semi_sync_source = contender_.state.semi_sync.master_enabled;
