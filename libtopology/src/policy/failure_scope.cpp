@@ -140,12 +140,13 @@ class Scope {
       // It may have been moved below the master since any earlier probe.
       const auto& node = topology_.node(*index);
       const auto& check = node.observation->check;
-      const bool has_left = details_.departed.contains(holder.key) ||
-                            (check.last_check_valid && check.last_attempted >= details_.probed_since);
-      if (!has_left || !(record.successor || node.master)) {
+      const bool has_departed = details_.departed.contains(holder.key);
+      const bool has_left = has_departed || (check.last_check_valid && check.last_attempted >= details_.probed_since);
+      const bool is_moved = node.master || (has_departed && node.is_detached);
+      if (!has_left || !(record.successor || is_moved)) {
         return false;
       }
-      lost.moved_holders += node.master ? 1 : 0;
+      lost.moved_holders += is_moved ? 1 : 0;
       if (lost.instance) {
         const auto received = recovery::received_from(*lost.instance, observed_state(*node.instance()));
         lost.holders.baseline = lost.holders.baseline.united(received);

@@ -280,7 +280,7 @@ void RecordKeeper::note_servers(const std::shared_ptr<const Topology>& topology,
     auto& record = found->second;
     const auto is_from_other = [&](const ReplicationChannel& channel) {
       const auto source = last_probe(channel.source);
-      return source && source->key != record.last_writer();
+      return channel.source.is_detached() || (source && source->key != record.last_writer());
     };
     departed_in_.erase(server->key);
     if (record.holders.is_in_baseline(server->key) && std::ranges::all_of(server->channels, is_from_other)) {

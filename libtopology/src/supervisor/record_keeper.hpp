@@ -34,7 +34,8 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
   void note_servers(const std::shared_ptr<const Topology>& topology, std::span<const ServerState* const> servers);
   void note_return(const InstanceKey& source) { returned_at_[source] = operations::Clock::now(); }
-  // The listed replicas that an operation has read with another source in this term, and has not admitted since.
+  // The listed replicas that an operation has read detached or with another source in this term, and has not admitted
+  // since.
   [[nodiscard]] std::set<InstanceKey> departed(const ClusterId& cluster) const;
   [[nodiscard]] bool was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const;
 
