@@ -9,6 +9,7 @@
 #include "control/control_statements.hpp"
 #include "engine/write_terms.hpp"
 #include "operations/accounts.hpp"
+#include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 
 namespace topology::recovery {
@@ -17,6 +18,13 @@ namespace asio = boost::asio;
 using std::chrono::steady_clock;
 
 namespace {
+
+// The lost candidate of a switchover counts only if it is fenced, and has written nothing.
+bool was_left_stopped(const ServerState& replica, const LostMaster& lost, const WriteTerms& terms) {
+  return terms.is_interrupted(replica.key) ||
+         (terms.is_deposed(replica.key) && replica.read_only && !replica.executed.empty() &&
+          lost.holders.baseline.contains(logged_by(replica)));
+}
 
 // MariaDB does not list its binary logs while commits wait for a semi-sync replica.
 bool may_wait_for_replicas(const Instance& server) {
@@ -257,7 +265,7 @@ void ReplicaSession::remember_state() {
   // Nobody chose to stop a receiver that has given up, as that of MySQL 8.4 does after ten attempts. Nor one that an
   // interrupted operation was about to start.
   const bool is_interrupted = is_from_lost && is_started(before_.sql_thread) && options_.write_terms &&
-                              options_.write_terms->is_interrupted(key());
+                              was_left_stopped(contender_.state, lost_, *options_.write_terms);
   if (before_.io_thread == ThreadState::stopped && (now->last_io_errno != 0 || is_interrupted)) {
     before_.io_thread = ThreadState::other;
   }
