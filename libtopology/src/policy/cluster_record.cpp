@@ -38,7 +38,7 @@ BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded,
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
                        missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
-                       interrupted, limits_timeout, master_address))
+                       interrupted, limits_timeout, master_address, departed))
 
 namespace {
 
@@ -99,6 +99,11 @@ Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
     successor = changed->writer == master ? std::nullopt : std::optional(changed->writer);
     end_interruption(changed->writer);
   }
+  const auto* const admit = std::get_if<recovery::term::Admit>(&event);
+  std::erase_if(departed, [&](const InstanceKey& each) {
+    return changed->number != term_number || !holders.is_in_baseline(each) || !changed->holders.is_in_baseline(each) ||
+           (admit != nullptr && admit->replica.key == each);
+  });
   term_number = changed->number;
   holders = std::move(changed->holders);
   return {};
@@ -126,6 +131,10 @@ bool ClusterRecord::end_interruption(const InstanceKey& replica) {
 const KeptReplica* ClusterRecord::find_replica(const InstanceKey& key) const {
   const auto found = std::ranges::find(replicas, key, &KeptReplica::key);
   return found == replicas.end() ? nullptr : &*found;
+}
+
+bool ClusterRecord::has_departed(const InstanceKey& replica) const {
+  return std::ranges::count(departed, replica) > 0 && holders.is_in_baseline(replica);
 }
 
 bool ClusterRecord::excludes(const InstanceKey& replica) const {

@@ -57,6 +57,9 @@ struct ClusterRecord {
   std::vector<ReplicaProcess> interrupted{};
   bool limits_timeout = false;   // `lose` has replaced `wait`, whose endless timeout the option files may still have
   std::string master_address{};  // becomes its KeptReplica::address
+  // Listed replicas that an operation has read detached or with another source in this term, and has not admitted
+  // since.
+  std::vector<InstanceKey> departed{};
 
   [[nodiscard]] bool waits_too_long() const noexcept { return limits_timeout && timeout_ms.actual > timeout_ms.wanted; }
 
@@ -78,6 +81,8 @@ struct ClusterRecord {
   bool end_interruption(const InstanceKey& replica);
   // Null if the server has not been seen as a replica of a semi-sync master.
   [[nodiscard]] const KeptReplica* find_replica(const InstanceKey& key) const;
+  // It is in `departed`, and its relay log is in the baseline.
+  [[nodiscard]] bool has_departed(const InstanceKey& replica) const;
   [[nodiscard]] bool excludes(const InstanceKey& replica) const;
 
   // It has something that a successor must get.

@@ -140,7 +140,7 @@ class Scope {
       // It may have been moved below the master since any earlier probe.
       const auto& node = topology_.node(*index);
       const auto& check = node.observation->check;
-      const bool has_departed = details_.departed.contains(holder.key);
+      const bool has_departed = record.has_departed(holder.key);
       const bool has_left = has_departed || (check.last_check_valid && check.last_attempted >= details_.probed_since);
       const bool is_moved = node.master || (has_departed && node.is_detached);
       if (!has_left || !(record.successor || is_moved)) {

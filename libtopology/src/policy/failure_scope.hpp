@@ -57,9 +57,8 @@ struct FailureDetails {
   // What the detector read last of the lost server; nothing when it never answered it.
   std::optional<MasterLastSeen> last_seen{};
   MasterPings pings{};  // of the same detector, for the certificate
-  // A listed replica is known to have left the master by a probe since this time, or if it is one of `departed`.
+  // A listed replica is known to have left the master by a probe since this time, or by ClusterRecord::departed.
   SystemTime probed_since{};
-  std::set<InstanceKey> departed{};
 };
 
 // Pure. Policy and uid are left to the caller, but for the co-master that must be promoted, if one must.

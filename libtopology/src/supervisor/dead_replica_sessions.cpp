@@ -7,7 +7,6 @@
 #include "policy/holds.hpp"
 #include "recovery/assessment.hpp"
 #include "supervisor/lease.hpp"
-#include "supervisor/record_keeper.hpp"
 
 namespace topology::supervisor {
 
@@ -49,10 +48,9 @@ std::vector<std::string> hosts_of_lost_replicas(const Topology& topology, const 
   };
   std::vector<InstanceKey> lost;
   std::vector<std::string> hosts;
-  const auto departed = tools.parts.keeper->departed(topology.cluster_of(master).id);
   const auto is_absent = [&](const ReplicaProcess& holder) {
     const auto index = topology.find(holder.key);
-    return !index || departed.contains(holder.key) || has_no_receiver(topology.node(*index), master, tools);
+    return !index || record.has_departed(holder.key) || has_no_receiver(topology.node(*index), master, tools);
   };
   if (std::ranges::none_of(record.holders.replicas, is_absent)) {
     return {};

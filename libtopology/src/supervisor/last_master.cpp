@@ -59,9 +59,8 @@ std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& memb
                                       : active.deposed().successor_of(record.master).value_or(record.master);
   const auto& detector = tools.parts.monitor.detector();
   // No probe shows where a listed replica is now, so the operation reads all of them.
-  auto failure =
-      master_failure(view, {finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key),
-                            SystemTime::max(), tools.parts.keeper->departed(cluster)});
+  auto failure = master_failure(
+      view, {finding, tools.policy, detector.last_seen(finding.key), detector.pings(finding.key), SystemTime::max()});
   operations::LastMaster last{std::move(failure.lost)};
   for (const auto& replica : failure.replicas) {
     last.replicas.push_back(replica.instance->key);

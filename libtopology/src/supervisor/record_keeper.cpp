@@ -231,7 +231,6 @@ RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent 
   const auto* const admit = std::get_if<recovery::term::Admit>(&event);
   if (admit != nullptr) {
     admitted_at_[admit->replica.key] = operations::Clock::now();
-    departed_in_.erase(admit->replica.key);
   }
   if (is_reopening && parts_.store_topology) {  // it identifies the master's new process
     co_await parts_.store_topology();
@@ -282,9 +281,14 @@ void RecordKeeper::note_servers(const std::shared_ptr<const Topology>& topology,
       const auto source = last_probe(channel.source);
       return channel.source.is_detached() || (source && source->key != record.last_writer());
     };
-    departed_in_.erase(server->key);
-    if (record.holders.is_in_baseline(server->key) && std::ranges::all_of(server->channels, is_from_other)) {
-      departed_in_[server->key] = record.term_number;
+    const bool has_departed =
+        record.holders.is_in_baseline(server->key) && std::ranges::all_of(server->channels, is_from_other);
+    if (has_departed != record.has_departed(server->key)) {
+      std::erase(record.departed, server->key);
+      if (has_departed) {
+        record.departed.push_back(server->key);
+      }
+      changed.insert(found->first);
     }
     if (record.observe(recovery::term::RelayLogRead{last_probe(record.last_writer()), *server})) {
       auto& time = (*parts_.operated_at)[server->key];
@@ -348,18 +352,6 @@ std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server
     }
   }
   return recovery::choose_ackers(possible, *source->instance(), possible.size());
-}
-
-std::set<InstanceKey> RecordKeeper::departed(const ClusterId& cluster) const {
-  const auto record = records_.find(cluster);
-  std::set<InstanceKey> replicas;
-  for (const auto& [replica, term] : departed_in_) {
-    if (record != records_.end() && record->second.term_number == term &&
-        record->second.holders.is_in_baseline(replica)) {
-      replicas.insert(replica);
-    }
-  }
-  return replicas;
 }
 
 bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const {

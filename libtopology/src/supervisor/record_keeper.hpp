@@ -34,9 +34,6 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
   void note_servers(const std::shared_ptr<const Topology>& topology, std::span<const ServerState* const> servers);
   void note_return(const InstanceKey& source) { returned_at_[source] = operations::Clock::now(); }
-  // The listed replicas that an operation has read detached or with another source in this term, and has not admitted
-  // since.
-  [[nodiscard]] std::set<InstanceKey> departed(const ClusterId& cluster) const;
   [[nodiscard]] bool was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const;
 
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;
@@ -73,7 +70,6 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   std::set<ClusterId> writing_;
   boost::asio::steady_timer written_{parts_.tasks.executor(), operations::Clock::time_point::max()};
   std::map<InstanceKey, operations::Clock::time_point> admitted_at_;
-  std::map<InstanceKey, std::uint64_t> departed_in_;                  // the number of the term
   std::map<InstanceKey, operations::Clock::time_point> returned_at_;  // after the detector had lost it
   bool is_loaded_ = false;
 };

@@ -296,12 +296,8 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   const auto probes = probe_moved_holders(tools.parts, finding);
   co_await probes.wait();
   const auto view = tools.parts.view();
-  const FailureDetails details{finding,
-                               tools.policy,
-                               tools.parts.monitor.detector().last_seen(finding.key),
-                               tools.parts.monitor.detector().pings(finding.key),
-                               begun,
-                               tools.parts.keeper->departed(finding.cluster.id)};
+  const FailureDetails details{finding, tools.policy, tools.parts.monitor.detector().last_seen(finding.key),
+                               tools.parts.monitor.detector().pings(finding.key), begun};
   StoredJournal journal(tools.parts.store, journal_terms(finding, run, tools));
   StorePublication publication(tools.parts, finding.cluster.alias);
   const auto uid = journal.recovery().uid;
