@@ -84,6 +84,7 @@ class Scope {
       return;
     }
     lost.recorded_wait_count = static_cast<std::uint32_t>(record.wait_count.wanted);
+    lost.refuses_connections = details_.refuses_connections;
     if (record.last_writer() == lost.key) {
       lost.holders = next(record.term(), recovery::term::Pinged{lost.pings.answered, view_.now}).value().holders;
       drop_moved_holders(lost, replicas, record);

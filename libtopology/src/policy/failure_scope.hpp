@@ -59,6 +59,7 @@ struct FailureDetails {
   MasterPings pings{};  // of the same detector, for the certificate
   // A listed replica is known to have left the master by a probe since this time, or by ClusterRecord::departed.
   SystemTime probed_since{};
+  bool refuses_connections = false;  // Judgement::is_refused
 };
 
 // Pure. Policy and uid are left to the caller, but for the co-master that must be promoted, if one must.

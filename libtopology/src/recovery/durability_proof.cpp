@@ -43,6 +43,14 @@ bool has_seen_end(const ServerState& replica, const LostMaster& lost) {
   return channel != nullptr && is_from(*channel, lost) && channel->last_io_error.find("(111") != std::string::npos;
 }
 
+// A receiver that has reached the dying process keeps that error until its next attempt, a minute later.
+bool has_reached_dying_master(const ServerState& replica, const LostMaster& lost) {
+  constexpr std::uint32_t server_lost = 2013;
+  const auto* const channel = source_channel(replica, lost);
+  return lost.refuses_connections && channel != nullptr && is_from(*channel, lost) &&
+         channel->last_io_errno == server_lost;
+}
+
 // A master that is only silent could go on committing with this replica. A receiver that waits for disk space never
 // sees its master's end, so a replica that has received more than it may have seen that in its place.
 bool may_acknowledge_more(const Contender& replica, const LostMaster& lost, std::span<const Contender> replicas) {
@@ -51,7 +59,7 @@ bool may_acknowledge_more(const Contender& replica, const LostMaster& lost, std:
   }
   const auto& channel = *source_channel(replica.state, lost);
   const auto has_seen_later_end = [&](const Contender& other) {
-    return other.trouble.empty() && has_seen_end(other.state, lost) &&
+    return other.trouble.empty() && (has_seen_end(other.state, lost) || has_reached_dying_master(other.state, lost)) &&
            channel.read_coordinates < source_channel(other.state, lost)->read_coordinates;
   };
   return is_started(channel.sql_thread) &&

@@ -296,8 +296,13 @@ asio::awaitable<RecoveryReport> run_recovery(RecoveryTools tools, Finding findin
   const auto probes = probe_moved_holders(tools.parts, finding);
   co_await probes.wait();
   const auto view = tools.parts.view();
-  const FailureDetails details{finding, tools.policy, tools.parts.monitor.detector().last_seen(finding.key),
-                               tools.parts.monitor.detector().pings(finding.key), begun};
+  const auto& judgements = tools.parts.monitor.judgements();
+  const FailureDetails details{finding,
+                               tools.policy,
+                               tools.parts.monitor.detector().last_seen(finding.key),
+                               tools.parts.monitor.detector().pings(finding.key),
+                               begun,
+                               judgements.contains(finding.key) && judgements.at(finding.key).is_refused};
   StoredJournal journal(tools.parts.store, journal_terms(finding, run, tools));
   StorePublication publication(tools.parts, finding.cluster.alias);
   const auto uid = journal.recovery().uid;

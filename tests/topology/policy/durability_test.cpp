@@ -94,7 +94,7 @@ struct Declared {
     const FleetView view{topology, std::make_shared<const Annotations>(), topology_test::now,
                          std::make_shared<const ClusterRecords>(ClusterRecords{{finding.cluster.id, record}}),
                          std::make_shared<const OperationTimes>(operated_at)};
-    return observed_master_failure(view, {finding, policy, std::nullopt, pings}, order);
+    return observed_master_failure(view, {finding, policy, std::nullopt, pings, {}, is_master_refusing}, order);
   }
 
   // The successor's host, or the refusal.
@@ -115,6 +115,7 @@ struct Declared {
   OperationTimes operated_at;
   MasterPings pings;
   bool db3_keeps_receiving = false;
+  bool is_master_refusing = false;
 };
 
 TEST_CASE_METHOD(Declared, "Only wait makes a failover wait for an unread semi-sync replica") {
@@ -155,7 +156,17 @@ TEST_CASE_METHOD(Declared, "A stuck receiver is not waited for if a replica that
   stuck.read_coordinates = stuck.exec_coordinates = {"bin.000001", 100};
   ahead.read_coordinates = ahead.exec_coordinates = {"bin.000001", 200};
   CHECK_THAT(fail_over(), Contains("db3:3306 cannot stop its receiver"));
-  ahead.last_io_error = "Can't connect to MySQL server on 'db1:3306' (111)";
+  SECTION("it was refused") {
+    ahead.last_io_error = "Can't connect to MySQL server on 'db1:3306' (111)";
+  }
+  SECTION("it reached the dying process, and the leader was refused") {
+    is_master_refusing = true;
+    CHECK_THAT(fail_over(), Contains("db3:3306 cannot stop its receiver"));
+    ahead.last_io_errno = 2013;
+    is_master_refusing = false;
+    CHECK_THAT(fail_over(), Contains("db3:3306 cannot stop its receiver"));
+    is_master_refusing = true;
+  }
   CHECK(fail_over() == "db2");
   stuck.read_coordinates = stuck.exec_coordinates = ahead.read_coordinates;
   CHECK_THAT(fail_over(), Contains("db3:3306 cannot stop its receiver"));

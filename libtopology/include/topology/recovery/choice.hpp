@@ -44,6 +44,7 @@ struct LostMaster {
   std::vector<InstanceKey> restarted_holders = {};
   // The cluster's semi-sync wait count, if the master has not been seen to take writes since its restart or promotion.
   std::uint32_t recorded_wait_count = 0;
+  bool refuses_connections = false;  // Judgement::is_refused, when its recovery began
 };
 
 // One server that might take its place, as it is after its receiver was stopped.
