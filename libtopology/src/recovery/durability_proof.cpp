@@ -43,7 +43,7 @@ bool has_seen_end(const ServerState& replica, const LostMaster& lost) {
   return channel != nullptr && is_from(*channel, lost) && channel->last_io_error.find("(111") != std::string::npos;
 }
 
-// A receiver that has reached the dying process keeps that error until its next attempt, a minute later.
+// A receiver that has reached the dying process shows error 2013 until its next attempt, a minute later.
 bool has_reached_dying_master(const ServerState& replica, const LostMaster& lost) {
   constexpr std::uint32_t server_lost = 2013;
   const auto* const channel = source_channel(replica, lost);

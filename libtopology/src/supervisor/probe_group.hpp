@@ -18,11 +18,16 @@ class ProbeGroup {
     parts_.tasks.spawn("probing a replica", probe(parts_.discovery, server, state_));
   }
 
-  [[nodiscard]] boost::asio::awaitable<void> wait() const {
-    while (state_->running > 0 && Clock::now() < deadline_) {
-      co_await state_->ended.wait_until(deadline_);
+  // Returns when all probes have ended or the timeout has expired, but after `limit` at the latest.
+  [[nodiscard]] boost::asio::awaitable<void> wait(std::optional<std::chrono::milliseconds> limit = {}) const {
+    const auto deadline = limit ? std::min(deadline_, Clock::now() + *limit) : deadline_;
+    while (!has_ended() && Clock::now() < deadline) {
+      co_await state_->ended.wait_until(deadline);
     }
   }
+
+  [[nodiscard]] bool has_ended() const noexcept { return state_->running == 0; }
+  [[nodiscard]] bool is_pending() const { return !has_ended() && Clock::now() < deadline_; }
 
  private:
   using Clock = std::chrono::steady_clock;

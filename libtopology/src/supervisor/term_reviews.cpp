@@ -6,6 +6,7 @@
 #include "policy/overdue_probe.hpp"
 #include "recovery/assessment.hpp"
 #include "supervisor/job_list.hpp"
+#include "supervisor/probe_group.hpp"
 #include "topology/replication_links.hpp"
 
 namespace topology::supervisor {
@@ -71,12 +72,7 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   }
 }
 
-TermReviews::Task TermReviews::probe(std::shared_ptr<TermReviews> self, InstanceKey server) {
-  [[maybe_unused]] const auto seen = co_await self->parts_.discovery.inspect(std::move(server));
-}
-
 // A server is waited for only until its probe has failed or is overdue; consider() has it probed again.
-
 TermReviews::Task TermReviews::read_replica(InstanceKey replica, std::vector<ServerState>& readings) {
   auto seen = parts_.discovery.observation(replica);
   const auto is_listed = [&] {
@@ -87,16 +83,13 @@ TermReviews::Task TermReviews::read_replica(InstanceKey replica, std::vector<Ser
       !(has_answered(seen) || (seen->check.last_checked == SystemTime() && is_listed()))) {
     co_return;
   }
-  const auto ended = std::make_shared<boost::asio::steady_timer>(parts_.tasks.executor());
-  auto running = net::on_release([ended] { ended->cancel(); });
-  const std::weak_ptr<const void> is_running = running;
-  parts_.tasks.spawn("probe for a review", probe(shared_from_this(), replica), std::move(running));
-  while (!is_running.expired() && !parts_.is_silent(replica, policy_)) {
-    ended->expires_after(100ms);
-    co_await wait_on(*ended);
+  ProbeGroup probes(parts_, 1h);  // the probe has its own timeout
+  probes.add(replica);
+  while (probes.is_pending() && !parts_.is_silent(replica, policy_)) {
+    co_await probes.wait(100ms);
   }
   seen = parts_.discovery.observation(replica);
-  if (is_running.expired() && has_answered(seen)) {
+  if (probes.has_ended() && has_answered(seen)) {
     readings.push_back(recovery::observed_state(*seen->instance));
   }
 }

@@ -25,7 +25,6 @@ class TermReviews : public std::enable_shared_from_this<TermReviews> {
   static Task review(std::shared_ptr<TermReviews> self, ClusterId cluster, std::set<InstanceKey> replicas);
   boost::asio::awaitable<std::optional<recovery::term::Review>> take_readings(InstanceKey writer,
                                                                               std::set<InstanceKey> replicas);
-  static Task probe(std::shared_ptr<TermReviews> self, InstanceKey server);
   Task read_replica(InstanceKey replica, std::vector<ServerState>& readings);
   Task read_replicas(const std::set<InstanceKey>& replicas, std::vector<ServerState>& readings);
 

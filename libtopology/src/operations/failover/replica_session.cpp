@@ -262,8 +262,8 @@ void ReplicaSession::remember_state() {
   before_.io_thread = now == nullptr ? ThreadState::none : now->io_thread;
   before_.sql_thread = now == nullptr ? ThreadState::none : now->sql_thread;
   before_.tls = now == nullptr ? std::nullopt : std::optional(now->tls);
-  // Nobody chose to stop a receiver that has given up, as that of MySQL 8.4 does after ten attempts. Nor one that an
-  // interrupted operation was about to start.
+  // A stopped receiver is started again if it has used all its retries (ten on MySQL 8.4), or if an interrupted
+  // operation has stopped it.
   const bool is_interrupted = is_from_lost && is_started(before_.sql_thread) && options_.write_terms &&
                               was_left_stopped(contender_.state, lost_, *options_.write_terms);
   if (before_.io_thread == ThreadState::stopped && (now->last_io_errno != 0 || is_interrupted)) {
