@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "kvstore/replica_layout.hpp"
+#include "leader/address_cache.hpp"
 #include "leader/published_keys.hpp"
 #include "topology/replica_health.hpp"
 
@@ -13,6 +14,7 @@ namespace orchestrator {
 // epochs. A cluster whose replicas have not all been probed yet is left out. Pure.
 [[nodiscard]] std::vector<kvstore::ClusterReplicas> replicas_to_publish(const std::vector<ClusterKey>& keys,
                                                                         const topology::Topology& topology,
-                                                                        const topology::ReplicaHealth& health);
+                                                                        const topology::ReplicaHealth& health,
+                                                                        AddressCache& cache);
 
 }  // namespace orchestrator

@@ -257,12 +257,12 @@ Publishing::Impl::TopologyPtr Publishing::Impl::update_keys() {
 asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::with_addresses(std::vector<PublishedMaster> published) {
   const auto epoch = settings_.epoch();
   const auto picture = stopped_ ? nullptr : picture_();
-  const auto addresses = co_await addresses_.addresses_of(published);
+  const auto addresses = co_await addresses_.addresses_of(published, picture);
   Masters masters;
   for (std::size_t at = 0; at < published.size(); ++at) {
     const auto& [alias, key, address] = published[at];
-    if (!addresses[at].loopback.empty() && loopback_hosts_.insert(key.hostname).second) {
-      log_warning("{} is {} on this machine, which is no address for others and is not published; see /etc/hosts",
+    if (addresses[at].is_only_local() && loopback_hosts_.insert(key.hostname).second) {
+      log_warning("{} is published without an address, because it resolves only to {} here; correct /etc/hosts",
                   key.hostname, addresses[at].loopback);
     }
     masters.push_back({alias, (picture ? published_name(*picture, key) : key).hostname, key.port, addresses[at].ipv4,
@@ -300,7 +300,7 @@ ReplicaReconciler::Lists Publishing::Impl::wanted_replicas(const StoreSet::Membe
   std::erase_if(candidates, [&](const ClusterKey& key) {
     return !keys().has(member.place, key.alias) || (member.clusters.replicas && !member.clusters.replicas(key.alias));
   });
-  auto lists = replicas_to_publish(candidates, picture, replica_health_);
+  auto lists = replicas_to_publish(candidates, picture, replica_health_, addresses_);
   const auto epoch = settings_.epoch();
   for (auto& list : lists) {
     list.epoch = epoch;

@@ -1,6 +1,8 @@
 // Which addresses of a master are published.
 #include "leader/address_cache.hpp"
 
+#include <boost/asio/io_context.hpp>
+
 #include "catch.hpp"
 
 using orchestrator::addresses_for_others;
@@ -18,4 +20,13 @@ TEST_CASE("a loopback address of another name is left out") {
   CHECK(addresses_for_others("127.0.0.91", {"127.0.0.91"}).ipv4 == "127.0.0.91");
   CHECK(addresses_for_others("::1", {"::1"}).ipv6 == "::1");
   CHECK(addresses_for_others("localhost", {"::1", "127.0.0.1"}).ipv4 == "127.0.0.1");
+}
+
+TEST_CASE("a server on this machine is published with the address that reaches the other servers") {
+  boost::asio::io_context context;
+  CHECK(orchestrator::own_address_toward(context.get_executor(), "127.0.0.91") == "127.0.0.1");
+  CHECK(orchestrator::own_address_toward(context.get_executor(), "").empty());
+  CHECK(addresses_for_others("db1", {"127.0.1.1"}).is_only_local());
+  CHECK_FALSE(addresses_for_others("db1", {"127.0.1.1", "10.0.0.1"}).is_only_local());
+  CHECK_FALSE(addresses_for_others("db1", {}).is_only_local());
 }
