@@ -360,6 +360,9 @@ void Reconciler::Impl::take_report(const StoreReport& report) {
       unsynced_.erase(cluster.alias);
     } else if (cluster.error) {
       unsynced_[cluster.alias] = cluster.error->message();
+      if (cluster.error->code == Errc::access_denied && prefix_ + cluster.alias == checked_key_) {
+        write_error_ = cluster.error->message();  // check_store() would find it only seconds later
+      }
     } else if (cluster.kept_value) {
       unsynced_.try_emplace(cluster.alias, "the store has another value");
     }

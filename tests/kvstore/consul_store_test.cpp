@@ -240,6 +240,11 @@ TEST_CASE("a token for the published keys alone is enough, also where lists need
     CHECK(report.count(outcome) == 2);
   }
   CHECK(Client(loop, *store).list("mysql/master")->size() == 10);
+
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  CHECK(loop.run(store->check_writable("mysql/master/shop", deadline)).has_value());
+  CHECK(has_code(loop.run(store->check_writable("elsewhere/shop", deadline)), Errc::access_denied));
+  CHECK(Client(loop, *store).list("mysql/master")->size() == 10);
 }
 
 TEST_CASE("TLS is verified unless that is switched off") {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <limits>
 #include <utility>
 
 #include "folder.hpp"
@@ -150,6 +151,19 @@ awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view 
     co_return agent_->error(Errc::outcome_unknown, what, "unexpected answer '" + one_line(response->body) + "'");
   }
   co_return Result<void>();
+}
+
+// Consul checks the permissions and keys of all operations before it logs a transaction. The empty key therefore keeps
+// this one out of its Raft log (tried on 1.8.7). No key has that version, so nothing is deleted in any case.
+awaitable<Result<void>> Store::check_writable(std::string key, Deadline deadline) {
+  const std::string what = "write check of " + key;
+  constexpr Version never{std::numeric_limits<std::int64_t>::max()};
+  const Transaction refused{Delete{std::move(key), never}, Delete{"", never}};
+  Call call{.method = "PUT", .path = transaction_path, .body = encode_transaction(refused)};
+  const auto response = co_await agent_->ask(std::move(call), what, deadline);
+  if (!response) co_return response.error().code == Errc::invalid_argument ? Result<void>() : response.error();
+  const Refusal refusal = decode_refusal(response->body);
+  co_return refusal.code == Errc::access_denied ? agent_->error(refusal.code, what, refusal.text) : Result<void>();
 }
 
 // A blocking query for the names in the folder. Consul answers up to a sixteenth later than it is told to.

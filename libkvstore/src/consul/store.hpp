@@ -19,6 +19,7 @@ class Store final : public RemoteStore {
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<Entry>>> list(std::string folder, Deadline deadline) override;
   [[nodiscard]] boost::asio::awaitable<Result<Revision>> watch(std::string folder, Revision seen,
                                                                Deadline deadline) override;
+  [[nodiscard]] boost::asio::awaitable<Result<void>> check_writable(std::string key, Deadline deadline) override;
   [[nodiscard]] bool keeps_flags() const noexcept override { return true; }
 
  private:
