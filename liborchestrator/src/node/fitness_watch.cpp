@@ -1,7 +1,11 @@
 // Both nodes measure in the same way, and a server counts only if one of them is seen to reach it.
 #include "node/fitness_watch.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 
 #include "api/addressing.hpp"
 #include "configuration/address.hpp"
@@ -13,6 +17,18 @@ namespace orchestrator {
 
 namespace asio = boost::asio;
 using namespace std::chrono_literals;
+
+namespace {
+
+// Without one, a node can neither log in to a server nor run a hook, although its open connections keep it the leader.
+bool has_free_descriptor() {
+  const int descriptor = ::open("/", O_PATH | O_CLOEXEC);
+  if (descriptor < 0) return errno != EMFILE && errno != ENFILE;
+  ::close(descriptor);
+  return true;
+}
+
+}  // namespace
 
 FitnessWatch::FitnessWatch(const asio::any_io_executor& executor, const Parts& parts)
     : parts_(parts),
@@ -57,7 +73,7 @@ bool FitnessWatch::is_low_on_space(const std::string& member) const {
 
 Fitness FitnessWatch::own_fitness() const {
   const auto lost = parts_.monitor.detector().lost_servers();
-  Fitness own{parts_.health.can_write_state() && !is_low_on_space(parts_.group.status().name),
+  Fitness own{parts_.health.can_write_state() && has_free_descriptor() && !is_low_on_space(parts_.group.status().name),
               {lost.begin(), lost.end()},
               lost_stores_};
   for (const auto& refused : parts_.monitor.refused_logins()) {
@@ -102,6 +118,9 @@ asio::awaitable<std::string> FitnessWatch::compare(std::string voter, Fitness ow
   // An earlier release reports nothing, but tells which masters it reaches.
   auto other = parse_fitness(*answer).value_or(Fitness());
   other.can_write = other.can_write && !is_low_on_space(voter);
+  if (other.can_write && !own.can_write && !has_free_descriptor()) {
+    co_return std::string("this node has reached its limit on open files");
+  }
   const auto lost_here = std::exchange(own.lost_servers, {});
   const auto lost_there = other.lost_servers;
   std::erase_if(other.lost_servers,
